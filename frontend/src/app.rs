@@ -5,8 +5,9 @@
 
 use leptos::prelude::*;
 
+use crate::client::live::MakeLab;
+use crate::client::simulated;
 use crate::components::theme::Theme;
-use crate::live::MakeLab;
 use crate::pages::article::ArticlePage;
 use crate::pages::break_it::BreakPage;
 use crate::pages::claims::ClaimsPage;
@@ -18,7 +19,6 @@ use crate::pages::not_found::NotFoundPage;
 use crate::pages::progress::ProgressPage;
 use crate::pages::room::{LeadPage, NotesPage, RoomPage, RoomsPage};
 use crate::pages::workbench::WorkbenchPage;
-use crate::simulated;
 
 /// The page.
 #[component]

@@ -20,19 +20,15 @@
 // (.cargo/config.toml).
 #![recursion_limit = "256"]
 
-mod api;
 mod app;
 mod arrival;
-mod clipboard;
-mod clock;
+mod browser;
+mod client;
 mod components;
 mod diagram;
 mod explain;
-mod focus;
 mod hand_over;
 mod kinds;
-mod line;
-mod live;
 mod narration;
 mod notify;
 mod pages;
@@ -41,18 +37,11 @@ mod player;
 mod room;
 #[cfg(test)]
 mod test_logs;
-mod screen;
-mod scroll;
 mod searching;
 mod session;
 mod sharing;
-mod simulated;
-mod socket;
 #[cfg(test)]
 mod stills;
-mod storage;
-mod tab_title;
-mod watch;
 mod wording;
 
 pub use player::play;

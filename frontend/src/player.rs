@@ -7,8 +7,8 @@ use std::rc::Rc;
 use lessons::runner::Runner;
 use lessons::script;
 
-use crate::api;
-use crate::live::LabDriver;
+use crate::client::api;
+use crate::client::live::LabDriver;
 
 /// Plays a script in a lab of its own. What was not as it should be, a line for each; an error if it
 /// could not be played to its end.

@@ -9,9 +9,9 @@ use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::{Poll, Press, RoomState, Said, Seat, Seated, Sit, Told};
 
-use crate::api;
-use crate::line::{End, Line, Link, Standing};
-use crate::storage;
+use crate::browser::storage;
+use crate::client::api;
+use crate::client::reconnect::{End, Line, Link, Standing};
 
 /// Why a page has no seat any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! One run of a script in one lab: the ground state of a lesson's page.
 //!
-//! To the lab that is watched ([`crate::watch`]) it adds the script, the open step and the
+//! To the lab that is watched ([`crate::client::watch`]) it adds the script, the open step and the
 //! answers given. Everything that is drawn is derived from that.
 //!
 //! Invariant: nothing else writes these signals.
@@ -17,10 +17,10 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use lessons::script::{Cast, Predict, Script};
 
+use crate::browser::storage::{self, Place};
 use crate::playback::Playback;
-use crate::storage::{self, Place};
 
-pub(crate) use crate::watch::{Heading, Mode, Trouble, Watch};
+pub(crate) use crate::client::watch::{Heading, Mode, Trouble, Watch};
 use run::Run;
 
 /// A handle to a run; cheap to copy.

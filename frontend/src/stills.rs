@@ -13,13 +13,13 @@ use leptos::prelude::*;
 use lessons::script;
 use protocol::trace::TraceEvent;
 
+use crate::client::watch::PRESET;
 use crate::components::stage::Stage;
 use crate::components::stage::observe::FirstSize;
 use crate::kinds;
 use crate::playback::Playback;
 use crate::session;
 use crate::test_logs::{label, play};
-use crate::watch::PRESET;
 
 /// The room on a wide screen and on a phone. The page shows the one that fits.
 const ROOMS: [(&str, FirstSize); 2] =

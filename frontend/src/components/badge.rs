@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::socket::Link;
-use crate::watch::{Mode, Watch};
+use crate::client::socket::Link;
+use crate::client::watch::{Mode, Watch};
 
 /// LIVE, RECORDED or SIMULATED.
 #[component]

@@ -31,7 +31,7 @@ pub(crate) fn FaultTray(
     let act = Callback::new(move |text: String| session.perform_line(&text));
     let close = move || {
         open.set(false);
-        crate::focus::focus("tray-button");
+        crate::browser::focus::focus("tray-button");
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {

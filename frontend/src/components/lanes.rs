@@ -9,10 +9,10 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 
+use crate::browser::screen::watch_size;
 use crate::diagram::lanes::{self as geometry, Axis, Picture, Scale, View};
 use crate::narration;
 use crate::playback::Playback;
-use crate::screen::watch_size;
 use crate::wording::{names_itself, title};
 
 mod drawing;

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::icon::Icon;
-use crate::socket::Link;
-use crate::watch::{Mode, Trouble, Watch};
+use crate::client::socket::Link;
+use crate::client::watch::{Mode, Trouble, Watch};
 
 /// The banners of a lab: the connection, and trouble with what is done in it.
 #[component]

@@ -14,8 +14,8 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::arrival::await_into;
+use crate::browser::scroll;
 use crate::explain::excerpt::{Line, Token, excerpt, line_of};
-use crate::scroll;
 
 thread_local! {
     /// Files fetched so far; they do not change while the page lives.

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::focus::{focus, focus_in_place};
-use crate::scroll;
+use crate::browser::focus::{focus, focus_in_place};
+use crate::browser::scroll;
 
 /// One tab: its id, and the word on it.
 pub(crate) type Tab = (&'static str, &'static str);

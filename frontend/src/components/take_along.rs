@@ -9,12 +9,12 @@ use wasm_bindgen_futures::spawn_local;
 use super::copy_button::CopyButton;
 use super::icon::Icon;
 use super::keys::Dialog;
+use crate::browser::storage;
+use crate::client::watch::Watch;
 use crate::narration;
 use crate::playback::Playback;
 use crate::sharing::link::LENGTH_SAFE;
 use crate::sharing::{file, link, mermaid, picture, recording};
-use crate::storage;
-use crate::watch::Watch;
 
 /// A scene as it is shown.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::icon::Icon;
-use crate::storage;
+use crate::browser::storage;
 
 /// The visitor's choice; `None` follows the system.
 #[derive(Clone, Copy)]

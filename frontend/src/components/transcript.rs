@@ -5,10 +5,10 @@
 use leptos::html::Ol;
 use leptos::prelude::*;
 
+use crate::browser::scroll;
 use crate::diagram::lanes::{Dot, dot};
 use crate::narration;
 use crate::playback::Playback;
-use crate::scroll;
 use crate::wording::title;
 
 /// How many sentences are in the page at once.

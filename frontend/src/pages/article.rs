@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 use lessons::article::{Article, Section};
 
-use crate::api;
 use crate::arrival::{arrival, await_into};
-use crate::clipboard;
+use crate::browser::clipboard;
+use crate::browser::tab_title::set_title;
+use crate::client::api;
 use crate::components::experiment;
 use crate::components::header::Header;
-use crate::tab_title::set_title;
 
 /// `/in-our-system`, `/trial`
 #[component]

@@ -19,12 +19,12 @@ use search::report::{Asked, Found, STATES_MAX};
 use search::silence::Silence;
 use search::{Plan, Report, Transfer};
 
-use crate::clock::uptime_ms;
+use crate::browser::clock::uptime_ms;
+use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::components::icon::Icon;
 use crate::pages::lesson::Opened;
 use crate::searching::Searching;
-use crate::tab_title::set_title;
 use crate::wording::thousands;
 
 /// Where the search is.

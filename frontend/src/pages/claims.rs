@@ -5,11 +5,11 @@ use leptos::prelude::*;
 use lessons::case::Case;
 use lessons::claim::{Claim, Findings, PAPERS, Verdict};
 
-use crate::api;
 use crate::arrival::{arrival, await_into};
+use crate::browser::tab_title::set_title;
+use crate::client::api;
 use crate::components::header::Header;
 use crate::components::with_code::with_code;
-use crate::tab_title::set_title;
 
 /// `/claims`
 #[component]

@@ -6,6 +6,8 @@
 use leptos::prelude::*;
 
 use crate::arrival::arrival;
+use crate::browser::tab_title::set_title;
+use crate::client::watch::now::stage_clock;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, Wish};
 use crate::components::stage::Stage;
@@ -16,8 +18,6 @@ use crate::pages::lesson::figure::point;
 use crate::pages::workbench::opening::{self, Opening};
 use crate::session::Session;
 use crate::session::open::Start;
-use crate::tab_title::set_title;
-use crate::watch::now::stage_clock;
 
 /// `/embed`
 #[component]

@@ -7,9 +7,9 @@ mod story;
 
 use leptos::prelude::*;
 
+use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::header::Header;
-use crate::tab_title::set_title;
 
 use catalogue::Catalogue;
 use scene::Opening;

@@ -16,7 +16,11 @@ use protocol::ids::NodeId;
 use protocol::mistake::Mistakes;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::api;
+use crate::browser::tab_title::set_title;
+use crate::client::api;
+use crate::client::live::LabDriver;
+use crate::client::watch::now::stage_clock;
+use crate::client::watch::{Mode, PRESET, Trouble, Watch};
 use crate::components::badge::Badge;
 use crate::components::header::Header;
 use crate::components::icon::Icon;
@@ -31,13 +35,9 @@ use crate::components::tabs::{Tab, Tabs};
 use crate::components::take_along::Share;
 use crate::components::transcript::{LiveSentence, Transcript};
 use crate::kinds;
-use crate::live::LabDriver;
 use crate::pages::go_to;
 use crate::playback::{Playback, Scene};
 use crate::sharing::recording::Recording;
-use crate::tab_title::set_title;
-use crate::watch::now::stage_clock;
-use crate::watch::{Mode, PRESET, Trouble, Watch};
 
 /// For more lanes than this the picture above them does not get smaller.
 const LANES_SHOWN: usize = 7;

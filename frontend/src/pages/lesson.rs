@@ -21,8 +21,10 @@ use lessons::lesson::Lesson;
 use lessons::script;
 use web_sys::UrlSearchParams;
 
-use crate::api;
 use crate::arrival::arrival;
+use crate::browser::scroll;
+use crate::browser::tab_title::set_title;
+use crate::client::api;
 use crate::components::badge::Badge;
 use crate::components::header::Header;
 use crate::components::icon::Icon;
@@ -33,9 +35,7 @@ use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::replace_address;
 use crate::pages::room::{FollowBar, InRoom, Role, RoomPill};
-use crate::scroll;
 use crate::session::{Session, Trouble};
-use crate::tab_title::set_title;
 
 use compare::Compare;
 use figure::{Details, FOLDED, Figure};

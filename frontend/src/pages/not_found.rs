@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
-use crate::tab_title::set_title;
 
 /// Says so, and where to go.
 #[component]

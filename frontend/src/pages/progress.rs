@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
+use crate::browser::storage::{self, Taken};
+use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::sharing::file;
-use crate::storage::{self, Taken};
-use crate::tab_title::set_title;
 
 /// The newest form of the file that this page reads.
 const FORMAT: u32 = 1;
@@ -111,7 +111,7 @@ fn read(text: &str) -> Result<BTreeMap<String, Taken>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::storage::Progress;
+    use crate::browser::storage::Progress;
 
     #[test]
     fn the_file_has_no_lab_in_it_and_is_read_again() {

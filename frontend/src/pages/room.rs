@@ -19,15 +19,15 @@ use protocol::ids::Label;
 use protocol::room::{Said, Shown, name_of};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::api;
 use crate::arrival::arrival;
+use crate::browser::storage;
+use crate::browser::tab_title::set_title;
+use crate::client::api;
 use crate::components::header::Header;
 use crate::pages::go_to;
 use crate::pages::lesson::{self, Opened};
 use crate::pages::replace_address;
 use crate::room::{Over, RoomSeat};
-use crate::storage;
-use crate::tab_title::set_title;
 
 pub(crate) use follow::FollowBar;
 pub(crate) use lead::LeadPage;

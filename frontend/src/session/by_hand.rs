@@ -11,7 +11,7 @@ use protocol::rules::RulesUpdate;
 use super::open::Start;
 use super::run::Deed;
 use super::{Session, Trouble};
-use crate::live::LabDriver;
+use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
 impl Session {

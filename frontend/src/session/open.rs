@@ -8,8 +8,8 @@ use lessons::script::Command;
 
 use super::run::Deeds;
 use super::{Mode, Session, Trouble};
-use crate::live::LabDriver;
-use crate::storage::{self, Place};
+use crate::browser::storage::{self, Place};
+use crate::client::live::LabDriver;
 
 /// How a run begins.
 #[derive(Clone, Debug, Default)]

@@ -21,7 +21,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::open::Start;
 use super::steps::Press;
 use super::{Heading, Session, Trouble};
-use crate::live::LabDriver;
+use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
 /// How long a step's last picture stays when steps follow by themselves, in ms.

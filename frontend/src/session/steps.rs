@@ -8,7 +8,7 @@ use lessons::runner::delivery::{meant, waiting};
 use lessons::script::{Command, ObjectAct};
 
 use super::{Heading, Mode, Session, Trouble};
-use crate::storage::{self, Progress};
+use crate::browser::storage::{self, Progress};
 
 /// Whoever would not guess has chosen what is no option.
 pub(crate) const NO_GUESS: usize = usize::MAX;

@@ -13,7 +13,7 @@ use web_sys::{
 };
 
 use super::deflate::{bytes, letters};
-use crate::api;
+use crate::client::api;
 
 /// Where the scene is: the id of an element in an SVG, the keyword of a text in a PNG.
 const PLACE: &str = "fencepost-scene";

@@ -9,8 +9,8 @@ use protocol::ids::NodeId;
 use protocol::trace::MessageId;
 
 use super::messages::Shown;
+use crate::browser::focus::focus;
 use crate::diagram::layout::Layout;
-use crate::focus::focus;
 use crate::playback::Scene;
 
 /// Something in the picture.

@@ -9,9 +9,9 @@ use protocol::trace::MessageId;
 
 use super::hold::{Hold, Picture, Thing, on_key};
 use super::messages::Shown;
+use crate::browser::focus::{self, focus};
 use crate::components::transport::NEXT_BUTTON;
 use crate::diagram::frame::Frame;
-use crate::focus::{self, focus};
 
 /// So much further than its words the control of a letter reaches, for a finger.
 const REACH: f64 = 7.0;

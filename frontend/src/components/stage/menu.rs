@@ -8,9 +8,9 @@ use wasm_bindgen::JsCast as _;
 
 use super::hold::{Hold, Menus, Picture, Thing};
 use super::letters;
+use crate::browser::focus::focus;
 use crate::diagram::frame::Frame;
 use crate::diagram::layout::Layout;
-use crate::focus::focus;
 
 /// Between a thing and its menu, in pixels of the screen.
 const GAP: f64 = 8.0;

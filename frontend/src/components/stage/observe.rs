@@ -6,10 +6,10 @@ use std::rc::Rc;
 use leptos::html::Figure;
 use leptos::prelude::*;
 
+use crate::browser::screen::{prefers_reduced_motion, watch_size};
 use crate::diagram::layout::Layout;
 use crate::diagram::motion;
 use crate::playback::Scene;
-use crate::screen::{prefers_reduced_motion, watch_size};
 
 /// The size that a figure has before it has been measured, in pixels.
 #[derive(Clone, Copy)]

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part, minutes_of_the_hour};
 
-use crate::api;
 use crate::arrival::{arrival, await_into};
+use crate::browser::storage::{self, Progress};
+use crate::client::api;
 use crate::components::with_code::with_code;
-use crate::storage::{self, Progress};
 
 /// All lessons, by part.
 #[component]

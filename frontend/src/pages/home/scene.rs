@@ -6,17 +6,17 @@ use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::story::{Act, Ending, Story};
+use crate::browser::focus::{self, focus_in_place};
+use crate::browser::scroll;
+use crate::client::watch::now::stage_clock;
 use crate::components::icon::Icon;
 use crate::components::notice::Notices;
 use crate::components::stage::Stage;
 use crate::components::stage::hold::{Hold, Thing};
 use crate::components::transcript::LiveSentence;
 use crate::diagram::frame::Frame;
-use crate::focus::{self, focus_in_place};
 use crate::kinds::context::Context;
 use crate::kinds::{lease, resource};
-use crate::scroll;
-use crate::watch::now::stage_clock;
 use crate::wording::title;
 
 /// The button that begins the story anew.

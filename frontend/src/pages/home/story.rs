@@ -19,9 +19,9 @@ use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
 use super::actors::{self, Actors, Deed, Who};
-use crate::live::LabDriver;
+use crate::client::live::LabDriver;
+use crate::client::watch::{Heading, PRESET, Trouble, Watch};
 use crate::playback::Playback;
-use crate::watch::{Heading, PRESET, Trouble, Watch};
 
 /// A's lease lasts this long, in ms.
 const TTL_MS: u64 = 6_000;

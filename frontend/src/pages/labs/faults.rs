@@ -7,8 +7,8 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{CrashPoint, Storage};
 use wasm_bindgen_futures::spawn_local;
 
+use crate::client::watch::{Trouble, Watch};
 use crate::playback::Playback;
-use crate::watch::{Trouble, Watch};
 use crate::wording::{capital, the};
 
 /// A case, what it is done to, and what it does.

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::api::{self, Today};
+use crate::client::api::{self, Today};
 
 /// The figures of the whole account; Cloudflare puts the account into the address.
 const ACCOUNT: &str = "https://dash.cloudflare.com/?to=/:account/workers/overview";

@@ -5,9 +5,9 @@ use protocol::mistake::{Mistake, Mistakes, Tally};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::trial::{self, Fact, Outcome, Verdict};
 
+use crate::client::watch::Watch;
 use crate::components::with_code::with_code;
 use crate::playback::Playback;
-use crate::watch::Watch;
 
 /// How many events a lab takes.
 const EVENTS_MAX: usize = 20_000;

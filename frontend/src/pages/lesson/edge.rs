@@ -14,11 +14,11 @@ use lessons::runner::Runner;
 use lessons::sim_driver::{SimDriver, block_on};
 use wasm_bindgen_futures::spawn_local;
 
+use crate::client::watch::now::stage_clock;
+use crate::client::watch::{Mode, PRESET, Watch};
 use crate::components::stage::Stage;
 use crate::kinds;
 use crate::session;
-use crate::watch::now::stage_clock;
-use crate::watch::{Mode, PRESET, Watch};
 use crate::wording::span;
 
 use trial::{Ending, Length};

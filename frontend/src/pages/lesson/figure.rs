@@ -9,6 +9,7 @@ use protocol::trace::DeliveryMode;
 
 pub(in crate::pages) use super::point::point;
 use super::{hold, is_between_steps};
+use crate::client::watch::now::stage_clock;
 use crate::components::fault_tray::FaultTray;
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
@@ -25,7 +26,6 @@ use crate::kinds;
 use crate::pages::room::{InRoom, Role};
 use crate::playback::Scene;
 use crate::session::Session;
-use crate::watch::now::stage_clock;
 
 /// The details. On a wide screen they are folded until somebody wants one: the picture is the
 /// largest thing.

@@ -8,10 +8,10 @@ use lessons::lesson::{Lesson, Prediction};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
+use crate::browser::focus::{focus, focus_in_place};
+use crate::browser::scroll;
 use crate::components::prediction::option_id;
 use crate::components::transport::NEXT_BUTTON;
-use crate::focus::{focus, focus_in_place};
-use crate::scroll;
 use crate::session::Session;
 use crate::session::steps::Press;
 

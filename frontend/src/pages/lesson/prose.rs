@@ -6,13 +6,13 @@ use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use wasm_bindgen::JsCast as _;
 
-use crate::clipboard;
+use crate::browser::clipboard;
+use crate::browser::scroll;
 use crate::components::prediction::PredictionCard;
 use crate::pages::lesson::figure::PANES;
 use crate::pages::lesson::next;
 use crate::pages::room::vote::Vote;
 use crate::pages::room::{InRoom, Role};
-use crate::scroll;
 use crate::session::Session;
 
 mod aftermath;

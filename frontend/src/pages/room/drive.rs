@@ -8,13 +8,13 @@ use protocol::room::{Press, Question, Said, Shown};
 use wasm_bindgen_futures::spawn_local;
 
 use super::InRoom;
-use crate::api;
+use crate::browser::storage;
+use crate::client::api;
 use crate::pages::lesson::next::press_button;
 use crate::playback::Client;
 use crate::session::open::Start;
 use crate::session::steps::{NO_GUESS, Press as NextPress};
 use crate::session::{Heading, Mode, Session};
-use crate::storage;
 
 impl InRoom {
     /// Begins where the room is: in the lab of this page, if it was there, else in a new one.

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
 
-use crate::api;
 use crate::arrival::arrival;
+use crate::client::api;
 use crate::room::RoomSeat;
 
 /// White around the picture, in modules: readers need it.

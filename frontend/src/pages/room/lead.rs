@@ -8,10 +8,10 @@ use super::schedule::Schedule;
 use super::vote::n_right;
 use super::{no_seat, people, take_key};
 use crate::arrival::await_into;
+use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::pages::lesson;
 use crate::room::RoomSeat;
-use crate::tab_title::set_title;
 
 /// Two large buttons, and what the wall does not show.
 #[component]

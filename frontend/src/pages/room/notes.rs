@@ -7,11 +7,11 @@ use wasm_bindgen::JsCast as _;
 
 use super::InRoom;
 use crate::arrival::arrival;
+use crate::browser::storage::{self, Vote};
+use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::pages::lesson;
 use crate::session::Session;
-use crate::storage::{self, Vote};
-use crate::tab_title::set_title;
 
 impl InRoom {
     /// Keeps a vote for the page that one takes home.

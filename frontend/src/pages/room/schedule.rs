@@ -6,11 +6,11 @@ use lessons::catalogue::Entry;
 use lessons::plan::{Plan, Stop};
 use protocol::room::Shown;
 
-use crate::api;
 use crate::arrival::arrival;
-use crate::clock::Clock;
+use crate::browser::clock::Clock;
+use crate::browser::storage;
+use crate::client::api;
 use crate::room::RoomSeat;
-use crate::storage;
 
 const TICK_MS: u32 = 5_000;
 

@@ -6,8 +6,8 @@ use protocol::room::{Said, name_of};
 use super::follow::Hand;
 use super::invitation::{Invitation, address_of, qr};
 use super::{InRoom, Role, people};
+use crate::client::reconnect::Link;
 use crate::components::keys::Dialog;
-use crate::line::Link;
 use crate::room::RoomSeat;
 
 /// The room's code and how many are there; it opens the rest.

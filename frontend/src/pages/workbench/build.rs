@@ -12,12 +12,12 @@ use web_sys::File;
 use super::opening::Opening;
 use super::turn::turn;
 use super::{Bench, title_of};
+use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::break_it;
 use crate::playback::Scene;
 use crate::session::open::Start;
 use crate::sharing::file;
-use crate::storage;
 
 /// What can be added, in words, with the names that the first ones get.
 const KINDS: [(ObjectKind, &str, &[&str]); 8] = [

@@ -10,8 +10,9 @@ use lessons::lesson::{Lesson, SecondHalf};
 use lessons::script;
 use protocol::ids::{NodeId, ObjectKind};
 
-use crate::api;
 use crate::arrival::arrival;
+use crate::browser::storage::{self, Progress};
+use crate::client::api;
 use crate::components::experiment;
 use crate::components::icon::Icon;
 use crate::components::with_code::with_code;
@@ -22,7 +23,6 @@ use crate::pages::lesson::share::Share;
 use crate::pages::room::{InRoom, Role};
 use crate::session::Session;
 use crate::session::open::Start;
-use crate::storage::{self, Progress};
 
 /// The other half from its first step on; what it has in common with the first is run at once.
 fn half(session: Session, then: &SecondHalf) -> Start {

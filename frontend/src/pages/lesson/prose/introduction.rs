@@ -5,13 +5,13 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 
+use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::next;
 use crate::pages::room::{InRoom, Role};
 use crate::session::open::Start;
 use crate::session::{Mode, Session, Trouble};
-use crate::storage;
 
 /// One of the two papers, by the letter that a lesson names it with.
 struct Paper {

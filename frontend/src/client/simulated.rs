@@ -11,7 +11,7 @@ use protocol::rules::Preset;
 use protocol::sim::{Ticket, World};
 use protocol::trace::TraceEvent;
 
-use crate::live::Machines;
+use crate::client::live::Machines;
 
 /// An empty lab at this time; new objects start with the preset's rules.
 pub(crate) fn lab(now_ms: u64, preset: Preset) -> Box<dyn Machines> {

@@ -25,7 +25,7 @@ use protocol::sim::Ticket;
 use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
-use crate::clock::Clock;
+use crate::browser::clock::Clock;
 use crate::notify::Notify;
 
 /// How long a message takes one way when there is no network, in ms: long enough to be

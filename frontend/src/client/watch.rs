@@ -4,7 +4,7 @@
 //! lab is not known here: on the first page two clients ([`crate::pages::home`]), on a lesson's
 //! page a script ([`crate::session`]).
 //!
-//! Invariants: the log only grows, by what the lab's own log has let in ([`crate::live::log`]). The
+//! Invariants: the log only grows, by what the lab's own log has let in ([`crate::client::live::log`]). The
 //! cursor moves only here and in [`walk`]. Nothing else writes these signals.
 
 pub(crate) mod now;
@@ -20,10 +20,10 @@ use lessons::driver::Driver as _;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
-use crate::live::{LabDriver, MakeLab};
+use crate::client::live::{LabDriver, MakeLab};
+use crate::client::socket::{Link, Socket};
 use crate::notify::Notify;
 use crate::playback::{Playback, Scene};
-use crate::socket::{Link, Socket};
 
 /// The rules with which new objects of a lab start.
 pub(crate) const PRESET: Preset = Preset::Repaired;

@@ -11,11 +11,11 @@ use futures_util::future::LocalBoxFuture;
 use protocol::trace::TraceEvent;
 use serde::Deserialize;
 
-use crate::api::{self, ApiError};
-use crate::line::{End, Line, Standing};
-use crate::live::log::EventLog;
+use crate::client::api::{self, ApiError};
+use crate::client::live::log::EventLog;
+use crate::client::reconnect::{End, Line, Standing};
 
-pub(crate) use crate::line::Link;
+pub(crate) use crate::client::reconnect::Link;
 
 /// A socket that stays open until it is dropped.
 pub(crate) type Socket = Line<LabEnd>;

@@ -17,8 +17,8 @@ use protocol::rules::RulesUpdate;
 use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
-use crate::api::{self, ApiError};
-use crate::clock::{Clock, uptime_ms};
+use crate::browser::clock::{Clock, uptime_ms};
+use crate::client::api::{self, ApiError};
 
 /// How long a lost connection is waited out, in ms.
 const OUTAGE_LONGEST_MS: f64 = 300_000.0;

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element};
 
-use crate::screen::prefers_reduced_motion;
+use crate::browser::screen::prefers_reduced_motion;
 
 /// Space kept free above and below, in pixels.
 const MARGIN: f64 = 44.0;

@@ -19,7 +19,7 @@ use protocol::object::Request;
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::TraceEvent;
 
-use crate::api::{self, ApiError, LabStatus};
+use crate::client::api::{self, ApiError, LabStatus};
 
 pub(crate) use in_page::{InPageLab, Machines, MakeLab};
 use log::EventLog;

@@ -11,8 +11,8 @@ use leptos::prelude::*;
 use protocol::trace::{Remark, TraceKind};
 
 use super::{Heading, Watch};
+use crate::browser::screen::prefers_reduced_motion;
 use crate::playback::Playback;
-use crate::screen::prefers_reduced_motion;
 
 /// How long an event is looked at when nothing hurries, in ms.
 const MESSAGE_MS: f64 = 620.0;

@@ -13,7 +13,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{CloseEvent, MessageEvent, WebSocket};
 
-use crate::clock::Clock;
+use crate::browser::clock::Clock;
 
 /// The pause before the first new try, in ms; it doubles with each one.
 const BACKOFF_FIRST_MS: u32 = 400;

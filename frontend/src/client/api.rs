@@ -22,7 +22,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, RequestCache, RequestInit, Response};
 
-use crate::clock;
+use crate::browser::clock;
 
 /// After this long without an answer a request counts as lost, in ms. The longest that an
 /// object may take is a slow store of a minute.

@@ -7,10 +7,10 @@ use leptos::prelude::*;
 use protocol::trace::TraceEvent;
 
 use super::{Heading, Mode, Trouble, Watch};
-use crate::api::{self, ApiError};
-use crate::live::LabDriver;
+use crate::client::api::{self, ApiError};
+use crate::client::live::LabDriver;
+use crate::client::socket::{LabEnd, Link, Socket};
 use crate::playback::Playback;
-use crate::socket::{LabEnd, Link, Socket};
 
 impl Watch {
     /// Forgets the lab and begins with an empty log; the number of the new generation.

@@ -1,0 +1,9 @@
+//! Wrappers around browser APIs.
+
+pub(crate) mod clipboard;
+pub(crate) mod clock;
+pub(crate) mod focus;
+pub(crate) mod screen;
+pub(crate) mod scroll;
+pub(crate) mod storage;
+pub(crate) mod tab_title;
