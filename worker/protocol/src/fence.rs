@@ -176,7 +176,7 @@ impl Machine for FencedResource {
             }
             FenceInput::Outside(statement, said) => {
                 // Nobody has asked the store: whoever runs this machine has to.
-                let said = said.unwrap_or_else(|| Said::Failed("nobody asked it".to_owned()));
+                let said = said.unwrap_or_else(|| Said::Failed("store not queried".to_owned()));
                 Some(self.hear(statement, said, &mut happened))
             }
             FenceInput::Claim(claim) => Some(self.claim(claim, &mut happened)),

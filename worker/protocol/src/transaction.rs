@@ -205,12 +205,12 @@ impl TryFrom<Vec<Name>> for Acceptors {
         let n = names.len();
         if n != 3 && n != 5 {
             return Err(format!(
-                "use 3 acceptors, of which one can be gone, or 5, of which two can: {n} are named"
+                "use 3 acceptors to tolerate one failure, or 5 to tolerate two: got {n}"
             ));
         }
         let repeated = (1..n).find(|index| names[..*index].contains(&names[*index]));
         match repeated {
-            Some(index) => Err(format!("acceptor {} is named twice", names[index])),
+            Some(index) => Err(format!("acceptor {} is listed twice", names[index])),
             None => Ok(Self(names)),
         }
     }
@@ -270,12 +270,12 @@ impl TryFrom<Vec<Leg>> for Legs {
         }
         if let Some(leg) = legs.iter().find(|leg| leg.delta.get() == 0) {
             let account = &leg.account;
-            return Err(BadLegs(format!("the leg of {account} is 0: leave it out")));
+            return Err(BadLegs(format!("the leg for {account} has delta 0: remove it")));
         }
         let sum: i128 = legs.iter().map(|leg| i128::from(leg.delta.get())).sum();
         if sum != 0 {
             return Err(BadLegs(format!(
-                "the legs add up to {sum}, not to 0: what one account loses another must get"
+                "the legs add up to {sum}, not to 0: total debits must equal total credits"
             )));
         }
         Ok(Self(legs))
@@ -310,7 +310,7 @@ impl TryFrom<String> for Reason {
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
         if text.trim().is_empty() || text.chars().count() > REASON_LENGTH_MAX {
-            return Err("say why, in 1 to 200 characters");
+            return Err("give a reason of 1 to 200 characters");
         }
         Ok(Self(text))
     }
@@ -339,7 +339,7 @@ mod tests {
             ("[]", "0 legs: use 1 to 16"),
             (seventeen.as_str(), "17 legs: use 1 to 16"),
             (r#"[{"account":"a","delta":-5}]"#, "the legs add up to -5, not to 0"),
-            (r#"[{"account":"a","delta":0}]"#, "the leg of a is 0: leave it out"),
+            (r#"[{"account":"a","delta":0}]"#, "the leg for a has delta 0: remove it"),
             (r#"[{"account":"a","delta":0.1}]"#, "a whole number from"),
             (r#"[{"account":"a","delta":"-5"}]"#, "string"),
             (r#"[{"account":"a","delta":9007199254740992}]"#, "to 9007199254740991"),

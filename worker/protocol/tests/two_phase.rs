@@ -24,7 +24,7 @@ const ALL: [&str; 3] = ["account/a", "account/b", "transaction/t"];
 
 /// Both prepares delivered and both votes waiting.
 fn voted(bank: &mut Bank, txn: &str) {
-    bank.deliver(&[&format!("{txn} > a: prepare -50"), &format!("{txn} > b: prepare +50")]);
+    bank.deliver(&[&format!("{txn} > a: PREPARE -$50"), &format!("{txn} > b: PREPARE +$50")]);
 }
 
 #[test]
@@ -55,8 +55,8 @@ fn k1(preset: Preset) -> (Bank, [protocol::sim::Ticket; 2]) {
     let mut bank = Bank::new(preset);
     let first = bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes", "b > t: yes", "t > a: commit", "a > t: commit · applied"]);
-    bank.lose("t > b: commit");
+    bank.deliver(&["a > t: YES", "b > t: YES", "t > a: COMMIT", "a > t: ACK commit · applied"]);
+    bank.lose("t > b: COMMIT");
     let second = bank.run("t", "a-50 b+50");
     (bank, [first, second])
 }
@@ -64,14 +64,14 @@ fn k1(preset: Preset) -> (Bank, [protocol::sim::Ticket; 2]) {
 #[test]
 fn k1_the_decision_made_twice() {
     let (mut bank, [first, second]) = k1(Published);
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
-    bank.fail("t > b: prepare +50");
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
+    bank.fail("t > b: PREPARE +$50");
     bank.world.advance(30);
     bank.deliver(&[
-        "t > b: abort",
-        "b > t: abort · applied",
-        "t > a: abort",
-        "a > t: abort · committed",
+        "t > b: ABORT",
+        "b > t: ACK abort · applied",
+        "t > a: ABORT",
+        "a > t: NACK abort · committed",
     ]);
     assert_eq!([bank.told(first), bank.told(second)], ["committed", "aborted"]);
     assert_eq!((bank.phase("t"), bank.holds("t")), ("done_abort", ["committed", "aborted"]));
@@ -95,11 +95,11 @@ fn k1_the_decision_made_twice() {
 fn k2(preset: Preset) -> (Bank, [protocol::sim::Ticket; 2]) {
     let mut bank = Bank::new(preset);
     let first = bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
     bank.crash("account/b", CrashPoint::AfterPersist, false);
-    bank.deliver(&["t > b: prepare +50"]);
-    bank.lose("t > a: abort");
-    bank.lose("t > b: abort");
+    bank.deliver(&["t > b: PREPARE +$50"]);
+    bank.lose("t > a: ABORT");
+    bank.lose("t > b: ABORT");
     let second = bank.run("t", "a-50 b+50");
     (bank, [first, second])
 }
@@ -108,9 +108,9 @@ fn k2(preset: Preset) -> (Bank, [protocol::sim::Ticket; 2]) {
 fn k2_abort_told_then_committed() {
     let (mut bank, [first, second]) = k2(Published);
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes", "b > t: yes @2"]);
+    bank.deliver(&["a > t: YES", "b > t: YES @2"]);
     assert_eq!([bank.told(first), bank.told(second)], ["aborted", "committed"]);
-    bank.deliver(&["t > a: commit", "t > b: commit"]);
+    bank.deliver(&["t > a: COMMIT", "t > b: COMMIT"]);
     assert_eq!(bank.balances(), [50, 150, 100]);
     assert_eq!(bank.broken(), [Invariant::Stability, Invariant::SameOutcomeTold]);
 
@@ -127,15 +127,15 @@ fn k3_two_runs_at_once() {
     let first = bank.run("t", "a-50 b+50");
     let second = bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes", "b > t: yes", "t > a: commit", "a > t: commit · applied"]);
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
-    bank.fail("t > b: prepare +50");
+    bank.deliver(&["a > t: YES", "b > t: YES", "t > a: COMMIT", "a > t: ACK commit · applied"]);
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
+    bank.fail("t > b: PREPARE +$50");
     bank.world.advance(30);
-    bank.deliver(&["t > b: abort", "t > b: commit", "t > a: abort"]);
+    bank.deliver(&["t > b: ABORT", "t > b: COMMIT", "t > a: ABORT"]);
     bank.deliver(&[
-        "b > t: abort · applied",
-        "b > t: commit · aborted",
-        "a > t: abort · committed",
+        "b > t: ACK abort · applied",
+        "b > t: NACK commit · aborted",
+        "a > t: NACK abort · committed",
     ]);
     assert_eq!([bank.told(first), bank.told(second)], ["committed", "aborted"]);
     assert_eq!((bank.phase("t"), bank.holds("t")), ("done_abort", ["committed", "aborted"]));
@@ -152,7 +152,7 @@ fn k3_two_runs_at_once() {
     let second = bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
     assert_eq!(bank.world.outbox(&node("transaction/t")), [], "one round for both");
-    bank.deliver(&["a > t: yes", "b > t: yes"]);
+    bank.deliver(&["a > t: YES", "b > t: YES"]);
     assert_eq!([bank.told(first), bank.told(second)], ["committed", "committed"]);
     bank.heal(&ALL);
     assert_eq!((bank.broken(), bank.balances()), (vec![], [50, 150, 100]));
@@ -162,19 +162,19 @@ fn k3_two_runs_at_once() {
 fn k4_the_alarm_that_decides_without_deciding() {
     let mut bank = Bank::new(Published);
     let first = bank.run("t", "a-50 b+50");
-    bank.fail("t > a: prepare -50");
-    bank.fail("t > b: prepare +50");
+    bank.fail("t > a: PREPARE -$50");
+    bank.fail("t > b: PREPARE +$50");
     bank.world.advance(30);
-    bank.fail("t > a: abort");
-    bank.fail("t > b: abort");
+    bank.fail("t > a: ABORT");
+    bank.fail("t > b: ABORT");
     let second = bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes"]);
+    bank.deliver(&["a > t: YES"]);
     bank.ring("transaction/t");
-    bank.deliver(&["t > a: abort", "t > b: abort"]);
-    bank.deliver(&["a > t: abort · applied", "b > t: abort · applied"]);
+    bank.deliver(&["t > a: ABORT", "t > b: ABORT"]);
+    bank.deliver(&["a > t: ACK abort · applied", "b > t: ACK abort · applied"]);
     assert_eq!((bank.phase("t"), bank.told(second)), ("done_abort", "waits".to_owned()));
-    bank.deliver(&["b > t: yes"]);
+    bank.deliver(&["b > t: YES"]);
     bank.world.advance(60);
     assert_eq!([bank.told(first), bank.told(second)], ["aborted", "committed"]);
     assert_eq!((bank.phase("t"), bank.balances()), ("done_commit", [100, 100, 100]));
@@ -184,10 +184,10 @@ fn k4_the_alarm_that_decides_without_deciding() {
     let mut bank = Bank::new(Repaired);
     let run = bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes"]);
+    bank.deliver(&["a > t: YES"]);
     bank.ring("transaction/t");
     assert_eq!((bank.told(run), bank.phase("t")), ("aborted".to_owned(), "abort"));
-    bank.deliver(&["b > t: yes"]);
+    bank.deliver(&["b > t: YES"]);
     assert_eq!(bank.phase("t"), "abort", "a late vote changes nothing");
     bank.heal(&ALL);
     assert_eq!((bank.phase("t"), bank.balances()), ("done_abort", [100, 100, 100]));
@@ -200,8 +200,8 @@ fn k5(preset: Preset) -> Bank {
     bank.crash("transaction/t", CrashPoint::BeforeDone, false);
     bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes", "b > t: yes", "t > a: commit", "t > b: commit"]);
-    bank.deliver(&["a > t: commit · applied", "b > t: commit · applied"]);
+    bank.deliver(&["a > t: YES", "b > t: YES", "t > a: COMMIT", "t > b: COMMIT"]);
+    bank.deliver(&["a > t: ACK commit · applied", "b > t: ACK commit · applied"]);
     bank
 }
 
@@ -210,8 +210,8 @@ fn k5_the_alarm_is_off_and_nothing_is_done() {
     let mut bank = k5(Published);
     assert_eq!((bank.phase("t"), bank.txn("t").next_attempt_at_ms), ("commit", None));
     let run = bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
-    bank.fail("t > b: prepare +50");
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
+    bank.fail("t > b: PREPARE +$50");
     bank.world.advance(60);
     assert_eq!((bank.told(run), bank.phase("t")), ("aborted".to_owned(), "done_abort"));
     assert_eq!(bank.balances(), [50, 150, 100], "the caller will pay again");
@@ -258,7 +258,7 @@ fn k7_a_decision_without_an_alarm() {
         bank.crash("transaction/t", CrashPoint::AfterDecision, false);
         let run = bank.run("t", "a-50 b+50");
         voted(&mut bank, "t");
-        bank.deliver(&["a > t: yes", "b > t: yes"]);
+        bank.deliver(&["a > t: YES", "b > t: YES"]);
         assert_eq!(bank.told(run), "crashed");
         bank.heal(&ALL);
         assert_eq!((bank.phase("t"), bank.balances()), (phase, balances), "{preset:?}");
@@ -290,7 +290,7 @@ fn k10_the_same_name_for_other_legs() {
         let other = bank.run("t", "a-90 b+90");
         assert_eq!((bank.told(other), bank.balances()), (outcome.to_owned(), [90, 110, 100]));
         if let Reply::Transaction(TxnReply::Conflict { difference }) = bank.reply(other) {
-            assert_eq!(difference, "it has a -10 where the request has a -90");
+            assert_eq!(difference, "the log has a -10 but the request has a -90");
         }
     }
 }
@@ -300,14 +300,14 @@ fn k11_a_losing_zombie_overwrites_the_winner() {
     let mut bank = Bank::new(Published);
     let first = bank.run("t", "a-50 b+50");
     let second = bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > b: prepare +50", "b > t: yes"]);
-    bank.deliver(&["t > a: prepare -50 @2", "t > b: prepare +50"]);
-    bank.deliver(&["a > t: yes", "b > t: yes"]);
+    bank.deliver(&["t > b: PREPARE +$50", "b > t: YES"]);
+    bank.deliver(&["t > a: PREPARE -$50 @2", "t > b: PREPARE +$50"]);
+    bank.deliver(&["a > t: YES", "b > t: YES"]);
     assert_eq!(bank.told(second), "committed");
-    bank.deliver(&["t > a: prepare -50", "a > t: no · stale coordinator"]);
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: NO · stale coordinator"]);
     bank.world.advance(30);
     assert_eq!(bank.told(first), "aborted");
-    bank.deliver(&["t > a: abort", "a > t: abort · stale"]);
+    bank.deliver(&["t > a: ABORT", "a > t: NACK abort · stale"]);
     assert_eq!(bank.phase("t"), "abort");
     assert_eq!(bank.broken(), [Invariant::Stability, Invariant::SameOutcomeTold]);
 }
@@ -316,21 +316,21 @@ fn k11_a_losing_zombie_overwrites_the_winner() {
 fn k12_one_participant_that_never_answers() {
     let mut bank = Bank::new(Repaired);
     let run = bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
-    bank.lose("t > b: prepare +50");
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
+    bank.lose("t > b: PREPARE +$50");
     bank.world.advance(5_000);
     assert_eq!(bank.told(run), "waits", "whoever delivers by hand has all the time");
     bank.ring("transaction/t");
     assert_eq!(bank.told(run), "aborted");
     let Reply::Transaction(TxnReply::Aborted { reason, .. }) = bank.reply(run) else { panic!() };
     assert_eq!(reason, "vote_deadline");
-    bank.deliver(&["t > a: abort", "a > t: abort · applied"]);
+    bank.deliver(&["t > a: ABORT", "a > t: ACK abort · applied"]);
     assert_eq!(bank.txn("t").acked.len(), 1, "recorded, though the other is silent");
 
     let mut bank = Bank::new(Published);
     let run = bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
-    bank.lose("t > b: prepare +50");
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
+    bank.lose("t > b: PREPARE +$50");
     bank.heal(&ALL);
     assert_eq!((bank.told(run), bank.phase("t")), ("in_doubt".to_owned(), "preparing"));
 }
@@ -345,7 +345,7 @@ fn p1_an_overdraft_by_two_honest_votes() {
         let mut bank = Bank::new(preset);
         let run = bank.run("t", "a-80 b+80");
         let other = bank.run("t2", "a-80 c+80");
-        bank.deliver(&["t > a: prepare -80", "t2 > a: prepare -80"]);
+        bank.deliver(&["t > a: PREPARE -$80", "t2 > a: PREPARE -$80"]);
         bank.world.set_delivery(DeliveryMode::Auto);
         bank.world.advance(20_000);
         assert_eq!([bank.told(run), bank.told(other)], ["committed", second]);
@@ -359,10 +359,10 @@ fn p1_an_overdraft_by_two_honest_votes() {
 fn p1_a_promised_credit_cannot_be_spent() {
     let mut bank = Bank::new(Repaired);
     bank.run("t", "a-80 b+80");
-    bank.deliver(&["t > b: prepare +80"]);
+    bank.deliver(&["t > b: PREPARE +$80"]);
     let other = bank.run("t2", "b-150 c+150");
-    bank.deliver(&["t2 > b: prepare -150", "b > t2: no · insufficient funds"]);
-    bank.deliver(&["t2 > c: prepare +150", "c > t2: yes"]);
+    bank.deliver(&["t2 > b: PREPARE -$150", "b > t2: NO · insufficient funds"]);
+    bank.deliver(&["t2 > c: PREPARE +$150", "c > t2: YES"]);
     assert_eq!(bank.told(other), "aborted");
 }
 
@@ -370,14 +370,14 @@ fn p1_a_promised_credit_cannot_be_spent() {
 fn p2_an_old_abort_undoes_a_later_round() {
     let mut bank = Bank::new(Published);
     bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > a: prepare -50", "a > t: yes"]);
-    bank.fail("t > b: prepare +50");
+    bank.deliver(&["t > a: PREPARE -$50", "a > t: YES"]);
+    bank.fail("t > b: PREPARE +$50");
     bank.world.advance(30);
-    bank.lose("t > b: abort");
+    bank.lose("t > b: ABORT");
     let second = bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes", "b > t: yes", "t > b: commit", "b > t: commit · applied"]);
-    bank.deliver(&["t > a: abort", "t > a: commit", "a > t: commit · aborted"]);
+    bank.deliver(&["a > t: YES", "b > t: YES", "t > b: COMMIT", "b > t: ACK commit · applied"]);
+    bank.deliver(&["t > a: ABORT", "t > a: COMMIT", "a > t: NACK commit · aborted"]);
     assert_eq!((bank.told(second), bank.phase("t")), ("committed".to_owned(), "done_commit"));
     assert_eq!(bank.balances(), [100, 150, 100]);
     assert!(bank.broken().contains(&Invariant::MoneyConserved));
@@ -388,12 +388,12 @@ fn p3(preset: Preset) -> Bank {
     let mut bank = Bank::new(preset);
     bank.run("t", "a-50 b+50");
     voted(&mut bank, "t");
-    bank.deliver(&["a > t: yes", "b > t: yes"]);
+    bank.deliver(&["a > t: YES", "b > t: YES"]);
     let resolve = r#"{"transaction":"t","decision":"abort","reason":"the bank called"}"#;
     let resolved = bank.ask("account/b", Request::ResolveHold(body(resolve)));
     assert_eq!(bank.reply(resolved), Reply::Account(AccountReply::Resolved { balance: 100 }));
-    bank.deliver(&["t > a: commit", "t > b: commit"]);
-    bank.deliver(&["a > t: commit · applied", "b > t: commit · aborted"]);
+    bank.deliver(&["t > a: COMMIT", "t > b: COMMIT"]);
+    bank.deliver(&["a > t: ACK commit · applied", "b > t: NACK commit · aborted"]);
     bank
 }
 
@@ -455,9 +455,9 @@ fn p8_an_inquiry_decides_nothing() {
     let mut bank = Bank::new(Repaired);
     bank.suppress("transaction/t");
     bank.run("t", "a-50 b+50");
-    bank.deliver(&["t > a: prepare -50"]);
+    bank.deliver(&["t > a: PREPARE -$50"]);
     bank.world.advance(3_000);
-    bank.deliver(&["a > t: what was decided?", "t > a: not decided"]);
+    bank.deliver(&["a > t: INQUIRE", "t > a: STATUS undecided"]);
     assert_eq!((bank.phase("t"), bank.holds("t")), ("preparing", ["prepared", "-"]));
     let error = bank.account("a").holds.values().next().and_then(|hold| hold.last_error.clone());
     assert_eq!(error.as_deref(), Some("the coordinator has not decided"));
@@ -469,7 +469,7 @@ fn p9_what_is_over_everywhere_is_forgotten() {
     bank.run("t", "a-50 b+50");
     let forget = bank.ask("transaction/t", Request::Forget(body("{}")));
     let Reply::Transaction(TxnReply::Refused { reason }) = bank.reply(forget) else { panic!() };
-    assert_eq!(reason, "nothing is decided yet: wait, or recover it");
+    assert_eq!(reason, "no decision yet: wait, or recover the transaction");
     bank.heal(&ALL);
     let forget = bank.ask("transaction/t", Request::Forget(body("{}")));
     assert_eq!(bank.told(forget), "forgotten");
@@ -485,14 +485,14 @@ fn p9_what_is_over_everywhere_is_forgotten() {
 fn p9_copies_that_still_wait_go_with_what_is_forgotten() {
     let mut bank = Bank::new(Repaired);
     bank.run("t", "a-30 b+30");
-    bank.duplicate("t > a: prepare -30");
-    bank.deliver(&["t > a: prepare -30", "t > b: prepare +30", "a > t: yes", "b > t: yes"]);
-    bank.duplicate("t > a: commit");
-    bank.deliver(&["t > a: commit", "t > b: commit"]);
-    bank.deliver(&["a > t: commit · applied", "b > t: commit · applied"]);
+    bank.duplicate("t > a: PREPARE -$30");
+    bank.deliver(&["t > a: PREPARE -$30", "t > b: PREPARE +$30", "a > t: YES", "b > t: YES"]);
+    bank.duplicate("t > a: COMMIT");
+    bank.deliver(&["t > a: COMMIT", "t > b: COMMIT"]);
+    bank.deliver(&["a > t: ACK commit · applied", "b > t: ACK commit · applied"]);
     let forget = bank.ask("transaction/t", Request::Forget(body("{}")));
     assert_eq!(bank.told(forget), "forgotten");
-    bank.deliver(&["t > a: forget", "t > b: forget"]);
+    bank.deliver(&["t > a: FORGET", "t > b: FORGET"]);
     bank.world.advance(61_000);
     assert_eq!(bank.holds("t"), ["-", "-"], "the accounts know nothing of it any more");
     bank.world.set_delivery(DeliveryMode::Auto);
@@ -525,13 +525,13 @@ fn n7_a_prepare_that_comes_after_its_abort() {
         let mut bank = Bank::new(Published);
         bank.rule("account/a", "abort_tombstone", tombstone);
         bank.run("t", "a-50 b+50");
-        bank.duplicate("t > a: prepare -50");
-        bank.fail("t > a: prepare -50");
-        bank.deliver(&["t > b: prepare +50", "b > t: yes"]);
-        bank.deliver(&["t > a: abort", "a > t: abort · unknown"]);
-        bank.deliver(&["t > b: abort", "b > t: abort · applied"]);
+        bank.duplicate("t > a: PREPARE -$50");
+        bank.fail("t > a: PREPARE -$50");
+        bank.deliver(&["t > b: PREPARE +$50", "b > t: YES"]);
+        bank.deliver(&["t > a: ABORT", "a > t: ACK abort · unknown"]);
+        bank.deliver(&["t > b: ABORT", "b > t: ACK abort · applied"]);
         assert_eq!(bank.phase("t"), "done_abort");
-        bank.deliver(&["t > a: prepare -50"]);
+        bank.deliver(&["t > a: PREPARE -$50"]);
         assert_eq!(bank.holds("t"), holds);
         let is_left = bank.broken() == [Invariant::NothingLeftPrepared];
         assert_eq!(is_left, !tombstone, "{:?}", bank.broken());

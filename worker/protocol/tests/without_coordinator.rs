@@ -100,9 +100,9 @@ fn one_knows() -> Bank {
     let mut bank = bank();
     bank.world.set_delivery(DeliveryMode::Manual);
     run(&mut bank, THREE_PHASE);
-    bank.deliver(&["t > a: prepare -30", "t > b: prepare +30", "a > t: yes", "b > t: yes"]);
-    bank.deliver(&["t > a: all said yes"]);
-    bank.lose("t > b: all said yes");
+    bank.deliver(&["t > a: PREPARE -$30", "t > b: PREPARE +$30", "a > t: YES", "b > t: YES"]);
+    bank.deliver(&["t > a: PRECOMMIT"]);
+    bank.lose("t > b: PRECOMMIT");
     bank
 }
 
@@ -126,13 +126,13 @@ fn in_three_phases_whoever_does_not_know_asks_whoever_does() {
 fn in_three_phases_a_line_that_is_cut_splits_the_transfer() {
     let mut bank = one_knows();
     // The coordinator takes the silence of `b` for a crash, and `b` that of everybody else.
-    bank.deliver(&["a > t: noted"]);
+    bank.deliver(&["a > t: ACK precommit"]);
     bank.ring(TXN);
-    bank.deliver(&["t > a: commit", "a > t: commit · applied"]);
-    bank.lose("t > b: commit");
+    bank.deliver(&["t > a: COMMIT", "a > t: ACK commit · applied"]);
+    bank.lose("t > b: COMMIT");
     bank.ring("account/b");
-    bank.lose("b > t: what was decided?");
-    bank.lose("b > a: how far are you?");
+    bank.lose("b > t: INQUIRE");
+    bank.lose("b > a: STATE?");
     bank.ring("account/b");
     assert_eq!((bank.holds("t"), bank.balances()), (["committed", "aborted"], [70, 100, 100]));
     assert_eq!(bank.broken(), [Invariant::Agreement, Invariant::MoneyConserved]);
@@ -192,17 +192,17 @@ fn a_vote_that_comes_after_a_ballot_is_too_late() {
     let mut bank = bank();
     bank.world.set_delivery(DeliveryMode::Manual);
     run(&mut bank, PAXOS);
-    bank.deliver(&["t > a: prepare -30"]);
+    bank.deliver(&["t > a: PREPARE -$30"]);
     for acceptor in ["x", "y", "z"] {
-        bank.deliver(&[&format!("a > {acceptor}: keep a yes")]);
+        bank.deliver(&[&format!("a > {acceptor}: ACCEPT a yes")]);
     }
     bank.crash(TXN, CrashPoint::Now, true);
     ring_twice(&mut bank, "account/a");
-    bank.deliver(&["a > x: ballot 18: what do you have?", "x > a: I have a yes"]);
-    bank.deliver(&["a > y: ballot 18: what do you have?", "y > a: I have a yes"]);
+    bank.deliver(&["a > x: BALLOT 18", "x > a: PROMISE · a yes"]);
+    bank.deliver(&["a > y: BALLOT 18", "y > a: PROMISE · a yes"]);
     // Nobody has heard of `b`, so its vote is No from here on.
-    bank.deliver(&["a > x: ballot 18: keep a yes, b no", "x > a: kept a yes, b no"]);
-    bank.deliver(&["a > y: ballot 18: keep a yes, b no", "y > a: kept a yes, b no"]);
+    bank.deliver(&["a > x: ACCEPT a yes, b no · ballot 18", "x > a: ACCEPTED a yes, b no"]);
+    bank.deliver(&["a > y: ACCEPT a yes, b no · ballot 18", "y > a: ACCEPTED a yes, b no"]);
     assert_eq!(bank.holds("t"), ["aborted", "-"]);
     // Its prepare still comes, and it says yes.
     bank.world.set_delivery(DeliveryMode::Auto);

@@ -74,13 +74,13 @@ pub struct DeleteLease {
     pub version: Option<Count>,
 }
 
-/// Why something is no name of a lease, if it is not.
+/// Why something is not a lease name, if it is not.
 pub(crate) fn name_problem(name: &str) -> Option<String> {
     let is_inner =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte);
     let fits = (1..=LEASE_NAME_LENGTH_MAX).contains(&name.len()) && name.bytes().all(is_inner);
     (!fits).then(|| {
         let given: String = name.chars().take(80).collect();
-        format!("{given:?} is no name of a lease: use 1 to {LEASE_NAME_LENGTH_MAX} of a-z 0-9 - .")
+        format!("{given:?} is not a lease name: use 1 to {LEASE_NAME_LENGTH_MAX} of a-z 0-9 - .")
     })
 }

@@ -103,8 +103,8 @@ pub struct Row {
 }
 
 /// Why nobody can say what became of a write.
-const HAS_GONE_ON: &str = "The store's answer was lost when this write came first, and others have \
-     written the key since.";
+const HAS_GONE_ON: &str = "The store's response to the first attempt was lost, and the key has \
+     been written since.";
 
 /// Whether this is what the write leaves behind.
 fn is_result_of(write: &Write, row: Row) -> bool {

@@ -23,7 +23,7 @@ impl<M: Addressed> Host<M> {
         }
         let mut turn = Turn::empty();
         if self.record.down && control.needs_a_running_object() {
-            let reason = "it is down and stays down: restart it first".to_owned();
+            let reason = "the Durable Object is down: restart it first".to_owned();
             return Ok((turn, ControlReply::Refused { reason }));
         }
         turn.host_changed = true;

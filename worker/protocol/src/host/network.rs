@@ -480,7 +480,7 @@ mod tests {
         control(&mut account, Control::Crash(crash));
         let turn = account.receive(2, prepare.arrival(txn.node()));
         let [vote] = &turn.parting[..] else { panic!("{:?}", turn.parting) };
-        assert_eq!((vote.body.summary().as_str(), &vote.to), ("yes", txn.node()));
+        assert_eq!((vote.body.summary().as_str(), &vote.to), ("YES", txn.node()));
         assert_eq!(account.record().outbox, [], "nobody sends it again");
     }
 }

@@ -213,7 +213,7 @@ fn what_is_down_stays_down_until_it_is_restarted() {
         let ControlReply::Refused { reason } = lease.control(105, act) else {
             panic!("it is down")
         };
-        assert_eq!(reason, "it is down and stays down: restart it first");
+        assert_eq!(reason, "the Durable Object is down: restart it first");
         assert_eq!((lease.host.record(), lease.log.len()), (&before, n_events));
     }
     let restarted = ControlReply::Restarted { incarnation: 2 };

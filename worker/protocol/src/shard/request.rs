@@ -59,8 +59,8 @@ impl<'de> Deserialize<'de> for Op {
             (Type::Add, None, Some(amount)) => Ok(Self::Add { key, amount }),
             (Type::Put, None, _) => Err(D::Error::missing_field("value")),
             (Type::Add, _, None) => Err(D::Error::missing_field("amount")),
-            (Type::Put, ..) => Err(D::Error::custom("`amount`: a `put` has none: use `value`")),
-            (Type::Add, ..) => Err(D::Error::custom("`value`: an `add` has none: use `amount`")),
+            (Type::Put, ..) => Err(D::Error::custom("`amount`: not valid in `put`: use `value`")),
+            (Type::Add, ..) => Err(D::Error::custom("`value`: not valid in `add`: use `amount`")),
         }
     }
 }

@@ -265,7 +265,7 @@ impl Account {
             Message::Status { decision: None, is_lost, .. } => {
                 if let Some(hold) = self.record.holds.get_mut(&txn) {
                     let error = match is_lost {
-                        true => "the coordinator's log is lost: a person has to decide",
+                        true => "the coordinator's log is lost: an operator must decide",
                         false => "the coordinator has not decided",
                     };
                     hold.last_error = Some(error.to_owned());

@@ -261,7 +261,7 @@ impl TxnCoordinator {
             legs[..index].iter().any(|other| other.account == leg.account).then_some(&leg.account)
         });
         if let (true, Some(account)) = (self.rules.reject_duplicate_legs, repeated) {
-            let reason = format!("{account} has two legs: add them up");
+            let reason = format!("{account} has two legs: combine them into one");
             let outcome = "refused".to_owned();
             let kind = TraceKind::RunRefused { outcome, reason: reason.clone() };
             out.record(kind, decided!("reject_duplicate_legs"));
@@ -280,8 +280,8 @@ impl TxnCoordinator {
     /// Whoever asks again may do so under a newer grant, or without one.
     fn refuse_lease(&self, run: &Run, out: &mut Out) -> Option<TxnReply> {
         if self.record.is_lost {
-            let reason = "its log is lost, and nobody knows whether it ever ran: look at the \
-                          accounts, and end what is in doubt there by hand";
+            let reason = "the coordinator's log is lost, so the transaction may have run: check \
+                          the participants and manually resolve any that are in doubt";
             let (outcome, reason) = ("refused".to_owned(), reason.to_owned());
             let kind = TraceKind::RunRefused { outcome, reason: reason.clone() };
             out.record(kind, decided!("notice_lost_log"));
@@ -293,7 +293,7 @@ impl TxnCoordinator {
             return None;
         }
         let known = known.map_or("no lease".to_owned(), |lease| format!("lease {lease}"));
-        let difference = format!("it runs under {known} where the request has lease {given}");
+        let difference = format!("the log has {known} but the request has lease {given}");
         let outcome = "conflict".to_owned();
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));
@@ -318,7 +318,7 @@ impl TxnCoordinator {
             }
         };
         let (known, given) = (protocol(known), protocol(Some(&given)));
-        let difference = format!("it runs by {known} where the request has {given}");
+        let difference = format!("the log has {known} but the request has {given}");
         let outcome = "conflict".to_owned();
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));

@@ -338,7 +338,7 @@ impl Message {
             | Self::Abort { fence, .. }
                 if *fence > 1 =>
             {
-                format!("{words} · round {fence}")
+                format!("{words} · epoch {fence}")
             }
             _ => words,
         }
@@ -348,44 +348,51 @@ impl Message {
     pub fn summary(&self) -> String {
         match self {
             Self::Prepare { delta, under: Some(Grant { token, .. }), .. } => {
-                format!("prepare {delta:+} · token {token}")
+                format!("PREPARE {} · token {token}", signed_dollars(*delta))
             }
-            Self::Prepare { delta, .. } => format!("prepare {delta:+}"),
-            Self::Commit { .. } => "commit".to_owned(),
-            Self::Abort { .. } => "abort".to_owned(),
-            Self::Resolve { decision, .. } => format!("{decision} by hand"),
-            Self::Forget => "forget".to_owned(),
-            Self::Status { decision: Some(decision), .. } => format!("it is {decision}"),
-            Self::Status { is_lost: true, .. } => "my log is lost".to_owned(),
-            Self::Status { decision: None, .. } => "not decided".to_owned(),
-            Self::Vote { vote: Vote::Yes, .. } => "yes".to_owned(),
+            Self::Prepare { delta, .. } => format!("PREPARE {}", signed_dollars(*delta)),
+            Self::Commit { .. } => "COMMIT".to_owned(),
+            Self::Abort { .. } => "ABORT".to_owned(),
+            Self::Resolve { decision, .. } => format!("RESOLVE {decision}"),
+            Self::Forget => "FORGET".to_owned(),
+            Self::Status { decision: Some(decision), .. } => format!("STATUS {decision}"),
+            Self::Status { is_lost: true, .. } => "STATUS log lost".to_owned(),
+            Self::Status { decision: None, .. } => "STATUS undecided".to_owned(),
+            Self::Vote { vote: Vote::Yes, .. } => "YES".to_owned(),
             Self::Vote { vote: Vote::No(reason), .. } => {
-                format!("no · {}", reason.as_str().replace('_', " "))
+                format!("NO · {}", reason.as_str().replace('_', " "))
             }
-            Self::Ack { decision, answer, .. } => format!("{decision} · {}", answer.as_str()),
+            Self::Ack { decision, answer, .. } => {
+                let name = if answer.acknowledges(*decision) { "ACK" } else { "NACK" };
+                format!("{name} {decision} · {}", answer.as_str())
+            }
             Self::Resolved { decision, answer } => {
-                format!("{decision} by hand · {}", answer.as_str())
+                format!("RESOLVED {decision} · {}", answer.as_str())
             }
-            Self::Inquire { .. } => "what was decided?".to_owned(),
-            Self::Precommit { .. } => "all said yes".to_owned(),
-            Self::Precommitted { .. } => "noted".to_owned(),
-            Self::StateRequest { .. } => "how far are you?".to_owned(),
-            Self::StateReport { standing, .. } => {
-                <&str>::from(*standing).replace("unknown", "I know nothing of it")
-            }
-            Self::Ballot { ballot, .. } => format!("ballot {ballot}: what do you have?"),
+            Self::Inquire { .. } => "INQUIRE".to_owned(),
+            Self::Precommit { .. } => "PRECOMMIT".to_owned(),
+            Self::Precommitted { .. } => "ACK precommit".to_owned(),
+            Self::StateRequest { .. } => "STATE?".to_owned(),
+            Self::StateReport { standing, .. } => format!("STATE {}", <&str>::from(*standing)),
+            Self::Ballot { ballot, .. } => format!("BALLOT {ballot}"),
             Self::Promise { votes, .. } => {
                 let votes = votes.iter().map(|(name, one)| (name, &one.vote));
-                format!("I have {}", in_words(votes))
+                format!("PROMISE · {}", in_words(votes))
             }
-            Self::Outvoted { ballot, .. } => format!("no: ballot {ballot} is promised"),
-            Self::Accept { ballot: 0, votes, .. } => format!("keep {}", in_words(votes)),
+            Self::Outvoted { ballot, .. } => format!("NACK · promised ballot {ballot}"),
+            Self::Accept { ballot: 0, votes, .. } => format!("ACCEPT {}", in_words(votes)),
             Self::Accept { ballot, votes, .. } => {
-                format!("ballot {ballot}: keep {}", in_words(votes))
+                format!("ACCEPT {} · ballot {ballot}", in_words(votes))
             }
-            Self::Accepted { votes, .. } => format!("kept {}", in_words(votes)),
+            Self::Accepted { votes, .. } => format!("ACCEPTED {}", in_words(votes)),
         }
     }
+}
+
+/// Formats a balance change: `+$30`, `-$30`.
+fn signed_dollars(delta: i64) -> String {
+    let sign = if delta < 0 { '-' } else { '+' };
+    format!("{sign}${}", delta.unsigned_abs())
 }
 
 /// `alice yes, bob no`
@@ -393,7 +400,7 @@ fn in_words<'a>(votes: impl IntoIterator<Item = (&'a Name, &'a Vote)>) -> String
     let word = |vote: &Vote| if *vote == Vote::Yes { "yes" } else { "no" };
     let words: Vec<_> =
         votes.into_iter().map(|(name, vote)| format!("{name} {}", word(vote))).collect();
-    if words.is_empty() { "no vote".to_owned() } else { words.join(", ") }
+    if words.is_empty() { "none accepted".to_owned() } else { words.join(", ") }
 }
 
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]

@@ -96,7 +96,7 @@ impl Bank {
         }
     }
 
-    /// The message that waits at `from` and reads like this: `t1 > a: prepare -50`; with
+    /// The message that waits at `from` and reads like this: `t1 > a: PREPARE -$50`; with
     /// ` @2` the second that does.
     fn find(&self, line: &str) -> (NodeId, u64) {
         let (ends, summary) = line.split_once(": ").expect("ends: summary");

@@ -125,14 +125,14 @@ fn notice_lost_log_off_aborts_what_was_committed() {
         Claim::Agreement,
         "
         a caller runs it
-        arrives: prepare +10 to alice in round 1
-        arrives: prepare -10 to bob in round 1
-        arrives: yes from alice
-        arrives: yes from bob
+        arrives: PREPARE +$10 to alice in round 1
+        arrives: PREPARE -$10 to bob in round 1
+        arrives: YES from alice
+        arrives: YES from bob
         alice asks
         the coordinator loses its log
-        arrives: what was decided? from alice
-        arrives: it is abort to alice in round 1
+        arrives: INQUIRE from alice
+        arrives: STATUS abort to alice in round 1
     ",
     );
 }
@@ -175,13 +175,13 @@ fn write_once_decision_off_decides_twice() {
         "
         a caller runs it
         a caller runs it
-        arrives: prepare +10 to alice in round 1
-        arrives: prepare +10 to alice in round 2
-        arrives: prepare -10 to bob in round 1
-        fails: prepare -10 to bob in round 2
-        arrives: yes from alice
-        arrives: yes from alice
-        arrives: yes from bob
+        arrives: PREPARE +$10 to alice in round 1
+        arrives: PREPARE +$10 to alice in round 2
+        arrives: PREPARE -$10 to bob in round 1
+        fails: PREPARE -$10 to bob in round 2
+        arrives: YES from alice
+        arrives: YES from alice
+        arrives: YES from bob
     ",
     );
 }
@@ -195,12 +195,12 @@ fn alarm_records_abort_first_off_splits() {
         Claim::Agreement,
         "
         a caller runs it
-        arrives: prepare +10 to alice in round 1
-        arrives: prepare -10 to bob in round 1
-        arrives: yes from alice
+        arrives: PREPARE +$10 to alice in round 1
+        arrives: PREPARE -$10 to bob in round 1
+        arrives: YES from alice
         the alarm rings
-        arrives: abort to alice in round 2
-        arrives: yes from bob
+        arrives: ABORT to alice in round 2
+        arrives: YES from bob
     ",
     );
 }
@@ -214,10 +214,10 @@ fn alarm_with_preparing_off_is_stuck() {
         Claim::NobodyStuck,
         "
         a caller runs it
-        arrives: prepare +10 to alice in round 1
-        fails: prepare -10 to bob in round 1
+        arrives: PREPARE +$10 to alice in round 1
+        fails: PREPARE -$10 to bob in round 1
         the coordinator crashes
-        arrives: yes from alice
+        arrives: YES from alice
     ",
     );
 }
@@ -232,11 +232,11 @@ fn abort_tombstone_off_leaves_a_hold() {
         "
         a caller runs it
         the alarm rings
-        arrives: abort to alice in round 2
-        arrives: prepare +10 to alice in round 1
-        arrives: abort to bob in round 2
-        arrives: abort · unknown from alice
-        arrives: abort · unknown from bob
+        arrives: ABORT to alice in round 2
+        arrives: PREPARE +$10 to alice in round 1
+        arrives: ABORT to bob in round 2
+        arrives: ACK abort · unknown from alice
+        arrives: ACK abort · unknown from bob
     ",
     );
 }
@@ -300,10 +300,10 @@ fn published_breaks_nearly_everything() {
         Claim::NobodyStuck,
         "
         a caller runs it
-        arrives: prepare +10 to alice in round 1
-        arrives: prepare -10 to bob in round 1
-        arrives: yes from alice
-        arrives: yes from bob
+        arrives: PREPARE +$10 to alice in round 1
+        arrives: PREPARE -$10 to bob in round 1
+        arrives: YES from alice
+        arrives: YES from bob
         the coordinator crashes
     ",
     );

@@ -10,8 +10,8 @@ impl TxnCoordinator {
     pub(super) fn recover(&mut self, now_ms: u64, out: &mut Out) {
         let phase = self.record.phase;
         out.reply = Some(match phase {
-            Phase::None if self.record.is_lost => refused("its log is lost"),
-            Phase::None => refused("nothing was ever run here"),
+            Phase::None if self.record.is_lost => refused("the coordinator's log is lost"),
+            Phase::None => refused("no run of this transaction is logged"),
             Phase::DoneCommit | Phase::DoneAbort => self.outcome_or_refused(),
             Phase::Commit | Phase::Abort if self.is_for_a_person() => self.outcome_or_refused(),
             Phase::Preparing | Phase::Precommit | Phase::Commit | Phase::Abort => {
@@ -22,7 +22,7 @@ impl TxnCoordinator {
     }
 
     fn outcome_or_refused(&self) -> TxnReply {
-        self.outcome().unwrap_or_else(|| refused("nothing is decided"))
+        self.outcome().unwrap_or_else(|| refused("no decision yet"))
     }
 
     /// Passes a person's decision on to one participant. The coordinator's own decision
@@ -52,13 +52,13 @@ impl TxnCoordinator {
         let leg = self.record.legs.iter_mut().find(|leg| leg.account == account);
         let refusal = match (decision, leg) {
             (_, None) => format!("{account} has no leg here"),
-            (None, _) => "nothing is decided yet: recover it first".to_owned(),
+            (None, _) => "no decision yet: recover the transaction first".to_owned(),
             (_, Some(_)) if has_acked => format!("{account} has acknowledged the decision"),
             (_, Some(leg)) if leg.mixed => {
-                format!("{account} is there, and ended it otherwise: put that right, then forget")
+                format!("{account} applied the opposite decision: reconcile it, then call forget")
             }
             (_, Some(leg)) if !leg.is_missing => {
-                format!("{account} is there, as far as is known: recover, and see what it says")
+                format!("{account} may still be reachable: call recover and check its response")
             }
             (Some(decision), Some(leg)) => {
                 let reason = reason.as_str().to_owned();
@@ -87,7 +87,7 @@ impl TxnCoordinator {
         if answer == Answer::Applied {
             leg.by_hand = Some(decision);
         } else {
-            let error = format!("{account} answered {decision} by hand: {}", answer.as_str());
+            let error = format!("{account} responded to manual {decision}: {}", answer.as_str());
             self.record.note_error(account, error);
         }
         self.meet_by_hand(account, answer.in_force(decision), out);
@@ -121,11 +121,11 @@ impl TxnCoordinator {
         };
         if !is_over {
             let reason = match self.record.phase {
-                Phase::None => "nothing was ever run here".to_owned(),
+                Phase::None => "no run of this transaction is logged".to_owned(),
                 Phase::Preparing | Phase::Precommit => {
-                    "nothing is decided yet: wait, or recover it".to_owned()
+                    "no decision yet: wait, or recover the transaction".to_owned()
                 }
-                _ => format!("{n_pending} of its accounts have not acknowledged the decision yet"),
+                _ => format!("still waiting for an ACK from {n_pending} of the participants"),
             };
             out.record(TraceKind::ForgetRefused { reason: reason.clone() }, decided!("forget"));
             out.reply = Some(TxnReply::Refused { reason });

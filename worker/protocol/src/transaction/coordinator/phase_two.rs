@@ -214,7 +214,7 @@ impl TxnCoordinator {
 
     /// A participant that says the opposite is an incident that no retry ends (FC-10).
     fn note_refusal(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Out) {
-        let error = format!("{account} answered {decision} with {}", answer.as_str());
+        let error = format!("{account} responded to {decision} with {}", answer.as_str());
         self.record.note_error(account, error);
         if answer.contradicts(decision) {
             self.note_mixed(account, decision, out);

@@ -204,7 +204,7 @@ impl TxnRecord {
         match (missing, given.first()) {
             (None, None) => None,
             (Some(known), Some(given)) => Some(format!(
-                "it has {} {:+} where the request has {} {:+}",
+                "the log has {} {:+} but the request has {} {:+}",
                 known.account,
                 known.delta,
                 given.account,
@@ -212,7 +212,7 @@ impl TxnRecord {
             )),
             (Some(_), None) | (None, Some(_)) => {
                 let (n_known, n_given) = (self.legs.len(), legs.len());
-                Some(format!("it has {n_known} legs and the request has {n_given}"))
+                Some(format!("the log has {n_known} legs but the request has {n_given}"))
             }
         }
     }

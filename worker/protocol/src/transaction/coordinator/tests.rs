@@ -109,12 +109,12 @@ fn it_asks_decides_tells_and_is_done() {
     for rules in [published(), repaired()] {
         let mut desk = Desk::new(rules);
         desk.run();
-        assert_eq!(desk.sent(), ["a: prepare -30", "b: prepare +30"]);
+        assert_eq!(desk.sent(), ["a: PREPARE -$30", "b: PREPARE +$30"]);
         assert_eq!(desk.coordinator.next_deadline().is_some(), rules.alarm_with_preparing);
         desk.vote("a", 1, Vote::Yes);
         assert_eq!((desk.sent(), desk.told.len()), (vec![], 0));
         desk.vote("b", 1, Vote::Yes);
-        assert_eq!(desk.sent(), ["a: commit", "b: commit"]);
+        assert_eq!(desk.sent(), ["a: COMMIT", "b: COMMIT"]);
         assert_eq!(
             desk.told,
             [TxnReply::Committed { n_pending: 2, mixed: vec![], written_off: vec![] }]
@@ -182,7 +182,7 @@ fn a_crash_ends_what_waits_and_the_next_caller_goes_on() {
     desk.vote("b", 1, Vote::Yes);
     assert_eq!(desk.phase(), Phase::Preparing, "nobody waits for it");
     desk.run();
-    assert_eq!(desk.sent(), ["a: prepare -30", "b: prepare +30"], "asked again, in a new round");
+    assert_eq!(desk.sent(), ["a: PREPARE -$30", "b: PREPARE +$30"], "asked again, in a new round");
     assert_eq!((desk.coordinator.record().fence, desk.coordinator.record().attempts), (2, 2));
     desk.vote("a", 2, Vote::Yes);
     desk.vote("b", 2, Vote::Yes);
@@ -203,13 +203,13 @@ fn the_alarm_goes_on_with_longer_and_longer_pauses() {
         assert_eq!(desk.sent(), [""; 0], "an alarm that is early changes nothing");
         desk.now_ms = at_ms;
         desk.step(TxnInput::Tick);
-        assert_eq!(desk.sent(), ["a: commit", "b: commit"]);
+        assert_eq!(desk.sent(), ["a: COMMIT", "b: COMMIT"]);
     }
     assert_eq!(pauses, [2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]);
     assert_eq!(desk.coordinator.record().fence, 8, "a round for each activation");
     desk.ack("a", Decision::Commit, Answer::Applied);
     desk.step(TxnInput::Recover);
-    assert_eq!(desk.sent(), ["b: commit"], "only who has not acknowledged");
+    assert_eq!(desk.sent(), ["b: COMMIT"], "only who has not acknowledged");
 }
 
 #[test]
@@ -259,13 +259,13 @@ fn a_decision_by_hand_that_differs_is_mixed_at_once() {
         desk.run();
         if is_decided_first {
             a_cannot_pay(&mut desk);
-            assert_eq!(desk.sent().last().expect("the abort, which is held"), "b: abort");
+            assert_eq!(desk.sent().last().expect("the abort, which is held"), "b: ABORT");
         }
         resolved(&mut desk, Decision::Commit, Answer::Applied);
         if !is_decided_first {
             a_cannot_pay(&mut desk);
         }
-        assert_eq!(desk.sent().iter().filter(|sent| *sent == "b: it is abort").count(), 1);
+        assert_eq!(desk.sent().iter().filter(|sent| *sent == "b: STATUS abort").count(), 1);
         desk.run();
         assert_eq!(desk.told.last(), Some(&aborted_but_at_b));
         desk.ack("a", Decision::Abort, Answer::Applied);
@@ -316,17 +316,17 @@ fn an_inquiry_is_answered_and_decides_nothing() {
         desk.sent().pop().expect("an answer")
     };
     let mut desk = Desk::new(repaired());
-    assert_eq!(ask(&mut desk), "a: it is abort", "presumed");
+    assert_eq!(ask(&mut desk), "a: STATUS abort", "presumed");
     desk.run();
-    assert_eq!(ask(&mut desk), "a: not decided");
+    assert_eq!(ask(&mut desk), "a: STATUS undecided");
     let mut desk = Desk::committed(repaired());
-    assert_eq!(ask(&mut desk), "a: it is commit");
+    assert_eq!(ask(&mut desk), "a: STATUS commit");
     desk.ack("a", Decision::Commit, Answer::Applied);
     desk.ack("b", Decision::Commit, Answer::Applied);
-    assert_eq!(ask(&mut desk), "a: it is commit");
+    assert_eq!(ask(&mut desk), "a: STATUS commit");
     desk.step(TxnInput::Forget);
     desk.sent();
-    assert_eq!(ask(&mut desk), "a: it is abort", "whoever still asks came too late");
+    assert_eq!(ask(&mut desk), "a: STATUS abort", "whoever still asks came too late");
 }
 
 #[test]
@@ -349,9 +349,9 @@ fn what_makes_no_sense_is_refused_and_nothing_is_written() {
     let mut desk = Desk::committed(repaired());
     desk.told.clear();
     for (legs, difference) in [
-        (&[("a", -31), ("b", 31)][..], "it has a -30 where the request has a -31"),
-        (&[("b", 30), ("c", -30)], "it has a -30 where the request has c -30"),
-        (&[("a", -30), ("b", 30), ("c", 5), ("d", -5)], "it has 2 legs and the request has 4"),
+        (&[("a", -31), ("b", 31)][..], "the log has a -30 but the request has a -31"),
+        (&[("b", 30), ("c", -30)], "the log has a -30 but the request has c -30"),
+        (&[("a", -30), ("b", 30), ("c", 5), ("d", -5)], "the log has 2 legs but the request has 4"),
     ] {
         desk.step(run_of(legs));
         let difference = difference.to_owned();
@@ -416,7 +416,7 @@ fn an_account_that_is_gone_for_good_is_written_off() {
     desk.told.clear();
     desk.step(write_off("b"));
     let Some(TxnReply::Refused { reason }) = desk.told.pop() else { panic!("it may answer yet") };
-    assert!(reason.contains("is there"), "{reason}");
+    assert!(reason.contains("may still be reachable"), "{reason}");
     desk.ack("a", Decision::Commit, Answer::Applied);
     desk.ack("b", Decision::Commit, Answer::Unknown);
     assert_eq!(desk.phase(), Phase::Commit);
