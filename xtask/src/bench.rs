@@ -24,9 +24,9 @@ use serde_json::json;
 use crate::bench::load::{Measured, Target};
 use crate::bench::servers::Servers;
 use crate::build;
+use crate::build::sizes;
 use crate::progress;
 use crate::project::{Profile, Project};
-use crate::sizes;
 
 /// Closed-loop clients, each with an object of its own.
 const N_CLIENTS: usize = 8;

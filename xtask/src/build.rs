@@ -3,18 +3,21 @@
 //!
 //! Invariant: a failed build changes nothing that is being served.
 
+mod assets;
+mod bundles;
+mod fonts;
+pub(crate) mod publish;
+mod site;
+pub(crate) mod sizes;
+mod worker;
+
 use std::path::PathBuf;
 use std::thread;
 
 use anyhow::Result;
 
-use crate::page;
-use crate::prerequisites;
 use crate::project::{Profile, Project};
-use crate::publish;
-use crate::site;
-use crate::sizes;
-use crate::worker;
+use crate::setup;
 
 /// A build that is finished but not in its place.
 pub(crate) struct Prepared {
@@ -36,7 +39,7 @@ impl Prepared {
 
 /// `cargo xtask build`: sets up, builds, and says how large it is.
 pub(crate) fn build(project: &Project, profile: Profile) -> Result<()> {
-    prerequisites::ensure(project)?;
+    setup::ensure(project)?;
     prepare(project, profile)?.install(project, profile)?;
     if profile == Profile::Release {
         sizes::report(project)?;
@@ -56,7 +59,7 @@ pub(crate) fn prepare(project: &Project, profile: Profile) -> Result<Prepared> {
 /// release build optimizing each whole program keeps one core busy.
 fn compile_together(project: &Project, profile: Profile) -> Result<(worker::Built, PathBuf)> {
     thread::scope(|scope| {
-        let page = scope.spawn(|| page::compile(project, profile));
+        let page = scope.spawn(|| bundles::compile(project, profile));
         let worker = worker::compile(project, profile);
         let page = page.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic));
         Ok((worker?, page?))

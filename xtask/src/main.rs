@@ -10,39 +10,19 @@
 mod args;
 mod bench;
 mod build;
-mod cache;
-mod chromium;
-mod deploy;
+mod dev;
 mod fingerprint;
-mod fonts;
 mod install;
 mod moved;
-mod node;
-mod node_tests;
-mod package;
-mod packages;
-mod page;
-mod pages;
-mod postgres;
-mod prerequisites;
 mod process;
 mod progress;
 mod project;
-mod publish;
-mod release_branch;
+mod release;
 mod report;
-mod rust_tests;
-mod serve;
-mod site;
-mod sizes;
+mod setup;
 mod smoke;
-mod smoke_tls;
-mod stages;
-mod test_server;
+mod test;
 mod text;
-mod tools;
-mod watch;
-mod worker;
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -89,9 +69,9 @@ fn run() -> Result<()> {
         Some("dev") => {
             let watch = args.flag("--watch");
             let profile = Profile::from_release_flag(args.flag("--release"));
-            let port = args.number("--port")?.unwrap_or(serve::PORT);
+            let port = args.number("--port")?.unwrap_or(dev::server::PORT);
             args.finish()?;
-            watch::dev(&project, profile, port, watch)
+            dev::dev(&project, profile, port, watch)
         }
         Some("build") => {
             let profile = Profile::from_release_flag(args.flag("--release"));
@@ -103,16 +83,16 @@ fn run() -> Result<()> {
             let filter = args.value("--test")?;
             let profile = Profile::from_release_flag(!args.flag("--dev"));
             args.finish()?;
-            stages::test(&project, profile, only.as_deref(), filter.as_deref())
+            test::test(&project, profile, only.as_deref(), filter.as_deref())
         }
         Some("package") => {
             let branch = args.value("--branch")?;
             args.finish()?;
-            package::package(&project, branch.as_deref())
+            release::package::package(&project, branch.as_deref())
         }
-        Some("trial") => package::trial(&project, &args.rest()),
-        Some("deploy") => deploy::deploy(&project, &args.rest()),
-        Some("wrangler") => deploy::wrangler(&project, &args.rest()),
+        Some("trial") => release::package::trial(&project, &args.rest()),
+        Some("deploy") => release::deploy::deploy(&project, &args.rest()),
+        Some("wrangler") => release::deploy::wrangler(&project, &args.rest()),
         Some("smoke") => {
             let Some(url) = args.command() else {
                 bail!("smoke needs the address of a deployment, e.g. http://127.0.0.1:8787");
@@ -126,8 +106,8 @@ fn run() -> Result<()> {
                 (None, Some(file)) => smoke::Asked::Script(file),
                 (Some(_), Some(_)) => bail!("--lesson and --script are two things: use one"),
             };
-            if smoke_tls::is_needed(&url) {
-                return smoke_tls::run(&project, &url, think_s, asked);
+            if smoke::tls::is_needed(&url) {
+                return smoke::tls::run(&project, &url, think_s, asked);
             }
             smoke::run(&url, Duration::from_secs(think_s.into()), asked)
         }
@@ -137,7 +117,7 @@ fn run() -> Result<()> {
             let Some(folder) = args.command() else {
                 bail!("publish needs a folder to write to");
             };
-            publish::write(folder.as_ref())
+            build::publish::write(folder.as_ref())
         }
         Some("help" | "--help" | "-h") | None => {
             println!("{USAGE}");

@@ -14,6 +14,7 @@
 mod cost;
 mod driver;
 mod lab;
+pub(crate) mod tls;
 
 use std::collections::VecDeque;
 use std::fs;

@@ -19,7 +19,7 @@ pub(crate) use tool::{break_it, embedded, labs, not_found, progress, room, workb
 
 /// The text of one page, in HTML.
 pub(crate) struct Text {
-    /// What the program does with it: see `xtask/src/shell.js`.
+    /// What the program does with it: see `frontend/site/scripts/shell.js`.
     pub(crate) kind: Kind,
     /// Beside the logo.
     pub(crate) crumb: String,

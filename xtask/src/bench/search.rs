@@ -6,10 +6,10 @@ use anyhow::{Context as _, Result, bail};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::chromium;
 use crate::progress;
 use crate::project::{Profile, Project};
-use crate::test_server::TestServer;
+use crate::setup::chromium;
+use crate::test::server::TestServer;
 
 /// What a run of the search says of itself.
 #[derive(Clone, Copy, Debug, Deserialize)]

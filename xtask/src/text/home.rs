@@ -1,4 +1,4 @@
-//! The first page: its words are `frontend/home.html`, the list of lessons comes from the course.
+//! The first page: its words are `frontend/site/templates/home.html`, the list of lessons comes from the course.
 
 use lessons::catalogue::{Entry, Part, minutes_of_the_hour};
 

@@ -4,26 +4,29 @@
 //! stage runs even if one before it failed, so that one run shows everything;
 //! the last line is `N passed, N failed`.
 
+mod node;
+mod rust;
+pub(crate) mod server;
+
 use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Result, bail};
 
 use crate::build;
-use crate::chromium;
-use crate::deploy;
+use crate::build::sizes;
 use crate::install;
-use crate::node_tests::NodeTests;
-use crate::package;
-use crate::postgres;
-use crate::prerequisites;
 use crate::progress;
 use crate::project::{Profile, Project};
+use crate::release::deploy;
+use crate::release::package;
 use crate::report::Report;
-use crate::rust_tests;
-use crate::sizes;
+use crate::setup;
+use crate::setup::chromium;
+use crate::setup::postgres;
 use crate::smoke;
-use crate::test_server::TestServer;
+use crate::test::node::NodeTests;
+use crate::test::server::TestServer;
 
 type Run = fn(&Context<'_>) -> Result<Report>;
 
@@ -89,7 +92,7 @@ impl Context<'_> {
         if !outcome.success {
             progress::show_output(&outcome);
         }
-        Ok(rust_tests::read(&outcome.output).or_failed(label, outcome.success, &outcome.output))
+        Ok(rust::read(&outcome.output).or_failed(label, outcome.success, &outcome.output))
     }
 }
 
@@ -103,7 +106,7 @@ pub(crate) fn test(
 ) -> Result<()> {
     let started_at = Instant::now();
     let chosen = choose(only, filter.is_some())?;
-    prerequisites::ensure(project)?;
+    setup::ensure(project)?;
     let context = Context { project, profile, filter };
     let mut total = Report::default();
     let (mut recap, mut times) = (String::new(), Vec::new());
@@ -168,21 +171,21 @@ fn lint(context: &Context<'_>) -> Result<Report> {
 }
 
 fn unit(context: &Context<'_>) -> Result<Report> {
-    let mut command = rust_tests::unit(context.project)?;
+    let mut command = rust::unit(context.project)?;
     command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
     context.cargo_test("unit tests", command)
 }
 
 fn model(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("model tests", rust_tests::named(context.project, "model")?)
+    context.cargo_test("model tests", rust::named(context.project, "model")?)
 }
 
 fn golden(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("golden tests", rust_tests::named(context.project, "golden")?)
+    context.cargo_test("golden tests", rust::named(context.project, "golden")?)
 }
 
 fn gate(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("dependency gate", rust_tests::named(context.project, "dependencies")?)
+    context.cargo_test("dependency gate", rust::named(context.project, "dependencies")?)
 }
 
 fn docs(context: &Context<'_>) -> Result<Report> {

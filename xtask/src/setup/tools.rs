@@ -13,9 +13,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
-use crate::cache;
 use crate::progress;
 use crate::project::Project;
+use crate::setup::cache;
 
 pub(crate) struct Tool {
     name: &'static str,
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn pins_what_the_manifest_pins() {
-        let manifest = include_str!("../../Cargo.toml");
+        let manifest = include_str!("../../../Cargo.toml");
         for (name, tool) in [("wasm-bindgen", &WASM_BINDGEN), ("worker", &WORKER_BUILD)] {
             let line = format!("{name} = \"={}\"", tool.version);
             assert!(

@@ -7,6 +7,8 @@
 //! Changes are found by asking for the files' times twice a second: a few
 //! hundred files take a few milliseconds, and no watcher has to be trusted.
 
+pub(crate) mod server;
+
 use std::path::PathBuf;
 use std::thread::sleep;
 use std::time::{Duration, Instant, SystemTime};
@@ -15,11 +17,10 @@ use anyhow::{Result, bail};
 
 use crate::build;
 use crate::fingerprint;
-use crate::prerequisites;
 use crate::process;
 use crate::progress;
 use crate::project::{Profile, Project};
-use crate::serve;
+use crate::setup;
 
 const EVERY: Duration = Duration::from_millis(400);
 
@@ -30,12 +31,12 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
         bail!("--watch is for development builds: a release build takes minutes each time");
     }
     let started_at = Instant::now();
-    serve::check_port(port)?;
-    prerequisites::ensure(project)?;
+    server::check_port(port)?;
+    setup::ensure(project)?;
     // Before the build, so that what is edited meanwhile is built again.
     let mut seen = snapshot(project)?;
     build::prepare(project, profile)?.install(project, profile)?;
-    let mut server = serve::start(project, profile, port)?;
+    let mut server = server::start(project, profile, port)?;
     progress::line(&format!(
         "\n  serving on http://127.0.0.1:{port} after {} (Ctrl-C ends it{})\n",
         progress::seconds(started_at.elapsed()),
@@ -63,7 +64,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
             Ok(prepared) if prepared.is_new() => {
                 server.end();
                 prepared.install(project, profile)?;
-                server = serve::start(project, profile, port)?;
+                server = server::start(project, profile, port)?;
                 progress::line("  ✓ serving the new build; open pages reload");
             }
             Ok(_) => {}

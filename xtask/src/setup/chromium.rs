@@ -8,8 +8,8 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::packages;
 use crate::project::Project;
+use crate::setup::apt;
 
 const NAMES: &[&str] = &["chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
 const ELSEWHERE: &[&str] = &[
@@ -36,7 +36,7 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
              to the place of a Chromium or Chrome"
         );
     }
-    packages::install(project, "chromium", "CHROMIUM")?;
+    apt::install(project, "chromium", "CHROMIUM")?;
     find().context("apt-get installed chromium, but it is in none of the usual places")
 }
 

@@ -13,12 +13,12 @@ use std::thread;
 
 use anyhow::{Context as _, Result};
 
+use crate::build::worker;
 use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
 use crate::progress;
 use crate::project::{Profile, Project};
-use crate::tools;
-use crate::worker;
+use crate::setup::tools;
 
 const SOURCES: &[&str] = &[
     "frontend/Cargo.toml",
@@ -26,19 +26,24 @@ const SOURCES: &[&str] = &[
     "lessons",
     "worker/protocol",
     "worker/search",
-    "xtask/src/boot.js",
-    "xtask/src/boot_home.js",
-    "xtask/src/boot_player.js",
-    "xtask/src/boot_searcher.js",
-    "xtask/src/shell.js",
+    "frontend/site/scripts/boot.js",
+    "frontend/site/scripts/boot_home.js",
+    "frontend/site/scripts/boot_player.js",
+    "frontend/site/scripts/boot_searcher.js",
+    "frontend/site/scripts/shell.js",
 ];
 
 /// What is built: the name of the binary, of its files, how it starts, and where it runs.
 const PROGRAMS: [(&str, &str, &str, &str); 4] = [
-    ("home", "home", include_str!("boot_home.js"), "browser"),
-    ("frontend", "app", include_str!("boot.js"), "browser"),
-    ("searcher", "searcher", include_str!("boot_searcher.js"), "browser"),
-    ("player", "player", include_str!("boot_player.js"), "node"),
+    ("home", "home", include_str!("../../../frontend/site/scripts/boot_home.js"), "browser"),
+    ("frontend", "app", include_str!("../../../frontend/site/scripts/boot.js"), "browser"),
+    (
+        "searcher",
+        "searcher",
+        include_str!("../../../frontend/site/scripts/boot_searcher.js"),
+        "browser",
+    ),
+    ("player", "player", include_str!("../../../frontend/site/scripts/boot_player.js"), "node"),
 ];
 
 /// Compiles the page if its sources have changed; the folder with both files.
@@ -90,7 +95,7 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
         }
         let entry = bound.join("boot.js");
         fs::write(&entry, boot)?;
-        fs::write(bound.join("shell.js"), include_str!("shell.js"))?;
+        fs::write(bound.join("shell.js"), include_str!("../../../frontend/site/scripts/shell.js"))?;
         let platform = format!("--platform={platform}");
         bundle(project, profile, &label, (&entry, &platform), &output.join(format!("{name}.js")))
     };

@@ -15,7 +15,7 @@ use crate::install;
 use crate::progress;
 use crate::project::Project;
 
-const SOURCES: &[&str] = &["lessons", "worker/protocol", "xtask/src/publish.rs"];
+const SOURCES: &[&str] = &["lessons", "worker/protocol", "xtask/src/build/publish.rs"];
 
 /// Writes the files if their sources have changed; the folder they are in.
 pub(crate) fn run(project: &Project) -> Result<PathBuf> {

@@ -10,13 +10,13 @@ use anyhow::{Context as _, Result};
 use crate::build;
 use crate::progress;
 use crate::project::{Profile, Project};
-use crate::release_branch;
+use crate::release::branch;
 
 pub(crate) fn package(project: &Project, branch: Option<&str>) -> Result<()> {
     build::build(project, Profile::Release)?;
     let folder = assemble(project, Profile::Release)?;
     if let Some(branch) = branch {
-        return release_branch::commit(project, &folder, branch);
+        return branch::commit(project, &folder, branch);
     }
     let archive = pack(project, &folder)?;
     let name = archive.file_name().unwrap_or_default().to_string_lossy();

@@ -78,7 +78,7 @@ impl NodeTests<'_> {
             .args(["--test-reporter=spec", "--test-reporter-destination=stdout"])
             .arg(format!(
                 "--test-reporter={}",
-                self.project.path("xtask/src/reporter.mjs").display()
+                self.project.path("xtask/src/test/reporter.mjs").display()
             ))
             .arg(format!("--test-reporter-destination={}", lines.display()));
         if let Some(pattern) = pattern {

@@ -31,7 +31,7 @@ pub(crate) struct Sizes {
 pub(crate) fn measure(project: &Project) -> Result<Sizes> {
     let output = project
         .command("node")
-        .arg(project.path("xtask/src/sizes.mjs"))
+        .arg(project.path("xtask/src/build/sizes.mjs"))
         .arg(project.worker_build(Profile::Release))
         .arg(project.dist(Profile::Release))
         .stderr(Stdio::inherit())

@@ -12,7 +12,7 @@ use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
 use crate::progress;
 use crate::project::{Profile, Project};
-use crate::tools;
+use crate::setup::tools;
 
 const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol", "lessons"];
 

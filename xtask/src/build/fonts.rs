@@ -66,7 +66,7 @@ fn subsets(project: &Project, names: &BTreeMap<String, Option<String>>) -> Resul
     let whole = characters(project)?;
     let mut fingerprint = Fingerprint::new(concat!(file!(), " 2"))
         .inputs(project, MANIFESTS)?
-        .inputs(project, &["xtask/src/fonts.mjs"])?;
+        .inputs(project, &["xtask/src/build/fonts.mjs"])?;
     let folder = project.scratch("fonts");
     let mut fonts = Vec::new();
     for (name, cut) in names {
@@ -88,7 +88,7 @@ fn subsets(project: &Project, names: &BTreeMap<String, Option<String>>) -> Resul
     let order = json!({ "weights": WEIGHTS, "fonts": fonts });
     let mut child = project
         .command("node")
-        .arg(project.path("xtask/src/fonts.mjs"))
+        .arg(project.path("xtask/src/build/fonts.mjs"))
         .stdin(Stdio::piped())
         .spawn()
         .context("could not run node")?;
@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_character_of_the_first_page_has_one_font() {
-        let css = include_str!("../../assets/styles/12-first-fonts.css");
+        let css = include_str!("../../../assets/styles/12-first-fonts.css");
         for name in names_in(css) {
             let Some(first) = name.strip_suffix(FIRST) else { continue };
             let both = [first, &name].map(|name| range_behind(css, name).expect("a range"));

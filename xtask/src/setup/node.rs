@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::cache;
 use crate::progress;
 use crate::project::Project;
+use crate::setup::cache;
 
 /// What wrangler asks for; `engines` in package.json says the same.
 const VERSION_MIN: (u32, u32) = (22, 19);
@@ -95,6 +95,6 @@ mod tests {
     fn asks_for_what_package_json_asks_for() {
         let (major, minor) = VERSION_MIN;
         let wanted = format!("\"node\": \">={major}.{minor}.0\"");
-        assert!(include_str!("../../package.json").contains(&wanted), "{wanted}");
+        assert!(include_str!("../../../package.json").contains(&wanted), "{wanted}");
     }
 }

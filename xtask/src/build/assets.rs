@@ -18,8 +18,8 @@ use lessons::catalogue::Entry;
 use lessons::lesson::Lesson;
 use serde::de::DeserializeOwned;
 
+use crate::build::fonts;
 use crate::fingerprint;
-use crate::fonts;
 use crate::moved;
 use crate::progress;
 use crate::project::{Profile, Project};
@@ -86,7 +86,7 @@ pub(crate) fn write(
     (programs, published): (&Path, &Path),
     dist: &Path,
 ) -> Result<()> {
-    let path = project.path("frontend/index.html");
+    let path = project.path("frontend/site/templates/layout.html");
     let template =
         fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
     let whole = styles(project, profile, "app", |sheet| !sheet.starts_with(FIRST_FONTS))?;
@@ -96,7 +96,7 @@ pub(crate) fn write(
     let mut names = Names(fonts::copy(project, dist, &[&whole, &first, &template])?);
     names.write(dist, "app.css", names.put_into(&whole).as_bytes())?;
     let first = format!("<style>{}</style>", names.put_into(&first));
-    names.write(dist, "early.js", include_bytes!("early.js"))?;
+    names.write(dist, "early.js", include_bytes!("../../../frontend/site/scripts/early.js"))?;
     // The first page's script names the whole program, which it fetches later.
     for program in ["searcher", "app", "home"] {
         let wasm = format!("{program}.wasm");
@@ -115,11 +115,11 @@ pub(crate) fn write(
         }
         fs::write(dist.join(&page.file), html)?;
     }
-    let offline = include_str!("offline.js")
+    let offline = include_str!("../../../frontend/site/scripts/offline.js")
         .replace("/* files */", &serde_json::to_string(&kept_offline(dist)?)?)
         .replace("/* moved */", &serde_json::to_string(&moved::lessons())?);
     fs::write(dist.join("offline.js"), offline)?;
-    fs::write(dist.join("again.js"), include_str!("again.js"))?;
+    fs::write(dist.join("again.js"), include_str!("../../../frontend/site/scripts/again.js"))?;
     Ok(())
 }
 
@@ -154,7 +154,7 @@ fn pages(project: &Project, published: &Path) -> Result<Vec<Page>> {
         data: None,
         text,
     };
-    let first = fs::read_to_string(project.path("frontend/home.html"))?;
+    let first = fs::read_to_string(project.path("frontend/site/templates/home.html"))?;
     let first = text::home(&first, &still("index"), &course);
     let mut pages = vec![
         Page {

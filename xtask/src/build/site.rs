@@ -12,32 +12,32 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
+use crate::build::assets;
 use crate::fingerprint::{Fingerprint, Stamp};
 use crate::install;
 use crate::moved;
-use crate::pages;
 use crate::project::{Profile, Project};
 
 const SOURCES: &[&str] = &[
     "assets",
-    "frontend/index.html",
-    "frontend/home.html",
+    "frontend/site/templates/layout.html",
+    "frontend/site/templates/home.html",
     "frontend/stills",
     "lessons/src/former_names.rs",
     "worker/protocol/src",
     "package-lock.json",
-    "xtask/src/site.rs",
+    "xtask/src/build/site.rs",
     "xtask/src/moved.rs",
-    "xtask/src/pages.rs",
+    "xtask/src/build/assets.rs",
     "xtask/src/text.rs",
     "xtask/src/text",
-    "xtask/src/fonts.rs",
-    "xtask/src/fonts.mjs",
-    "xtask/src/headers.txt",
-    "xtask/src/reload.js",
-    "xtask/src/offline.js",
-    "xtask/src/again.js",
-    "xtask/src/early.js",
+    "xtask/src/build/fonts.rs",
+    "xtask/src/build/fonts.mjs",
+    "frontend/site/headers.txt",
+    "frontend/site/scripts/reload.js",
+    "frontend/site/scripts/offline.js",
+    "frontend/site/scripts/again.js",
+    "frontend/site/scripts/early.js",
 ];
 
 /// A site that is not in its place yet.
@@ -91,12 +91,15 @@ pub(crate) fn assemble(
     install::copy_below(&project.path("worker/protocol/src"), &next.join("source"), |below| {
         below.extension().is_some_and(|extension| extension == "rs")
     })?;
-    fs::write(next.join("_headers"), include_str!("headers.txt"))?;
+    fs::write(next.join("_headers"), include_str!("../../../frontend/site/headers.txt"))?;
     fs::write(next.join("_redirects"), moved::redirects())?;
     if profile == Profile::Dev {
-        fs::write(next.join("reload.js"), include_str!("reload.js"))?;
+        fs::write(
+            next.join("reload.js"),
+            include_str!("../../../frontend/site/scripts/reload.js"),
+        )?;
         fs::write(next.join("build-id.txt"), stamp.digest())?;
     }
-    pages::write(project, profile, (page, published), &next)?;
+    assets::write(project, profile, (page, published), &next)?;
     Ok(Built { stamp, next: Some(next) })
 }

@@ -4,6 +4,13 @@
 //! work begins: programs and libraries, room on the disk, a registry that does not answer.
 //! What we can install we do (Node, the wasm target, the npm packages), once.
 
+mod apt;
+mod cache;
+pub(crate) mod chromium;
+mod node;
+pub(crate) mod postgres;
+pub(crate) mod tools;
+
 use std::env;
 use std::fs;
 use std::process::Command;
@@ -11,13 +18,11 @@ use std::process::Command;
 use anyhow::{Context as _, Result, bail};
 use nix::sys::statvfs::statvfs;
 
-use crate::cache;
 use crate::fingerprint::{self, Stamp};
-use crate::node;
 use crate::progress;
 use crate::project::Project;
 use crate::report;
-use crate::tools::{WASM_BINDGEN, WORKER_BUILD};
+use crate::setup::tools::{WASM_BINDGEN, WORKER_BUILD};
 
 const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// What the first `cargo xtask test` of a clone writes, rounded up; a first `dev` writes less

@@ -10,10 +10,10 @@ use std::process::{Command, Stdio};
 use anyhow::{Context as _, Result, bail};
 
 use crate::build;
-use crate::package;
-use crate::prerequisites;
 use crate::progress;
 use crate::project::{Profile, Project};
+use crate::release::package;
+use crate::setup;
 
 pub(crate) fn deploy(project: &Project, args: &[String]) -> Result<()> {
     build::build(project, Profile::Release)?;
@@ -35,7 +35,7 @@ pub(crate) fn deploy(project: &Project, args: &[String]) -> Result<()> {
 }
 
 pub(crate) fn wrangler(project: &Project, args: &[String]) -> Result<()> {
-    prerequisites::ensure(project)?;
+    setup::ensure(project)?;
     let mut command = project.wrangler();
     let has_config = args.iter().any(|arg| arg == "-c" || arg.starts_with("--config"));
     if !has_config {

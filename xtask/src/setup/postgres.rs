@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-use crate::packages;
 use crate::project::Project;
+use crate::setup::apt;
 
 /// The folder of `initdb`; the tests start a server of their own with it.
 pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
@@ -15,7 +15,7 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
     if let Some(found) = find() {
         return Ok(found);
     }
-    packages::install(project, "postgresql", "POSTGRES_BIN")?;
+    apt::install(project, "postgresql", "POSTGRES_BIN")?;
     find().context("apt-get installed postgresql, but initdb is in none of the usual places")
 }
 
