@@ -30,7 +30,8 @@ impl Searching {
         options.set_type(WorkerType::Module);
         let worker =
             script().and_then(|script| Worker::new_with_options(&script, &options).ok()).ok_or(
-                "This browser did not start the searcher: reload the page, or use another one.",
+                "The model checker's Web Worker could not start. Reload the page, or try another \
+                 browser.",
             )?;
         let tell = on_report.clone();
         let on_message = Closure::<dyn Fn(MessageEvent)>::new({
@@ -48,9 +49,9 @@ impl Searching {
         });
         let on_error = Closure::<dyn Fn(ErrorEvent)>::new(move |event: ErrorEvent| {
             let why = event.message();
-            let why = if why.is_empty() { "it could not be loaded".to_owned() } else { why };
+            let why = if why.is_empty() { "its script failed to load".to_owned() } else { why };
             on_report(Err(format!(
-                "The searcher stopped: {why}. Search again, or reload the page."
+                "The model checker stopped: {why}. Search again, or reload the page."
             )));
         });
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

@@ -17,6 +17,7 @@ pub async fn play(script: String, variant: String) -> Result<Vec<String>, JsErro
 #[wasm_bindgen]
 pub fn judge(log: &str) -> Result<String, JsError> {
     let events: Vec<TraceEvent> = serde_json::from_str(log)?;
-    let verdict = trial::judge(&events).ok_or_else(|| JsError::new("no trial has ended here"))?;
+    let verdict =
+        trial::judge(&events).ok_or_else(|| JsError::new("the log has no finished trial"))?;
     Ok(serde_json::to_string(&verdict)?)
 }

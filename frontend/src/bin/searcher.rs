@@ -22,8 +22,9 @@ fn main() {
         let scope = scope.clone();
         move |event: MessageEvent| {
             let text = event.data().as_string().unwrap_or_default();
-            let Asked { plan, promise } = serde_json::from_str(&text)
-                .unwrap_or_else(|error| wasm_bindgen::throw_str(&format!("not a plan: {error}")));
+            let Asked { plan, promise } = serde_json::from_str(&text).unwrap_or_else(|error| {
+                wasm_bindgen::throw_str(&format!("invalid search request: {error}"))
+            });
             let promise = promise.as_deref();
             match plan {
                 Plan::Transfer(transfer) => search(&scope, transfer, promise),

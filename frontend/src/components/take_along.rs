@@ -46,7 +46,7 @@ pub(crate) fn Share(
             <Icon name="share" />
             <span>"Share"</span>
         </button>
-        <Dialog title="Take it along" open=open>
+        <Dialog title="Share and export" open=open>
             <Show when=move || open.get()>
                 <TakeAlong watch=watch title=title scene=scene />
             </Show>
@@ -80,7 +80,8 @@ pub(crate) fn TakeAlong(
         file::save(&format!("{name}.{ending}"), kind, bytes);
         said.set("");
     };
-    let no_picture = "There is nothing to draw here: turn to the picture first.";
+    let no_picture =
+        "The image could not be exported. Make sure that the diagram is visible, then try again.";
     let on_svg = Callback::new(move |()| {
         let fragment = fragment.read_untracked();
         match picture::svg(&title.get_untracked(), fragment.as_deref()) {
@@ -124,21 +125,21 @@ pub(crate) fn TakeAlong(
     };
     let has_scene = scene.is_some();
     let picture = match has_scene {
-        true => "what you see, with the lanes if they are open; the workbench opens it again",
-        false => "what you see, with the lanes if they are open",
+        true => "The diagram, and the timeline if open. Can be imported into the sandbox.",
+        false => "The diagram, and the timeline if open.",
     };
     view! {
-        <section class="take-along" aria-label="Take it along" data-testid="take-along">
+        <section class="take-along" aria-label="Share and export" data-testid="take-along">
             {scene.map(|_| view! { <Links fragment title /> })}
-            <h2>"As a file"</h2>
+            <h2>"Export"</h2>
             <ul class="files">
                 {has_scene
-                    .then(|| file("script", "Script", "what happens, to be changed and played", on_script))}
-                {file("png", "Picture, PNG", picture, on_png)}
-                {file("svg", "Picture, SVG", "the same, to be enlarged", on_svg)}
-                {file("recording", "Recording", "every event; any Fencepost plays it", on_recording)}
-                {file("transcript", "Transcript", "a sentence for each event, to read", on_transcript)}
-                {file("mermaid", "Mermaid", "a sequence diagram for Markdown", on_mermaid)}
+                    .then(|| file("script", "Script", "The scenario's commands, to edit and run.", on_script))}
+                {file("png", "PNG image", picture, on_png)}
+                {file("svg", "SVG image", "The same image as a vector graphic.", on_svg)}
+                {file("recording", "Recording", "The event log. Replays on any Fencepost deployment.", on_recording)}
+                {file("transcript", "Transcript", "One sentence per event, in plain text.", on_transcript)}
+                {file("mermaid", "Mermaid", "A sequence diagram for Markdown.", on_mermaid)}
             </ul>
             <p class="small" role="status">{said}</p>
         </section>
@@ -197,8 +198,9 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
         }
     };
     view! {
-        <h2>"In a link"</h2>
-        <p class="small soft">"All of the scene is in it, and this step. Who opens it changes nothing of yours."</p>
+        <h2>"Share a link"</h2>
+        <p class="small soft">"The link contains the whole scenario and opens at this step. Recipients get their own \
+         copy."</p>
         <Copied text=link name="link" />
         {move || {
             let length = link.read().as_ref().map_or(0, String::len);
@@ -207,8 +209,9 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
                     view! {
                         <p class="small" data-testid="long-link">
                             {format!(
-                                "This link has {length} characters, and some chats cut off after {LENGTH_SAFE}: \
-                                 send the script or the picture instead.",
+                                "This link is {length} characters long, and some chat apps \
+                                 truncate links at {LENGTH_SAFE}. Send the script or an image \
+                                 instead.",
                             )}
                         </p>
                     }
@@ -217,8 +220,8 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
         <Show when=move || !has_copy()>
             <form class="copy-address" on:submit=on_copy data-testid="copy-address">
                 <label>
-                    "Others cannot open it: this Fencepost runs on your machine. Is there a copy that they \
-                     can reach?"
+                    "This link points to localhost, so it works only on your computer. To share \
+                     it, enter the URL of a deployment that others can reach."
                     <input
                         type="text"
                         inputmode="url"
@@ -227,11 +230,12 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
                         on:input=move |event| field.set(event_target_value(&event))
                     />
                 </label>
-                <button class="button small" type="submit">"Use its address"</button>
+                <button class="button small" type="submit">"Use this URL"</button>
             </form>
         </Show>
-        <h2>"In a page"</h2>
-        <p class="small soft">"One line of HTML. Its readers step through it, and it plays in their browsers."</p>
+        <h2>"Embed"</h2>
+        <p class="small soft">"Paste this HTML into your page. Readers can step through the scenario, simulated in \
+         their browser."</p>
         <Copied text=frame name="frame" />
     }
 }
@@ -244,7 +248,9 @@ fn Copied(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
         field.select();
     };
     let shown = move || {
-        text.get().unwrap_or_else(|| "This browser cannot make links: take the script.".to_owned())
+        text.get().unwrap_or_else(|| {
+            "This browser can't create links. Export the script instead.".to_owned()
+        })
     };
     view! {
         <div class="copied-line">

@@ -177,7 +177,7 @@ fn keep_in_address(plan: &Plan, promise: Option<&str>) {
 
 #[component]
 fn Form(search: Search, replayed: RwSignal<Option<Lesson>>) -> impl IntoView {
-    set_title("Break it for me");
+    set_title("Model checker");
     let is_searching = Memo::new(move |_| matches!(search.state.get(), State::Searching(_)));
     let on_submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
@@ -205,16 +205,17 @@ fn Form(search: Search, replayed: RwSignal<Option<Lesson>>) -> impl IntoView {
         <Header />
         <main id="main" class="break-page" tabindex="-1">
             <header class="break-lead">
-                <h1 class="serif">"Break it for me"</h1>
+                <h1 class="serif">"Model checker"</h1>
                 <p class="serif">
-                    "Switch rules off and say what may go wrong. The page tries every order of \
-                     every message, shortest schedules first, until something breaks. What it \
-                     finds you can replay on real objects."
+                    "Disable safety rules and choose which faults can occur. The model checker \
+                     tries every schedule (order of messages and faults), shortest first, until \
+                     one violates an invariant. You can then replay that counterexample on real \
+                     Durable Objects."
                 </p>
-                <div class="segments" role="group" aria-label="What is searched">
+                <div class="segments" role="group" aria-label="Protocol to check">
                     {subject(search, Subject::Transfer, "Two-phase commit")}
-                    {subject(search, Subject::Lease, "A lease and its fence")}
-                    {subject(search, Subject::Silence, "A silent coordinator")}
+                    {subject(search, Subject::Lease, "Leases and fencing")}
+                    {subject(search, Subject::Silence, "3PC and Paxos Commit")}
                 </div>
             </header>
             <form class="break-form" on:submit=on_submit>
@@ -234,7 +235,7 @@ fn Form(search: Search, replayed: RwSignal<Option<Lesson>>) -> impl IntoView {
                     data-testid="search"
                     data-searching=move || is_searching.get().then_some("")
                 >
-                    {move || if is_searching.get() { "Stop the search" } else { "Search" }}
+                    {move || if is_searching.get() { "Stop search" } else { "Search" }}
                 </button>
             </form>
             <section class="break-result" aria-label="Result" aria-live="polite" node_ref=place>
@@ -263,7 +264,7 @@ fn subject(search: Search, subject: Subject, label: &'static str) -> impl IntoVi
 
 /// What is to be broken: anything, or one promise.
 fn promise_field(search: Search) -> AnyView {
-    const ANY: &str = "whatever breaks first";
+    const ANY: &str = "all invariants";
     // The promises are those of the subject, whatever the rules.
     search.subject.track();
     let promises = untrack(|| search.plan()).promises();
@@ -275,7 +276,7 @@ fn promise_field(search: Search) -> AnyView {
     let options = options.collect_view();
     view! {
         <label class="break-number break-promise">
-            <span>"Look for a schedule that breaks"</span>
+            <span>"Invariant to check"</span>
             <select
                 class="wide"
                 name="breaks"
@@ -302,48 +303,49 @@ fn result(search: Search, replayed: RwSignal<Option<Lesson>>) -> AnyView {
         State::Failed(_) => "failed",
     };
     let broken =
-        search.promise.get_untracked().map_or("anything".to_owned(), |one| format!("“{one}”"));
+        search.promise.get_untracked().map_or("an invariant".to_owned(), |one| format!("“{one}”"));
     let body = match state {
         State::Idle => view! {
             <p class="soft">
-                "Nothing has been searched yet. With every rule on, the search sees all states \
-                 within the bounds and finds nothing. Switch one off: most rules are missed within \
-                 seconds. A few are a second line of defence, and the others hold without them."
+                "Disable a rule, then select Search. That usually yields a counterexample in \
+                 seconds. A few rules are a second line of defense, so the invariants hold \
+                 without them. With the default settings, the search explores every state within \
+                 the bounds and finds no violation."
             </p>
         }
         .into_any(),
         State::Searching(progress) => searching(search, progress),
         State::Clean(progress) => view! {
-            <h2 class="serif">"Nothing breaks"</h2>
+            <h2 class="serif">"No violation found"</h2>
             <p>
-                "The search saw all " <b>{thousands(progress.n_states)}</b>
-                " states that can be reached within these bounds, in schedules of up to "
-                {progress.depth} " steps. In none of them is " {broken.clone()} " broken."
+                "The search explored all " <b>{thousands(progress.n_states)}</b>
+                " states reachable within these bounds, in schedules of up to "
+                {progress.depth} " steps. No state violates " {broken.clone()} "."
             </p>
             {belts_off(search).map(|rules| {
                 view! {
                     <p>
                         <code>{rules}</code>
-                        " is a second line of defence: it helps where participants err, storage is \
-                         lost or a person interferes, and none of that is searched here."
+                        ": a second line of defense against faulty participants, lost storage or \
+                         operator intervention. This search found no schedule that needs it."
                     </p>
                 }
             })}
             <p class="soft">
-                "That is a proof for these bounds and no others: allow more to go wrong and \
-                 search again."
+                "This proof applies only within these bounds. To check more, allow more faults \
+                 and search again."
             </p>
         }
         .into_any(),
         State::GaveUp(progress) => view! {
-            <h2 class="serif">"Nothing found so far"</h2>
+            <h2 class="serif">"Search incomplete"</h2>
             <p>
-                "The search was ended at " {thousands(progress.n_states)} " states"
+                "The search stopped at " {thousands(progress.n_states)} " states"
                 {(progress.n_states >= STATES_MAX)
-                    .then_some(", which is as many as a browser should hold")}
-                ". In no schedule of fewer than " {progress.depth} " steps is " {broken.clone()}
-                " broken; longer ones were not all tried. Allow less to go wrong, and it can see \
-                 everything."
+                    .then_some(", the limit for a search in the browser")}
+                ". No schedule of fewer than " {progress.depth} " steps violates " {broken.clone()}
+                ". Longer schedules were not all checked. Allow fewer faults so that the search \
+                 can finish."
             </p>
         }
         .into_any(),
@@ -352,7 +354,7 @@ fn result(search: Search, replayed: RwSignal<Option<Lesson>>) -> AnyView {
         }
         State::Failed(problem) => view! {
             <div class="notice inline" data-kind="red" role="alert">
-                <p><b>"The search ended."</b> " " {problem}</p>
+                <p><b>"The search failed."</b> " " {problem}</p>
             </div>
         }
         .into_any(),
@@ -378,7 +380,7 @@ fn searching(search: Search, progress: Progress) -> AnyView {
         </h2>
         <p class="break-count mono">
             <b>{thousands(progress.n_states)}</b> " states · " {progress.depth} " steps deep · "
-            {thousands(progress.n_waiting)} " still to be tried"
+            {thousands(progress.n_waiting)} " queued"
         </p>
         <i class="break-bar" aria-hidden="true"><i style:width=format!("{share:.1}%")></i></i>
         <p class="soft small">{format!("{:.1} s", search.took_ms.get() / 1_000.0)}</p>
@@ -396,7 +398,7 @@ fn speed(search: Search) -> AnyView {
     let seconds = search.took_ms.get() / 1_000.0;
     let rate = if seconds > 0.0 { n_states as f64 / seconds } else { 0.0 };
     let text = format!(
-        "{} states in {seconds:.1} s, {} a second, in this browser.",
+        "Checked {} states in {seconds:.1} s in your browser ({} per second).",
         thousands(n_states),
         thousands(rate as usize)
     );

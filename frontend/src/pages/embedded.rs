@@ -36,7 +36,8 @@ pub(crate) fn EmbeddedPage() -> impl IntoView {
 #[component]
 fn Embedded(opening: Opening) -> impl IntoView {
     let Opening { script, variant, step } = opening;
-    let title = if script.title.is_empty() { "A scene".to_owned() } else { script.title.clone() };
+    let title =
+        if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() };
     set_title(&title);
     let heading = title.clone();
     let steps: Vec<String> = script.steps_of(&variant).map(|step| step.title.clone()).collect();
@@ -90,7 +91,7 @@ fn Embedded(opening: Opening) -> impl IntoView {
                     <Icon name="next" />
                 </button>
                 <p data-testid="step">{place}</p>
-                <a href=workbench target="_blank" rel="noopener">"Try it yourself"</a>
+                <a href=workbench target="_blank" rel="noopener">"Open in the sandbox"</a>
             </footer>
             <LiveSentence playback=session.playback cursor=session.cursor />
         </main>

@@ -48,7 +48,7 @@ const PACE: f64 = 0.25;
 /// `/labs`
 #[component]
 pub(crate) fn LabsPage() -> impl IntoView {
-    set_title("Your own program");
+    set_title("Connect your client");
     let problem = RwSignal::new(None::<String>);
     let busy = RwSignal::new(false);
     let recorded = RwSignal::new(None::<Recording>);
@@ -68,12 +68,13 @@ pub(crate) fn LabsPage() -> impl IntoView {
         view! {
             <Header />
             <main id="main" class="lone" tabindex="-1">
-                <p class="eyebrow">"Your own program"</p>
-                <h1 class="serif">"Let it hold a lease, and break things around it"</h1>
+                <p class="eyebrow">"Connect your client"</p>
+                <h1 class="serif">"Run your own code against a lab, then inject faults"</h1>
                 <p class="serif">
-                    "A lab has leases, fenced storage, shards and accounts behind plain HTTP. Its page \
-                     draws what your program does, says where it went wrong, and gives you commands to \
-                     start with. An elector for Kubernetes takes it for a cluster."
+                    "A lab is an isolated set of Durable Objects with an HTTP API: leases, fenced \
+                     resources, shards and accounts. Its page gives you quickstart commands, \
+                     diagrams your client's requests and points out mistakes. It also works with \
+                     Kubernetes leader election clients."
                 </p>
                 <button
                     class="button primary large"
@@ -82,18 +83,19 @@ pub(crate) fn LabsPage() -> impl IntoView {
                     aria-disabled=move || busy.get().to_string()
                     on:click=make
                 >
-                    {move || if busy.get() { "Making it…" } else { "Make a lab" }}
+                    {move || if busy.get() { "Creating…" } else { "Create a lab" }}
                 </button>
                 {move || {
                     problem.get().map(|text| view! { <p role="alert">{text}</p> })
                 }}
                 <p>
-                    "You have written it already? Put it " <a href="/trial">"on trial"</a>
-                    ": one command runs it while answers get lost and other machines take over."
+                    "Already have a client? " <a href="/trial">"Test your lock client"</a>
+                    " with one command that drops responses and lets other nodes take over the \
+                     lease."
                 </p>
                 <p class="soft">
-                    "It needs no account, and deletes itself after a day without use. Every call, with an \
-                     example, is in the " <a href="/api/openapi.json">"description of the API"</a> "."
+                    "No sign-up is needed. A lab is deleted after a day without use. For an \
+                     example of every request, see the " <a href="/api/openapi.json">"OpenAPI description"</a> "."
                 </p>
                 <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
                 <today::UsedToday />
@@ -108,7 +110,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
 
 #[component]
 pub(super) fn RecordingPage(recording: Recording) -> impl IntoView {
-    set_title("A recording");
+    set_title("Recording");
     let watch = Watch::new(Playback::new(PRESET));
     watch.pace.set(PACE);
     watch.show_recording(recording.events);
@@ -121,13 +123,13 @@ const VIEW_LENGTH: usize = 64;
 
 /// What stands beside the picture.
 const PARTS: [Tab; 4] = [
-    ("verdicts", "What happened"),
-    ("round", "The round"),
-    ("elector", "An elector"),
-    ("faults", "Break it"),
+    ("verdicts", "Results"),
+    ("round", "Quickstart"),
+    ("elector", "Kubernetes"),
+    ("faults", "Inject faults"),
 ];
 /// What stands at its right.
-const PANES: [Tab; 3] = [("lanes", "Lanes"), ("tables", "Tables"), ("transcript", "Transcript")];
+const PANES: [Tab; 3] = [("lanes", "Timeline"), ("tables", "Tables"), ("transcript", "Transcript")];
 
 /// `/labs/{lab}`
 #[component]
@@ -187,13 +189,13 @@ fn Shown(
         move || scene.with(|scene| scene.clients.len() + scene.objects.len()).clamp(2, LANES_SHOWN);
     let crumb = view! {
         <p class="crumb">
-            <a href="/labs">"Your own program"</a>
+            <a href="/labs">"Connect your client"</a>
             <span aria-hidden="true">"/"</span>
             <b class="mono">
                 {match (&own_lab, &lab) {
                     (Some(lab), _) => lab.clone(),
-                    (None, Some(_)) => "somebody's lab".to_owned(),
-                    (None, None) => "a recording".to_owned(),
+                    (None, Some(_)) => "read-only view".to_owned(),
+                    (None, None) => "recording".to_owned(),
                 }}
             </b>
         </p>
@@ -204,7 +206,7 @@ fn Shown(
         <div class="lesson-page lab-page">
             <Header crumb=crumb>
                 {is_live.then(|| view! { <Badge watch=watch /> })}
-                <Share watch=watch title=Signal::stored("What a program did".to_owned()) />
+                <Share watch=watch title=Signal::stored("Client activity".to_owned()) />
             </Header>
             <main
                 id="main"
@@ -213,19 +215,20 @@ fn Shown(
                 style=move || format!("--n-lanes:{}", n_lanes())
                 tabindex="-1"
             >
-                <section class="prose" aria-label="Your program" tabindex="0">
+                <section class="prose" aria-label="Your client" tabindex="0">
                     {match own_lab {
                         Some(lab) => own_panels((watch, mistakes), lab, part, view_name).into_any(),
                         None => view! {
                             <verdicts::Verdicts watch=watch mistakes=mistakes looks_on=true title=title.clone() />
                             {is_live.then(|| view! {
-                                <p class="soft">"You look on. Whoever has made this lab acts in it."</p>
+                                <p class="soft">"This view is read-only. Sending requests or injecting faults \
+                                 requires the lab's own URL."</p>
                             })}
                         }
                         .into_any(),
                     }}
                 </section>
-                <section class="figure" id="stage" aria-label="Stage">
+                <section class="figure" id="stage" aria-label="Diagram">
                     <Stage scene=stage now_ms=stage_clock(watch, stage) hold=hold draw_object=kinds::draw />
                     <InvariantStrip playback=watch.playback cursor=watch.cursor on_seek=seek />
                 </section>
@@ -268,14 +271,14 @@ fn own_panels(
         (!name.is_empty()).then(|| {
             view! {
                 <p class="soft">
-                    "Others can look on, and not act, at "
-                    <a href=format!("/labs/{name}") data-testid="view">"this address"</a> "."
+                    "To let others watch, share the "
+                    <a href=format!("/labs/{name}") data-testid="view">"read-only link"</a> "."
                 </p>
             }
         })
     };
     view! {
-        <Tabs label="Your program" tabs=&PARTS selected=part />
+        <Tabs label="Your client" tabs=&PARTS selected=part />
         <div role="tabpanel" id="panel-verdicts" aria-labelledby="tab-verdicts" hidden=hidden("verdicts")>
             <verdicts::Verdicts watch=watch mistakes=mistakes looks_on=false />
             {others}
@@ -345,11 +348,11 @@ fn Scrubber(watch: Watch) -> impl IntoView {
     };
     view! {
         <footer class="transport lab-transport" aria-label="Playback">
-            <button class="icon-button" type="button" aria-label="One event back"
+            <button class="icon-button" type="button" aria-label="Previous event"
                 on:click=move |_| watch.jump(watch.cursor.get_untracked().saturating_sub(1))>
                 <Icon name="back" />
             </button>
-            <button class="icon-button" type="button" aria-label="One event on"
+            <button class="icon-button" type="button" aria-label="Next event"
                 on:click=move |_| watch.jump(watch.cursor.get_untracked() + 1)>
                 <Icon name="next" />
             </button>
@@ -363,7 +366,7 @@ fn Scrubber(watch: Watch) -> impl IntoView {
             />
             <span class="mono">{move || format!("{} of {}", watch.cursor.get(), n_events())}</span>
             <button class="button" type="button" data-testid="newest" on:click=move |_| watch.follow()>
-                "Now"
+                "Latest"
             </button>
         </footer>
     }

@@ -47,7 +47,8 @@ use opening::Opening;
 use turn::TURN;
 
 /// What stands beside the picture.
-const PARTS: [Tab; 3] = [("scene", "Scene"), ("script", "Script"), ("along", "Take along")];
+const PARTS: [Tab; 3] =
+    [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
 
 /// How high the page is, in pixels, when there is room for the lanes below the picture.
 const ROOM_FOR_LANES: f64 = 860.0;
@@ -55,7 +56,7 @@ const ROOM_FOR_LANES: f64 = 860.0;
 /// `/lab`
 #[component]
 pub(crate) fn WorkbenchPage() -> impl IntoView {
-    set_title("The workbench");
+    set_title("Sandbox");
     // Somebody has put another link into the address.
     let handle = window_event_listener(leptos::ev::hashchange, |_| {
         let location = window().location();
@@ -80,7 +81,7 @@ fn nothing_yet() -> AnyView {
     view! {
         <Header />
         <main id="main" class="lone" aria-busy="true" tabindex="-1">
-            <p class="soft">"Opening the scene…"</p>
+            <p class="soft">"Loading the scenario…"</p>
         </main>
     }
     .into_any()
@@ -90,12 +91,12 @@ fn unreadable(problem: String) -> AnyView {
     view! {
         <Header />
         <main id="main" class="lone" tabindex="-1">
-            <p class="eyebrow">"The workbench"</p>
-            <h1 class="serif">"This scene cannot be opened"</h1>
+            <p class="eyebrow">"Sandbox"</p>
+            <h1 class="serif">"This scenario can't be opened"</h1>
             <p class="serif" role="alert" data-testid="unreadable">{problem}</p>
             // A link to the same page would only change what stands behind the `#`.
             <button class="button primary large" type="button" on:click=|_| super::go_to("/lab?")>
-                "Begin with a scene of your own"
+                "Start a new scenario"
             </button>
         </main>
     }
@@ -247,13 +248,13 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
     let titles = Memo::new(move |_| {
         let (script, variant) = (script.read(), session.variant.get());
         let steps = script.steps_of(&variant).map(|step| step.title.clone());
-        steps.chain(["Take it along".to_owned()]).collect::<Vec<_>>()
+        steps.chain(["Share and export".to_owned()]).collect::<Vec<_>>()
     });
     let title = Signal::derive(move || title_of(&script.read()));
     // For more lanes than this the picture above them does not get smaller.
     let n_lanes = move || scene.with(|scene| scene.clients.len() + scene.objects.len()).clamp(2, 5);
     let hidden = move |id: &'static str| part.get() != id;
-    let crumb = view! { <p class="crumb"><b>"Workbench"</b></p> }.into_any();
+    let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
     view! {
         <div class="lesson-page lab-page workbench">
             <Header crumb=crumb>
@@ -267,9 +268,9 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
                 style=move || format!("--n-lanes:{}", n_lanes())
                 tabindex="-1"
             >
-                <section class="prose" aria-label="The scene" tabindex="0" on:click=move |event| if narrow.get_untracked() { to_part(&event) }>
+                <section class="prose" aria-label="Scenario" tabindex="0" on:click=move |event| if narrow.get_untracked() { to_part(&event) }>
                     <h1 class="serif" data-testid="scene-title">{title}</h1>
-                    <Tabs label="The scene" tabs=&PARTS selected=part />
+                    <Tabs label="Scenario" tabs=&PARTS selected=part />
                     <div role="tabpanel" id="panel-scene" aria-labelledby="tab-scene" hidden=move || hidden("scene")>
                         <Build bench=bench newest=newest on_file=on_file />
                     </div>
@@ -308,7 +309,7 @@ fn ids(script: &Script) -> Vec<String> {
 }
 
 fn title_of(script: &Script) -> String {
-    if script.title.is_empty() { "A scene".to_owned() } else { script.title.clone() }
+    if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
 }
 
 /// So that a reload, and a copy of the address, has the scene.

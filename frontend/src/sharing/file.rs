@@ -57,15 +57,17 @@ pub(crate) fn name_of(title: &str) -> String {
         title.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' });
     let name: String = letters.take(60).collect();
     let words: Vec<_> = name.split('-').filter(|word| !word.is_empty()).collect();
-    if words.is_empty() { "scene".to_owned() } else { words.join("-") }
+    if words.is_empty() { "scenario".to_owned() } else { words.join("-") }
 }
 
 /// Reads what somebody has chosen or dropped. The error says what it is, and what to do.
 pub(crate) async fn open(file: File) -> Result<Opened, String> {
     if file.size() > SIZE_MAX {
-        return Err("This file is larger than anything that is saved here.".to_owned());
+        return Err(
+            "This file exceeds the 64 MB limit. Choose a file exported from Fencepost.".to_owned()
+        );
     }
-    let unreadable = |_| "The file could not be read.".to_owned();
+    let unreadable = |_| "The file could not be read. Try choosing it again.".to_owned();
     let buffer = JsFuture::from(file.array_buffer()).await.map_err(unreadable)?;
     read(&Uint8Array::new(&buffer).to_vec())
 }
@@ -76,7 +78,7 @@ fn read(bytes: &[u8]) -> Result<Opened, String> {
     }
     let text = script::decode(bytes).map_err(|problem| {
         format!(
-            "{problem} The workbench opens scripts, recordings, and the pictures that it saves."
+            "{problem} The sandbox opens scripts, recordings and images exported from Fencepost."
         )
     })?;
     if text.trim_start().starts_with('{') {
@@ -86,8 +88,8 @@ fn read(bytes: &[u8]) -> Result<Opened, String> {
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
     if !text.lines().any(has_clients) {
         return Err(
-            "This is no script: one begins with its clients, as in `clients A B`. The workbench \
-                    opens scripts, recordings, and the pictures that it saves."
+            "This file is not a script: it has no `clients` line, such as `clients A B`. The \
+             sandbox opens scripts, recordings and images exported from Fencepost."
                 .to_owned(),
         );
     }
@@ -107,10 +109,10 @@ mod tests {
             read(b"{\"recording\":1,\"events\":[]}")
                 .is_err_and(|why| why.contains("events are missing"))
         );
-        assert!(read(b"The fence\n\n 0.000 s").is_err_and(|why| why.contains("no script")));
+        assert!(read(b"The fence\n\n 0.000 s").is_err_and(|why| why.contains("not a script")));
         assert!(read(b"GIF89a\0\0").is_err_and(|why| why.contains("opens scripts")));
-        assert!(read(b"<svg xmlns='x'></svg>").is_err_and(|why| why.contains("no scene")));
+        assert!(read(b"<svg xmlns='x'></svg>").is_err_and(|why| why.contains("no scenario")));
         assert_eq!(name_of("Two at once, \"late\""), "two-at-once-late");
-        assert_eq!(name_of("…"), "scene");
+        assert_eq!(name_of("…"), "scenario");
     }
 }

@@ -48,11 +48,12 @@ pub(crate) async fn read(fragment: &str) -> Result<Asked, String> {
         });
     };
     let text = unpack(&letters).await.ok_or(
-        "This link was damaged on its way, or this browser is too old to open it. Ask for the scene \
-         as a file.",
+        "This link is damaged, or this browser is too old to decompress it. Ask the sender to \
+         export the scenario as a file.",
     )?;
     if text.len() > SCRIPT_MAX {
-        return Err("The script in this link is too long to be played.".to_owned());
+        return Err("The script in this link is too long. Ask the sender to export it as a file."
+            .to_owned());
     }
     Ok(Asked::Scene { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
 }
@@ -87,15 +88,16 @@ impl Parts {
                 name if NAMES.iter().any(|known| known.starts_with(name)) => {}
                 _ => {
                     return Err(
-                        "This link is of a later release: open it at a newer copy, or ask \
-                                for the scene as a file."
+                        "This link has an unknown parameter and may be from a later release. Open \
+                         it on a newer deployment, or ask the sender to export the scenario as a \
+                         file."
                             .to_owned(),
                     );
                 }
             }
         }
         if parts.letters.is_none() && parts.lesson.is_none() {
-            return Err(cut_off("none of the scene came"));
+            return Err(cut_off("the scenario is missing"));
         }
         Ok(parts)
     }
@@ -104,22 +106,26 @@ impl Parts {
 /// The letters that are to be there. What a chat takes for part of the link is left out.
 fn whole(value: &str) -> Result<String, String> {
     let (length, letters) =
-        value.split_once('.').ok_or_else(|| cut_off("none of the scene came"))?;
-    let length: usize =
-        length.parse().map_err(|_| "This link was damaged on its way.".to_owned())?;
+        value.split_once('.').ok_or_else(|| cut_off("the scenario is missing"))?;
+    let length: usize = length
+        .parse()
+        .map_err(|_| "This link is damaged. Ask the sender for a new one.".to_owned())?;
     if length > LETTERS_MAX {
-        return Err("The script in this link is too long to be played.".to_owned());
+        return Err("The script in this link is too long. Ask the sender to export it as a file."
+            .to_owned());
     }
     match letters.get(..length) {
         Some(letters) => Ok(letters.to_owned()),
-        None => Err(cut_off(&format!("{} of {length} letters came", letters.len()))),
+        None => {
+            Err(cut_off(&format!("it has {} of the scenario's {length} characters", letters.len())))
+        }
     }
 }
 
 fn cut_off(how_much: &str) -> String {
     format!(
-        "This link was cut off on its way: {how_much}. Copy the whole of it, or ask for the scene as \
-         a file."
+        "This link is truncated: {how_much}. Copy the whole link, or ask the sender to export the \
+         scenario as a file."
     )
 }
 
@@ -136,7 +142,7 @@ mod tests {
         assert_eq!(Parts::read(&format!("{link}).")), Ok(parts), "a chat added to it");
         for length in 2..link.len() {
             let why = Parts::read(&link[..length]).expect_err(&link[..length]);
-            assert!(why.contains("cut off"), "{}: {why}", &link[..length]);
+            assert!(why.contains("truncated"), "{}: {why}", &link[..length]);
         }
         let says = |fragment: &str, what: &str| {
             let why = Parts::read(fragment).expect_err(fragment);

@@ -39,8 +39,7 @@ pub(crate) fn diagram<'a>(events: impl Iterator<Item = &'a TraceEvent>) -> Strin
     }
     if let Some(n_left_out) = lines.len().checked_sub(LINES_MAX).filter(|n| *n > 0) {
         let last = nodes.len() - 1;
-        let _ =
-            writeln!(diagram, "  Note over n0,n{last}: {n_left_out} more lines are left out here");
+        let _ = writeln!(diagram, "  Note over n0,n{last}: {n_left_out} more lines omitted");
     }
     diagram
 }
@@ -52,11 +51,11 @@ fn line(event: &TraceEvent, has_begun: bool) -> Option<Drawn<'_>> {
     let node = &event.node;
     Some(match &event.kind {
         TraceKind::RequestSent { to, summary, .. } => (node, "->>", Some(to), summary.clone()),
-        TraceKind::RequestDropped { to } => (node, "-x", Some(to), "lost on its way".to_owned()),
+        TraceKind::RequestDropped { to } => (node, "-x", Some(to), "dropped".to_owned()),
         TraceKind::ReplyReceived { from, summary, .. } => {
             (from, "-->>", Some(node), summary.clone())
         }
-        TraceKind::ReplyDropped { from } => (from, "--x", Some(node), "lost on its way".to_owned()),
+        TraceKind::ReplyDropped { from } => (from, "--x", Some(node), "dropped".to_owned()),
         TraceKind::ReplyFailed { from, reason } => (from, "--x", Some(node), reason.clone()),
         TraceKind::MessageDelivered { from, operation } => {
             (from, "->>", Some(node), operation.clone())
@@ -64,10 +63,10 @@ fn line(event: &TraceEvent, has_begun: bool) -> Option<Drawn<'_>> {
         TraceKind::MessageFailed { to, reason } => (node, "-x", Some(to), reason.clone()),
         TraceKind::ClientPaused => (node, "", None, "pauses".to_owned()),
         TraceKind::ClientResumed { paused_ms } => {
-            (node, "", None, format!("wakes after {}", span(*paused_ms)))
+            (node, "", None, format!("resumes after {}", span(*paused_ms)))
         }
         TraceKind::Crashed { .. } => (node, "", None, "crashes".to_owned()),
-        TraceKind::Restarted { .. } => (node, "", None, "runs again".to_owned()),
+        TraceKind::Restarted { .. } => (node, "", None, "restarts".to_owned()),
         TraceKind::RulesChanged { rules, changed: Some(changed) } if has_begun => {
             (node, "", None, new_rules(rules, Some(changed)))
         }
@@ -97,6 +96,6 @@ mod tests {
         assert!(drawn.contains("\n  Note over n3: pauses\n"), "{drawn}");
         let all: Vec<_> = (0..9).flat_map(|_| log.events().cloned()).collect();
         let drawn = diagram(all.iter());
-        assert!(drawn.lines().count() < LINES_MAX + 9 && drawn.contains("more lines are left out"));
+        assert!(drawn.lines().count() < LINES_MAX + 9 && drawn.contains("more lines omitted"));
     }
 }

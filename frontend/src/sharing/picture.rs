@@ -295,8 +295,8 @@ pub(super) fn scene_in(file: &[u8]) -> Option<Result<String, String>> {
         inside.map(|(fragment, _)| fragment.replace("&amp;", "&"))
     };
     Some(found.ok_or_else(|| {
-        "There is no scene in this picture. Only those that were saved here have one, and many chats \
-         take it out: ask for the file itself, or for the link."
+        "This image contains no scenario. Only images exported from Fencepost include one, and \
+         many chat apps strip it. Ask the sender for the original file or a link."
             .to_owned()
     }))
 }
@@ -312,7 +312,7 @@ mod tests {
         let mut png = PNG.to_vec();
         png.extend([0; PNG_HEAD - 8]);
         assert!(
-            scene_in(&png).is_some_and(|found| found.is_err_and(|why| why.contains("no scene")))
+            scene_in(&png).is_some_and(|found| found.is_err_and(|why| why.contains("no scenario")))
         );
         png.extend(text_chunk("step=1&deflate=2.ab"));
         png.extend(b"\0\0\0\0IEND");

@@ -28,17 +28,19 @@ struct File {
 /// What a file has recorded, or what is wrong with it.
 pub(crate) fn read(text: &str) -> Result<Recording, String> {
     let file: File = serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
-        "This is no recording, or a part of one. Save it once more; that of a trial is the .json \
-         beside its report."
+        "This file is not a recording, or it is incomplete. Export it again. For a lock client \
+         test, choose the .json file next to the report."
             .to_owned()
     })?;
     if file.recording > FORMAT {
-        return Err("This recording is of a later release: open it at a newer copy.".to_owned());
+        return Err(
+            "This recording is from a later release. Open it on a newer deployment.".to_owned()
+        );
     }
     let events: Result<Vec<TraceEvent>, _> = serde_json::from_value(file.events);
     let mut events = events.map_err(|error| format!("This recording is damaged: {error}."))?;
     if events.is_empty() || !events.iter().zip(1..).all(|(event, seq)| event.seq == seq) {
-        return Err("This recording has gaps: events are missing.".to_owned());
+        return Err("This recording is incomplete: events are missing. Export it again.".to_owned());
     }
     let mut records = Records::default();
     events.iter_mut().for_each(|event| records.read(event));
@@ -74,9 +76,9 @@ mod tests {
             let why = read(text).expect_err(text);
             assert!(why.contains(what), "{why}");
         };
-        says("", "no recording");
-        says(r#"{"title":"else"}"#, "no recording");
-        says(&file(2, EVENT), "a newer copy");
+        says("", "not a recording");
+        says(r#"{"title":"else"}"#, "not a recording");
+        says(&file(2, EVENT), "a newer deployment");
         says(&file(1, "{}"), "damaged");
         says(&file(1, ""), "events are missing");
         says(&file(1, &EVENT.replace(r#""seq":1,"at"#, r#""seq":2,"at"#)), "events are missing");

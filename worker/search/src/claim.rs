@@ -85,18 +85,18 @@ impl Claim {
             Self::Agreement => "agreement",
             Self::Validity => "validity",
             Self::Stability => "stability",
-            Self::NobodyStuck => "nobody is stuck",
-            Self::NothingLeft => "nothing held after the end",
-            Self::SameTold => "same outcome told",
-            Self::ToldWhatIsDecided => "told what is decided",
+            Self::NobodyStuck => "termination",
+            Self::NothingLeft => "no orphaned reservations",
+            Self::SameTold => "consistent responses",
+            Self::ToldWhatIsDecided => "response matches the decision",
             Self::NoOverdraft => "no overdraft",
             Self::MoneyConserved => "money conserved",
-            Self::ToldOfItsOwnLegs => "told of its own legs",
+            Self::ToldOfItsOwnLegs => "result matches the request",
             Self::Commits => "commits",
             Self::Aborts => "aborts",
             Self::LateVote => "a late vote",
             Self::InDoubt => "in doubt without a coordinator",
-            Self::TwoTold => "two are told",
+            Self::TwoTold => "two clients get a response",
         }
     }
 
@@ -104,29 +104,37 @@ impl Claim {
     pub const fn meaning(self) -> &'static str {
         match self {
             Self::Agreement => {
-                "One account has committed what another account, or the coordinator, has aborted."
+                "One participant committed a transaction that another participant or the \
+                 coordinator aborted."
             }
-            Self::Validity => "It was committed although not every account holds its leg.",
-            Self::Stability => "A decision that had been made was made again, the other way.",
+            Self::Validity => {
+                "The transaction committed even though not every participant had prepared its part."
+            }
+            Self::Stability => "A decision was made and then reversed.",
             Self::NobodyStuck => {
-                "An account is in doubt, no message is on its way and no alarm is set: nobody \
-                 will ever tell it."
+                "A participant is blocked forever: it is in doubt, no message is in flight and no \
+                 alarm is set."
             }
-            Self::NothingLeft => "It is over, and an account still holds money for it.",
-            Self::SameTold => "Two callers of the same transaction were told different outcomes.",
-            Self::ToldWhatIsDecided => "A caller was told an outcome that is not what was decided.",
-            Self::NoOverdraft => "An account has less than nothing in it.",
+            Self::NothingLeft => {
+                "The transaction has finished, but a participant still holds a reservation for it."
+            }
+            Self::SameTold => "Two clients received different outcomes for the same transaction.",
+            Self::ToldWhatIsDecided => {
+                "A client received an outcome that doesn't match the decision."
+            }
+            Self::NoOverdraft => "An account has a negative balance.",
             Self::MoneyConserved => {
-                "It is decided, everybody has been told, and there is more or less money than before."
+                "Every participant has learned the outcome, but the total balance has changed."
             }
             Self::ToldOfItsOwnLegs => {
-                "A caller was told that it committed, and what was committed is not what it asked for."
+                "A client was told that its transfer committed, but the committed transfer \
+                 differs from its request."
             }
-            Self::Commits => "It committed everywhere.",
-            Self::Aborts => "It aborted.",
-            Self::LateVote => "A vote came when nobody waited for it.",
-            Self::InDoubt => "An account is in doubt after the coordinator has crashed.",
-            Self::TwoTold => "Two callers were answered.",
+            Self::Commits => "Every participant committed.",
+            Self::Aborts => "The transaction aborted.",
+            Self::LateVote => "A vote arrived after the coordinator stopped waiting for it.",
+            Self::InDoubt => "A participant is in doubt after the coordinator crashed.",
+            Self::TwoTold => "Two clients received a response.",
         }
     }
 

@@ -16,6 +16,7 @@ pub mod claim;
 pub mod explorer;
 pub mod lease;
 mod machine;
+pub mod names;
 mod part;
 pub mod replay;
 pub mod report;

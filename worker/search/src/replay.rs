@@ -19,14 +19,17 @@ impl core::fmt::Display for Unplayable {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str(match self {
             Self::BetweenTwoWrites => {
-                "In this schedule something happens between two writes of one step. Real objects \
-                 leave no room for it: today's runtime stores both together, unless something outside \
-                 the object is awaited in between."
+                "This schedule can't be replayed, because it has an event between two writes of \
+                 one step. The current Durable Objects runtime commits both writes together, \
+                 unless the object awaits external I/O between them."
             }
             Self::OneName => {
-                "It is about two processes of one name, which the clients of a lesson are not."
+                "This schedule can't be replayed: it needs two processes with the same holder \
+                 name, and scripted clients have distinct names."
             }
-            Self::TooManyCallers => "It has more callers than the page has names for.",
+            Self::TooManyCallers => {
+                "This schedule can't be replayed: it needs more clients than a replay supports."
+            }
         })
     }
 }

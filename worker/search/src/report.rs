@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
 use crate::lease::contest::Contest;
+use crate::names::stable_name;
 use crate::replay::{Replay, Unplayable, capitalized};
 use crate::silence::{self, Silence};
 use crate::transfer::{self, Transfer};
@@ -51,7 +52,9 @@ impl Plan {
 /// A search that has not begun; for one promise, if these are the words of one.
 pub fn explorer<W: World>(world: W, promise: Option<&str>) -> Explorer<W> {
     let explorer = Explorer::new(world);
-    match always::<W::Claim>().find(|claim| Some(claim.words()) == promise) {
+    match always::<W::Claim>()
+        .find(|claim| Some(stable_name(claim.words())) == promise.map(stable_name))
+    {
         Some(claim) => explorer.that_breaks(claim),
         None => explorer,
     }

@@ -141,7 +141,7 @@ pub(crate) fn txn(index: u8) -> Name {
 
 /// ` of u`; nothing for the first transaction, which needs no name while it is alone.
 fn of(index: u8) -> &'static str {
-    if index == 0 { "" } else { " of u" }
+    if index == 0 { "" } else { " for transaction u" }
 }
 
 impl fmt::Display for Wire {
@@ -149,7 +149,7 @@ impl fmt::Display for Wire {
         match self {
             Self::To(txn, account, message) => {
                 let (of, fence) = (of(*txn), fence(message));
-                write!(f, "{message}{of} to {} in round {fence}", name(*account))
+                write!(f, "{message}{of} to {} in epoch {fence}", name(*account))
             }
             Self::From(txn, account, message) => {
                 write!(f, "{message}{} from {}", of(*txn), name(*account))
@@ -171,17 +171,21 @@ fn fence(message: &Message) -> u64 {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Run(Ask::Usual) => f.write_str("a caller runs it"),
-            Self::Run(Ask::OtherLegs) => f.write_str("a caller runs it with other legs"),
-            Self::Run(Ask::Second) => f.write_str("a caller runs u"),
-            Self::Arrive(wire) => write!(f, "arrives: {wire}"),
-            Self::Fail(wire, false) => write!(f, "fails: {wire}"),
-            Self::Fail(wire, true) => write!(f, "fails after it took effect: {wire}"),
+            Self::Run(Ask::Usual) => f.write_str("a client starts the transfer"),
+            Self::Run(Ask::OtherLegs) => {
+                f.write_str("a client starts the transfer with different amounts")
+            }
+            Self::Run(Ask::Second) => {
+                f.write_str("a client starts a second transfer, transaction u")
+            }
+            Self::Arrive(wire) => write!(f, "delivered: {wire}"),
+            Self::Fail(wire, false) => write!(f, "call fails: {wire}"),
+            Self::Fail(wire, true) => write!(f, "call fails after taking effect: {wire}"),
             Self::Lose(wire) => write!(f, "lost: {wire}"),
-            Self::Duplicate(wire) => write!(f, "again: {wire}"),
-            Self::Ring(txn) => write!(f, "the alarm{} rings", of(*txn)),
-            Self::Inquire(account) => write!(f, "{} asks", name(*account)),
-            Self::Land(txn) => write!(f, "the second write{} lands", of(*txn)),
+            Self::Duplicate(wire) => write!(f, "duplicated: {wire}"),
+            Self::Ring(txn) => write!(f, "the alarm{} fires", of(*txn)),
+            Self::Inquire(account) => write!(f, "{} asks for the outcome", name(*account)),
+            Self::Land(txn) => write!(f, "the second write{} is persisted", of(*txn)),
             Self::Crash(txn) => write!(f, "the coordinator{} crashes", of(*txn)),
             Self::LoseLog(txn) => write!(f, "the coordinator{} loses its log", of(*txn)),
             Self::LoseAccount(account) => write!(f, "{} loses its storage", name(*account)),
@@ -193,35 +197,37 @@ impl Action {
     /// What it is, for a reader who does it to real objects.
     pub const fn meaning(&self) -> &'static str {
         match self {
-            Self::Run(Ask::Usual) => "Somebody asks for the transfer.",
+            Self::Run(Ask::Usual) => "A client asks the coordinator to run the transfer.",
             Self::Run(Ask::OtherLegs) => {
-                "Somebody asks for a transaction of the same name, for twice the money."
+                "A client reuses the transaction ID with double the amount."
             }
             Self::Run(Ask::Second) => {
-                "Somebody asks for another transfer of the same money. There is enough for one."
+                "A client starts another transfer from the same account. The balance covers only \
+                 one of the two."
             }
-            Self::Arrive(_) => "You deliver this one message; all others go on waiting.",
+            Self::Arrive(_) => "This message is delivered. All other messages stay in flight.",
             Self::Fail(_, false) => {
-                "The call does not get through, and the coordinator is told so at once."
+                "The call doesn't reach the participant, and the coordinator gets an error \
+                 immediately."
             }
             Self::Fail(_, true) => {
-                "The account does what it was asked for and crashes before it can answer: to the \
-                 coordinator this looks like a call that did not get through."
+                "The participant processes the message, then crashes before it responds. The \
+                 coordinator can't tell this from a call that never arrived."
             }
-            Self::Lose(_) => "The message is gone, and nobody is told.",
-            Self::Duplicate(_) => "The network delivers the message a second time.",
-            Self::Ring(_) => "The coordinator's alarm, held back until now, rings.",
-            Self::Inquire(_) => "An account in doubt asks the coordinator what was decided.",
+            Self::Lose(_) => "The message is dropped, and its sender gets no error.",
+            Self::Duplicate(_) => "The network duplicates the message.",
+            Self::Ring(_) => "The coordinator's alarm, suspended until now, fires.",
+            Self::Inquire(_) => "An in-doubt participant asks the coordinator for the outcome.",
             Self::Land(_) => "The second of two writes becomes durable.",
             Self::Crash(_) => {
-                "What the coordinator had only in memory is gone: the votes it has counted, and \
-                 whoever waits for its answer. Its record is still there."
+                "The coordinator loses its in-memory state: the votes it has counted and the \
+                 pending client requests. Its log survives."
             }
             Self::LoseLog(_) => {
-                "The coordinator is back at once, and its disk is empty: what it had asked, and what \
-                 it had decided."
+                "The coordinator restarts immediately with an empty log. It has no record of the \
+                 transaction or of any decision."
             }
-            Self::LoseAccount(_) => "The account is back at once, and its disk is empty.",
+            Self::LoseAccount(_) => "The participant restarts immediately with empty storage.",
         }
     }
 }

@@ -1,5 +1,6 @@
 //! A search in the address of the page, so that it can be linked.
 
+use search::names::stable_name;
 use web_sys::UrlSearchParams;
 
 use crate::pages::replace_address;
@@ -46,9 +47,9 @@ pub(super) fn write_limits<T>(
     }
 }
 
-/// The word that stands for a promise: `no-lost-update`.
+/// An invariant's value in the `breaks` query parameter, such as `no-lost-update`.
 pub(super) fn word_of_promise(words: &str) -> String {
-    words.replace(", ", "-").replace([' ', '\''], "-")
+    stable_name(words).replace(", ", "-").replace([' ', '\''], "-")
 }
 
 /// The promise of the address, if it is one of these.

@@ -43,28 +43,28 @@ pub(super) const RESOURCE_RULES: [&str; 6] = [
 const STORIES: [(&str, &str, Story); 9] = [
     ("write", "read, then write", Story::Write),
     ("renew", "renew before they write", Story::Renew),
-    ("twins", "are two processes of one name", Story::Twins),
-    ("queue", "wait in the queue, and not for ever", Story::Queue),
-    ("return", "wait in the queue, and come back", Story::Return),
-    ("lock-delay", "ask for a pause after their lease", Story::LockDelay),
+    ("twins", "share one holder name", Story::Twins),
+    ("queue", "queue with a deadline", Story::Queue),
+    ("return", "queue for the lease twice", Story::Return),
+    ("lock-delay", "request a lock delay", Story::LockDelay),
     ("two-keys", "write two keys at once", Story::TwoKeys),
-    ("own-keys", "write a key each", Story::OwnKeys),
-    ("read-first", "read before they have the lease", Story::ReadFirst),
+    ("own-keys", "write separate keys", Story::OwnKeys),
+    ("read-first", "read before they acquire", Story::ReadFirst),
 ];
 
 const FAULTS: [Limit<Times>; 5] = [
-    ("ticks", "Times that a lease runs out", 3, |times| &mut times.ticks),
-    ("steps-back", "Times that its clock is set back", 1, |times| &mut times.steps_back),
-    ("resends", "Requests sent again", 2, |times| &mut times.resends),
-    ("crashes", "Crashes of the resource", 1, |times| &mut times.crashes),
-    ("disks", "Disks lost", 1, |times| &mut times.losses),
+    ("ticks", "Lease TTLs that elapse", 3, |times| &mut times.ticks),
+    ("steps-back", "Backward clock jumps", 1, |times| &mut times.steps_back),
+    ("resends", "Retries", 2, |times| &mut times.resends),
+    ("crashes", "Resource crashes", 1, |times| &mut times.crashes),
+    ("disks", "Storage losses", 1, |times| &mut times.losses),
 ];
 
 const GUARDS: [(&str, &str, Guard); 4] = [
-    ("claimed", "the token that has claimed", Guard::Claimed),
-    ("at_least", "the newest token, or a newer one", Guard::AtLeast),
-    ("strict", "newer tokens only", Guard::Strict),
-    ("none", "everything", Guard::None),
+    ("claimed", "only the claimed token", Guard::Claimed),
+    ("at_least", "token >= high-water mark", Guard::AtLeast),
+    ("strict", "token > high-water mark", Guard::Strict),
+    ("none", "any token", Guard::None),
 ];
 
 pub(super) fn usual() -> Contest {
@@ -193,26 +193,27 @@ pub(super) fn ContestFields(contest: RwSignal<Contest>) -> impl IntoView {
     view! {
         <fieldset class="break-rules">
             <legend>"Rules"</legend>
-            <div class="segments" role="group" aria-label="All at once">
-                {preset(usual, "All on")}
-                {preset(published, "As published")}
+            <div class="segments" role="group" aria-label="Presets">
+                {preset(usual, "Fixed")}
+                {preset(published, "Paper's version")}
             </div>
             {rules(ObjectKind::Lease, &LEASE_RULES)}
-            {choice("guard", "The fence lets through", &GUARDS, move || contest.get().fence.guard, move |guard| {
+            {choice("guard", "The resource accepts", &GUARDS, move || contest.get().fence.guard, move |guard| {
                 contest.update(|contest| contest.fence.guard = guard);
             })}
             {rules(ObjectKind::Resource, &RESOURCE_RULES)}
             <p class="soft small">
-                "With a rule off, the two clients below do what that rule is about."
+                "Disabling a rule may also change the settings below, so that the search \
+                 exercises that rule."
             </p>
         </fieldset>
         <fieldset class="break-faults">
-            <legend>"What may happen, at most"</legend>
+            <legend>"Bounds (maximum per schedule)"</legend>
             {limit_fields(&FAULTS, contest, |contest| &mut contest.times)}
             <p class="soft small">
-                "Requests and answers may always be late, overtake each other, or get lost."
+                "Requests and responses can always be delayed, reordered or lost."
             </p>
-            {choice("clients", "Two clients", &STORIES, move || contest.get().story, move |story| {
+            {choice("clients", "The two clients", &STORIES, move || contest.get().story, move |story| {
                 contest.update(|contest| contest.story = story);
             })}
             <label class="break-check">
@@ -224,7 +225,7 @@ pub(super) fn ContestFields(contest: RwSignal<Contest>) -> impl IntoView {
                         contest.update(|contest| contest.claims = claims);
                     }
                 />
-                <span>"They claim the fence before they read"</span>
+                <span>"Clients claim the resource before they read"</span>
             </label>
         </fieldset>
     }

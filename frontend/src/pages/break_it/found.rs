@@ -23,8 +23,9 @@ pub(super) fn card(
     replayed: RwSignal<Option<Lesson>>,
 ) -> AnyView {
     let n_steps = found.steps.len();
-    let broken = format!("No longer true: {}. ", found.claims.join(", "));
-    let shortest = if sought.is_some() { "breaks that" } else { "breaks anything" };
+    let broken = format!("Violated: {}. ", found.claims.join(", "));
+    let shortest =
+        if sought.is_some() { "violates this invariant" } else { "violates any invariant" };
     let way = match (&found.replay, &found.why_not) {
         (Some(replay), _) => {
             let lesson = lesson(&plan, &found, replay);
@@ -47,12 +48,12 @@ pub(super) fn card(
                     data-testid="replay"
                     on:click=move |_| replayed.set(Some(lesson.clone()))
                 >
-                    "Replay it on real objects"
+                    "Replay on Durable Objects"
                     <Icon name="next" />
                 </button>
                 " "
                 <button class="button large" type="button" data-testid="to-workbench" on:click=on_workbench>
-                    "Open it in the workbench"
+                    "Open in the sandbox"
                 </button>
             }
             .into_any()
@@ -65,7 +66,7 @@ pub(super) fn card(
     let meanings = found.meanings.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
     let steps = found.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
     view! {
-        <h2 class="serif">{format!("Broken in {n_steps} steps")}</h2>
+        <h2 class="serif">{format!("Counterexample in {n_steps} steps")}</h2>
         <div class="break-harm">{meanings}</div>
         <p class="soft small">{broken} "No shorter schedule " {shortest} "."</p>
         <ol class="break-steps" data-testid="schedule">{steps}</ol>
@@ -81,7 +82,7 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         Plan::Transfer(transfer) => (
             transfer.rules.entries(),
             Part::TwoPhaseCommit,
-            "messages wait for you, alarms are held back, and nothing happens but what you see",
+            "Messages are held and alarms are suspended, so nothing happens between steps",
         ),
         Plan::Lease(contest) => {
             let resource = contest::RESOURCE_RULES;
@@ -91,14 +92,15 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
             (
                 all.collect(),
                 Part::LeasesAndFences,
-                "a request is sent when it is to arrive, with the token that its client had when it \
-                 left, and time passes by the lease's clock alone",
+                "Each request is sent at the step where it arrives, with the fencing token that \
+                 its client had when it created the request. Time advances only on the lease \
+                 authority's clock",
             )
         }
         Plan::Silence(silence) => (
             vec![("keep_promise", RuleValue::Switch(silence.keep_promise))],
             Part::TwoPhaseCommit,
-            "messages wait for you, alarms are held back, and nothing happens but what you see",
+            "Messages are held and alarms are suspended, so nothing happens between steps",
         ),
     };
     let off = entries.into_iter().filter(|(_, value)| *value == RuleValue::Switch(false));
@@ -115,7 +117,10 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         id: step.id.clone(),
         title: step.title.clone(),
         html: if nth + 1 == n_steps {
-            format!("<p>{}</p><p><b>Now it is broken.</b> {meanings}</p>", step.meaning)
+            format!(
+                "<p>{}</p><p><b>This step causes the violation.</b> {meanings}</p>",
+                step.meaning
+            )
         } else {
             format!("<p>{}</p>", step.meaning)
         },
@@ -123,9 +128,9 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         predictions: Vec::new(),
     });
     let again = if off.len() > 1 {
-        "with one rule switched back on: which of them would have been enough?"
+        "with one of the rules enabled to see whether that rule is enough."
     } else {
-        "with other rules off: does anything break in fewer steps?"
+        "with other rules disabled to look for a shorter counterexample."
     };
     Lesson {
         then: None,
@@ -133,7 +138,7 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         entry: Entry {
             number: 0,
             slug: String::new(),
-            title: format!("No longer true: {}", found.claims.join(", ")),
+            title: format!("Violated: {}", found.claims.join(", ")),
             part,
             summary: String::new(),
             minutes: 2,
@@ -144,14 +149,14 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         cases: Vec::new(),
         claims: Vec::new(),
         intro_html: format!(
-            "<p>The search found this schedule with {rules}. Each press of Next does to \
-             real objects what happens next: {how}.</p><p>{meanings}</p>"
+            "<p>The model checker found a counterexample. {meanings}</p><p>{rules}</p><p>Select \
+             Next to run each step on real Durable Objects. {how}.</p>"
         ),
         variants: Vec::new(),
         steps: steps.collect(),
         debrief_html: format!(
-            "<p>{meanings}</p><p>No shorter schedule within the bounds does that. \
-             <a href=\"/break\">Search again</a> {again}</p>"
+            "<p>{meanings}</p><p>No shorter schedule within the bounds causes this violation. <a \
+             href=\"/break\">Search again</a> {again}</p>"
         ),
         sources: Vec::new(),
         script: replay.script.clone(),

@@ -29,21 +29,21 @@ const RULES: [&str; 12] = [
 
 /// What else is asked: in the address, in words, and what it is.
 const ASKED: [(&str, &str, Also); 4] = [
-    ("nothing", "nothing else", Also::Nothing),
-    ("other-legs", "a caller wants twice the money", Also::OtherLegs),
-    ("second", "a second transfer of the same money", Also::SecondTransfer),
-    ("twice-named", "the transfer names an account twice", Also::TwiceNamed),
+    ("nothing", "none", Also::Nothing),
+    ("other-legs", "same transaction ID, double the amount", Also::OtherLegs),
+    ("second", "a second transfer of the same funds", Also::SecondTransfer),
+    ("twice-named", "the transfer lists an account twice", Also::TwiceNamed),
 ];
 
 const FAULTS: [Limit<Bounds>; 8] = [
-    ("callers", "Callers of the transfer", 3, |bounds| &mut bounds.runs),
-    ("crashes", "Crashes of the coordinator", 2, |bounds| &mut bounds.crashes),
-    ("alarms", "Rings of its alarm", 3, |bounds| &mut bounds.rings),
-    ("failures", "Calls that fail", 2, |bounds| &mut bounds.failures),
-    ("losses", "Messages lost", 2, |bounds| &mut bounds.losses),
-    ("duplicates", "Messages that come twice", 2, |bounds| &mut bounds.duplicates),
-    ("inquiries", "Inquiries of accounts in doubt", 2, |bounds| &mut bounds.inquiries),
-    ("disks", "Disks lost", 1, |bounds| &mut bounds.disks),
+    ("callers", "Clients that run the transfer", 3, |bounds| &mut bounds.runs),
+    ("crashes", "Coordinator crashes", 2, |bounds| &mut bounds.crashes),
+    ("alarms", "Coordinator alarms", 3, |bounds| &mut bounds.rings),
+    ("failures", "Failed calls", 2, |bounds| &mut bounds.failures),
+    ("losses", "Lost messages", 2, |bounds| &mut bounds.losses),
+    ("duplicates", "Duplicated messages", 2, |bounds| &mut bounds.duplicates),
+    ("inquiries", "In-doubt status requests", 2, |bounds| &mut bounds.inquiries),
+    ("disks", "Storage losses", 1, |bounds| &mut bounds.disks),
 ];
 
 /// Two callers, one crash, one alarm and one failed call over two accounts.
@@ -161,24 +161,24 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
     view! {
         <fieldset class="break-rules">
             <legend>"Rules"</legend>
-            <div class="segments" role="group" aria-label="All at once">
-                {preset(TwoPhaseRules::repaired, "All on")}
-                {preset(published, "As published")}
+            <div class="segments" role="group" aria-label="Presets">
+                {preset(TwoPhaseRules::repaired, "Fixed")}
+                {preset(published, "Paper's version")}
             </div>
             {RULES.map(|rule| rule_field(plan, rule)).into_iter().collect_view()}
             <p class="soft small">
-                "Three rules are about money promised twice and about wrong requests: with one of \
-                 them off, the search also asks for that."
+                "Three rules guard against double spending and invalid requests. Disabling one of \
+                 them also selects the special case below that exercises it."
             </p>
         </fieldset>
         <fieldset class="break-faults">
-            <legend>"What may happen, at most"</legend>
+            <legend>"Bounds (maximum per schedule)"</legend>
             {limit_fields(&FAULTS, plan, |plan| &mut plan.bounds)}
             <p class="soft small">
-                "Messages may always overtake each other."
+                "Messages can always be reordered."
             </p>
             <label class="break-number">
-                <span>"What else is asked"</span>
+                <span>"Special case"</span>
                 <select
                     class="wide"
                     name="also"
@@ -200,7 +200,7 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
                 </select>
             </label>
             <label class="break-number">
-                <span>"Accounts"</span>
+                <span>"Participants"</span>
                 <select
                     prop:value=move || plan.get().n_accounts.to_string()
                     on:change=move |event| {
@@ -221,7 +221,7 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
                         plan.update(|plan| plan.says_no = says_no);
                     }
                 />
-                <span>"The last account has no money and votes No"</span>
+                <span>"The last participant has no funds and votes no"</span>
             </label>
         </fieldset>
     }

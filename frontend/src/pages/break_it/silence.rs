@@ -16,12 +16,12 @@ const PROTOCOLS: [(&str, &str, Protocol); 2] = [
 ];
 
 const FAULTS: [Limit<Times>; 6] = [
-    ("crashes", "Crashes of the coordinator", 1, |times| &mut times.crashes),
-    ("alarms", "Rings of its alarm", 2, |times| &mut times.rings),
-    ("alone", "Accounts that go on without it", 2, |times| &mut times.alone),
-    ("account-crashes", "Crashes of an account", 1, |times| &mut times.account_crashes),
-    ("losses", "Messages lost", 2, |times| &mut times.losses),
-    ("disks", "Disks lost, of accounts and acceptors", 1, |times| &mut times.disks),
+    ("crashes", "Coordinator crashes", 1, |times| &mut times.crashes),
+    ("alarms", "Coordinator alarms", 2, |times| &mut times.rings),
+    ("alone", "Participants that time out", 2, |times| &mut times.alone),
+    ("account-crashes", "Participant crashes", 1, |times| &mut times.account_crashes),
+    ("losses", "Lost messages", 2, |times| &mut times.losses),
+    ("disks", "Participant or acceptor disks lost", 1, |times| &mut times.disks),
 ];
 
 /// A rule, whether it is about acceptors alone, and where it is.
@@ -92,17 +92,17 @@ pub(super) fn SilenceFields(silence: RwSignal<Silence>) -> impl IntoView {
     let has_acceptors = move || silence.get().protocol == Protocol::Paxos;
     view! {
         <fieldset class="break-rules">
-            <legend>"Who ends it without the coordinator"</legend>
+            <legend>"Finishing without the coordinator"</legend>
             <div class="segments" role="group" aria-label="Protocol">{protocols.into_iter().collect_view()}</div>
             <p class="soft small">
                 {move || {
                     if has_acceptors() {
-                        "Three acceptors keep the votes. An account that has waited too long asks \
-                         them, and finishes with what two of them have."
+                        "Three acceptors store the votes. A participant that times out queries \
+                         them, and decides from the votes stored by a majority (two of three)."
                     } else {
-                        "Before it commits, the coordinator tells everybody that all said yes. An \
-                         account that has waited too long asks the other, and decides by what both \
-                         have heard."
+                        "Before it commits, the coordinator tells every participant that all \
+                         votes were yes (pre-commit). A participant that times out queries the \
+                         other participant, and decides from their two states."
                     }
                 }}
             </p>
@@ -115,7 +115,7 @@ pub(super) fn SilenceFields(silence: RwSignal<Silence>) -> impl IntoView {
                 .collect_view()}
         </fieldset>
         <fieldset class="break-faults">
-            <legend>"What may happen, at most"</legend>
+            <legend>"Bounds (maximum per schedule)"</legend>
             {limit_fields(&FAULTS, silence, |silence| &mut silence.times)}
             <label class="break-check">
                 <input
@@ -127,9 +127,9 @@ pub(super) fn SilenceFields(silence: RwSignal<Silence>) -> impl IntoView {
                         silence.update(|silence| silence.is_timely = is_timely);
                     }
                 />
-                <span>"An alarm may ring while a message is still on its way"</span>
+                <span>"An alarm can fire while a message is still in flight"</span>
             </label>
-            <p class="soft small">"Messages may always overtake each other."</p>
+            <p class="soft small">"Messages can always be reordered."</p>
         </fieldset>
     }
 }

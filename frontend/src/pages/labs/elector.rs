@@ -18,29 +18,31 @@ pub(super) fn Elector(lab: String) -> impl IntoView {
          curl -s {lab}/resources/ledger/write -d '{{\"lease\":\"NAME\",\"token\":'$VERSION',\"key\":\"k\",\"value\":1}}'"
     );
     view! {
-        <h1 class="serif">"An elector"</h1>
+        <h1 class="serif">"Kubernetes leader election"</h1>
         <p>
-            "The leader election of an operator or a job takes this lab for a cluster, unchanged. Start \
-             two copies of it."
+            "Point your operator or job at this lab instead of a cluster. Its leader election \
+             code needs no changes. Load this kubeconfig, then start two replicas."
         </p>
         <Copied text=config />
         <h2>"Pause the leader"</h2>
-        <p>"With its process id. The other copy takes over; then the first one wakes up."</p>
+        <p>"Replace PID with the leader's process ID. The other replica takes over, and then the old \
+         leader resumes."</p>
         <Copied text="kill -STOP PID; sleep 25; kill -CONT PID".to_owned() />
-        <h2>"Prove that two work"</h2>
+        <h2>"Detect split brain"</h2>
         <p>
-            "An elector tells nobody what it does. Let the work write here as it begins to lead, and \
-             then every second, with the version that it had at the beginning:"
+            "Leader election doesn't report what a leader is working on. Have each replica write \
+             to the lab when it becomes leader, and every second after that. As the fencing \
+             token, use the resourceVersion from the start of its term:"
         </p>
         <Copied text=fence />
         <p>
-            <a href="/electors">"Electors at a lab"</a>
-            " has this as a program, and what came of the usual ones."
+            <a href="/electors">"Kubernetes leader election"</a>
+            " has a complete program, and results for common libraries."
         </p>
         {is_deployed.then(|| view! {
             <p class="soft">
-                "Two electors with the usual times take some 5 % of Cloudflare's free day in each hour: try \
-                 it with a Fencepost on your own machine first."
+                "With default timings, two replicas use about 5% of Cloudflare's free daily quota \
+                 per hour. Try a local Fencepost server first."
             </p>
         })}
     }

@@ -27,28 +27,28 @@ fn doubled() -> Control {
 }
 
 const OF_RESOURCE: [Case; 5] = [
-    ("The next write is stored, its answer is lost, and somebody else takes over", || {
+    ("Apply the next write, drop its response, and let another client take over", || {
         lost("write", true, Some(Then::AnotherHolder))
     }),
-    ("The next write is stored, and its answer is lost", || lost("write", true, None)),
-    ("The next write is lost", || lost("write", false, None)),
-    ("The next write comes twice", doubled),
-    ("The answer to the next read is lost", || lost("read", true, None)),
+    ("Apply the next write and drop its response", || lost("write", true, None)),
+    ("Drop the next write", || lost("write", false, None)),
+    ("Duplicate the next write", doubled),
+    ("Drop the response to the next read", || lost("read", true, None)),
 ];
 const OF_LEASE: [Case; 2] = [
-    ("The next grant is made, and its answer is lost", || lost("acquire", true, None)),
-    ("It crashes after the next step, before it answers", || {
+    ("Grant the next acquire and drop its response", || lost("acquire", true, None)),
+    ("Crash after the next state change, before responding", || {
         Control::Crash(Crash::new(CrashPoint::AfterPersist, false))
     }),
 ];
 
 /// By its deadline a leader of Kubernetes has tried five times.
 const OF_APISERVER: [Case; 3] = [
-    ("The next six updates are lost", || {
+    ("Drop the next six updates", || {
         Control::AddFault(Fault { times: Some(6), ..Fault::new(FaultAction::Drop, "put") })
     }),
-    ("The next update is stored, and its answer is lost", || lost("put", true, None)),
-    ("Its disk is lost, and its versions begin anew, as when a backup is restored", || {
+    ("Apply the next update and drop its response", || lost("put", true, None)),
+    ("Lose storage now, so that versions go backward as after a restore from backup", || {
         let storage = Some(Storage::Lost);
         Control::Crash(Crash { storage, ..Crash::new(CrashPoint::Now, false) })
     }),
@@ -78,17 +78,18 @@ pub(super) fn Faults(watch: Watch) -> impl IntoView {
         .collect_view()
     };
     view! {
-        <h1 class="serif">"Break it"</h1>
+        <h1 class="serif">"Inject faults"</h1>
         <p>
-            "Each waits for your program's next call. A program that takes silence for a refusal, or \
-             a refusal for silence, fails the first one."
+            "Choose a fault, then send your client's next request. The first fault listed for a \
+             resource catches clients that confuse a lost response with a rejection."
         </p>
         <Show when=move || objects.with(Vec::is_empty)>
-            <p class="soft">"There is no lease and no resource yet: let your program begin."</p>
+            <p class="soft">"This lab has no lease or resource yet. Send a request from the Quickstart tab, or \
+             start your client."</p>
         </Show>
         {groups}
         <p class="soft" role="status">
-            {move || done.get().map(|case| format!("Set: {case}."))}
+            {move || done.get().map(|case| format!("Fault set: {case}."))}
         </p>
     }
 }

@@ -16,7 +16,9 @@ pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
         spawn_local(async move {
             let why = match file::open(file).await {
                 Ok(Opened::Recording(events)) => return on_events.run(events),
-                Ok(_) => "This is no recording: the workbench opens it.".to_owned(),
+                Ok(_) => {
+                    "This file is a scenario, not a recording. Open it in the sandbox.".to_owned()
+                }
                 Err(why) => why,
             };
             problem.set(Some(why));
@@ -25,7 +27,7 @@ pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
     view! {
         <p>
             <label>
-                "A trial in a pipeline has left a recording? Open it here: "
+                "Open a recording, such as one from a failed CI test: "
                 <input type="file" accept=".json,application/json" data-testid="recording" on:change=on_change />
             </label>
         </p>

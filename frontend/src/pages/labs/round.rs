@@ -20,51 +20,52 @@ struct Call {
 const ROUND: [Call; 5] = [
     Call {
         name: "Acquire",
-        why: "The token in the answer goes with everything that follows: put it in the place of 1.",
+        why: "The response contains a fencing token. Use it in place of `1` in the `token` field of \
+         the requests below.",
         path: "leases/job/acquire",
         body: r#"{"holder":"A","ttl_ms":60000,"request_id":"A-1"}"#,
         answers: &[
-            ("granted", "You hold it, for `ttl_ms` from when you asked."),
-            ("refused", "Somebody else does. Ask again later, or queue with `wait_ms`."),
+            ("granted", "You hold the lease for `ttl_ms`, counted from when you sent the request."),
+            ("refused", "Another client holds the lease. Retry later, or queue with `wait_ms`."),
         ],
     },
     Call {
         name: "Claim",
-        why: "Before you read: from here on nothing of an older grant gets in.",
+        why: "Claim the resource before you read. From then on, it rejects older tokens.",
         path: "resources/ledger/claim",
         body: r#"{"lease":"job","token":1}"#,
         answers: &[
-            ("claimed", "Go on."),
-            ("fenced", "Somebody newer has been here. Begin again with `acquire`."),
+            ("claimed", "Continue with the read."),
+            ("fenced", "The resource has seen a newer token. Start again from `acquire`."),
         ],
     },
     Call {
         name: "Read",
-        why: "Under your own token. What you remember from before is old.",
+        why: "Read with your token. Values that you cached earlier may be stale.",
         path: "resources/ledger/read",
         body: r#"{"lease":"job","token":1,"key":"counter"}"#,
-        answers: &[("value", "Keep `version`, too.")],
+        answers: &[("value", "Keep the `version` for your write.")],
     },
     Call {
         name: "Write",
-        why: "With an id of its own, and the version that it was worked out from.",
+        why: "Send a unique idempotency key (`write_id`) and the version that you read (`if_version`).",
         path: "resources/ledger/write",
         body: r#"{"lease":"job","token":1,"key":"counter","value":1,"write_id":"A-1","if_version":0}"#,
         answers: &[
-            ("applied", "Stored."),
-            ("duplicate", "It was stored before, and you had not heard."),
-            ("fenced", "Nothing is stored under this id. Do the whole round again."),
-            ("no answer, or 503", "Nobody knows. Send the same write again."),
+            ("applied", "The write is stored."),
+            ("duplicate", "An earlier attempt already stored this write."),
+            ("fenced", "Nothing is stored for this `write_id`. Start again from `acquire`."),
+            ("timeout or 503", "The outcome is unknown. Retry the same write."),
         ],
     },
     Call {
         name: "Release",
-        why: "So that the next one need not wait for the time to run out.",
+        why: "Release the lease so that the next client doesn't have to wait for it to expire.",
         path: "leases/job/release",
         body: r#"{"token":1}"#,
         answers: &[
-            ("released", "Given back, now or before."),
-            ("not_holder", "It had ended by itself, perhaps before your last write."),
+            ("released", "This request or an earlier attempt released the lease."),
+            ("not_holder", "The lease had already expired, possibly before your last write."),
         ],
     },
 ];
@@ -77,16 +78,16 @@ pub(super) fn Round(lab: String) -> impl IntoView {
     let calls = ROUND.iter().map(|call| one(&lab, call)).collect_view();
     let start = format!("LAB={lab} NAME=host-1 node round.mjs");
     view! {
-        <h1 class="serif">"The round"</h1>
+        <h1 class="serif">"Quickstart"</h1>
         <p>
-            "Five calls, always in this order. Whenever there is no answer, send the same one again: \
-             its id keeps it from counting twice."
+            "Run these five requests in order and watch the diagram. Together they make one round \
+             of work. If you get no response, retry the same request: it won't take effect twice."
         </p>
         <ol class="round">{calls}</ol>
-        <h2>"The same as a program"</h2>
+        <h2>"A complete client"</h2>
         <p>
-            "Save it as " <code>"round.mjs"</code>
-            ", and start it twice, with two names. Node 18 or later runs it."
+            "Save the code below as " <code>"round.mjs"</code>
+            " and run two instances with different names. It needs Node 18 or later."
         </p>
         <Copied text=start />
         <details>

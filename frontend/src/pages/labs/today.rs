@@ -18,8 +18,8 @@ pub(super) fn UsedToday() -> impl IntoView {
         sentence().map(|text| {
             view! {
                 <p class="soft" data-testid="used-today">
-                    {text} " Other projects of an account count as well: "
-                    <a href=ACCOUNT>"its own figures"</a> "."
+                    {text} " Other projects on the same account share that quota. See the "
+                    <a href=ACCOUNT>"Cloudflare dashboard"</a> "."
                 </p>
             }
         })
@@ -32,9 +32,9 @@ fn sentence(today: &Today) -> Option<String> {
     let percent = today.share_of_free_day? * 100.0;
     let share = if percent < 1.0 { "less than 1".into() } else { percent.ceil().to_string() };
     Some(format!(
-        "Since midnight, UTC, the labs of this copy have used {requests} requests to objects and \
-         written {rows} rows, and their objects were awake for {awake_min} min. That is {share} % \
-         of what Cloudflare gives away in a day."
+        "Since 00:00 UTC, this deployment's labs have made {requests} Durable Object requests, \
+         written {rows} rows and been active for {awake_min} min. That is {share}% of \
+         Cloudflare's free daily quota."
     ))
 }
 
@@ -51,10 +51,10 @@ mod tests {
             share_of_free_day: Some(0.0012),
         };
         let said = sentence(&today).unwrap();
-        assert!(said.contains("used 120 requests to objects and written 90 rows"), "{said}");
-        assert!(said.contains("awake for 2 min. That is less than 1 %"), "{said}");
+        assert!(said.contains("made 120 Durable Object requests, written 90 rows"), "{said}");
+        assert!(said.contains("active for 2 min. That is less than 1%"), "{said}");
         today.share_of_free_day = Some(0.0112);
-        assert!(sentence(&today).unwrap().contains("That is 2 %"));
+        assert!(sentence(&today).unwrap().contains("That is 2%"));
         today.requests = None;
         assert_eq!(sentence(&today), None);
     }

@@ -39,7 +39,7 @@ pub(super) fn Verdicts(
         let rows = found.into_iter().rev().take(SHOWN).map(|one| row(watch, one));
         view! {
             <ol class="verdicts">{rows.collect_view()}</ol>
-            {(n_more > 0).then(|| view! { <p class="soft">"And " {n_more} " earlier ones."</p> })}
+            {(n_more > 0).then(|| view! { <p class="soft">"Earlier mistakes not shown: " {n_more} "."</p> })}
         }
     };
     view! {
@@ -47,8 +47,8 @@ pub(super) fn Verdicts(
             let n_left = EVENTS_MAX.saturating_sub(watch.playback.with(Playback::len));
             (n_left < EVENTS_MAX / 5).then(|| view! {
                 <p role="status">
-                    <b>"The log is nearly full."</b> " After " {n_left}
-                    " more events this lab refuses everybody: go on in a " <a href="/labs">"new one"</a> "."
+                    <b>"The event log is nearly full."</b> " After " {n_left}
+                    " more events, this lab will reject requests. Continue in a " <a href="/labs">"new lab"</a> "."
                 </p>
             })
         }}
@@ -56,11 +56,11 @@ pub(super) fn Verdicts(
             when=move || !is_empty.get()
             fallback=move || {
                 view! {
-                    <h1 class="serif">"Nothing has happened yet"</h1>
+                    <h1 class="serif">"No requests yet"</h1>
                     {(!looks_on).then(|| view! {
                         <p>
-                            "Send the first command of " <b>"The round"</b>
-                            ", or start the program below it. What it does appears here at once."
+                            "Run the first command in the " <b>"Quickstart"</b>
+                            " tab, or start your client. Results appear here immediately."
                         </p>
                     })}
                 }
@@ -75,17 +75,19 @@ pub(super) fn Verdicts(
                 fallback=move || {
                     if is_broken.get() {
                         view! {
-                            <p>"What was broken stands below the picture: press it to see where."</p>
+                            <p>"An invariant was violated. Select it below the diagram to jump to \
+                             the event."</p>
                         }
                         .into_any()
                     } else if looks_on {
-                        view! { <p>"Nothing that the program did needs a word."</p> }.into_any()
+                        view! { <p>"No mistakes found in this client's requests."</p> }.into_any()
                     } else {
                         view! {
                             <p>
-                                "Nothing that your program did needs a word. Now " <b>"break it"</b>
-                                ": a round that is right in quiet times proves little. Or put it "
-                                <a href="/trial">"on trial"</a> ", and all of that happens by itself."
+                                "No mistakes found in your client's requests. A run without \
+                                 faults proves little, so try " <b>"Inject faults"</b>
+                                " next. To inject them automatically, see "
+                                <a href="/trial">"Test your lock client"</a> "."
                             </p>
                         }
                         .into_any()
@@ -112,9 +114,9 @@ fn verdict_of(log: &Playback) -> Option<Verdict> {
 fn on_trial(watch: Watch, verdict: Verdict) -> AnyView {
     let Verdict { outcome, sentence, proof, advice } = verdict;
     let heading = match outcome {
-        Outcome::Held => "It held",
-        Outcome::Broke => "It broke its promise",
-        Outcome::ProvedNothing => "This proves nothing",
+        Outcome::Held => "Passed",
+        Outcome::Broke => "Failed",
+        Outcome::ProvedNothing => "Inconclusive",
     };
     let facts = proof.into_iter().map(|Fact { seq, sentence }| fact_row(watch, seq, &sentence));
     view! {
@@ -136,7 +138,7 @@ fn headline(tally: Tally) -> String {
         (0, _) => counted(n_transfers, "transfer"),
         _ => format!("{}, {}", counted(n_rounds, "round"), counted(n_transfers, "transfer")),
     };
-    let more = [(n_doubled, "written twice"), (n_refused, "refused")];
+    let more = [(n_doubled, "written twice"), (n_refused, "rejected")];
     let more = more.into_iter().filter(|(n, _)| *n > 0).map(|(n, what)| format!(", {n} {what}"));
     format!("{rounds}{}", more.collect::<String>())
 }
@@ -173,7 +175,7 @@ mod tests {
         let tally = |n_rounds, n_doubled, n_refused| {
             headline(Tally { n_rounds, n_doubled, n_refused, n_transfers: 0 })
         };
-        assert_eq!(tally(68, 3, 1), "68 rounds, 3 written twice, 1 refused");
+        assert_eq!(tally(68, 3, 1), "68 rounds, 3 written twice, 1 rejected");
         assert_eq!(tally(1, 0, 0), "1 round");
         assert_eq!(headline(Tally { n_transfers: 12, ..Tally::default() }), "12 transfers");
     }

@@ -22,13 +22,13 @@ use crate::sharing::file;
 /// What can be added, in words, with the names that the first ones get.
 const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
     (ObjectKind::Lease, "Lease", &["orders", "jobs", "mail"]),
-    (ObjectKind::Resource, "Store with a fence", &["ledger", "files", "stock"]),
+    (ObjectKind::Resource, "Fenced resource", &["ledger", "files", "stock"]),
     (ObjectKind::Account, "Account", &["alice", "bob", "carol", "dave"]),
     (ObjectKind::Transaction, "Transfer", &["rent", "loan", "gift"]),
     (ObjectKind::Shard, "Shard", &["fruit"]),
     (ObjectKind::Server, "Lock server", &["north", "south", "west"]),
     (ObjectKind::Acceptor, "Acceptor", &["first", "second", "third"]),
-    (ObjectKind::Apiserver, "Kubernetes' API", &["elections"]),
+    (ObjectKind::Apiserver, "Kubernetes API server", &["elections"]),
 ];
 
 /// The panel.
@@ -55,14 +55,14 @@ pub(super) fn Build(
     });
     view! {
         <p>
-            "Press a client or an object in the picture: all that it can do is there, and all that can go \
-             wrong with it. What you do is written down as a script."
+            "Select a client or Durable Object in the diagram to send requests or inject faults. \
+             Your actions are recorded as a script."
         </p>
         {move || place(bench)}
         {move || turn(bench, newest)}
         <Rules bench=bench />
         <Show when=move || bench.is_copy.get()>
-            <p class="card">"This is a copy from here on. The whole scene stands under “Your scenes”."</p>
+            <p class="card">"You are now editing a copy. The original is saved under “Your scenarios”."</p>
         </Show>
         <h2>"Add"</h2>
         <div class="chips">
@@ -70,7 +70,7 @@ pub(super) fn Build(
             {kinds.into_iter().collect_view()}
         </div>
         <Line bench=bench />
-        <h2>"Begin with"</h2>
+        <h2>"Examples"</h2>
         <ul class="scenes" data-testid="scenes">
             {SCENES
                 .iter()
@@ -84,7 +84,8 @@ pub(super) fn Build(
         <OwnScenes bench=bench />
         <p>
             <label class="small">
-                "Or open a script, a picture or a recording, by dropping it here or choosing it: "
+                "Import a script, an exported image or a recording. Drop the file here, or choose \
+                 it: "
                 <input type="file" data-testid="open-file" on:change=move |event| file::chosen(&event).into_iter().for_each(|file| on_file.run(file)) />
             </label>
         </p>
@@ -138,7 +139,7 @@ fn place(bench: Bench) -> Option<AnyView> {
         view! {
             <p class="card" data-testid="place">
                 {format!("You are at step {step} of {n_steps}. ")}
-                <button class="link-button" type="button" on:click=go_on>"Go on from here, in a copy"</button>
+                <button class="link-button" type="button" on:click=go_on>"Continue from here in a copy"</button>
             </p>
         }
         .into_any(),
@@ -164,7 +165,7 @@ fn Rules(bench: Bench) -> impl IntoView {
                 view! { <button class="chip" type="button" aria-pressed=is_on on:click=play>{one.title}</button> }
             });
             view! {
-                <h2>"Under which rules"</h2>
+                <h2>"Rules"</h2>
                 <div class="chips">{buttons.collect_view()}</div>
             }
         })
@@ -190,7 +191,7 @@ fn Line(bench: Bench) -> impl IntoView {
     view! {
         <form class="scene-line" on:submit=on_submit>
             <label>
-                <span class="small">"Or type what happens next"</span>
+                <span class="small">"Command (type help for a list)"</span>
                 <input
                     type="text"
                     class="mono"
@@ -204,7 +205,7 @@ fn Line(bench: Bench) -> impl IntoView {
                     on:input=move |event| text.set(event_target_value(&event))
                 />
             </label>
-            <button class="button small" type="submit">"Do it"</button>
+            <button class="button small" type="submit">"Run"</button>
             {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{problem}</p> })}
         </form>
     }
@@ -244,7 +245,7 @@ fn OwnScenes(bench: Bench) -> impl IntoView {
         let rows: Vec<_> = rows.collect();
         (!rows.is_empty()).then(|| {
             view! {
-                <h2>"Your scenes"</h2>
+                <h2>"Your scenarios"</h2>
                 <ul class="scenes" data-testid="own-scenes">{rows}</ul>
             }
         })
@@ -286,25 +287,25 @@ fn Elsewhere(bench: Bench) -> impl IntoView {
         crate::pages::go_to(&address);
     };
     view! {
-        <h2>"Where it plays"</h2>
+        <h2>"Runtime"</h2>
         <p>
             {move || match bench.is_real.get() {
-                false => "The machines of the objects run in this page. ",
-                true => "Real Durable Objects do what you see. ",
+                false => "This scenario is simulated in your browser. ",
+                true => "This scenario is running on real Durable Objects. ",
             }}
             <button class="link-button" type="button" data-testid="real" on:click=switch>
                 {move || match bench.is_real.get() {
-                    false => "Play it on real objects",
-                    true => "Back into the page",
+                    false => "Run on Durable Objects",
+                    true => "Switch to simulation",
                 }}
             </button>
         </p>
         <p>
-            "Would it break? "
+            "Are this scenario's rules safe? "
             <button class="link-button" type="button" data-testid="search-scene" on:click=search>
-                "Let the page search for a schedule"
+                "Open them in the model checker"
             </button>
-            ", with the rules of this scene."
+            "."
         </p>
     }
 }

@@ -58,7 +58,7 @@ pub(super) fn Editor(bench: Bench) -> impl IntoView {
             <div class="editor-numbers mono" aria-hidden="true">{numbers}</div>
             <textarea
                 class="mono"
-                aria-label="The script"
+                aria-label="Scenario script"
                 data-testid="script"
                 spellcheck="false"
                 autocapitalize="off"
@@ -93,17 +93,17 @@ pub(super) fn Editor(bench: Bench) -> impl IntoView {
         </div>
         <div class="actions editor-actions">
             <button class="button primary" type="button" data-testid="play-script" on:click=move |_| play(false)>
-                "Play it, step by step"
+                "Step through"
             </button>
-            <button class="button" type="button" data-testid="play-all" on:click=move |_| play(true)>"To its end"</button>
+            <button class="button" type="button" data-testid="play-all" on:click=move |_| play(true)>"Run all"</button>
             <Show when=move || is_changed.get()>
                 <button class="button" type="button" on:click=move |_| is_changed.set(false)>
-                    "Undo the changes"
+                    "Discard changes"
                 </button>
             </Show>
         </div>
         <details class="reference">
-            <summary>"What can be written"</summary>
+            <summary>"Script reference"</summary>
             {REFERENCE
                 .map(|(heading, lines)| {
                     let rows = lines.iter().map(|(line, meaning)| {

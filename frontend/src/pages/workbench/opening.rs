@@ -41,7 +41,7 @@ impl Opening {
 
     /// A script as somebody has written it.
     pub(super) fn of_text(text: &str) -> Result<Self, String> {
-        let script = parse(text).map_err(|error| format!("This script has a mistake, {error}."))?;
+        let script = parse(text).map_err(|error| format!("This script is invalid: {error}."))?;
         let variant = script.default_variant().to_owned();
         Ok(Self { script: without_questions(script), variant, step: 0 })
     }

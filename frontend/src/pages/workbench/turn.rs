@@ -35,13 +35,13 @@ pub(super) fn turn(bench: Bench, newest: Memo<Scene>) -> Option<AnyView> {
                 {words}
                 " "
                 <button class="chip strong" type="button" data-testid="do-turn" title=title on:click=perform>
-                    "Do it"
+                    "Run"
                 </button>
             }
             .into_any()
         }
-        None if waits => "a letter waits in the picture. Deliver it, or lose it.".into_any(),
-        None => "press a client in the picture, and let it do something.".into_any(),
+        None if waits => "A message is waiting in the diagram. Deliver it or drop it.".into_any(),
+        None => "Select a client in the diagram and choose an action.".into_any(),
     };
     Some(view! { <p class="card" id=TURN tabindex="-1"><b>"Your turn: "</b>{what}</p> }.into_any())
 }

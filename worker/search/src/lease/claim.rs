@@ -35,56 +35,56 @@ macro_rules! claims {
 
 claims! {
     /// Each grant has a higher token than every grant before it.
-    TokensRise: always "tokens rise"
-        "A grant got a token that is not higher than an older one.",
+    TokensRise: always "monotonic tokens"
+        "A grant's fencing token was not higher than that of an earlier grant.",
     /// No grant while another client's grant has time left by the authority's clock.
-    OneHolder: always "one holder, by the lease's clock"
-        "Two clients hold the lease at once, by the lease's own clock.",
+    OneHolder: always "mutual exclusion"
+        "Two clients hold the lease at once, by the lease authority's own clock.",
     /// After a grant that lapsed, nobody else's while the lock delay that it asked for runs.
-    LockDelayKept: always "the lock delay is kept"
-        "Somebody was granted the lease although the last holder had asked for a pause after it.",
+    LockDelayKept: always "lock delay respected"
+        "The lease was granted during the lock delay that the previous holder had requested.",
     /// A request id leads to one grant at most, however often it arrives.
     OneGrantPerRequest: always "one grant per request"
         "One request led to two grants.",
     /// Nothing is granted after the time that the request itself set.
     NoLateGrant: always "no late grant"
-        "A request was granted after the time that it named itself.",
+        "A request was granted after its deadline.",
     /// Nobody is granted the lease ahead of one who asked before and still waits.
     FirstComeFirstServed: always "first come, first served"
-        "Somebody was granted the lease ahead of another whose request had arrived before.",
+        "A client was granted the lease ahead of a client that had queued earlier.",
     /// Nobody is granted the lease who has stopped waiting.
-    NoGrantToTheGone: always "no grant to the gone"
+    NoGrantToTheGone: always "no grant to expired waiters"
         "The lease was granted to a client that had stopped waiting.",
     /// A reply that says "granted" and gives time is about the grant that is current.
-    GrantedMeansHeld: always "granted means held"
-        "A client was told that it has the lease, and somebody else has it.",
+    GrantedMeansHeld: always "no stale grant responses"
+        "A client was told that it holds the lease, but that grant is no longer current.",
     /// An alarm that has rung is not due again at the same moment.
-    AlarmRests: always "the alarm rests"
-        "The alarm has rung and is due again at the same moment.",
+    AlarmRests: always "no alarm loop"
+        "The alarm fired and is immediately due again.",
     /// Writes to one key land in the order of their tokens.
-    EffectsInTokenOrder: always "each key in token order"
-        "A write with an older token landed after one with a newer token.",
+    EffectsInTokenOrder: always "writes in token order"
+        "A write with an older token was applied after a write with a newer token.",
     /// Once a newer holder has claimed, read or written, nothing of an older grant lands.
-    NoOlderEffect: always "no older effect"
-        "A newer holder had begun, and a write of an older one was stored all the same.",
+    NoOlderEffect: always "no stale writes"
+        "The resource applied a stale holder's write after a newer holder had accessed it.",
     /// Nobody is served a read under a grant that a newer holder has ended by beginning.
-    NoOlderRead: always "no older read"
-        "A newer holder had begun, and an older one was served a read all the same.",
+    NoOlderRead: always "no stale reads"
+        "The resource served a stale holder's read after a newer holder had accessed it.",
     /// Nobody overwrites another client's write that it has not seen.
-    NoLostUpdate: always "no lost update"
-        "A client overwrote another one's write that it had never seen.",
+    NoLostUpdate: always "no lost updates"
+        "A client overwrote another client's write without having read it.",
     /// A write id has one effect at most.
-    OneEffectPerWriteId: always "one effect per write"
-        "One write was stored twice.",
+    OneEffectPerWriteId: always "no duplicate writes"
+        "The same write was applied twice.",
     /// Who asks again what became of an applied write is told that it was applied.
-    OutcomeLearnt: always "the outcome is learnt"
-        "A write was stored, and whoever asked again was not told so.",
+    OutcomeLearnt: always "retries report the outcome"
+        "A write was applied, but the response to its retry didn't say so.",
     /// The fence moved if and only if the payload is stored.
-    AllOrNothing: always "all or nothing"
-        "A write was admitted, and a crash lost its value.",
+    AllOrNothing: always "atomic writes"
+        "A write passed the token check, but a crash lost its value.",
     /// The writes of one grant land in the order in which it numbered them.
     WritesInSequence: always "writes in sequence"
-        "Two writes of one grant landed in another order than they were sent.",
+        "Two writes under the same grant were applied out of order.",
     /// Both clients get a write through.
     BothWrite: sometimes "both write"
         "",
@@ -98,13 +98,13 @@ claims! {
     WaiterTimesOut: sometimes "a waiter times out"
         "",
     /// A write is answered with its first result.
-    Duplicate: sometimes "a duplicate is told"
+    Duplicate: sometimes "a duplicate is reported"
         "",
     /// A renewal succeeds.
     Renewed: sometimes "a grant is renewed"
         "",
     /// A renewal is refused.
-    RenewalLost: sometimes "a renewal is lost"
+    RenewalLost: sometimes "a renewal is rejected"
         "",
     /// An acquire is answered with its first result.
     Repeated: sometimes "a request is repeated"

@@ -40,7 +40,7 @@ pub fn replay(
         let id = (nth + 1).to_string();
         let title = match action {
             Action::Arrive { message, .. } if arrived.contains(message) => {
-                format!("The same request again: {message}")
+                format!("Retry: {message}")
             }
             Action::Arrive { message, .. } => message.to_string(),
             _ => capitalized(&action.to_string()),
@@ -220,25 +220,28 @@ fn meaning(action: &Action) -> &'static str {
         Action::Arrive { message, is_heard: false }
             if !matches!(message.ask, Ask::Release { .. }) =>
         {
-            "The request arrives. Its answer is lost, or comes when nobody waits for it any more."
+            "The request arrives. Its response is lost, or arrives after the client has stopped \
+             waiting."
         }
         Action::Arrive { message, .. } => match message.ask {
-            Ask::Acquire { .. } => "The client asks for the lease.",
-            Ask::Renew { .. } => "The client asks for more time, under the token that it has.",
-            Ask::Claim { .. } => "The client raises the fence to its token.",
-            Ask::Read { .. } => "The client reads what is stored.",
-            Ask::Write { .. } => {
-                "The client writes, under the token that it had when it sent this."
+            Ask::Acquire { .. } => "The client's acquire request reaches the lease authority.",
+            Ask::Renew { .. } => "The client tries to renew the lease with its fencing token.",
+            Ask::Claim { .. } => {
+                "The client asks the resource to raise its high-water mark to this token."
             }
-            Ask::Release { .. } => "The client gives the lease back.",
+            Ask::Read { .. } => "The client reads the stored value.",
+            Ask::Write { .. } => {
+                "The write carries the token that the client had when it sent the request."
+            }
+            Ask::Release { .. } => "The client releases the lease.",
         },
-        Action::Tick => "As much time passes as a lease lasts: its clock is set forward.",
-        Action::StepBack => "The clock of the lease is set back by as much.",
-        Action::Alarm => "The alarm of the lease, held back until now, rings.",
-        Action::LoseLease => "The disk of the lease is gone: all grants, all numbers, the queue.",
-        Action::LoseResource => {
-            "The disk of the resource is gone: what was written, and its fence."
+        Action::Tick => "The lease authority's clock advances by one TTL.",
+        Action::StepBack => "The lease authority's clock jumps back by one TTL.",
+        Action::Alarm => "The lease authority's alarm, suspended until now, fires.",
+        Action::LoseLease => {
+            "The lease authority loses its grants, its token counter and its queue."
         }
+        Action::LoseResource => "The resource loses its stored values and its high-water mark.",
         // They have no step of their own.
         Action::Land { .. }
         | Action::Crash

@@ -107,22 +107,24 @@ pub enum Action {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let who = |client: u8| if client == 0 { "A" } else { "B" };
-        let lost = |is_heard: bool| if is_heard { "" } else { ", unheard" };
+        let lost = |is_heard: bool| if is_heard { "" } else { " (response not received)" };
         match self {
-            Self::Send(client, Doing::Idle) => write!(f, "{} asks", who(*client)),
-            Self::Send(client, Doing::Written) => write!(f, "{} releases", who(*client)),
-            Self::Send(client, _) => write!(f, "{} goes on", who(*client)),
-            Self::Renew(client) => write!(f, "{} renews", who(*client)),
-            Self::Resend(message) => write!(f, "again: {message}"),
+            Self::Send(client, Doing::Idle) => write!(f, "{} sends a request", who(*client)),
+            Self::Send(client, Doing::Written) => write!(f, "{} sends a release", who(*client)),
+            Self::Send(client, _) => write!(f, "{} sends its next request", who(*client)),
+            Self::Renew(client) => write!(f, "{} sends a renewal", who(*client)),
+            Self::Resend(message) => write!(f, "retry sent: {message}"),
             Self::Arrive { message, is_heard } => {
-                write!(f, "arrives: {message}{}", lost(*is_heard))
+                write!(f, "delivered: {message}{}", lost(*is_heard))
             }
-            Self::Land { message, is_heard } => write!(f, "lands: {message}{}", lost(*is_heard)),
-            Self::Tick => f.write_str("time passes"),
-            Self::StepBack => f.write_str("the clock steps back"),
-            Self::Alarm => f.write_str("the alarm rings"),
+            Self::Land { message, is_heard } => {
+                write!(f, "persisted: {message}{}", lost(*is_heard))
+            }
+            Self::Tick => f.write_str("one TTL elapses"),
+            Self::StepBack => f.write_str("the clock jumps back"),
+            Self::Alarm => f.write_str("the alarm fires"),
             Self::Crash => f.write_str("the resource crashes"),
-            Self::LoseLease => f.write_str("the lease loses its storage"),
+            Self::LoseLease => f.write_str("the lease authority loses its storage"),
             Self::LoseResource => f.write_str("the resource loses its storage"),
         }
     }
@@ -132,13 +134,15 @@ impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let who = if self.client == 0 { "A" } else { "B" };
         match self.ask {
-            Ask::Acquire { .. } => write!(f, "{who} acquire"),
-            Ask::Renew { token } => write!(f, "{who} renew({token})"),
-            Ask::Claim { token, .. } => write!(f, "{who} claim({token})"),
-            Ask::Read { token: Some(token) } => write!(f, "{who} read({token})"),
-            Ask::Read { token: None } => write!(f, "{who} read"),
-            Ask::Write { n, token, .. } => write!(f, "{who} write {}({token})", n + 1),
-            Ask::Release { token } => write!(f, "{who} release({token})"),
+            Ask::Acquire { .. } => write!(f, "{who} requests the lease"),
+            Ask::Renew { token } => write!(f, "{who} renews with token {token}"),
+            Ask::Claim { token, .. } => write!(f, "{who} claims with token {token}"),
+            Ask::Read { token: Some(token) } => write!(f, "{who} reads with token {token}"),
+            Ask::Read { token: None } => write!(f, "{who} reads without a token"),
+            Ask::Write { n, token, .. } => {
+                write!(f, "{who} writes with token {token} (write {})", n + 1)
+            }
+            Ask::Release { token } => write!(f, "{who} releases with token {token}"),
         }
     }
 }

@@ -162,17 +162,17 @@ fn expect(replay: &mut Replay, before: &State, after: &State) {
 
 const fn meaning(action: &Action) -> &'static str {
     match action {
-        Action::Run => "Somebody asks for the transfer.",
-        Action::Arrive(_) => "You deliver this one message; all others go on waiting.",
-        Action::Lose(_) => "The message is gone, and nobody is told.",
-        Action::Crash => "The coordinator is gone, with everything that it had only in memory.",
-        Action::Return => "It has its record, and goes on from there.",
-        Action::Ring => "The coordinator's alarm, held back until now, rings.",
+        Action::Run => "A client asks the coordinator to run the transfer.",
+        Action::Arrive(_) => "This message is delivered. All other messages stay in flight.",
+        Action::Lose(_) => "The message is dropped, and its sender gets no error.",
+        Action::Crash => "The coordinator goes down and loses its in-memory state.",
+        Action::Return => "The coordinator recovers from its log.",
+        Action::Ring => "The coordinator's alarm, suspended until now, fires.",
         Action::AccountRing(_) => {
-            "The account has said yes and heard nothing. At first it asks; the next time it goes on \
-             without its coordinator."
+            "The participant voted yes and hasn't learned the outcome. On its first timeout, it \
+             asks for the status. On the next, it proceeds without the coordinator."
         }
-        Action::AccountCrash(_) => "The account is back at once, and has its record.",
-        Action::LoseStorage(_) => "It is back at once, and its disk is empty.",
+        Action::AccountCrash(_) => "The participant restarts immediately with its storage intact.",
+        Action::LoseStorage(_) => "The node restarts immediately with empty storage.",
     }
 }

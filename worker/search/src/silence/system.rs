@@ -129,14 +129,14 @@ impl fmt::Display for Letter {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Run => f.write_str("a caller runs it"),
-            Self::Arrive(letter) => write!(f, "arrives: {letter}"),
+            Self::Run => f.write_str("a client starts the transfer"),
+            Self::Arrive(letter) => write!(f, "delivered: {letter}"),
             Self::Lose(letter) => write!(f, "lost: {letter}"),
             Self::Crash => f.write_str("the coordinator crashes"),
-            Self::Return => f.write_str("the coordinator comes back"),
-            Self::Ring => f.write_str("the coordinator's alarm rings"),
+            Self::Return => f.write_str("the coordinator restarts"),
+            Self::Ring => f.write_str("the coordinator's alarm fires"),
             Self::AccountRing(account) => {
-                write!(f, "{}'s alarm rings", ACCOUNTS[*account as usize])
+                write!(f, "{}'s alarm fires", ACCOUNTS[*account as usize])
             }
             Self::AccountCrash(account) => write!(f, "{} crashes", ACCOUNTS[*account as usize]),
             Self::LoseStorage(party) => write!(f, "{} loses its storage", party.name()),

@@ -96,19 +96,19 @@ fn guard_none() {
         with_guard(Guard::None, false),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A read(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B read(2)
-        B goes on
-        arrives: A write 1(1)
-        arrives: B write 1(2)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B reads with token 2
+        B sends its next request
+        delivered: A writes with token 1 (write 1)
+        delivered: B writes with token 2 (write 1)
     ",
     );
 }
@@ -119,19 +119,19 @@ fn guard_none_with_claims() {
         with_guard(Guard::None, true),
         &[Claim::NoOlderEffect],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(2)
-        arrives: A write 1(1)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 2
+        delivered: A writes with token 1 (write 1)
     ",
     );
 }
@@ -145,19 +145,19 @@ fn guard_at_least() {
         plan,
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A read(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B read(2)
-        B goes on
-        arrives: A write 1(1)
-        arrives: B write 1(2)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B reads with token 2
+        B sends its next request
+        delivered: A writes with token 1 (write 1)
+        delivered: B writes with token 2 (write 1)
     ",
     );
 }
@@ -180,19 +180,19 @@ fn guard_strict() {
         with_guard(Guard::Strict, false),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A read(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B read(2)
-        B goes on
-        arrives: A write 1(1)
-        arrives: B write 1(2)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B reads with token 2
+        B sends its next request
+        delivered: A writes with token 1 (write 1)
+        delivered: B writes with token 2 (write 1)
     ",
     );
 }
@@ -213,19 +213,19 @@ fn fence_per_lease_off_lets_the_other_key_be_written() {
         one_key_each(),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(2)
-        arrives: A write 1(1)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 2
+        delivered: A writes with token 1 (write 1)
     ",
     );
 }
@@ -244,20 +244,20 @@ fn atomic_write_off_lands_late_or_never() {
         two_keys(),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        arrives: A write 1(1)
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(2)
-        lands: A write 1(1)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        delivered: A writes with token 1 (write 1)
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 2
+        persisted: A writes with token 1 (write 1)
     ",
     );
 }
@@ -269,16 +269,16 @@ fn remember_write_ids_off_hides_the_outcome() {
         Plan::simple(),
         &[Claim::OutcomeLearnt],
         "
-        A asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        arrives: A write 1(1), unheard
-        again: A write 1(1)
-        arrives: A write 1(1)
+        A sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        delivered: A writes with token 1 (write 1) (response not received)
+        retry sent: A writes with token 1 (write 1)
+        delivered: A writes with token 1 (write 1)
     ",
     );
 }
@@ -291,16 +291,16 @@ fn remember_write_ids_off_applies_twice_where_writes_are_not_numbered() {
         plan,
         &[Claim::OneEffectPerWriteId, Claim::OutcomeLearnt],
         "
-        A asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        again: A write 1(1)
-        arrives: A write 1(1)
-        arrives: A write 1(1), unheard
+        A sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        retry sent: A writes with token 1 (write 1)
+        delivered: A writes with token 1 (write 1)
+        delivered: A writes with token 1 (write 1) (response not received)
     ",
     );
 }
@@ -312,14 +312,14 @@ fn check_sequence_off_lets_writes_overtake() {
         two_keys(),
         &[Claim::WritesInSequence],
         "
-        A asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        arrives: A write 2(1)
+        A sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        delivered: A writes with token 1 (write 2)
     ",
     );
 }
@@ -331,17 +331,17 @@ fn fence_reads_off_serves_the_deposed_holder() {
         Plan::simple(),
         &[Claim::NoOlderRead],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(2)
-        arrives: A read(1)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 2
+        delivered: A reads with token 1
     ",
     );
 }
@@ -376,23 +376,23 @@ fn check_version_off_overwrites_what_was_never_seen() {
         reads_first(),
         &[Claim::NoLostUpdate],
         "
-        A asks
-        B asks
-        arrives: A read
-        A asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: B read
-        B asks
-        arrives: A write 1(1)
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(2)
-        B goes on
-        arrives: B write 1(2)
+        A sends a request
+        B sends a request
+        delivered: A reads without a token
+        A sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: B reads without a token
+        B sends a request
+        delivered: A writes with token 1 (write 1)
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 2
+        B sends its next request
+        delivered: B writes with token 2 (write 1)
     ",
     );
 }

@@ -110,28 +110,28 @@ fn renew_proves_grant_off_lets_the_zombie_renew() {
         renewing(),
         &[Claim::NoLostUpdate],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A renews
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(2)
-        B goes on
-        arrives: B read(2)
-        B goes on
-        arrives: B write 1(2)
-        time passes
-        arrives: A renew(1)
-        A goes on
-        arrives: A claim(3)
-        A goes on
-        arrives: A write 1(3)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends a renewal
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 2
+        B sends its next request
+        delivered: B reads with token 2
+        B sends its next request
+        delivered: B writes with token 2 (write 1)
+        one TTL elapses
+        delivered: A renews with token 1
+        A sends its next request
+        delivered: A claims with token 3
+        A sends its next request
+        delivered: A writes with token 3 (write 1)
     ",
     );
 }
@@ -143,10 +143,10 @@ fn holder_has_nonce_off_lets_the_twin_in() {
         twins(),
         &[Claim::OneHolder],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        arrives: B acquire
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        delivered: B requests the lease
     ",
     );
 }
@@ -158,11 +158,11 @@ fn remember_requests_off_grants_a_ghost() {
         Plan::simple(),
         &[Claim::OneGrantPerRequest],
         "
-        A asks
-        again: A acquire
-        arrives: A acquire
-        time passes
-        arrives: A acquire, unheard
+        A sends a request
+        retry sent: A requests the lease
+        delivered: A requests the lease
+        one TTL elapses
+        delivered: A requests the lease (response not received)
     ",
     );
 }
@@ -174,10 +174,10 @@ fn check_not_after_off_grants_late() {
         queueing(),
         &[Claim::NoLateGrant],
         "
-        A asks
-        time passes
-        time passes
-        arrives: A acquire
+        A sends a request
+        one TTL elapses
+        one TTL elapses
+        delivered: A requests the lease
     ",
     );
 }
@@ -189,20 +189,20 @@ fn fifo_queue_off_lets_whoever_comes_at_the_right_time_overtake() {
         returning(),
         &[Claim::FirstComeFirstServed],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        arrives: A write 1(1)
-        A releases
-        A asks
-        arrives: A acquire
-        arrives: A release(1), unheard
-        arrives: B acquire
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        delivered: A writes with token 1 (write 1)
+        A sends a release
+        A sends a request
+        delivered: A requests the lease
+        delivered: A releases with token 1 (response not received)
+        delivered: B requests the lease
     ",
     );
 }
@@ -215,13 +215,13 @@ fn check_waiter_deadline_off_grants_to_the_gone() {
         queueing(),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        arrives: B acquire
-        time passes
-        time passes
-        the alarm rings
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        delivered: B requests the lease
+        one TTL elapses
+        one TTL elapses
+        the alarm fires
     ",
     );
 }
@@ -246,11 +246,11 @@ fn notice_lost_storage_off_starts_the_numbers_again() {
         with_a_lost_disk(),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        the lease loses its storage
-        arrives: B acquire
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        the lease authority loses its storage
+        delivered: B requests the lease
     ",
     );
 }
@@ -267,11 +267,11 @@ fn keep_lock_delay_off_grants_at_once() {
         with_lock_delay(),
         &[Claim::LockDelayKept],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        time passes
-        arrives: B acquire
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        one TTL elapses
+        delivered: B requests the lease
     ",
     );
 }
@@ -287,13 +287,13 @@ fn monotonic_clock_off_breaks_the_promise_only() {
         clock_steps_back(),
         &[Claim::OneHolder],
         "
-        A asks
-        B asks
-        arrives: A acquire
-        time passes
-        the alarm rings
-        the clock steps back
-        arrives: B acquire
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        one TTL elapses
+        the alarm fires
+        the clock jumps back
+        delivered: B requests the lease
     ",
     );
 }
@@ -306,19 +306,19 @@ fn keep_token_off_starts_the_numbers_again() {
         renewing(),
         &broken,
         "
-        A asks
-        B asks
-        arrives: A acquire
-        A goes on
-        arrives: A claim(1)
-        A goes on
-        arrives: A read(1)
-        A goes on
-        time passes
-        arrives: B acquire
-        B goes on
-        arrives: B claim(1)
-        arrives: A write 1(1)
+        A sends a request
+        B sends a request
+        delivered: A requests the lease
+        A sends its next request
+        delivered: A claims with token 1
+        A sends its next request
+        delivered: A reads with token 1
+        A sends its next request
+        one TTL elapses
+        delivered: B requests the lease
+        B sends its next request
+        delivered: B claims with token 1
+        delivered: A writes with token 1 (write 1)
     ",
     );
 }

@@ -60,20 +60,20 @@ fn one_lost_message_splits_three_phase_commit() {
     assert_eq!(
         schedule,
         &[
-            "a caller runs it",
-            "arrives: PREPARE -$10 from t to alice",
-            "arrives: PREPARE +$10 from t to bob",
-            "arrives: YES from alice to t",
-            "arrives: YES from bob to t",
-            "arrives: PRECOMMIT from t to alice",
+            "a client starts the transfer",
+            "delivered: PREPARE -$10 from t to alice",
+            "delivered: PREPARE +$10 from t to bob",
+            "delivered: YES from alice to t",
+            "delivered: YES from bob to t",
+            "delivered: PRECOMMIT from t to alice",
             "the coordinator crashes",
-            "alice's alarm rings",
-            "arrives: STATE? from alice to bob",
-            "arrives: STATE prepared from bob to alice",
-            "alice's alarm rings",
-            "bob's alarm rings",
+            "alice's alarm fires",
+            "delivered: STATE? from alice to bob",
+            "delivered: STATE prepared from bob to alice",
+            "alice's alarm fires",
+            "bob's alarm fires",
             "lost: STATE? from bob to alice",
-            "bob's alarm rings",
+            "bob's alarm fires",
         ]
     );
 }
@@ -85,16 +85,16 @@ fn one_late_message_splits_three_phase_commit() {
     assert_eq!(
         schedule,
         &[
-            "a caller runs it",
-            "arrives: PREPARE -$10 from t to alice",
-            "arrives: PREPARE +$10 from t to bob",
-            "arrives: YES from alice to t",
-            "arrives: YES from bob to t",
-            "arrives: PRECOMMIT from t to alice",
-            "alice's alarm rings",
-            "alice's alarm rings",
-            "bob's alarm rings",
-            "bob's alarm rings",
+            "a client starts the transfer",
+            "delivered: PREPARE -$10 from t to alice",
+            "delivered: PREPARE +$10 from t to bob",
+            "delivered: YES from alice to t",
+            "delivered: YES from bob to t",
+            "delivered: PRECOMMIT from t to alice",
+            "alice's alarm fires",
+            "alice's alarm fires",
+            "bob's alarm fires",
+            "bob's alarm fires",
         ]
     );
 }
@@ -126,19 +126,19 @@ fn an_acceptor_that_forgets_its_promise_splits_paxos_commit() {
     assert_eq!(
         schedule.expect("it is broken"),
         &[
-            "a caller runs it",
-            "arrives: PREPARE -$10 from t to alice",
-            "arrives: PREPARE +$10 from t to bob",
-            "arrives: ACCEPT alice yes from alice to north",
-            "arrives: ACCEPT alice yes from alice to south",
-            "arrives: ACCEPT bob yes from bob to north",
-            "alice's alarm rings",
-            "alice's alarm rings",
-            "arrives: BALLOT 18 from alice to south",
-            "arrives: BALLOT 18 from alice to west",
-            "arrives: ACCEPT alice yes, bob no · ballot 18 from alice to north",
-            "arrives: ACCEPT alice yes, bob no · ballot 18 from alice to south",
-            "arrives: ACCEPT bob yes from bob to south",
+            "a client starts the transfer",
+            "delivered: PREPARE -$10 from t to alice",
+            "delivered: PREPARE +$10 from t to bob",
+            "delivered: ACCEPT alice yes from alice to north",
+            "delivered: ACCEPT alice yes from alice to south",
+            "delivered: ACCEPT bob yes from bob to north",
+            "alice's alarm fires",
+            "alice's alarm fires",
+            "delivered: BALLOT 18 from alice to south",
+            "delivered: BALLOT 18 from alice to west",
+            "delivered: ACCEPT alice yes, bob no · ballot 18 from alice to north",
+            "delivered: ACCEPT alice yes, bob no · ballot 18 from alice to south",
+            "delivered: ACCEPT bob yes from bob to south",
         ]
     );
 }

@@ -124,15 +124,15 @@ fn notice_lost_log_off_aborts_what_was_committed() {
         plan,
         Claim::Agreement,
         "
-        a caller runs it
-        arrives: PREPARE +$10 to alice in round 1
-        arrives: PREPARE -$10 to bob in round 1
-        arrives: YES from alice
-        arrives: YES from bob
-        alice asks
+        a client starts the transfer
+        delivered: PREPARE +$10 to alice in epoch 1
+        delivered: PREPARE -$10 to bob in epoch 1
+        delivered: YES from alice
+        delivered: YES from bob
+        alice asks for the outcome
         the coordinator loses its log
-        arrives: INQUIRE from alice
-        arrives: STATUS abort to alice in round 1
+        delivered: INQUIRE from alice
+        delivered: STATUS abort to alice in epoch 1
     ",
     );
 }
@@ -173,15 +173,15 @@ fn write_once_decision_off_decides_twice() {
         plan,
         Claim::SameTold,
         "
-        a caller runs it
-        a caller runs it
-        arrives: PREPARE +$10 to alice in round 1
-        arrives: PREPARE +$10 to alice in round 2
-        arrives: PREPARE -$10 to bob in round 1
-        fails: PREPARE -$10 to bob in round 2
-        arrives: YES from alice
-        arrives: YES from alice
-        arrives: YES from bob
+        a client starts the transfer
+        a client starts the transfer
+        delivered: PREPARE +$10 to alice in epoch 1
+        delivered: PREPARE +$10 to alice in epoch 2
+        delivered: PREPARE -$10 to bob in epoch 1
+        call fails: PREPARE -$10 to bob in epoch 2
+        delivered: YES from alice
+        delivered: YES from alice
+        delivered: YES from bob
     ",
     );
 }
@@ -194,13 +194,13 @@ fn alarm_records_abort_first_off_splits() {
         plan,
         Claim::Agreement,
         "
-        a caller runs it
-        arrives: PREPARE +$10 to alice in round 1
-        arrives: PREPARE -$10 to bob in round 1
-        arrives: YES from alice
-        the alarm rings
-        arrives: ABORT to alice in round 2
-        arrives: YES from bob
+        a client starts the transfer
+        delivered: PREPARE +$10 to alice in epoch 1
+        delivered: PREPARE -$10 to bob in epoch 1
+        delivered: YES from alice
+        the alarm fires
+        delivered: ABORT to alice in epoch 2
+        delivered: YES from bob
     ",
     );
 }
@@ -213,11 +213,11 @@ fn alarm_with_preparing_off_is_stuck() {
         plan,
         Claim::NobodyStuck,
         "
-        a caller runs it
-        arrives: PREPARE +$10 to alice in round 1
-        fails: PREPARE -$10 to bob in round 1
+        a client starts the transfer
+        delivered: PREPARE +$10 to alice in epoch 1
+        call fails: PREPARE -$10 to bob in epoch 1
         the coordinator crashes
-        arrives: YES from alice
+        delivered: YES from alice
     ",
     );
 }
@@ -230,13 +230,13 @@ fn abort_tombstone_off_leaves_a_hold() {
         plan,
         Claim::NothingLeft,
         "
-        a caller runs it
-        the alarm rings
-        arrives: ABORT to alice in round 2
-        arrives: PREPARE +$10 to alice in round 1
-        arrives: ABORT to bob in round 2
-        arrives: ACK abort · unknown from alice
-        arrives: ACK abort · unknown from bob
+        a client starts the transfer
+        the alarm fires
+        delivered: ABORT to alice in epoch 2
+        delivered: PREPARE +$10 to alice in epoch 1
+        delivered: ABORT to bob in epoch 2
+        delivered: ACK abort · unknown from alice
+        delivered: ACK abort · unknown from bob
     ",
     );
 }
@@ -299,11 +299,11 @@ fn published_breaks_nearly_everything() {
         plan,
         Claim::NobodyStuck,
         "
-        a caller runs it
-        arrives: PREPARE +$10 to alice in round 1
-        arrives: PREPARE -$10 to bob in round 1
-        arrives: YES from alice
-        arrives: YES from bob
+        a client starts the transfer
+        delivered: PREPARE +$10 to alice in epoch 1
+        delivered: PREPARE -$10 to bob in epoch 1
+        delivered: YES from alice
+        delivered: YES from bob
         the coordinator crashes
     ",
     );

@@ -53,22 +53,25 @@ fn check_broken(contest: Contest, expected: &str) {
 fn each_rule_is_broken_and_replayed() {
     let lease = |rule, story| Contest { lease: without(rule), ..contest(story) };
     let fence = |rule, story| Contest { fence: without(rule), ..contest(story) };
-    check_broken(lease("renew_proves_grant", Story::Renew), "no lost update");
+    check_broken(lease("renew_proves_grant", Story::Renew), "no lost updates");
     check_broken(lease("remember_requests", Story::Write), "one grant per request");
     check_broken(lease("check_not_after", Story::Queue), "no late grant");
     check_broken(lease("fifo_queue", Story::Return), "first come, first served");
-    check_broken(lease("keep_lock_delay", Story::LockDelay), "the lock delay is kept");
-    check_broken(lease("keep_token", Story::Renew), "tokens rise");
-    check_broken(fence("fence_per_lease", Story::OwnKeys), "no older read");
+    check_broken(lease("keep_lock_delay", Story::LockDelay), "lock delay respected");
+    check_broken(lease("keep_token", Story::Renew), "monotonic tokens");
+    check_broken(fence("fence_per_lease", Story::OwnKeys), "no stale reads");
     check_broken(fence("check_sequence", Story::TwoKeys), "writes in sequence");
-    check_broken(fence("fence_reads", Story::Write), "no older read");
-    check_broken(fence("check_version", Story::ReadFirst), "no lost update");
+    check_broken(fence("fence_reads", Story::Write), "no stale reads");
+    check_broken(fence("check_version", Story::ReadFirst), "no lost updates");
     let times = Times { losses: 1, ..contest(Story::Write).times };
-    check_broken(Contest { times, ..lease("notice_lost_storage", Story::Write) }, "tokens rise");
-    check_broken(Contest { times, ..fence("notice_lost_storage", Story::Write) }, "no older read");
+    check_broken(
+        Contest { times, ..lease("notice_lost_storage", Story::Write) },
+        "monotonic tokens",
+    );
+    check_broken(Contest { times, ..fence("notice_lost_storage", Story::Write) }, "no stale reads");
     let mut open = contest(Story::Write);
     open.fence.guard = Guard::None;
-    check_broken(open, "no older effect");
+    check_broken(open, "no stale writes");
 }
 
 /// As the page is told it: with the words and the steps of the replay.
@@ -93,9 +96,9 @@ fn one_promise_can_be_asked_for() {
     };
     let first = found(published, None);
     assert_eq!(first.claims, ["one grant per request"]);
-    assert_eq!(first.steps, ["A acquire", "The same request again: A acquire"]);
-    let lost = found(published, Some("no lost update"));
-    assert_eq!(lost.claims, ["no lost update"]);
+    assert_eq!(first.steps, ["A requests the lease", "Retry: A requests the lease"]);
+    let lost = found(published, Some("no lost updates"));
+    assert_eq!(lost.claims, ["no lost updates"]);
     for one in [first, lost] {
         let replay = one.replay.expect("it can be replayed");
         let titles: Vec<_> = replay.steps.into_iter().map(|step| step.title).collect();
