@@ -100,11 +100,11 @@ export class HomePage {
   }
 
   letBIn() {
-    return this.page.getByRole("button", { name: /Let B in/ }).click();
+    return this.page.getByRole("button", { name: /Let B take over/ }).click();
   }
 
   wakeA() {
-    return this.page.getByRole("button", { name: /Wake A/ }).click();
+    return this.page.getByRole("button", { name: /Resume A/ }).click();
   }
 
   /** The whole story; what it came to. */
@@ -116,8 +116,9 @@ export class HomePage {
     return this.verdict.innerText();
   }
 
+  /** A lesson in the course list, by its title with or without the subtitle. */
   lesson(title) {
-    return this.page.getByRole("link", { name: title, exact: true });
+    return this.page.getByRole("link", { name: new RegExp(`^${title}(:|$)`) });
   }
 }
 
@@ -130,7 +131,7 @@ export class LessonPage {
     this.back = page.getByTestId("back");
     this.prediction = page.getByTestId("prediction");
     this.broken = page.getByTestId("broken");
-    this.rejection = page.getByRole("region", { name: "Refusal" });
+    this.rejection = page.getByRole("region", { name: "Rejection" });
     this.debrief = page.getByTestId("debrief");
     this.secondHalf = page.getByTestId("second-half");
     this.lost = page.getByTestId("connection-lost");
@@ -230,7 +231,7 @@ export class LessonPage {
   /** From the end of the first half to the other one, which has this name. */
   async otherHalf(name) {
     assert.equal(await this.heading(), name);
-    await this.secondHalf.getByRole("button", { name: "Go on" }).click();
+    await this.secondHalf.getByRole("button", { name: "Continue" }).click();
     await this.secondHalf.waitFor({ state: "detached" });
     await this.ready();
   }

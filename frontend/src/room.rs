@@ -73,7 +73,7 @@ impl RoomSeat {
         let Ok(text) = serde_json::to_string(said) else { return };
         let is_said = self.line.with_value(|line| line.as_ref().is_some_and(|one| one.say(&text)));
         if !is_said {
-            self.refusal.set(Some("The room cannot be reached just now. Try again.".to_owned()));
+            self.refusal.set(Some("Could not reach the room. Try again.".to_owned()));
         }
     }
 

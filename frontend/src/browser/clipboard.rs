@@ -28,7 +28,7 @@ pub(crate) fn copy(text: &str) -> impl Future<Output = &'static str> + use<> {
             Some(writing) => writing.await.is_ok(),
             None => false,
         };
-        if is_copied { "Copied" } else { "Select it, then copy" }
+        if is_copied { "Copied" } else { "Select and copy manually" }
     }
 }
 

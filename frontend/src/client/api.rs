@@ -67,23 +67,21 @@ pub(crate) struct Problem {
 impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Unreachable => f.write_str("No answer from the server."),
+            Self::Unreachable => f.write_str("The server did not respond."),
             Self::UsedUp(until_ms) => write!(
                 f,
-                "This copy has used up what a free account may do in a day. It has labs again from \
-                 {} on.",
+                "This deployment has reached the free plan's daily quota. It resets at {}.",
                 clock::time_of_day(*until_ms)
             ),
             Self::Busy(until_ms) => write!(
                 f,
-                "This lab has done as much as one lab may in an hour. It goes on at {}: wait until \
-                 then, or start over in a fresh lab.",
+                "This lab has reached its hourly limit. Wait until {}, or start over in a new lab.",
                 clock::time_of_day(*until_ms)
             ),
             Self::Problem(problem) if problem.detail.is_empty() => f.write_str(&problem.title),
             Self::Problem(problem) => f.write_str(&problem.detail),
             Self::Malformed(what) => {
-                write!(f, "The server's answer could not be read ({what}). Reload the page.")
+                write!(f, "Could not read the server's response ({what}). Reload the page.")
             }
         }
     }
@@ -331,7 +329,7 @@ async fn call_for(
     body: Option<String>,
     trace: Option<String>,
 ) -> Result<Response, ApiError> {
-    let js = |_| ApiError::Malformed("the browser refused the request".to_owned());
+    let js = |_| ApiError::Malformed("the browser rejected the request".to_owned());
     let window = web_sys::window().ok_or(ApiError::Unreachable)?;
     let headers = web_sys::Headers::new().map_err(js)?;
     headers.set("accept", "application/json").map_err(js)?;
@@ -389,7 +387,7 @@ fn refused(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
         _ => {}
     }
     if problem.title.is_empty() {
-        problem.title = format!("The server answered {status}.");
+        problem.title = format!("The server returned HTTP {status}.");
     }
     ApiError::Problem(problem)
 }
@@ -405,7 +403,7 @@ async fn json<T: DeserializeOwned>(response: Response) -> Result<T, ApiError> {
 async fn text(response: &Response) -> Result<String, ApiError> {
     let promise = response.text().map_err(|_| ApiError::Unreachable)?;
     let text = JsFuture::from(promise).await.map_err(|_| ApiError::Unreachable)?;
-    text.as_string().ok_or_else(|| ApiError::Malformed("no text".to_owned()))
+    text.as_string().ok_or_else(|| ApiError::Malformed("the body is not text".to_owned()))
 }
 
 fn text_of<T: Serialize>(value: &T) -> Result<String, ApiError> {

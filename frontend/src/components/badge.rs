@@ -21,9 +21,9 @@ pub(crate) fn Badge(
         (Mode::Live(_), ..) => ("live", "LIVE"),
     };
     let place = move || match watch.mode.get() {
-        Mode::Starting => view! { <span>"a fresh lab"</span> }.into_any(),
-        Mode::Recorded => view! { <span>"until you touch it"</span> }.into_any(),
-        Mode::Simulated => view! { <span>"in this page"</span> }.into_any(),
+        Mode::Starting => view! { <span>"setting up a lab"</span> }.into_any(),
+        Mode::Recorded => view! { <span>"until you interact"</span> }.into_any(),
+        Mode::Simulated => view! { <span>"in your browser"</span> }.into_any(),
         Mode::Live(lab) => {
             let short = short(&lab);
             view! { <span>{runtime()} " · lab " <span class="mono">{short}</span></span> }
@@ -32,13 +32,13 @@ pub(crate) fn Badge(
     };
     let title = move || match state().0 {
         _ if watch.mode.get() == Mode::Recorded => {
-            "A recording. The first button makes a lab of your own, with real objects."
+            "This is a recording. The first button starts a live run on Durable Objects."
         }
-        "live" => "Real Durable Objects. What you see is what they did just now.",
-        "recorded" => "A recording of this lab. The lab itself is further on.",
-        "simulated" => "There is no server, so the same machines run in this page.",
-        "lost" => "The connection is lost. Nothing of the recording is.",
-        _ => "Setting up",
+        "live" => "These events are happening now, on real Durable Objects.",
+        "recorded" => "You are viewing earlier events. The lab has newer ones.",
+        "simulated" => "The same state machines are simulated in your browser, without a server.",
+        "lost" => "Disconnected from the lab. You can still view the events received so far.",
+        _ => "Setting up a lab",
     };
     view! {
         <span class="badge" data-testid="badge" data-state=move || state().0 title=title>
@@ -60,7 +60,7 @@ fn short(lab: &str) -> String {
 fn runtime() -> String {
     let host = web_sys::window().and_then(|window| window.location().hostname().ok());
     match host.as_deref() {
-        Some("localhost" | "127.0.0.1" | "[::1]") | None => "local runtime".to_owned(),
+        Some("localhost" | "127.0.0.1" | "[::1]") | None => "local Durable Objects".to_owned(),
         Some(host) => host.to_owned(),
     }
 }

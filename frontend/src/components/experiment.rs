@@ -44,7 +44,7 @@ fn begin_in(place: HtmlElement) {
 fn Experiment(given: Given) -> impl IntoView {
     let Ok(script) = parse(&given.script) else { return ().into_any() };
     let titles: Vec<String> = script.steps.iter().map(|step| step.title.clone()).collect();
-    let begin = script.variants.first().map_or("Run it", |variant| variant.title.as_str());
+    let begin = script.variants.first().map_or("Run", |variant| variant.title.as_str());
     let begin = begin.to_owned();
     let counted = Counted::new(script);
     let session = counted.session;
@@ -66,7 +66,7 @@ fn Experiment(given: Given) -> impl IntoView {
     let label = move || match counted.has_begun.get() {
         false => begin.clone(),
         true if is_running() => "Running…".to_owned(),
-        true => "Once more".to_owned(),
+        true => "Run again".to_owned(),
     };
     let state = move || if counted.has_begun.get() { state(session) } else { READY.to_owned() };
     view! {
@@ -110,14 +110,16 @@ fn state(session: Session) -> String {
     let is_running = is_running(session);
     match (session.trouble.get(), session.mode.get()) {
         (Some(Trouble::Failed(problem) | Trouble::UsedUp(problem)), _) => problem,
-        (Some(Trouble::NoStore), _) => "The table did not answer. Try it once more.".to_owned(),
-        (Some(Trouble::Unexpected(check)), _) => format!("This run went another way: {check}."),
-        (_, Mode::Starting) => "Setting up a lab…".to_owned(),
-        _ if is_running => "The lease has to run out: that takes a moment.".to_owned(),
-        (_, Mode::Simulated) => {
-            "There is no server: the same machines ran in this page.".to_owned()
+        (Some(Trouble::NoStore), _) => "The database did not respond. Try again.".to_owned(),
+        (Some(Trouble::Unexpected(check)), _) => {
+            format!("This run diverged from the script. {check}")
         }
-        _ => "That is what the table has just said.".to_owned(),
+        (_, Mode::Starting) => "Setting up a lab…".to_owned(),
+        _ if is_running => "Waiting for the lease to expire…".to_owned(),
+        (_, Mode::Simulated) => {
+            "No server is available, so this run was simulated in your browser.".to_owned()
+        }
+        _ => "These results came from the lab's table just now.".to_owned(),
     }
 }
 
@@ -127,8 +129,8 @@ fn answers(steps: &[Step], log: &Playback) -> Vec<Option<&'static str>> {
     for (index, event) in by_step(steps, log) {
         let said = match &event.kind {
             TraceKind::WriteApplied { .. } => "1 row changed",
-            TraceKind::WriteRefused { .. } => "no row changed",
-            TraceKind::StoreFailed { .. } => "no answer",
+            TraceKind::WriteRefused { .. } => "0 rows changed",
+            TraceKind::StoreFailed { .. } => "no response",
             _ => continue,
         };
         answers[index] = Some(said);
@@ -148,7 +150,7 @@ mod tests {
         let script = parse(text).expect("a script");
         let log = play(script.clone(), "paused");
         let said = answers(&script.steps, &log);
-        assert_eq!(said, [Some("1 row changed"), Some("1 row changed"), Some("no row changed")]);
+        assert_eq!(said, [Some("1 row changed"), Some("1 row changed"), Some("0 rows changed")]);
         assert_eq!(answers(&script.steps, &Playback::new(log.preset())), [None; 3]);
     }
 }

@@ -1,4 +1,4 @@
-//! "Break it": what a person can do to the clients, their messages and the objects, at
+//! "Inject faults": what a person can do to the clients, their messages and the objects, at
 //! any time. Each button is one command of the script language and says so.
 
 use leptos::prelude::*;
@@ -12,7 +12,7 @@ use crate::kinds;
 use crate::kinds::by_hand::ByHand;
 use crate::playback::{Client, Object, Scene};
 use crate::session::{Mode, Session};
-use crate::wording::span;
+use crate::wording::{self, span};
 
 /// The tray.
 #[component]
@@ -51,16 +51,16 @@ pub(crate) fn FaultTray(
             id="fault-tray"
             data-testid="tray"
             tabindex="-1"
-            aria-label="Break it"
+            aria-label="Inject faults"
             node_ref=node
             on:keydown=on_key
         >
             <header>
-                <h2>"Break it"</h2>
+                <h2>"Inject faults"</h2>
                 <p class="soft">
                     {move || match session.mode.get() {
-                        Mode::Simulated => "At any time. The log keeps it.",
-                        _ => "On the real objects, at any time. The log keeps it.",
+                        Mode::Simulated => "Faults apply to the simulation and appear in the event log.",
+                        _ => "Faults apply to the live Durable Objects and appear in the event log.",
                     }}
                 </p>
                 <button
@@ -99,8 +99,8 @@ fn talks(kind: ObjectKind) -> bool {
 /// How messages between objects are delivered.
 fn delivery_row(act: Callback<String>) -> AnyView {
     let buttons = vec![
-        button(act, "By hand, one by one", "delivery manual".to_owned()),
-        button(act, "By themselves", "delivery auto".to_owned()),
+        button(act, "Manual", "delivery manual".to_owned()),
+        button(act, "Automatic", "delivery auto".to_owned()),
     ];
     view! {
         <fieldset class="tray-row">
@@ -116,19 +116,19 @@ fn delivery_row(act: Callback<String>) -> AnyView {
 /// Where an object can crash, with the words for it; a coordinator has points of its own.
 fn crash_points(kind: Option<ObjectKind>) -> Vec<(&'static str, &'static str)> {
     let mut points = vec![
-        ("now", "at once"),
-        ("before_persist", "before it is stored"),
-        ("after_persist", "stored, nobody told"),
-        ("after_send", "after the reply"),
+        ("now", "immediately"),
+        ("before_persist", "before persisting"),
+        ("after_persist", "after persisting, before sending"),
+        ("after_send", "after sending"),
     ];
     if kind == Some(ObjectKind::Transaction) {
         points.extend([
-            ("after_preparing", "PREPARING stored"),
-            ("after_nth_vote n=1", "one vote is in"),
-            ("before_decision", "all votes in, undecided"),
-            ("after_decision", "decided, nobody told"),
-            ("after_nth_ack n=1", "one has confirmed"),
-            ("before_done", "all confirmed, not done"),
+            ("after_preparing", "after logging PREPARING"),
+            ("after_nth_vote n=1", "after the first vote"),
+            ("before_decision", "after all votes, before deciding"),
+            ("after_decision", "after logging the decision"),
+            ("after_nth_ack n=1", "after the first ACK"),
+            ("before_done", "after all ACKs, before DONE"),
         ]);
     }
     points
@@ -210,7 +210,7 @@ fn client_row(node: NodeId, cast: &Cast, scene: Memo<Scene>, act: Callback<Strin
     let on_request = vec![
         button(act, "Drop", word("drop request from")),
         button(act, "Delay 2 s", format!("delay request from {name} 2s")),
-        button(act, "Send twice", word("duplicate request from")),
+        button(act, "Duplicate", word("duplicate request from")),
     ];
     let on_reply = vec![
         button(act, "Drop", word("drop reply to")),
@@ -232,12 +232,12 @@ fn client_row(node: NodeId, cast: &Cast, scene: Memo<Scene>, act: Callback<Strin
                 on:click=pause
             >
                 {move || {
-                    if is_paused.get() { format!("Wake {title}") } else { format!("Pause {title}") }
+                    if is_paused.get() { format!("Resume {title}") } else { format!("Pause {title}") }
                 }}
             </button>
-            {group("by hand", acts)}
+            {group("send request", acts)}
             {group("next request", on_request)}
-            {group("next reply", on_reply)}
+            {group("next response", on_reply)}
         </fieldset>
     }
     .into_any()
@@ -319,16 +319,16 @@ fn object_row(
         button(act, "−10 s", word("clock @ -10s")),
         button(act, "+10 s", word("clock @ +10s")),
         button(act, "+1 h", word("clock @ +1h")),
-        button(act, "Put right", word("clock @ 0")),
+        button(act, "Reset clock", word("clock @ 0")),
     ];
     let network = vec![
-        button(act, "Cut off", word("unreachable @")),
-        button(act, "Next call only", word("unreachable @ times=1")),
+        button(act, "Partition", word("unreachable @")),
+        button(act, "Fail the next call", word("unreachable @ times=1")),
         button(act, "Heal", word("heal @")),
     ];
     let mut groups = Vec::new();
     if skips_time && kind == Some(ObjectKind::Lease) {
-        let run_out = button(act, "Let it run out", word("wait until @ expires"));
+        let run_out = button(act, "Skip to expiry", word("wait until @ expires"));
         groups.push(group("time", vec![run_out]));
     }
     // What somebody can ask of it that is about others as well.
@@ -337,7 +337,7 @@ fn object_row(
         let acts = kinds::by_hand(kind, client.as_str(), &name, cast);
         let value = RwSignal::new(String::new());
         let acts = acts.into_iter().map(|one| by_hand(one, value, act)).collect();
-        groups.push(group("by hand", acts));
+        groups.push(group("send request", acts));
     }
     if kind.is_some_and(talks) {
         groups.push(group(
@@ -346,7 +346,7 @@ fn object_row(
                 button(act, "Drop", word("drop @ * times=1")),
                 button(act, "Hold", word("hold @ * times=1")),
                 button(act, "Delay 2 s", word("delay @ * 2s times=1")),
-                button(act, "Send twice", word("duplicate @ * times=1")),
+                button(act, "Duplicate", word("duplicate @ * times=1")),
             ],
         ));
     }
@@ -355,18 +355,18 @@ fn object_row(
         groups.push(group(
             "alarm",
             vec![
-                button(act, "Ring now", word("alarm @ fire")),
-                button(act, "Hold back", word("alarm @ suppress")),
-                button(act, "Let go", word("alarm @ resume")),
+                button(act, "Fire alarm", word("alarm @ fire")),
+                button(act, "Suspend alarm", word("alarm @ suppress")),
+                button(act, "Resume alarm", word("alarm @ resume")),
             ],
         ));
     }
     if kind == Some(ObjectKind::Resource) {
         let guards = [
-            ("none", "Checks nothing"),
-            ("at_least", "≥ the highest token seen"),
-            ("strict", "> the highest token seen"),
-            ("claimed", "Claimed before"),
+            ("none", "No check"),
+            ("at_least", "Token ≥ high-water mark"),
+            ("strict", "Token > high-water mark"),
+            ("claimed", "Claimed token only"),
         ];
         let guards = guards.map(|(guard, label)| {
             let node = place.clone();
@@ -375,16 +375,16 @@ fn object_row(
                 Some(scene.with(|scene| scene.object(&node).is_some_and(is_set)))
             })
         });
-        groups.push(group("lets in", guards.into()));
+        groups.push(group("fencing", guards.into()));
     }
     groups.push(group(
         "rules",
         vec![
-            button(act, "As published", word("rules @ published")),
-            button(act, "Repaired", word("rules @ repaired")),
+            button(act, "Paper's version", word("rules @ published")),
+            button(act, "Fixed", word("rules @ repaired")),
         ],
     ));
-    let heading = kind.map_or(name.clone(), |kind| format!("{} · {name}", kind.as_str()));
+    let heading = wording::title(&place);
     let restart = word("restart @");
     let state = move || {
         let (down, will_crash, cut, alarm, offset_ms) = condition.get();
@@ -393,13 +393,13 @@ fn object_row(
             words.push("down".to_owned());
         }
         if will_crash {
-            words.push("will crash".to_owned());
+            words.push("crash scheduled".to_owned());
         }
         if cut {
-            words.push("faults set".to_owned());
+            words.push("faults active".to_owned());
         }
         if alarm {
-            words.push("alarm held".to_owned());
+            words.push("alarm suspended".to_owned());
         }
         if offset_ms != 0 {
             let sign = if offset_ms < 0 { "−" } else { "+" };
@@ -417,7 +417,7 @@ fn object_row(
                 <span>"crash"</span>
                 <div>
                     <select
-                        aria-label=format!("Where {heading} crashes")
+                        aria-label=format!("Crash point for {heading}")
                         on:change=move |event| point.set(event_target_value(&event))
                     >
                         {crash_points(kind)

@@ -26,17 +26,17 @@ pub(crate) enum Wish {
 
 /// What the sheet says.
 const SHEET: [(&[&str], &str); 11] = [
-    (&["→", "Page Down"], "Next: run the next step, or show it again"),
-    (&["←", "Page Up"], "Back, in the recording"),
-    (&["Shift →", "Shift ←"], "One event on, one event back"),
-    (&["Space", "."], "Play and pause (clickers send a point)"),
-    (&["Home", "End"], "The beginning; the newest event"),
-    (&["1 – 9"], "Chapter; at an open question its option"),
-    (&["A"], "To the clients and objects in the picture: Tab goes on, Enter opens"),
-    (&["B"], "Break it: faults, and acts by hand"),
-    (&["C"], "Compare two settings of the rules"),
-    (&["P"], "Present: the picture, one sentence, the question"),
-    (&["?", "Esc"], "Open this list; close what is open"),
+    (&["→", "Page Down"], "Run or replay the next step"),
+    (&["←", "Page Up"], "Go back one step"),
+    (&["Shift →", "Shift ←"], "Next or previous event"),
+    (&["Space", "."], "Play or pause (works with presentation remotes)"),
+    (&["Home", "End"], "Jump to the first or latest event"),
+    (&["1 – 9"], "Jump to a step, or select an answer"),
+    (&["A"], "Focus the diagram: Tab moves between nodes, Enter opens a menu"),
+    (&["B"], "Inject faults and send requests"),
+    (&["C"], "Compare two variants"),
+    (&["P"], "Presentation mode: diagram, caption and question only"),
+    (&["?", "Esc"], "Show these shortcuts; close the open panel"),
 ];
 
 /// So many pixels from its end a text counts as read.
@@ -115,7 +115,7 @@ pub(crate) fn KeysButton(open: RwSignal<bool>) -> impl IntoView {
     view! {
         <button class="pill" type="button" data-testid="keys" on:click=move |_| open.set(true)>
             <Icon name="key" />
-            <span>"Keys"</span>
+            <span>"Shortcuts"</span>
             <kbd class="key">"?"</kbd>
         </button>
     }
@@ -145,7 +145,7 @@ pub(crate) fn KeySheet(
         })
         .collect_view();
     view! {
-        <Dialog title="Keys" open=open>
+        <Dialog title="Shortcuts" open=open>
             <dl class="key-sheet">{rows}</dl>
         </Dialog>
     }

@@ -41,9 +41,9 @@ pub(crate) fn MessageTray(
                     <details open=move || !is_folded.get()>
                         <summary class="eyebrow">
                             {move || match all.with(Vec::len) {
-                                0 => "No message waits for you".to_owned(),
-                                1 => "1 message waits for you".to_owned(),
-                                n => format!("{n} messages wait for you"),
+                                0 => "No messages to deliver".to_owned(),
+                                1 => "1 message to deliver".to_owned(),
+                                n => format!("{n} messages to deliver"),
                             }}
                         </summary>
                         <ul>
@@ -99,7 +99,7 @@ pub(crate) fn acts(one: &Waiting, all: Memo<Vec<Waiting>>, act: Callback<String>
     view! {
         <span class="message-acts">
             {button("Deliver", "deliver")} {button("Drop", "drop waiting")}
-            {button("Twice", "duplicate waiting")}
+            {button("Duplicate", "duplicate waiting")}
         </span>
     }
     .into_any()

@@ -44,10 +44,10 @@ fn connection_lost(watch: Watch) -> AnyView {
         <div class="notice" data-kind="amber" role="alert" data-testid="connection-lost">
             <p>
                 <b>"Connection lost."</b>
-                " Everything up to here is kept, and the lab keeps what you did. Trying again…"
+                " Your run so far is saved in the lab. Reconnecting…"
             </p>
             <button class="button small" type="button" on:click=move |_| watch.retry_now()>
-                "Try now"
+                "Retry now"
             </button>
         </div>
     }
@@ -61,51 +61,53 @@ fn trouble_notice(watch: Watch, on_again: Callback<Option<usize>>, trouble: Trou
         Trouble::Expired => (
             "amber",
             "This lab has expired.",
-            "Labs delete themselves after a day without use. Your progress is kept.".to_owned(),
-            Some(("Start in a fresh lab", Some(0))),
+            "Labs are deleted after a day of inactivity. Your progress is saved.".to_owned(),
+            Some(("Start in a new lab", Some(0))),
         ),
         Trouble::Elsewhere => (
             "amber",
-            "This lesson goes on in another tab.",
-            "Both tabs have the same lab, so only one of them can go on.".to_owned(),
-            Some(("Go on here", None)),
+            "This lesson is running in another tab.",
+            "Both tabs share one lab, so only one of them can continue.".to_owned(),
+            Some(("Continue here", None)),
         ),
         Trouble::CutOff(step) => (
             "amber",
-            "The reload cut this step off in the middle.",
-            "Run it again in a fresh lab, up to and with this step.".to_owned(),
-            Some(("Run again live", Some(step))),
+            "The reload interrupted this step.",
+            "Rerun the lesson through this step in a new lab.".to_owned(),
+            Some(("Rerun", Some(step))),
         ),
         Trouble::Failed(problem) => {
-            ("red", "The run stopped.", problem, Some(("Run again up to here", None)))
+            ("red", "The run stopped.", problem, Some(("Rerun up to here", None)))
         }
         Trouble::Unexpected(check) => (
             "amber",
-            "This run went another way.",
-            format!("Expected was {check}. What comes next may not fit."),
-            Some(("Start in a fresh lab", Some(0))),
+            "This run diverged from the script.",
+            format!("{check} Later steps may also differ."),
+            Some(("Start in a new lab", Some(0))),
         ),
         Trouble::NoStore => (
             "amber",
-            "The store did not answer.",
-            "If this copy of Fencepost has no bucket, its README says how to add one. The rest of \
-             the lesson works without it."
+            "The external store did not respond.",
+            "If this deployment has no R2 bucket, see the deployment docs to add one. The rest \
+             of the lesson works without it."
                 .to_owned(),
             None,
         ),
-        Trouble::Refused(problem) => ("amber", "Not possible now.", problem, None),
-        Trouble::Unreadable(problem) => ("amber", "This cannot be opened.", problem, None),
+        Trouble::Refused(problem) => ("amber", "That action failed.", problem, None),
+        Trouble::Unreadable(problem) => {
+            ("amber", "Could not open this file or link.", problem, None)
+        }
         Trouble::UsedUp(problem) => (
             "amber",
-            "The objects rest until tomorrow.",
-            format!("{problem} Until then the same machines run in this page."),
+            "Live labs are unavailable.",
+            format!("{problem} Until then, labs are simulated in your browser."),
             None,
         ),
         Trouble::Outdated => (
             "amber",
-            "There is a newer release.",
-            "This page is from before it, and cannot read what it sends. Reload the page: the \
-             lesson goes on where it is."
+            "Fencepost has been updated.",
+            "This page cannot read events from the new release. Reload to continue where you \
+             left off."
                 .to_owned(),
             None,
         ),

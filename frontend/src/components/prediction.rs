@@ -34,11 +34,11 @@ pub(crate) fn PredictionCard(
     let n_options = prediction.options.len();
     let head = move || match (chosen.get(), right.get()) {
         (None, _) => "What will happen, and why?",
-        (Some(mine), None) if mine >= n_options => "Let us see",
-        (Some(mine), Some(_)) if mine >= n_options => "This happened",
-        (Some(_), None) => "You predicted",
-        (Some(mine), Some(right)) if mine == right => "You predicted it",
-        (Some(_), Some(_)) => "You predicted something else",
+        (Some(mine), None) if mine >= n_options => "Running…",
+        (Some(mine), Some(_)) if mine >= n_options => "Answer",
+        (Some(_), None) => "Your prediction",
+        (Some(mine), Some(right)) if mine == right => "Correct",
+        (Some(_), Some(_)) => "Not quite",
     };
     let rows = prediction
         .shown_order()
@@ -89,7 +89,7 @@ pub(crate) fn PredictionCard(
                                 data-testid="show-me"
                                 on:click=move |_| on_answer.run(NO_GUESS)
                             >
-                                "I would not guess: show me"
+                                "Skip and show me"
                             </button>
                         }
                     })
@@ -155,7 +155,7 @@ fn verdict(state: &'static str) -> AnyView {
         "right" => view! {
             <b>
                 <Icon name="check" />
-                <span class="sr-only">"This happened: "</span>
+                <span class="sr-only">"Right answer: "</span>
             </b>
         }
         .into_any(),

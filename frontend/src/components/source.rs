@@ -57,7 +57,8 @@ pub fn Source(
                 let Some(decided_by) = decided_by.get() else {
                     return view! {
                         <p class="panel-empty">
-                            "This event was not decided by a rule. Go to a grant, an effect or a refusal to see the line that decided it."
+                            "No rule decided this event. Select a grant, a write or a rejection \
+                             to see the code behind it."
                         </p>
                     }
                     .into_any();
@@ -65,10 +66,10 @@ pub fn Source(
                 // What arrives late, when another file is wanted, is not for this event.
                 let arrived = file.get().filter(|(arrived, _)| Some(arrived) == url.get().as_ref());
                 match arrived {
-                    None => view! { <p class="panel-empty" aria-busy="true">"Fetching the source …"</p> }.into_any(),
+                    None => view! { <p class="panel-empty" aria-busy="true">"Loading the source…"</p> }.into_any(),
                     Some((_, Err(problem))) => view! {
                         <p class="panel-empty">
-                            {format!("{} could not be fetched ({problem}). ", decided_by.file)}
+                            {format!("Could not load {} ({problem}). ", decided_by.file)}
                             <button type="button" class="link-button" on:click=move |_| ask(url.get_untracked())>"Try again"</button>
                         </p>
                     }
@@ -84,11 +85,11 @@ async fn fetch(url: &str) -> Result<String, String> {
     if let Some(known) = FILES.with_borrow(|files| files.get(url).cloned()) {
         return Ok(known);
     }
-    let no_network = |_| "no connection".to_owned();
+    let no_network = |_| "network error".to_owned();
     let response = JsFuture::from(window().fetch_with_str(url)).await.map_err(no_network)?;
     let response: web_sys::Response = response.dyn_into().map_err(no_network)?;
     if !response.ok() {
-        return Err(format!("status {}", response.status()));
+        return Err(format!("HTTP {}", response.status()));
     }
     let text = JsFuture::from(response.text().map_err(no_network)?).await.map_err(no_network)?;
     let text = text.as_string().unwrap_or_default();
@@ -101,8 +102,8 @@ fn draw(decided_by: &DecidedBy, text: &str) -> AnyView {
     let lines: Vec<_> = excerpt(text, lit).into_iter().map(|line| draw_line(line, lit)).collect();
     view! {
         <p class="source-place mono">{format!("{}:{lit}", decided_by.file)}</p>
-        <p class="source-rule">"decided by "<code>{decided_by.rule.clone()}</code></p>
-        <div class="source-scroll" tabindex="0" role="region" aria-label="Source of the handler">
+        <p class="source-rule">"Decided by rule "<code>{decided_by.rule.clone()}</code></p>
+        <div class="source-scroll" tabindex="0" role="region" aria-label="Handler source code">
             <pre class="code">{lines}</pre>
         </div>
     }
@@ -129,7 +130,7 @@ fn draw_line(line: Line, lit: u32) -> AnyView {
     view! {
         <span class="code-line" class:lit=is_lit class:condition=is_condition>
             <span class="code-number" aria-hidden="true">{line.number}</span>
-            {is_lit.then(|| view! { <span class="sr-only">"this line decided: "</span> })}
+            {is_lit.then(|| view! { <span class="sr-only">"Deciding line: "</span> })}
             <span class="code-text">{tokens}</span>
         </span>
     }

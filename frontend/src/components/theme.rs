@@ -49,14 +49,14 @@ fn apply(theme: Option<&str>) {
 #[component]
 pub(crate) fn ThemeSwitch() -> impl IntoView {
     let theme = expect_context::<Theme>();
-    let name = move || theme.0.get().unwrap_or("as the system");
+    let name = move || theme.0.get().unwrap_or("system");
     view! {
         <button
             class="pill icon-only"
             type="button"
             data-testid="theme"
-            aria-label=move || format!("Colors: {}", name())
-            title=move || format!("Colors: {}", name())
+            aria-label=move || format!("Theme: {}", name())
+            title=move || format!("Theme: {}", name())
             on:click=move |_| theme.turn()
         >
             {move || match theme.0.get() {

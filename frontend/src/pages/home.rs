@@ -18,11 +18,11 @@ use story::Story;
 /// `/`
 #[component]
 pub(crate) fn HomePage() -> impl IntoView {
-    set_title("Leases, fences and transactions, live");
+    set_title("Leases, fencing tokens and two-phase commit");
     let story = Story::new();
     view! {
         <Header>
-            <a class="header-link" href="/lab">"Workbench"</a>
+            <a class="header-link" href="/lab">"Sandbox"</a>
             <Badge watch=story.watch />
         </Header>
         <main id="main" class="home" tabindex="-1">
@@ -30,14 +30,14 @@ pub(crate) fn HomePage() -> impl IntoView {
             <Catalogue />
             <footer class="home-footer">
                 <p>
-                    "Every lesson runs on real Durable Objects, in a private lab that deletes itself \
-                     after a day without use. "
-                    <a href="/labs">"Your own program"</a>
-                    " can take part: the "
-                    <a href="/api/openapi.json" rel="external">"API"</a>
-                    " needs no more than curl. "
+                    "Every lesson runs in a private lab: an isolated set of Durable Objects that \
+                     is deleted after a day of inactivity. "
+                    <a href="/labs">"Connect your client"</a>
+                    " to a lab, or call the "
+                    <a href="/api/openapi.json" rel="external">"HTTP API"</a>
+                    " with curl. "
                     <a href="/progress">"Your progress"</a>
-                    " can be taken to another browser."
+                    " can be exported to another browser."
                 </p>
             </footer>
         </main>

@@ -60,10 +60,10 @@ pub(crate) fn LessonPage(slug: String) -> impl IntoView {
 pub(crate) async fn load(slug: String) -> Result<Lesson, String> {
     let is_name = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if !slug.chars().all(is_name) {
-        return Err("There is no lesson of this name.".to_owned());
+        return Err("There is no lesson at this URL.".to_owned());
     }
     let text = api::file(&format!("/lessons/{slug}.json")).await.map_err(|error| match error {
-        other if other.is_gone() => "There is no lesson of this name.".to_owned(),
+        other if other.is_gone() => "There is no lesson at this URL.".to_owned(),
         other => other.to_string(),
     })?;
     serde_json::from_str(&text).map_err(|error| api::malformed(error).to_string())
@@ -95,7 +95,7 @@ fn waiting() -> AnyView {
     view! {
         <Header />
         <main id="main" class="lone" aria-busy="true" tabindex="-1">
-            <p class="soft">"Opening the lesson…"</p>
+            <p class="soft">"Loading the lesson…"</p>
         </main>
     }
     .into_any()
@@ -107,7 +107,7 @@ pub(crate) fn missing(problem: &str) -> AnyView {
     view! {
         <Header />
         <main id="main" class="lone" tabindex="-1">
-            <p class="eyebrow">"No lesson here"</p>
+            <p class="eyebrow">"Lesson unavailable"</p>
             <h1 class="serif">{problem}</h1>
             <p class="serif">"Reload the page, or choose from " <a href="/">"all lessons"</a> "."</p>
         </main>
@@ -121,7 +121,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     set_title(&lesson.entry.heading());
     let script = match script::parse(&lesson.script) {
         Ok(script) => script,
-        Err(error) => return missing(&format!("This lesson's script is broken: {error}")),
+        Err(error) => return missing(&format!("This lesson's script is invalid: {error}")),
     };
     let session = Session::new(&slug, script);
     let room = use_context::<InRoom>();
@@ -136,7 +136,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     let goes_on = move || !drives.is_some_and(|room| room.takes_press(session));
     let ask_label = Signal::derive(move || match drives {
         None => "Predict first",
-        Some(room) if room.asks() => "Close the vote",
+        Some(room) if room.asks() => "Close voting",
         Some(_) => "See what happens",
     });
 
@@ -196,7 +196,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     let newest = Memo::new(move |_| session.playback.with(|log| log.scene_at(log.len())));
     let chapters = chapters(session, &lesson);
     let (way_up, above) = match lesson.entry.slug.is_empty() {
-        true => ("/break", "Break it for me"),
+        true => ("/break", "Model checker"),
         false => ("/", lesson.entry.part.title()),
     };
     let crumb = view! {
@@ -345,7 +345,7 @@ fn chapters(session: Session, lesson: &Lesson) -> Memo<Vec<String>> {
                 .find(|(known, _)| known == id)
                 .map_or(id.clone(), |(_, title)| title.clone())
         };
-        ids.iter().map(title).chain(["What to take away".to_owned()]).collect()
+        ids.iter().map(title).chain(["Takeaways".to_owned()]).collect()
     })
 }
 

@@ -13,10 +13,10 @@ pub(crate) fn NotFoundPage() -> impl IntoView {
         <Header />
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Not found"</p>
-            <h1 class="serif">"There is nothing at this address."</h1>
+            <h1 class="serif">"There is no page at this URL."</h1>
             <p class="serif">
-                "A lesson may have moved, or the address may be misspelt. Every lesson is on "
-                <a href="/">"the first page"</a> "."
+                "The page may have moved, or the URL may have a typo. Every lesson is listed on "
+                <a href="/">"the home page"</a> "."
             </p>
         </main>
     }

@@ -32,7 +32,7 @@ pub(crate) fn ProgressPage() -> impl IntoView {
         let n_done = taken.values().filter(|one| one.progress.is_done()).count();
         match taken.len() {
             0 => "You have not opened a lesson in this browser yet.".to_owned(),
-            n => format!("In this browser you have opened {n} lessons and finished {n_done}."),
+            n => format!("Lessons in this browser: {n} opened, {n_done} finished."),
         }
     };
     let save = move |_| {
@@ -47,7 +47,7 @@ pub(crate) fn ProgressPage() -> impl IntoView {
                 let n = lessons.len();
                 storage::take_in(lessons);
                 taken.set(storage::taken());
-                format!("{n} lessons were taken in. Nothing that you had reached here is lost.")
+                format!("Lessons imported: {n}. Your existing progress was kept.")
             })));
         });
     };
@@ -55,16 +55,16 @@ pub(crate) fn ProgressPage() -> impl IntoView {
         <Header />
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Your progress"</p>
-            <h1 class="serif">"Take it to another browser"</h1>
+            <h1 class="serif">"Move your progress to another browser"</h1>
             <p class="serif" data-testid="progress">{summary}</p>
             <p>
                 <button class="button primary large" type="button" data-testid="save-progress" on:click=save>
-                    "Save it as a file"
+                    "Export progress"
                 </button>
             </p>
             <p>
                 <label>
-                    "And there, open the file: "
+                    "In the other browser, import the file: "
                     <input type="file" accept=".json,application/json" data-testid="open-progress" on:change=open />
                 </label>
             </p>
@@ -87,12 +87,15 @@ fn write(lessons: &BTreeMap<String, Taken>) -> String {
 /// What the file says, or what is wrong with it.
 fn read(text: &str) -> Result<BTreeMap<String, Taken>, String> {
     let none = || {
-        "This is no progress, or a part of it: choose the file that this page has saved.".to_owned()
+        "This is not a progress file, or it is incomplete. Choose a file exported from this page."
+            .to_owned()
     };
     let file: File =
         serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| none())?;
     if file.progress > FORMAT {
-        return Err("This file is of a later release: open it at a newer copy.".to_owned());
+        return Err(
+            "This file is from a newer release. Import it on an up-to-date deployment.".to_owned()
+        );
     }
     let lessons: BTreeMap<String, Taken> =
         serde_json::from_value(file.lessons).map_err(|_| none())?;
@@ -124,9 +127,9 @@ mod tests {
         let says = |text: &str, what: &str| {
             assert!(read(text).is_err_and(|why| why.contains(what)), "{text}")
         };
-        says(&text[..40], "a part of it");
-        says(&text.replace("\"progress\": 1", "\"progress\": 2"), "a later release");
-        says(&text.replace("\"of\": 8", "\"of\": 2"), "no progress");
-        says(&text.replace("the-fence", "The Fence"), "no progress");
+        says(&text[..40], "it is incomplete");
+        says(&text.replace("\"progress\": 1", "\"progress\": 2"), "a newer release");
+        says(&text.replace("\"of\": 8", "\"of\": 2"), "not a progress file");
+        says(&text.replace("the-fence", "The Fence"), "not a progress file");
     }
 }

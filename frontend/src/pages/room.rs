@@ -74,7 +74,7 @@ pub(crate) struct InRoom {
 /// `/room`
 #[component]
 pub(crate) fn RoomsPage() -> impl IntoView {
-    set_title("A room");
+    set_title("Workshop room");
     let problem = RwSignal::new(None::<String>);
     let is_busy = RwSignal::new(false);
     let code = NodeRef::<leptos::html::Input>::new();
@@ -107,14 +107,14 @@ pub(crate) fn RoomsPage() -> impl IntoView {
     view! {
         <Header />
         <main id="main" class="lone" tabindex="-1">
-            <p class="eyebrow">"A room"</p>
+            <p class="eyebrow">"Workshop room"</p>
             <h1 class="serif">"Take a lesson together"</h1>
             <p class="serif">
-                "One of you drives, and all others see the same step on their own screens, vote on what \
-                 will happen, and can step out into a lab of their own."
+                "A presenter runs the lesson. Attendees follow on their own screens, vote on \
+                 what will happen, and can try any step in their own lab."
             </p>
             <form class="come-in" on:submit=come_in>
-                <label for="room-code">"You have a code of six letters?"</label>
+                <label for="room-code">"Six-letter room code"</label>
                 <input
                     id="room-code"
                     node_ref=code
@@ -125,7 +125,7 @@ pub(crate) fn RoomsPage() -> impl IntoView {
                     spellcheck="false"
                     required
                 />
-                <button class="button" type="submit">"Come in"</button>
+                <button class="button" type="submit">"Join"</button>
             </form>
             <button
                 class="button primary large"
@@ -134,11 +134,12 @@ pub(crate) fn RoomsPage() -> impl IntoView {
                 aria-disabled=move || is_busy.get().to_string()
                 on:click=open
             >
-                {move || if is_busy.get() { "Opening it…" } else { "Open a room" }}
+                {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
             </button>
             {move || problem.get().map(|text| view! { <p role="alert">{text}</p> })}
             <p class="soft">
-                "It needs no account. Who comes in is dealt a name, and the room ends after a day without use."
+                "No account is needed. Each attendee is assigned a name. A room expires after a \
+                 day of inactivity."
             </p>
         </main>
     }
@@ -199,7 +200,7 @@ pub(crate) fn RoomPage(code: String) -> impl IntoView {
     let is_seated = Memo::new(move |_| seat.seated.read().is_some() && seat.state.read().is_some());
     move || match (seat.over.get(), is_seated.get(), place.get()) {
         (Some(over), ..) => no_seat(seat, over),
-        (None, false, _) => alone("Coming in…", ().into_any()),
+        (None, false, _) => alone("Joining…", ().into_any()),
         (None, true, (Role::Drives, None)) => view! { <Choice seat driven /> }.into_any(),
         (None, true, (_, None)) => waits(seat),
         (None, true, (role, Some(slug))) => {
@@ -208,7 +209,7 @@ pub(crate) fn RoomPage(code: String) -> impl IntoView {
             // A follower keeps no place and no progress, or it would lose its own.
             let slug = if role == Role::Drives { slug } else { String::new() };
             (move || match lesson.get() {
-                None => alone("Opening the lesson…", ().into_any()),
+                None => alone("Loading the lesson…", ().into_any()),
                 Some(Err(problem)) => lesson::missing(&problem),
                 Some(Ok(lesson)) => view! { <Opened lesson=lesson slug=slug.clone() /> }.into_any(),
             })
@@ -231,12 +232,13 @@ fn alone(title: &'static str, more: AnyView) -> AnyView {
 fn no_seat(seat: RoomSeat, over: Over) -> AnyView {
     match over {
         Over::Ended => alone(
-            "There is no such room",
+            "Room not found",
             view! {
                 <p class="serif">
-                    "It was never opened, or nobody has used it for a day. Look at the letters again, or "
-                    <a href="/room">"open a room"</a>
-                    ". What you did in lessons of your own is still there: "
+                    "This room does not exist, or it expired after a day of inactivity. Check \
+                     the code, or "
+                    <a href="/room">"create a room"</a>
+                    ". Your own progress is still saved: see "
                     <a href="/">"all lessons"</a>
                     "."
                 </p>
@@ -245,18 +247,18 @@ fn no_seat(seat: RoomSeat, over: Over) -> AnyView {
         ),
         Over::Full => alone(
             "The room is full",
-            view! { <p class="serif">"Take a lesson by yourself: " <a href="/">"all lessons"</a> "."</p> }
+            view! { <p class="serif">"You can still take the lesson on your own: see " <a href="/">"all lessons"</a> "."</p> }
                 .into_any(),
         ),
         Over::Replaced => alone(
-            "You sit here in another page",
+            "You joined this room in another tab",
             view! {
                 <p class="serif">
-                    "This page had the seat before. What it says is not heard any more: the room goes by \
-                     the newest connection of each seat."
+                    "The room accepts messages only from your newest connection, so this tab is \
+                     disconnected."
                 </p>
                 <button class="button primary" type="button" on:click=move |_| seat.come_back()>
-                    "Go on in this page"
+                    "Continue in this tab"
                 </button>
             }
             .into_any(),
@@ -269,13 +271,13 @@ fn waits(seat: RoomSeat) -> AnyView {
     let name = seat.seated.with_untracked(|seated| seated.as_ref().map(|one| one.name.clone()));
     let driver = move || seat.state.with(|state| state.as_ref()?.driver).map(name_of);
     alone(
-        "You are in",
+        "You have joined",
         view! {
             <p class="serif" data-testid="waiting">
                 "You are " <b>{name}</b> ". "
                 {move || match driver() {
-                    Some(driver) => format!("It begins as soon as {driver} has chosen a lesson."),
-                    None => "It begins as soon as somebody leads.".to_owned(),
+                    Some(driver) => format!("Waiting for {driver} to choose a lesson."),
+                    None => "Waiting for a presenter.".to_owned(),
                 }}
             </p>
             <p class="soft">{move || format!("{} here", people(seat.n_present()))}</p>
@@ -313,8 +315,8 @@ fn Choice(seat: RoomSeat, driven: RwSignal<Option<String>>) -> impl IntoView {
     view! {
         <Header><RoomPill seat /></Header>
         <main id="main" class="lone" tabindex="-1">
-            <p class="eyebrow">{move || format!("You drive · {} here", people(seat.n_present()))}</p>
-            <h1 class="serif">"Which lesson?"</h1>
+            <p class="eyebrow">{move || format!("You are presenting · {} here", people(seat.n_present()))}</p>
+            <h1 class="serif">"Choose a lesson"</h1>
             <Invitation seat />
             {move || match index.get() {
                 None => view! { <p class="soft" aria-busy="true">"Loading the lessons…"</p> }.into_any(),

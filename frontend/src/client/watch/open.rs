@@ -80,7 +80,7 @@ impl Watch {
     /// Lets the whole program take the page over, which can do without a server.
     async fn hand_over(self) {
         if crate::hand_over::to_whole_program().await.is_err() {
-            let problem = "There is no answer from the server. Check the connection.";
+            let problem = "The server did not respond. Check your connection.";
             self.trouble.try_set(Some(Trouble::Failed(problem.to_owned())));
         }
     }

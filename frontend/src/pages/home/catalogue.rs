@@ -10,6 +10,59 @@ use crate::browser::storage::{self, Progress};
 use crate::client::api;
 use crate::components::with_code::with_code;
 
+/// A page that is listed after the lessons.
+struct Tool {
+    href: &'static str,
+    title: &'static str,
+    summary: &'static str,
+    kind: &'static str,
+}
+
+const TOOLS: [Tool; 6] = [
+    Tool {
+        href: "/in-our-system",
+        title: "Production recipes",
+        summary: "What to use in your own system for a nightly job, queue workers, a payment or \
+                  leader election.",
+        kind: "guide",
+    },
+    Tool {
+        href: "/break",
+        title: "Model checker",
+        summary: "Disable rules of a lease or of two-phase commit. Find the shortest schedule \
+                  that violates an invariant, then replay it on Durable Objects.",
+        kind: "tool",
+    },
+    Tool {
+        href: "/lab",
+        title: "Sandbox",
+        summary: "Model your own system with clients, leases, stores, transfers and faults. Your \
+                  actions become a script that you can share as a link.",
+        kind: "tool",
+    },
+    Tool {
+        href: "/labs",
+        title: "Connect your client",
+        summary: "Acquire a lease from your own code. Watch its requests in a diagram, drop its \
+                  messages, and see where it goes wrong.",
+        kind: "API",
+    },
+    Tool {
+        href: "/trial",
+        title: "Test your lock client",
+        summary: "One command runs your lock client through lost responses and takeovers, and \
+                  reports the first invariant that it violates.",
+        kind: "CLI",
+    },
+    Tool {
+        href: "/room",
+        title: "Workshop room",
+        summary: "Take a lesson as a group. A presenter runs it while attendees follow along, \
+                  vote on what will happen, and try it themselves.",
+        kind: "workshop",
+    },
+];
+
 /// All lessons, by part.
 #[component]
 pub(super) fn Catalogue() -> impl IntoView {
@@ -21,7 +74,7 @@ pub(super) fn Catalogue() -> impl IntoView {
         Some(Err(error)) => view! {
             <div class="notice inline" data-kind="amber" role="alert">
                 <p>
-                    <b>"The list of lessons did not load."</b>
+                    <b>"Could not load the lessons."</b>
                     " "
                     {error.to_string()}
                 </p>
@@ -45,103 +98,59 @@ pub(super) fn Catalogue() -> impl IntoView {
         <section class="catalogue" aria-labelledby="catalogue-title">
             <h2 id="catalogue-title" class="serif">"The course"</h2>
             <p class="soft">
-                "Each lesson takes a claim of a paper, or a hole in its published code, and lets \
-                 you replay it on the real objects: "
+                "Each lesson tests a claim from a paper, or a flaw in its published code, on \
+                 real Durable Objects. The papers are "
                 <cite>"The Leader You Never Elected"</cite>
-                ", cited as L, and "
+                " (the Leader paper) and "
                 <cite>"Coordinator Failure Domains in Durable-Object 2PC"</cite>
-                ", cited as C, both by Dima Doronin, July 2026. "
-                <a href="/claims">"Every claim, and what became of it"</a>
+                " (the 2PC paper), both by Dima Doronin, July 2026. For a verdict on each claim, \
+                 see "
+                <a href="/claims">"What the papers claim"</a>
                 "."
             </p>
-            {move || {
-                let entries = index.get()?.ok()?;
-                let minutes = minutes_of_the_hour(&entries);
-                (minutes > 0).then(|| view! {
-                    <p class="soft">
-                        "You have an hour, a database, and a job that runs at night? Take the lessons with a "
-                        <b class="short-way">"●"</b>
-                        {format!(", in order: about {minutes} minutes. After them, ")}
-                        <a href="/in-our-system">"And in our system?"</a>
-                        " has the statements that protect a table of yours."
-                    </p>
-                })
-            }}
+            <section id="one-hour-path" class="hour-path" aria-label="The one-hour path">
+                <h3>"The one-hour path" <b class="short-way" aria-hidden="true">" ●"</b></h3>
+                {move || Some(one_hour_path(&index.get()?.ok()?))}
+            </section>
             {body}
-            <section class="part" aria-label="On your own">
-                <h3>"On your own"</h3>
-                <ol>
-                    <li class="entry">
-                        <span class="entry-number mono" aria-hidden="true">"*"</span>
-                        <div>
-                            <p class="entry-title"><a href="/in-our-system">"And in our system?"</a></p>
-                            <p class="entry-summary">
-                                "From what you have to what you need: a nightly job, workers at a \
-                                 queue, a payment, a leader."
-                            </p>
-                        </div>
-                        <span class="entry-note">"to read"</span>
-                    </li>
-                    <li class="entry">
-                        <span class="entry-number mono" aria-hidden="true">"*"</span>
-                        <div>
-                            <p class="entry-title"><a href="/break">"Break it for me"</a></p>
-                            <p class="entry-summary">
-                                "Switch rules of a lease or of two-phase commit off. The page searches for the \
-                                 shortest schedule that breaks it, and puts real objects through it."
-                            </p>
-                        </div>
-                        <span class="entry-note">"search"</span>
-                    </li>
-                    <li class="entry">
-                        <span class="entry-number mono" aria-hidden="true">"*"</span>
-                        <div>
-                            <p class="entry-title"><a href="/lab">"The workbench"</a></p>
-                            <p class="entry-summary">
-                                "Build the case of your own system: clients, leases, stores, transfers, and every \
-                                 fault. What you do becomes a script, and a link to pass on."
-                            </p>
-                        </div>
-                        <span class="entry-note">"to build"</span>
-                    </li>
-                    <li class="entry">
-                        <span class="entry-number mono" aria-hidden="true">"*"</span>
-                        <div>
-                            <p class="entry-title"><a href="/labs">"Your own program"</a></p>
-                            <p class="entry-summary">
-                                "Let a program of yours hold a lease. The page draws what it does, \
-                                 loses its messages, and says where it went wrong."
-                            </p>
-                        </div>
-                        <span class="entry-note">"lab"</span>
-                    </li>
-                    <li class="entry">
-                        <span class="entry-number mono" aria-hidden="true">"*"</span>
-                        <div>
-                            <p class="entry-title"><a href="/trial">"Your program on trial"</a></p>
-                            <p class="entry-summary">
-                                "One command runs the lock client that you wrote while answers get \
-                                 lost and other machines take over, and shows the first promise \
-                                 that it breaks."
-                            </p>
-                        </div>
-                        <span class="entry-note">"to run"</span>
-                    </li>
-                    <li class="entry">
-                        <span class="entry-number mono" aria-hidden="true">"*"</span>
-                        <div>
-                            <p class="entry-title"><a href="/room">"A room"</a></p>
-                            <p class="entry-summary">
-                                "Take a lesson together: one of you drives, and all others see the same \
-                                 step, vote on what will happen, and try it themselves."
-                            </p>
-                        </div>
-                        <span class="entry-note">"workshop"</span>
-                    </li>
-                </ol>
+            <section class="part" aria-label="Tools and guides">
+                <h3>"Tools and guides"</h3>
+                <ol>{TOOLS.iter().map(tool_row).collect_view()}</ol>
             </section>
         </section>
     }
+}
+
+fn one_hour_path(entries: &[Entry]) -> AnyView {
+    let minutes = minutes_of_the_hour(entries);
+    let links = entries.iter().filter(|entry| entry.in_an_hour).map(|entry| {
+        let href = format!("/lessons/{}", entry.slug);
+        view! { <li><a href=href>{entry.heading()}</a></li> }.into_any()
+    });
+    let links = links.collect_view();
+    view! {
+        <p class="soft">
+            {format!("Short on time? Take these lessons in order (about {minutes} minutes). Then see ")}
+            <a href="/in-our-system">"Production recipes"</a>
+            " for the SQL that protects your own tables."
+        </p>
+        <ol>{links}</ol>
+    }
+    .into_any()
+}
+
+fn tool_row(tool: &Tool) -> AnyView {
+    view! {
+        <li class="entry">
+            <span class="entry-number mono" aria-hidden="true">"*"</span>
+            <div>
+                <p class="entry-title"><a href=tool.href>{tool.title}</a></p>
+                <p class="entry-summary">{tool.summary}</p>
+            </div>
+            <span class="entry-note">{tool.kind}</span>
+        </li>
+    }
+    .into_any()
 }
 
 fn part_view(part: Part, entries: &[Entry], progress: &BTreeMap<String, Progress>) -> AnyView {
@@ -178,7 +187,7 @@ fn row(entry: &Entry, progress: Option<Progress>) -> AnyView {
                 <p class="entry-title">
                     <a href=href>{title}</a>
                     {entry.in_an_hour.then(|| view! {
-                        <b class="short-way" title="One of the lessons for an hour">" ●"</b>
+                        <b class="short-way" title="In the one-hour path">" ●"</b>
                     })}
                 </p>
                 <p class="entry-summary">{summary}</p>

@@ -48,14 +48,24 @@ pub(super) fn Opening(
     view! {
         <section class="opening" aria-labelledby="opening-title">
             <div class="opening-text">
-                <p class="eyebrow">"A lab for leases, fencing tokens and two-phase commit"</p>
+                <p class="tagline">
+                    "A hands-on course on leases, fencing tokens and two-phase commit. It runs on \
+                     Cloudflare Durable Objects."
+                </p>
                 <h1 id="opening-title" class="serif">
                     "A paused process does not know that it was paused."
                 </h1>
                 <p class="serif lead">
-                    "A lease is a lock that expires. It gets a higher number, its token, each time it \
-                     is granted. Only the holder may write to the ledger. Break that."
+                    "A lease is a lock that expires. Each grant carries a higher number, its \
+                     fencing token. Only the holder should write to the ledger. Try to break \
+                     that rule."
                 </p>
+                <nav class="home-links" aria-label="Start here">
+                    <a href="#one-hour-path">"The one-hour path"</a>
+                    <a href="/lab">"Sandbox"</a>
+                    <a href="/glossary" rel="external">"Glossary"</a>
+                    <a href="/docs" rel="external">"Docs"</a>
+                </nav>
                 <Controls story=story />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
@@ -158,12 +168,12 @@ fn Controls(story: Story) -> impl IntoView {
         };
     view! {
         <ol class="acts">
-            {step(1, "Pause A", "a long garbage collection, a closed laptop", Act::Works, Story::pause)}
-            {step(2, "Let B in", "it waits until A's lease has run out", Act::Paused, Story::let_in)}
-            {step(3, "Wake A: it writes", "A still believes what it believed", Act::Entered, Story::wake)}
+            {step(1, "Pause A", "like a long GC pause or a closed laptop", Act::Works, Story::pause)}
+            {step(2, "Let B take over", "B waits for A's lease to expire", Act::Paused, Story::let_in)}
+            {step(3, "Resume A", "A writes as if it still held the lease", Act::Entered, Story::wake)}
         </ol>
         <div class="fence-switch">
-            <p id="fence-label">"The fence"</p>
+            <p id="fence-label">"Fencing"</p>
             <div class="segments" role="group" aria-labelledby="fence-label">
                 <button
                     type="button"
@@ -185,9 +195,9 @@ fn Controls(story: Story) -> impl IntoView {
             <p class="soft">
                 {move || {
                     if story.fenced.get() {
-                        "The ledger admits no token below the highest it has seen."
+                        "The ledger rejects tokens below the highest it has seen."
                     } else {
-                        "The ledger writes whatever it is sent."
+                        "The ledger accepts every write."
                     }
                 }}
             </p>
@@ -197,7 +207,7 @@ fn Controls(story: Story) -> impl IntoView {
 
 /// Where the course begins.
 fn first_lesson() -> impl IntoView {
-    view! { <a class="button" href="/lessons/the-lease">"Lesson 1: the lease"</a> }
+    view! { <a class="button" href="/lessons/the-lease">"Start the course"</a> }
 }
 
 #[component]
@@ -219,16 +229,16 @@ fn Verdict(story: Story) -> impl IntoView {
     });
     let waiting = move || match story.act.get() {
         Act::Works => {
-            "A holds the lease and renews it in time. This is a recording: with your first click it \
-             happens anew, on real objects."
+            "Client A holds the lease and keeps renewing it. This is a recording. Pause A to run \
+             it live on Durable Objects."
         }
-        Act::Opening => "A lab of your own is being made…",
-        Act::Paused => "A is paused and renews nothing. Its lease runs out.",
-        Act::Waits => "B was refused: A's lease has still some time to run. B waits.",
+        Act::Opening => "Setting up your Durable Objects…",
+        Act::Paused => "A is paused and cannot renew, so its lease will expire.",
+        Act::Waits => "B was rejected because A's lease has not expired yet. B will retry.",
         Act::Entered => {
-            "B has the lease and has added 20. A sleeps, and still wants to take off 5."
+            "B now holds the lease and has added $20. A is still paused, about to subtract $5."
         }
-        Act::Woken => "A writes what it worked out before its pause.",
+        Act::Woken => "A writes the balance that it computed before the pause.",
     };
     let again = move |fenced: bool| {
         move |_| {
@@ -263,10 +273,11 @@ fn Verdict(story: Story) -> impl IntoView {
                 Some(Ending::Lost) => {
                     view! {
                         <p>
-                            <b>"B's 20 are gone."</b>
-                            " A wrote under an old token, and nothing stopped it: A had no way to know, and nobody else looked."
+                            <b>"B's $20 is gone."</b>
+                            " A overwrote it using a stale token. A could not know that its \
+                             lease had expired, and the ledger did not check."
                         </p>
-                        {button("Again, with the fence on", true, true)}
+                        {button("Run again with fencing", true, true)}
                         {first_lesson()}
                     }
                         .into_any()
@@ -275,21 +286,22 @@ fn Verdict(story: Story) -> impl IntoView {
                     view! {
                         <p>
                             <b>"Fenced."</b>
-                            " A's token is below the mark that B has left, so the ledger refused the write. The ledger looked at a number, not at a clock."
+                            " The ledger had already seen B's higher token, so it rejected A's \
+                             write. It compared two numbers and needed no clock."
                         </p>
                         <p>
                             <b>"So are we safe now? "</b>
                             "Not yet. "
                             <a href="/lessons/before-the-first-write">
-                                "A stale write that comes before B's first"
+                                "A stale write that arrives before B's first write"
                             </a>
-                            " still gets in, and so does "
+                            " still gets through, and so does "
                             <a href="/lessons/renewal-is-not-acquisition">
-                                "a holder that wakes and renews"
+                                "a holder that resumes and renews its lease"
                             </a>
                             "."
                         </p>
-                        {button("Again, without", false, false)}
+                        {button("Run again without fencing", false, false)}
                         {first_lesson()}
                     }
                         .into_any()
@@ -298,9 +310,10 @@ fn Verdict(story: Story) -> impl IntoView {
                     view! {
                         <p>
                             <b>"No harm done:"</b>
-                            " nobody else had been in. Pause A, and let B in before you wake it."
+                            " no other client had written. Pause A, and let B take over before \
+                             you resume A."
                         </p>
-                        {button("Again", story.fenced.get_untracked(), true)}
+                        {button("Run again", story.fenced.get_untracked(), true)}
                     }
                         .into_any()
                 }

@@ -34,7 +34,7 @@ pub(super) fn Compare(
 
 fn sides(session: Session, lesson: Arc<Lesson>) -> AnyView {
     if session.n_run.get_untracked() == 0 {
-        let text = "Run a step or two first: the same steps are then run under the other setting.";
+        let text = "Run at least one step first. Compare then replays it in another variant.";
         return view! { <p class="compare-note">{text}</p> }.into_any();
     }
     let Ok(script) = script::parse(&lesson.script) else { return ().into_any() };
@@ -62,7 +62,7 @@ fn sides(session: Session, lesson: Arc<Lesson>) -> AnyView {
         <p class="soft compare-note">
             {move || {
                 if ready() {
-                    "The same script, step by step, under other rules. Marked is what came out differently."
+                    "The same steps in two variants. Differences are highlighted."
                 } else {
                     "Running the same steps in a second lab…"
                 }
@@ -109,11 +109,12 @@ fn steps(mine: Session, other: Session, lesson: &Lesson) -> Vec<AnyView> {
     has_run
         .map(|(title, (left, right))| {
             if left == right {
-                return view! { <li data-same="">{title.clone()} <span>"the same"</span></li> }
+                return view! { <li data-same="">{title.clone()} <span>"no difference"</span></li> }
                     .into_any();
             }
             let column = |own: &Option<Vec<String>>, other: &Option<Vec<String>>| match own {
-                None => view! { <p class="soft">"This step does not come here."</p> }.into_any(),
+                None => view! { <p class="soft">"This step did not run in this variant."</p> }
+                    .into_any(),
                 Some(own) => {
                     let lines = own.iter().enumerate().map(|(nth, text)| {
                         let is_same = other.as_ref().and_then(|other| other.get(nth)) == Some(text);

@@ -58,15 +58,15 @@ enum Moment {
 
 const MOMENTS: [Moment; 11] = [
     Moment::Written(54.0, "PREPARING"),
-    Moment::To(98.0, 0, "prepare"),
+    Moment::To(98.0, 0, "PREPARE"),
     Moment::To(98.0, 1, ""),
     Moment::From(132.0, 0, "yes"),
     Moment::From(168.0, 1, "yes"),
     Moment::Written(226.0, "COMMIT"),
-    Moment::To(270.0, 0, "commit"),
+    Moment::To(270.0, 0, "COMMIT"),
     Moment::To(270.0, 1, ""),
-    Moment::From(304.0, 0, "done"),
-    Moment::From(342.0, 1, "done"),
+    Moment::From(304.0, 0, "ACK"),
+    Moment::From(342.0, 1, "ACK"),
     Moment::Written(376.0, "DONE"),
 ];
 
@@ -105,7 +105,7 @@ pub(super) fn CrashPoints(
         known.iter().find(|(id, _)| *id == variant).map_or(HEIGHT, |(_, y)| *y)
     });
     view! {
-        <div class="crash-points" role="group" aria-label="Where the coordinator dies">
+        <div class="crash-points" role="group" aria-label="Where the coordinator crashes">
             <svg viewBox=format!("0 0 {WIDTH} {HEIGHT}") aria-hidden="true">
                 {lifelines(dies_at)} {MOMENTS.iter().map(|one| moment(one, dies_at)).collect_view()}
                 <g class="death" transform=move || format!("translate({COORDINATOR} {})", dies_at.get())>
@@ -124,7 +124,7 @@ fn lifelines(dies_at: Memo<f64>) -> AnyView {
         view! { <text class="who" x=x y="18" text-anchor="middle">{words}</text> }
     };
     view! {
-        {name(COORDINATOR, "rent")} {name(ACCOUNTS[0], "alice")} {name(ACCOUNTS[1], "bob")}
+        {name(COORDINATOR, "coordinator")} {name(ACCOUNTS[0], "alice")} {name(ACCOUNTS[1], "bob")}
         <path class="life" d=format!("M{} 26V{HEIGHT}M{} 26V{HEIGHT}", ACCOUNTS[0], ACCOUNTS[1]) />
         <path class="life" d=move || format!("M{COORDINATOR} 26V{}", dies_at.get()) />
         <path class="life down" d=move || format!("M{COORDINATOR} {}V{HEIGHT}", dies_at.get()) />

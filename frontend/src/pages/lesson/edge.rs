@@ -42,17 +42,17 @@ fn length_of(slug: &str) -> Option<Length> {
 fn words(length: Length) -> [&'static str; 3] {
     match length {
         Length::Pause => [
-            "How long may A pause?",
-            "A is granted the lease for 2 s, reads 100, and pauses. Just before it wakes up, B asks \
-             for the lease. If B is granted it, it adds 20. Then A writes 95.",
+            "How long can A safely pause?",
+            "Client A acquires a 2 s lease, reads a balance of $100, and pauses. Just before A \
+             resumes, client B requests the lease. If B gets it, B adds $20. Then A writes $95.",
             "A pauses for",
         ],
         Length::Jump => [
-            "How far may A's clock jump?",
-            "A is granted the lease for 2 s and reads 100. Its clock is set back. After 3 s B asks \
-             for the lease, is granted it, and adds 20. A looks at its clock, and writes 95 if it \
-             still has time.",
-            "A's clock is set back by",
+            "How far can A's clock safely jump?",
+            "Client A acquires a 2 s lease and reads a balance of $100. Then its clock jumps \
+             backward. After 3 s, client B acquires the lease and adds $20. A checks its own \
+             clock, and writes $95 if its lease still looks valid.",
+            "A's clock jumps back by",
         ],
     }
 }
@@ -120,8 +120,8 @@ fn Edge(length: Length) -> impl IntoView {
                 />
             </label>
             <div class="edge-tried" aria-hidden="true">{marks}</div>
-            <div class="segments" role="group" aria-label="The fence">
-                {fence(false, "No fence")} {fence(true, "With a fence")}
+            <div class="segments" role="group" aria-label="Fencing">
+                {fence(false, "Fencing off")} {fence(true, "Fencing on")}
             </div>
             <p class="edge-ending" aria-live="polite" data-kind=move || ending.with(kind_of)>
                 {move || ending.with(|ending| told(length, ending))}
@@ -160,9 +160,9 @@ fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> im
                 <div class="edge-stage">
                     <p class="soft">
                         {move || match watch.mode.get() {
-                            Mode::Starting => "A lab is being made…",
-                            Mode::Simulated => "There is no server: the machines in this page play it.",
-                            _ => "Real objects, in a lab of their own.",
+                            Mode::Starting => "Setting up a lab…",
+                            Mode::Simulated => "No server is available, so this run is simulated in your browser.",
+                            _ => "Running on Durable Objects, in a separate lab.",
                         }}
                     </p>
                     <Stage scene=scene now_ms=stage_clock(watch, scene) draw_object=kinds::draw />
@@ -181,7 +181,7 @@ fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> im
         })
     };
     view! {
-        <button class="button" type="button" on:click=begin>"The same on real objects"</button>
+        <button class="button" type="button" on:click=begin>"Run on Durable Objects"</button>
         {picture}
         <div aria-live="polite">{result}</div>
     }
@@ -198,29 +198,31 @@ fn kind_of(ending: &Result<Ending, String>) -> &'static str {
 fn told(length: Length, ending: &Result<Ending, String>) -> String {
     let ending = match ending {
         Ok(ending) => ending,
-        Err(problem) => return format!("It did not get that far: {problem}."),
+        Err(problem) => return format!("The run stopped early: {problem}."),
     };
     let balance = ending.balance;
     match (ending.b_wrote, ending.answer.as_deref()) {
         (false, Some("applied")) => {
             format!(
-                "B is refused: the lease is still A's. A's {balance} is stored, and nothing is lost."
+                "A still holds the lease, so B is rejected. A writes ${balance}, and no update \
+                 is lost."
             )
         }
         (true, Some("applied")) => {
-            format!("B has been in, and A's {balance} is stored all the same. B's 20 are gone.")
+            format!("B took over, but A's stale write of ${balance} succeeded. B's $20 is lost.")
         }
         (true, Some("fenced")) => {
-            format!("B has been in, and the fence refuses A's write. The balance stays {balance}.")
+            format!("B took over, and the fence rejected A's write. The balance stays ${balance}.")
         }
         (true, None) if length == Length::Jump => {
             format!(
-                "A sees that its time is over, and does not write. The balance stays {balance}."
+                "A sees that its lease has expired and does not write. The balance stays \
+                 ${balance}."
             )
         }
         (_, answer) => {
-            let answer = answer.unwrap_or("nothing");
-            format!("The ledger answers A: {answer}. The balance is {balance}.")
+            let answer = answer.unwrap_or("none");
+            format!("The ledger's response to A: {answer}. The balance is ${balance}.")
         }
     }
 }
@@ -229,5 +231,5 @@ fn told(length: Length, ending: &Result<Ending, String>) -> String {
 fn slow_line(ending: &Result<Ending, String>) -> Option<String> {
     let ttl_ms = ending.as_ref().ok()?.ttl_ms;
     (ttl_ms > TTL_MS + TTL_MS / 10)
-        .then(|| format!(" The line is slow, so A was granted the lease for {}.", span(ttl_ms)))
+        .then(|| format!(" Slow connection: A's lease was extended to {}.", span(ttl_ms)))
 }

@@ -29,8 +29,12 @@ use crate::session::Session;
 
 /// The details. On a wide screen they are folded until somebody wants one: the picture is the
 /// largest thing.
-pub(super) const PANES: [Tab; 4] =
-    [("lanes", "Lanes"), ("tables", "Tables"), ("source", "Source"), ("transcript", "Transcript")];
+pub(super) const PANES: [Tab; 4] = [
+    ("lanes", "Timeline"),
+    ("tables", "Tables"),
+    ("source", "Source"),
+    ("transcript", "Transcript"),
+];
 
 /// No pane is open.
 pub(in crate::pages) const FOLDED: &str = "";
@@ -64,7 +68,7 @@ pub(in crate::pages) fn Figure(
         })
     });
     view! {
-        <section class="figure" id="stage" aria-label="Stage">
+        <section class="figure" id="stage" aria-label="Diagram">
             <Stage scene=scene now_ms=stage_clock(*session, scene) hold=hold point=point draw_object=kinds::draw />
             // Before a room, where the words of the step are not shown.
             <h2 class="presented serif">
@@ -84,7 +88,7 @@ pub(in crate::pages) fn Figure(
                 on:click=move |_| session.show_again()
             >
                 <Icon name="again" />
-                <span>"Show again"</span>
+                <span>"Replay step"</span>
             </button>
             {(!is_led).then(|| view! { <MessageTray all=waiting keeps_place=delivers act=act /> })}
             <MoneyLine scene=scene is_lost=is_lost />
@@ -134,7 +138,7 @@ pub(in crate::pages) fn Details(
                             <button
                                 class="icon-button fold"
                                 type="button"
-                                aria-label="Fold the details"
+                                aria-label="Close details"
                                 on:click=move |_| pane.set(FOLDED)
                             >
                                 <Icon name="close" />

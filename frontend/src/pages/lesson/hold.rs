@@ -1,5 +1,5 @@
-//! What a reader can do in the picture of a lesson: to a client or an object what the tray "Break
-//! it" offers for it, to a letter that waits what the strip below offers.
+//! What a reader can do in the picture of a lesson: to a client or an object what the tray "Inject
+//! faults" offers for it, to a letter that waits what the strip below offers.
 
 use leptos::prelude::*;
 use lessons::runner::delivery::Waiting;

@@ -63,27 +63,28 @@ pub(super) fn Ladder(
         rungs.into_iter().map(row).collect_view()
     };
     view! {
-        <section class="card share" aria-label="How much more keys do" data-testid="ladder">
-            <h2>"How much do more keys do?"</h2>
+        <section class="card share" aria-label="Throughput by number of keys" data-testid="ladder">
+            <h2>"How does throughput scale with more keys?"</h2>
             <Show
                 when=move || counted.has_begun.get()
                 fallback=move || view! {
                     <p>
-                        "1, 2, 4, 8 and 16 keys, each an object of its own. Each gets ten operations \
-                         of 100 ms."
+                        "This test uses 1, 2, 4, 8 and 16 keys, with one Durable Object per key. \
+                         Each key gets ten operations that take 100 ms each."
                     </p>
-                    <button class="button" type="button" on:click=move |_| counted.begin()>"Measure it"</button>
+                    <button class="button" type="button" on:click=move |_| counted.begin()>"Measure throughput"</button>
                 }
             >
                 <table aria-live="polite">
                     <thead>
-                        <tr><th>"Keys"</th><th colspan="2">"Operations a second"</th></tr>
+                        <tr><th>"Keys"</th><th colspan="2">"Operations per second"</th></tr>
                     </thead>
                     <tbody>{rows}</tbody>
                 </table>
                 <p class="soft">
-                    "Twice the keys should do twice as much. On one machine all objects share its \
-                     processors: when those are busy, the last bars fall behind."
+                    "Doubling the keys should double the throughput. On a single host, all \
+                     objects share its CPUs, so the last bars fall short once those are \
+                     saturated."
                 </p>
             </Show>
         </section>

@@ -11,7 +11,7 @@ pub(in crate::pages) fn point(session: Session) -> Option<String> {
     let step = session.step.get();
     if session.waits_for_hand(step) {
         return Some(
-            "The letter is yours to deliver: take it in the picture, or press Next.".to_owned(),
+            "Your turn: select the message in the diagram to deliver it, or press Next.".to_owned(),
         );
     }
     // A question is about what the step before it came to.

@@ -192,7 +192,7 @@ fn to_verdict(outcome: Memo<Option<String>>, narrow: RwSignal<bool>) -> impl Int
                     type="button"
                     on:click=move |_| scroll::page_to(next::QUESTION)
                 >
-                    "Your prediction, and what happened"
+                    "Jump to the answer"
                 </button>
             }
         })

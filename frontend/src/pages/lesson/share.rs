@@ -61,35 +61,35 @@ pub(super) fn Share(
     let sum = move || {
         let cases = cases.get();
         if cases.iter().any(|case| case.is_committed.is_none()) {
-            return view! { <p class="soft">"The runs are under way."</p> }.into_any();
+            return view! { <p class="soft">"Running…"</p> }.into_any();
         }
         let p = p();
         let blocked = not_committed(&cases, p);
         view! {
             <p>
-                "Together: " <b class="mono">{percent(blocked)}</b> " of transfers are not committed. \
-                 With k = 2 the paper's formula gives " <b class="mono">{percent(1.0 - (1.0 - p).powi(2))}</b>
-                "; with the coordinator as one of three it gives "
+                "In total, " <b class="mono">{percent(blocked)}</b> " of transfers fail to commit. With k = 2 participants, the paper's formula gives " <b class="mono">{percent(1.0 - (1.0 - p).powi(2))}</b>
+                ". Counting the coordinator as a third node, it gives "
                 <b class="mono">{percent(1.0 - (1.0 - p).powi(3))}</b> "."
             </p>
         }
         .into_any()
     };
     view! {
-        <section class="card share" aria-label="How often a transfer is not committed" data-testid="share">
-            <h2>"How often is a transfer not committed?"</h2>
+        <section class="card share" aria-label="How often a transfer fails to commit" data-testid="share">
+            <h2>"How often does a transfer fail to commit?"</h2>
             <Show
                 when=move || counted.has_begun.get()
                 fallback=move || view! {
                     <p>
-                        "Three can be down: two accounts and their coordinator. That makes eight cases. \
-                         Each is run once, on objects of its own."
+                        "The two participants and their coordinator can each be up or down, \
+                         which makes eight cases. Each case runs once, on its own Durable \
+                         Objects."
                     </p>
                     <button class="button" type="button" on:click=move |_| counted.begin()>"Run the eight cases"</button>
                 }
             >
                 <label>
-                    "Each is down for "
+                    "Each node is down "
                     <b class="mono">{move || percent(p())}</b>
                     " of the time"
                     <input
@@ -103,7 +103,7 @@ pub(super) fn Share(
                 </label>
                 <table>
                     <thead>
-                        <tr><th>"Down"</th><th>"The transfer was"</th><th>"How often"</th></tr>
+                        <tr><th>"Down"</th><th>"Outcome"</th><th>"Probability"</th></tr>
                     </thead>
                     <tbody>{rows}</tbody>
                 </table>
@@ -144,7 +144,7 @@ fn not_committed(cases: &[Case], p: f64) -> f64 {
 }
 
 fn percent(share: f64) -> String {
-    format!("{:.2} %", share * 100.0)
+    format!("{:.2}%", share * 100.0)
 }
 
 #[cfg(test)]

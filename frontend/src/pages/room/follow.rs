@@ -169,14 +169,14 @@ pub(crate) fn FollowBar(room: InRoom, session: Session) -> impl IntoView {
     let state = move || seat.state.get();
     let driver = move || state().and_then(|state| state.driver).map(name_of);
     let words = move || match (seat.link.get(), driver()) {
-        (Link::Open, Some(driver)) => format!("{driver} drives"),
-        (Link::Open, None) => "Nobody drives".to_owned(),
-        _ => "Coming back to the room…".to_owned(),
+        (Link::Open, Some(driver)) => format!("{driver} is presenting"),
+        (Link::Open, None) => "No presenter".to_owned(),
+        _ => "Reconnecting…".to_owned(),
     };
     let part = Memo::new(move |_| seat.part());
     view! {
         {move || part.get().map(|client| view! { <Part seat session client /> })}
-        <footer class="transport follow-bar" aria-label="The room" data-testid="follow-bar">
+        <footer class="transport follow-bar" aria-label="Room" data-testid="follow-bar">
             <p role="status">{words}</p>
             <div class="follow-acts">
                 <button
@@ -215,7 +215,7 @@ pub(super) fn Hand(seat: RoomSeat) -> impl IntoView {
             aria-pressed=move || has_raised.get().to_string()
             on:click=raise
         >
-            {move || if has_raised.get() { "Hand raised" } else { "Raise a hand" }}
+            {move || if has_raised.get() { "Hand raised" } else { "Raise hand" }}
         </button>
     }
 }

@@ -16,7 +16,7 @@ use crate::room::RoomSeat;
 /// Two large buttons, and what the wall does not show.
 #[component]
 pub(crate) fn LeadPage(code: String) -> impl IntoView {
-    set_title("Lead the room");
+    set_title("Presenter remote");
     let seat = RoomSeat::enter(&code, take_key(&code));
     let shown = Memo::new(move |_| seat.state.with(|state| state.as_ref()?.shown.clone()));
     let slug = Memo::new(move |_| shown.with(|one| Some(one.as_ref()?.lesson.to_string())));
@@ -29,7 +29,8 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
     let press = move |press: Press| move |_| seat.say(&Said::Press(press));
     let place = move || {
         let (Some(shown), Some(Ok(lesson))) = (shown.get(), lesson.get()) else {
-            return view! { <p class="soft">"The page that drives has not chosen a lesson yet."</p> }.into_any();
+            return view! { <p class="soft">"The presenter has not chosen a lesson yet."</p> }
+                .into_any();
         };
         let steps = steps_of(&lesson, &shown);
         let title = |step: usize| match step.checked_sub(1) {
@@ -42,12 +43,12 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
         let other_half = other_half
             .and_then(|then| lesson.variants.iter().find(|one| one.id == then.variant))
             .map(|one| one.title.clone());
-        let end = || other_half.clone().unwrap_or_else(|| "What to take away".to_owned());
+        let end = || other_half.clone().unwrap_or_else(|| "Takeaways".to_owned());
         let here = title(step).unwrap_or_else(end);
         let next = match title(step).and(title(step + 1)) {
             Some(next) => next,
             None if title(step).is_some() => end(),
-            None if other_half.is_some() => "the steps where it shows".to_owned(),
+            None if other_half.is_some() => "Part 2".to_owned(),
             None => "the next lesson".to_owned(),
         };
         let asks = steps.get(step).is_some_and(|(_, asks)| *asks);
@@ -62,7 +63,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
         let poll = seat.poll()?;
         let Some(split) = &poll.split else {
             return Some(view! {
-                <p role="status">{format!("{} have voted. Next closes the vote.", poll.n_voted)}</p>
+                <p role="status">{format!("Votes so far: {}. Press Next to close voting.", poll.n_voted)}</p>
             }
             .into_any());
         };
@@ -73,12 +74,14 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
         })?;
         let (n_right, n_voted) = (n_right(&question, split), split.iter().sum::<u32>());
         let advice = match advice(n_right, n_voted)? {
-            Advice::ExplainAgain => "Explain it once more, and vote again.",
-            Advice::TalkAndVoteAgain => "Let neighbours talk for two minutes, and vote again.",
-            Advice::GoOn => "Let it run.",
+            Advice::ExplainAgain => "Explain the step again, then repeat the vote.",
+            Advice::TalkAndVoteAgain => {
+                "Have attendees discuss in pairs for two minutes, then vote again."
+            }
+            Advice::GoOn => "Run the step.",
         };
         Some(view! {
-            <p>{format!("{n_right} of {n_voted} are right. ")} <b>{advice}</b></p>
+            <p>{format!("{n_right} of {n_voted} chose the lesson's answer. ")} <b>{advice}</b></p>
             <button class="button" type="button" on:click=move |_| seat.say(&Said::VoteAgain)>"Vote again"</button>
         }
         .into_any())
@@ -94,7 +97,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
                 return "another lesson".to_owned();
             }
             let step = (place.step as usize).checked_sub(1).and_then(|index| steps.get(index));
-            step.map_or_else(|| "begins".to_owned(), |(title, _)| title.clone())
+            step.map_or_else(|| "starting".to_owned(), |(title, _)| title.clone())
         };
         let rows = apart.iter().map(|Apart { seat, place, for_ms }| {
             let minutes = for_ms / 60_000;
@@ -103,8 +106,8 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
         let rows = rows.collect_view();
         (!apart.is_empty()).then(|| {
             view! {
-                <section aria-label="In labs of their own" data-testid="apart">
-                    <h2 class="eyebrow">"In labs of their own, and how long at one step"</h2>
+                <section aria-label="Attendees in their own labs" data-testid="apart">
+                    <h2 class="eyebrow">"Attendees in their own labs, and time on the current step"</h2>
                     <ul class="apart">{rows}</ul>
                 </section>
             }
@@ -115,7 +118,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
             let hands = seat.state.with(|state| state.as_ref().map(|one| one.hands.clone()));
             let hands = hands.unwrap_or_default().into_iter().map(|hand| view! {
             <button class="button" type="button" on:click=move |_| seat.say(&Said::Drive(hand))>
-                {format!("{} would like to drive", name_of(hand))}
+                {format!("Hand raised: make {} the presenter", name_of(hand))}
             </button>
         });
             hands.collect_view()
@@ -131,14 +134,14 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
                     {move || format!("{} here", people(seat.n_present()))}
                     {move || {
                         let n = seat.state.with(|state| state.as_ref().map_or(0, |one| one.n_fenced));
-                        (n > 0).then(|| format!(" · {n} times something came over an old connection, and was not heard"))
+                        (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
                     }}
                 </p>
                 {apart}
                 <div class="actions">
                     {hands}
                     <button class="button" type="button" on:click=move |_| seat.say(&Said::CallAll)>
-                        "Bring everyone here"
+                        "Bring everyone back"
                     </button>
                 </div>
                 {move || seat.refusal.get().map(|why| view! { <p role="alert">{why}</p> })}

@@ -33,7 +33,7 @@ impl InRoom {
 /// What one predicted, what happened, and what to take away.
 #[component]
 pub(crate) fn NotesPage(code: String) -> impl IntoView {
-    set_title("What you take home");
+    set_title("Your workshop notes");
     let votes = storage::votes(&code);
     let mut slugs: Vec<String> = Vec::new();
     for vote in &votes {
@@ -56,32 +56,32 @@ pub(crate) fn NotesPage(code: String) -> impl IntoView {
     view! {
         <Header />
         <main id="main" class="reading" tabindex="-1">
-            <h1 class="serif">"What you take home"</h1>
+            <h1 class="serif">"Your workshop notes"</h1>
             <p class="soft">
-                {format!("From room {}. It is kept in this browser alone.", code.to_uppercase())}
+                {format!("From room {}. These notes are stored only in this browser.", code.to_uppercase())}
             </p>
             {if is_empty {
                 view! {
                     <p class="serif">
-                        "You have not voted there yet. Each question that you answer in the room comes here, \
-                         with what happened."
+                        "You have not voted in this room yet. Each question you vote on appears \
+                         here with its answer."
                     </p>
                 }
                     .into_any()
             } else {
                 view! {
-                    <button class="button" type="button" on:click=move |_| save(node)>"Save as a file"</button>
+                    <button class="button" type="button" on:click=move |_| save(node)>"Download notes"</button>
                 }
                     .into_any()
             }}
             <div class="taken-home" node_ref=node>
                 {parts}
-                <h2 class="serif">"Go on alone"</h2>
+                <h2 class="serif">"Continue on your own"</h2>
                 <p class="serif">
-                    <a href="/in-our-system">"And in our system?"</a>
-                    " has the statements for a database of your own, and "
-                    <a href="/">"the first page"</a>
-                    " every lesson."
+                    <a href="/in-our-system">"Production recipes"</a>
+                    " has SQL for your own database, and "
+                    <a href="/">"the home page"</a>
+                    " lists every lesson."
                 </p>
             </div>
         </main>
@@ -116,12 +116,12 @@ fn of_question(question: &Prediction, vote: &Vote) -> AnyView {
         <div class="taken">
             <p><b inner_html=question.question_html.clone()></b></p>
             <p>
-                {if is_right { "You predicted it: " } else { "You said: " }}
+                {if is_right { "You chose the lesson's answer: " } else { "You chose: " }}
                 <span inner_html=said></span>
             </p>
-            {(!is_right).then(|| view! { <p>"What happens: " <span inner_html=text></span></p> })}
+            {(!is_right).then(|| view! { <p>"The lesson's answer: " <span inner_html=text></span></p> })}
             <div class="soft" inner_html=why></div>
-            <p><a href=address>"Run it again"</a></p>
+            <p><a href=address>"Run this step again"</a></p>
         </div>
     }
     .into_any()
@@ -133,7 +133,7 @@ fn save(node: NodeRef<leptos::html::Div>) {
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
     let base = origin.unwrap_or_default();
     let html = format!(
-        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Fencepost: what you take home</title>\
+        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Fencepost workshop notes</title>\
          <base href=\"{base}/\"><body style=\"max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 \
          system-ui\">{text}</body></html>"
     );

@@ -21,8 +21,8 @@ pub(super) fn Part(seat: RoomSeat, session: Session, client: Label) -> impl Into
     on_cleanup(move || handle.remove());
     let row = fault_tray::row(NodeId::Client(client.clone()), &session.cast(), false, newest, act);
     view! {
-        <section class="part-of-seat" aria-label=format!("You act as {client}") data-testid="part">
-            <p class="eyebrow">{format!("You are {client}. To lock your phone is to pause.")}</p>
+        <section class="part-of-seat" aria-label=format!("You control client {client}") data-testid="part">
+            <p class="eyebrow">{format!("You control client {client}. Lock your phone to pause it.")}</p>
             {row}
         </section>
     }

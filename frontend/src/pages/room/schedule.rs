@@ -69,7 +69,7 @@ pub(super) fn Schedule(seat: RoomSeat, shown: Memo<Option<Shown>>) -> impl IntoV
                 }
             });
             return view! {
-                <h2 class="eyebrow">"Begin a plan"</h2>
+                <h2 class="eyebrow">"Start a workshop plan"</h2>
                 <div class="actions">{offers.collect_view()}</div>
             }
             .into_any();
@@ -81,23 +81,23 @@ pub(super) fn Schedule(seat: RoomSeat, shown: Memo<Option<Shown>>) -> impl IntoV
         let next = plan.stops.get(nth + 1).map(title);
         let late = (progress.n_late > 0).then(|| {
             let to_skip = progress.to_skip.and_then(|index| plan.stops.get(index)).map(title);
-            let advice = to_skip.map(|title| format!(": leave out \u{201c}{title}\u{201d}"));
-            format!("{} min late{}", progress.n_late, advice.unwrap_or_default())
+            let advice = to_skip.map(|title| format!(": skip \u{201c}{title}\u{201d}"));
+            format!("{} min behind{}", progress.n_late, advice.unwrap_or_default())
         });
         view! {
-            <section class="schedule" aria-label="The plan" data-testid="schedule">
+            <section class="schedule" aria-label="Workshop plan" data-testid="schedule">
                 <p class="eyebrow">
-                    {format!("Minute {minute} of {} \u{b7} {} until {}", plan.minutes, title(here), progress.until_minute)}
+                    {format!("Minute {minute} of {} \u{b7} {} until minute {}", plan.minutes, title(here), progress.until_minute)}
                 </p>
                 {late.map(|late| view! { <p role="status"><b>{late}</b></p> })}
                 <p class="serif">{here.notes.clone()}</p>
                 <div class="actions">
                     {next.map(|next| view! {
                         <button class="button" type="button" on:click=move |_| stop.update(|stop| *stop += 1)>
-                            {format!("On to: {next}")}
+                            {format!("Continue to: {next}")}
                         </button>
                     })}
-                    <button class="button" type="button" on:click=move |_| begin(None)>"End the plan"</button>
+                    <button class="button" type="button" on:click=move |_| begin(None)>"End plan"</button>
                 </div>
             </section>
         }

@@ -26,7 +26,7 @@ pub(crate) fn RoomPill(seat: RoomSeat) -> impl IntoView {
             <span aria-hidden="true">" · " {words}</span>
             <span class="sr-only">{move || format!(", {} here", people(seat.n_present()))}</span>
         </button>
-        <Dialog title="The room" open=open>
+        <Dialog title="Room" open=open>
             <Sheet seat open />
         </Dialog>
     }
@@ -48,7 +48,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
         let buttons = hands.into_iter().map(|hand| {
             let name = name_of(hand);
             let parts = clients.iter().cloned().map(|client| {
-                let label = format!("{name} acts as {client}");
+                let label = format!("Let {name} control client {client}");
                 let give = move |_| {
                     say(Said::GivePart { client: client.clone(), seat: Some(hand) });
                 };
@@ -57,7 +57,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
             let parts = parts.collect_view();
             view! {
                 <button class="button" type="button" on:click=move |_| say(Said::Drive(hand))>
-                    {format!("Hand over to {name}")}
+                    {format!("Make {name} the presenter")}
                 </button>
                 {parts}
             }
@@ -65,7 +65,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
         let buttons = buttons.collect_view();
         view! {
             <h3 class="eyebrow">"Raised hands"</h3>
-            {is_empty.then(|| view! { <p class="soft">"Nobody has raised a hand."</p> })}
+            {is_empty.then(|| view! { <p class="soft">"No hands are raised."</p> })}
             <div class="actions">{buttons}</div>
             {parts_given(seat)}
         }
@@ -74,7 +74,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
         view! {
             <div class="actions">
                 <button class="button" type="button" on:click=move |_| say(Said::CallAll)>
-                    "Bring everyone here"
+                    "Bring everyone back"
                 </button>
                 <button
                     class="button"
@@ -84,7 +84,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
                         room.driven.set(None);
                     }
                 >
-                    "Another lesson"
+                    "Change lesson"
                 </button>
             </div>
         }
@@ -96,12 +96,13 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
         let code = seat.code.get_value();
         let address = address_of(format!("/room/{code}/lead#{key}"));
         Some(view! {
-            <h3 class="eyebrow">"Lead from your phone"</h3>
+            <h3 class="eyebrow">"Use your phone as a remote"</h3>
             {move || {
                 if shows_key.get() {
                     view! {
                         <p class="soft">
-                            "Whoever sees this can lead. Back and Next, votes and hands, on a page of their own:"
+                            "Anyone who scans this code can control the room. It opens a remote \
+                             with Back, Next, votes and raised hands."
                         </p>
                         {move || address.get().map(|address| qr(&address))}
                     }
@@ -109,7 +110,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
                 } else {
                     view! {
                         <button class="button" type="button" on:click=move |_| shows_key.set(true)>
-                            "Show the way in, with the key"
+                            "Show private QR code"
                         </button>
                     }
                     .into_any()
@@ -120,20 +121,20 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
     view! {
         <p>
             "You are " <b>{name}</b>
-            {move || if seat.drives() { ", and you drive." } else { "." }}
+            {move || if seat.drives() { ", the presenter." } else { "." }}
         </p>
         <Invitation seat />
         {move || {
             (seat.leads() && !seat.drives()).then(|| {
                 seat.number().map(|me| view! {
                     <button class="button" type="button" on:click=move |_| say(Said::Drive(me))>
-                        "Take the wheel"
+                        "Take over as presenter"
                     </button>
                 })
             })
         }}
         {room.filter(|room| room.role == Role::Drives).map(others)}
-        <p><a href=format!("/room/{}/notes", seat.code.get_value())>"What you take home"</a></p>
+        <p><a href=format!("/room/{}/notes", seat.code.get_value())>"Your workshop notes"</a></p>
         {move || (!seat.leads()).then(|| view! { <Hand seat /> })}
         {move || seat.leads().then(hand_over)}
         {move || seat.leads().then(remote)}
@@ -146,7 +147,7 @@ fn parts_given(seat: RoomSeat) -> impl IntoView {
     move || {
         let parts = seat.state.with(|state| state.as_ref().map(|one| one.parts.clone()));
         let parts = parts.unwrap_or_default().into_iter().map(|(client, holder)| {
-            let label = format!("{} no longer acts as {client}", name_of(holder));
+            let label = format!("Take client {client} back from {}", name_of(holder));
             let take = move |_| {
                 seat.say(&Said::GivePart { client: client.clone(), seat: None });
             };

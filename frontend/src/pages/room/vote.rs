@@ -27,8 +27,8 @@ pub(crate) fn Vote(room: InRoom, session: Session, prediction: Prediction) -> im
     let open = move |poll: &Poll| {
         let words = match drives {
             true => format!("{} of {} have voted", poll.n_voted, n_voters().max(poll.n_voted)),
-            false if session.open_question().is_some() => "The vote is open.".to_owned(),
-            false => "You have voted. It is closed for everybody at once.".to_owned(),
+            false if session.open_question().is_some() => "Voting is open.".to_owned(),
+            false => "You have voted. Results appear when voting closes.".to_owned(),
         };
         view! { <p role="status" data-testid="vote">{words}</p> }.into_any()
     };
@@ -46,25 +46,29 @@ pub(crate) fn Vote(room: InRoom, session: Session, prediction: Prediction) -> im
                     <span inner_html=prediction.options[index].text_html.clone()></span>
                     <b class="mono">{n}</b>
                     {before.map(|(n, percent)| view! {
-                        <i class="before" style:width=format!("{percent:.0}%") title=format!("{n} before")></i>
+                        <i class="before" style:width=format!("{percent:.0}%") title=format!("Previous vote: {n}")></i>
                     })}
                     <i style:width=format!("{percent:.0}%")></i>
                 </li>
             }
         });
         let rows = rows.collect_view();
-        let advice = advice(n_right(&prediction, split), split.iter().sum()).map(|advice| match advice {
-            Advice::ExplainAgain => "Under a third are right. Explain it once more, and vote again.",
-            Advice::TalkAndVoteAgain => {
-                "Many are right. Let neighbours convince each other for two minutes, and vote again."
-            }
-            Advice::GoOn => "Most are right. Let it run.",
-        });
+        let advice =
+            advice(n_right(&prediction, split), split.iter().sum()).map(|advice| match advice {
+                Advice::ExplainAgain => {
+                    "Under a third chose the lesson's answer. Explain, then vote again."
+                }
+                Advice::TalkAndVoteAgain => {
+                    "The room is split. Have attendees discuss in pairs for two minutes, then vote \
+                 again."
+                }
+                Advice::GoOn => "Most chose the lesson's answer. Run the step.",
+            });
         let leads = drives.then(|| view! {
             // It is on the wall, and would tell the answer.
             <details>
-                <summary>"For whoever leads"</summary>
-                <p>{advice.unwrap_or("Nobody has voted.")}</p>
+                <summary>"Presenter tip"</summary>
+                <p>{advice.unwrap_or("No votes were cast.")}</p>
             </details>
             {move || (!has_run()).then(|| view! {
                 <button class="button" type="button" on:click=move |_| seat.say(&Said::VoteAgain)>

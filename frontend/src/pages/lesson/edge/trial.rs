@@ -92,7 +92,12 @@ pub(crate) async fn run<D: Driver + 'static>(
     perform(runner, "B read ledger balance token=none").await?;
     let balance = runner.clients().find(|client| client.name().as_str() == "B");
     let balance = balance.and_then(|b| b.known(&script::Term::Read(b.name().clone(), key())));
-    Ok(Ending { ttl_ms, b_wrote, answer, balance: balance.ok_or("the ledger told no balance")? })
+    Ok(Ending {
+        ttl_ms,
+        b_wrote,
+        answer,
+        balance: balance.ok_or("the ledger returned no balance")?,
+    })
 }
 
 fn key() -> protocol::ids::Label {

@@ -82,7 +82,7 @@ pub(super) fn Violations(session: Session, step: usize) -> impl IntoView {
     view! {
         <For each=move || broken.get() key=|one| (one.0, one.1) let:one>
             <section class="card broken" data-testid="broken">
-                <h3>"No longer true: " {one.1}</h3>
+                <h3>"Violated: " {one.1}</h3>
                 <p>{one.2.clone()}</p>
             </section>
         </For>

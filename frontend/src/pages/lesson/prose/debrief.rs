@@ -45,14 +45,15 @@ fn second_half(session: Session, lesson: &Lesson, then: &SecondHalf) -> AnyView 
     let from = lesson.step(&then.from).map(|step| step.title.clone()).unwrap_or_default();
     let stop = if from.ends_with('?') { "" } else { "." };
     let how = match start.up_to {
-        0 => "The lesson begins again, in a fresh lab.".to_owned(),
+        0 => "Part 2 starts from the beginning, in a new lab.".to_owned(),
         _ => format!(
-            "The steps that you know are played at once, in a fresh lab. Next: {from}{stop}"
+            "Part 2 runs in a new lab and fast-forwards through the steps you have seen. Next: \
+             {from}{stop}"
         ),
     };
     view! {
         <div data-testid="second-half">
-            <p class="eyebrow">"The other half"</p>
+            <p class="eyebrow">"Part 2"</p>
             <h1 class="serif">{title}</h1>
             <div class="text" inner_html=html></div>
             <p class="text">{how}</p>
@@ -63,7 +64,7 @@ fn second_half(session: Session, lesson: &Lesson, then: &SecondHalf) -> AnyView 
                     type="button"
                     on:click=move |_| session.start(start.clone())
                 >
-                    "Go on"
+                    "Continue"
                     <Icon name="next" />
                 </button>
             })}
@@ -107,7 +108,7 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
     let number = lesson.entry.number;
     view! {
         <div>
-            <p class="eyebrow">"What to take away"</p>
+            <p class="eyebrow">"Takeaways"</p>
             <h1 class="serif">{lesson.entry.title.clone()}</h1>
             <div
                 class="text"
@@ -133,21 +134,21 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
             {(!others.is_empty() && !is_led())
                 .then(|| {
                     view! {
-                        <h2 class="eyebrow">"Once more, with"</h2>
+                        <h2 class="eyebrow">"Run another variant"</h2>
                         <div class="actions">{others}</div>
                     }
                 })}
             {(!lesson.sources.is_empty())
                 .then(|| {
                     view! {
-                        <h2 class="eyebrow">"The lines that decide"</h2>
+                        <h2 class="eyebrow">"In the source code"</h2>
                         <ul class="sources">{sources}</ul>
                     }
                 })}
             {(!lesson.cases.is_empty())
                 .then(|| {
                     view! {
-                        <h2 class="eyebrow">"What it is about, case by case"</h2>
+                        <h2 class="eyebrow">"Related bugs and incidents"</h2>
                         <ul class="sources">{cases}</ul>
                     }
                 })}
@@ -160,16 +161,16 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
                     let target = use_context::<InRoom>().map(|_| "_blank");
                     view! {
                         <p>
-                            "Is your case another one? "
+                            "Does your system work differently? "
                             <a href=address target=target data-testid="to-workbench">
-                                "Take this scene to the workbench"
+                                "Open this scenario in the Sandbox"
                             </a>
-                            ", change it, and pass it on."
+                            " to edit and share it."
                         </p>
                     }
                 })}
             <p class="small soft">
-                {(!lesson.paper.is_empty()).then(|| format!("Paper: {}. ", lesson.paper.join(", ")))}
+                {(!lesson.paper.is_empty()).then(|| format!("Based on: {}. ", lesson.paper.join(", ")))}
                 <a href="/claims">"What the papers claim"</a>
                 "."
             </p>
@@ -206,7 +207,7 @@ fn NextLesson(number: u32) -> impl IntoView {
         // Whoever has an hour skips some, and ends with the question of what it is good for. So does
         // the whole course.
         let short = ahead.into_iter().find(|entry| entry.in_an_hour);
-        let last = || (None, "And in our system?".to_owned());
+        let last = || (None, "Production recipes".to_owned());
         let lesson = |entry: &Entry| (Some(entry.slug.clone()), entry.heading());
         let on_short_way = short.as_ref().map_or_else(last, lesson);
         let on_long_way = next.as_ref().map_or_else(last, lesson);
@@ -238,12 +239,12 @@ fn NextLesson(number: u32) -> impl IntoView {
         };
         let ways = match (is_fork, has_an_hour) {
             (true, true) => vec![
-                way(Some(WAY_ON), "Next, on the way for an hour", on_short_way),
-                way(None, "If you have more time", on_long_way),
+                way(Some(WAY_ON), "Next in the one-hour path", on_short_way),
+                way(None, "Next in the full course", on_long_way),
             ],
             (true, false) => vec![
                 way(Some(WAY_ON), eyebrow, on_long_way),
-                way(None, "If you have an hour for all of it", on_short_way),
+                way(None, "Or follow the one-hour path", on_short_way),
             ],
             (false, _) => vec![way(Some(WAY_ON), eyebrow, on_long_way)],
         };

@@ -46,7 +46,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let is_expired = move || session.trouble.get() == Some(Trouble::Expired);
     let is_starting = move || session.mode.get() == Mode::Starting && !is_expired();
     let label = move || match (is_expired(), is_starting()) {
-        (true, _) => "Start in a fresh lab",
+        (true, _) => "Start in a new lab",
         (_, true) => "Setting up a lab…",
         _ => "Start",
     };
@@ -78,9 +78,9 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
             <p class="small soft">
                 {papers}
                 {(!is_led).then(|| view! {
-                    "Or press the right arrow key; "
+                    "You can also start with the right arrow key. Press "
                     <kbd class="key">"?"</kbd>
-                    " lists all keys."
+                    " for all shortcuts."
                 })}
             </p>
         </div>
@@ -133,12 +133,12 @@ fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
     let buttons = buttons.collect_view();
     let choice = match places {
         Some(places) => view! {
-            <p class="eyebrow">"Where the coordinator dies"</p>
+            <p class="eyebrow">"Where the coordinator crashes"</p>
             <CrashPoints session=session lesson=lesson.clone() places=places />
         }
         .into_any(),
         None => view! {
-            <p class="eyebrow" id="variants-label">"Rules"</p>
+            <p class="eyebrow" id="variants-label">"Variant"</p>
             <div class="segments" role="group" aria-labelledby="variants-label">
                 {buttons}
             </div>

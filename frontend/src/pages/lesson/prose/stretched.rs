@@ -29,8 +29,8 @@ pub(super) fn Stretched(session: Session, step: usize) -> impl IntoView {
         Some(view! {
             <p class="small soft" data-testid="stretched">
                 {format!(
-                    "Your line is slow just now. So that there is time for all of it, the lab has made \
-                     {} of {}.", span(lasts_ms), span(said_ms)
+                    "Slow connection: the lease was extended from {} to {} so that this step has \
+                     time to finish.", span(said_ms), span(lasts_ms)
                 )}
             </p>
         })
