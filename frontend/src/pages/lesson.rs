@@ -34,7 +34,9 @@ use crate::components::take_along::{Share, Shown};
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::replace_address;
-use crate::pages::room::{FollowBar, InRoom, Role, RoomPill};
+use crate::room::attendee::FollowBar;
+use crate::room::context::{InRoom, Role};
+use crate::room::menu::RoomPill;
 use crate::session::{Session, Trouble};
 
 use compare::Compare;
@@ -127,7 +129,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     let room = use_context::<InRoom>();
     let is_led = room.is_some_and(|room| room.role == Role::Follows);
     match (room, take_asked_step()) {
-        (Some(room), _) => room.begin(session, &lesson),
+        (Some(room), _) => room.begin(session, &lesson, next::press_button),
         (None, Some((rules, step))) => session.start_at(&rules, &step),
         (None, None) => session.resume_or_start(),
     }

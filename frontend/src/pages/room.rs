@@ -3,19 +3,12 @@
 //! Whoever drives takes the lesson as anybody does, and the room is told where. All others have the
 //! same page without a run of their own, on the driver's lab.
 
-mod drive;
-mod follow;
-mod invitation;
 mod lead;
 mod notes;
-mod part;
 mod schedule;
-mod sheet;
-pub(crate) mod vote;
 
 use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part};
-use protocol::ids::Label;
 use protocol::room::{Said, Shown, name_of};
 use wasm_bindgen_futures::spawn_local;
 
@@ -27,49 +20,13 @@ use crate::components::header::Header;
 use crate::pages::go_to;
 use crate::pages::lesson::{self, Opened};
 use crate::pages::replace_address;
-use crate::room::{Over, RoomSeat};
+use crate::room::context::{InRoom, Role};
+use crate::room::invitation::Invitation;
+use crate::room::menu::{RoomPill, people};
+use crate::room::seat::{Over, RoomSeat};
 
-pub(crate) use follow::FollowBar;
 pub(crate) use lead::LeadPage;
 pub(crate) use notes::NotesPage;
-pub(crate) use sheet::RoomPill;
-
-use invitation::Invitation;
-
-/// What a page is in its room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Role {
-    /// All others see what happens here.
-    Drives,
-    /// It shows what the driver does.
-    Follows,
-    /// It has stepped out, into a lab of its own.
-    IsApart,
-}
-
-impl Role {
-    /// As the styles know it.
-    pub(crate) fn word(self) -> &'static str {
-        match self {
-            Self::Drives => "drives",
-            Self::Follows => "follows",
-            Self::IsApart => "apart",
-        }
-    }
-}
-
-/// A lesson's page that is in a room.
-#[derive(Clone, Copy)]
-pub(crate) struct InRoom {
-    pub(crate) seat: RoomSeat,
-    pub(crate) role: Role,
-    /// Where it has stepped out.
-    pub(crate) apart: RwSignal<Option<Shown>>,
-    /// The lesson that it drives through; nothing while one is chosen.
-    pub(crate) driven: RwSignal<Option<String>>,
-    /// The clients of that lesson, as which others can act.
-    pub(crate) clients: RwSignal<Vec<Label>>,
-}
 
 /// `/room`
 #[component]
@@ -285,11 +242,6 @@ fn waits(seat: RoomSeat) -> AnyView {
         }
         .into_any(),
     )
-}
-
-/// `1 person is`, `23 people are`.
-fn people(n: u32) -> String {
-    if n == 1 { "1 person is".to_owned() } else { format!("{n} people are") }
 }
 
 /// The driver chooses where to go.

@@ -23,8 +23,8 @@ use crate::components::tables::Tables;
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::transcript::Transcript;
 use crate::kinds;
-use crate::pages::room::{InRoom, Role};
 use crate::playback::Scene;
+use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
 /// The details. On a wide screen they are folded until somebody wants one: the picture is the

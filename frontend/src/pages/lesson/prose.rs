@@ -11,8 +11,8 @@ use crate::browser::scroll;
 use crate::components::prediction::PredictionCard;
 use crate::pages::lesson::figure::PANES;
 use crate::pages::lesson::next;
-use crate::pages::room::vote::Vote;
-use crate::pages::room::{InRoom, Role};
+use crate::room::context::{InRoom, Role};
+use crate::room::vote::Vote;
 use crate::session::Session;
 
 mod aftermath;

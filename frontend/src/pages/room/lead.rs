@@ -5,13 +5,14 @@ use lessons::lesson::Lesson;
 use protocol::room::{Advice, Apart, OwnPlace, Press, Said, Shown, advice, name_of};
 
 use super::schedule::Schedule;
-use super::vote::n_right;
-use super::{no_seat, people, take_key};
+use super::{no_seat, take_key};
 use crate::arrival::await_into;
 use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::pages::lesson;
-use crate::room::RoomSeat;
+use crate::room::menu::people;
+use crate::room::seat::RoomSeat;
+use crate::room::vote::n_right;
 
 /// Two large buttons, and what the wall does not show.
 #[component]

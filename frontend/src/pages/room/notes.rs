@@ -5,30 +5,11 @@ use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
 use wasm_bindgen::JsCast as _;
 
-use super::InRoom;
 use crate::arrival::arrival;
 use crate::browser::storage::{self, Vote};
 use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::pages::lesson;
-use crate::session::Session;
-
-impl InRoom {
-    /// Keeps a vote for the page that one takes home.
-    pub(super) fn note(self, session: Session, question: &str, option: usize) {
-        let lesson = self
-            .seat
-            .state
-            .with_untracked(|state| Some(state.as_ref()?.shown.as_ref()?.lesson.to_string()));
-        let step = session.step.get_untracked().checked_sub(1);
-        let step = step.and_then(|index| untrack(|| session.step_ids()).into_iter().nth(index));
-        if let (Some(lesson), Some(step)) = (lesson, step) {
-            let (variant, question) = (session.variant.get_untracked(), question.to_owned());
-            let vote = Vote { lesson, variant, step, question, option };
-            self.seat.code.with_value(|code| storage::note_vote(code, vote));
-        }
-    }
-}
 
 /// What one predicted, what happened, and what to take away.
 #[component]

@@ -10,7 +10,7 @@ use crate::arrival::arrival;
 use crate::browser::clock::Clock;
 use crate::browser::storage;
 use crate::client::api;
-use crate::room::RoomSeat;
+use crate::room::seat::RoomSeat;
 
 const TICK_MS: u32 = 5_000;
 

@@ -20,7 +20,7 @@ use crate::pages::lesson::edge::edge;
 use crate::pages::lesson::ladder::Ladder;
 use crate::pages::lesson::next::WAY_ON;
 use crate::pages::lesson::share::Share;
-use crate::pages::room::{InRoom, Role};
+use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 use crate::session::open::Start;
 

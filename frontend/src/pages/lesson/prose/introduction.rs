@@ -9,7 +9,7 @@ use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::next;
-use crate::pages::room::{InRoom, Role};
+use crate::room::context::{InRoom, Role};
 use crate::session::open::Start;
 use crate::session::{Mode, Session, Trouble};
 

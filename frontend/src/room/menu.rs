@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 use protocol::room::{Said, name_of};
 
-use super::follow::Hand;
+use super::attendee::Hand;
+use super::context::{InRoom, Role};
 use super::invitation::{Invitation, address_of, qr};
-use super::{InRoom, Role, people};
+use super::seat::RoomSeat;
 use crate::client::reconnect::Link;
 use crate::components::keys::Dialog;
-use crate::room::RoomSeat;
 
 /// The room's code and how many are there; it opens the rest.
 #[component]
@@ -155,4 +155,9 @@ fn parts_given(seat: RoomSeat) -> impl IntoView {
         });
         view! { <div class="actions">{parts.collect_view()}</div> }
     }
+}
+
+/// `1 person is`, `23 people are`.
+pub(crate) fn people(n: u32) -> String {
+    if n == 1 { "1 person is".to_owned() } else { format!("{n} people are") }
 }

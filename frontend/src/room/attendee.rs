@@ -5,13 +5,14 @@ use lessons::lesson::Lesson;
 use protocol::room::{OwnPlace, Poll, Said, Shown, name_of};
 use wasm_bindgen_futures::spawn_local;
 
-use super::drive::start_at;
-use super::part::Part;
-use super::{InRoom, Role};
+use super::client_controls::Part;
+use super::context::{InRoom, Role};
+use super::presenter::start_at;
+use super::seat::RoomSeat;
+use crate::browser::storage::{self, Vote};
 use crate::client::api;
 use crate::client::live::LabDriver;
 use crate::client::reconnect::Link;
-use crate::room::RoomSeat;
 use crate::session::Session;
 use crate::session::steps::NO_GUESS;
 
@@ -25,9 +26,9 @@ type Round = (String, Option<Vec<u32>>, bool);
 
 impl InRoom {
     /// Begins as what this page is.
-    pub(crate) fn begin(self, session: Session, lesson: &Lesson) {
+    pub(crate) fn begin(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
         match self.role {
-            Role::Drives => self.drive(session, lesson),
+            Role::Drives => self.drive(session, lesson, on_next),
             Role::Follows => self.follow(session, lesson),
             Role::IsApart => self.step_out(session),
         }
@@ -159,6 +160,21 @@ impl InRoom {
         session.answers.update(|answers| {
             answers.insert(question.to_owned(), option);
         });
+    }
+
+    /// Keeps a vote for the page that one takes home.
+    fn note(self, session: Session, question: &str, option: usize) {
+        let lesson = self
+            .seat
+            .state
+            .with_untracked(|state| Some(state.as_ref()?.shown.as_ref()?.lesson.to_string()));
+        let step = session.step.get_untracked().checked_sub(1);
+        let step = step.and_then(|index| untrack(|| session.step_ids()).into_iter().nth(index));
+        if let (Some(lesson), Some(step)) = (lesson, step) {
+            let (variant, question) = (session.variant.get_untracked(), question.to_owned());
+            let vote = Vote { lesson, variant, step, question, option };
+            self.seat.code.with_value(|code| storage::note_vote(code, vote));
+        }
     }
 }
 

@@ -4,11 +4,11 @@ use leptos::prelude::*;
 use lessons::lesson::Prediction;
 use protocol::room::{Advice, Poll, Said, advice};
 
-use super::{InRoom, Role};
+use super::context::{InRoom, Role};
 use crate::session::Session;
 
 /// How many have chosen the right answer.
-pub(super) fn n_right(question: &Prediction, split: &[u32]) -> u32 {
+pub(crate) fn n_right(question: &Prediction, split: &[u32]) -> u32 {
     let right = question.options.iter().zip(split).filter(|(option, _)| option.right);
     right.map(|(_, n)| n).sum()
 }

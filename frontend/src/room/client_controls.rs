@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use protocol::ids::{Label, NodeId};
 use protocol::room::Said;
 
+use super::seat::RoomSeat;
 use crate::components::fault_tray;
-use crate::room::RoomSeat;
 use crate::session::Session;
 
 /// What the client can do, above the bar. To lock one's phone is to be paused.

@@ -3,16 +3,16 @@
 use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
 
+use super::seat::RoomSeat;
 use crate::arrival::arrival;
 use crate::client::api;
-use crate::room::RoomSeat;
 
 /// White around the picture, in modules: readers need it.
 const QUIET: i32 = 4;
 
 /// The way in, for everybody.
 #[component]
-pub(super) fn Invitation(seat: RoomSeat) -> impl IntoView {
+pub(crate) fn Invitation(seat: RoomSeat) -> impl IntoView {
     let code = seat.code.get_value();
     let path = format!("/room/{code}");
     let address = address_of(path);

@@ -7,10 +7,9 @@ use protocol::ids::{Label, NodeId};
 use protocol::room::{Press, Question, Said, Shown};
 use wasm_bindgen_futures::spawn_local;
 
-use super::InRoom;
+use super::context::InRoom;
 use crate::browser::storage;
 use crate::client::api;
-use crate::pages::lesson::next::press_button;
 use crate::playback::Client;
 use crate::session::open::Start;
 use crate::session::steps::{NO_GUESS, Press as NextPress};
@@ -18,7 +17,7 @@ use crate::session::{Heading, Mode, Session};
 
 impl InRoom {
     /// Begins where the room is: in the lab of this page, if it was there, else in a new one.
-    pub(super) fn drive(self, session: Session, lesson: &Lesson) {
+    pub(super) fn drive(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
         let slug = lesson.entry.slug.clone();
         let shown = self.seat.state.with_untracked(|state| state.as_ref()?.shown.clone());
         let shown = shown.filter(|shown| shown.lesson.as_str() == slug);
@@ -32,7 +31,7 @@ impl InRoom {
         }
         self.clients.set(session.cast().clients);
         self.report(session, lesson);
-        self.heed_presses(session);
+        self.heed_presses(session, on_next);
         self.heed_acts(session);
     }
 
@@ -85,7 +84,7 @@ impl InRoom {
     }
 
     /// Somebody leads from another page, a phone perhaps.
-    fn heed_presses(self, session: Session) {
+    fn heed_presses(self, session: Session, on_next: fn(Session)) {
         let press = self.seat.press;
         Effect::new(move |before: Option<u32>| {
             let Some((n, pressed)) = press.get() else { return 0 };
@@ -93,7 +92,7 @@ impl InRoom {
                 match pressed {
                     Press::Back => session.back(),
                     Press::Next if self.takes_press(session) => {}
-                    Press::Next => press_button(session),
+                    Press::Next => on_next(session),
                 }
             }
             n
