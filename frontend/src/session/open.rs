@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use lessons::runner::Runner;
 use lessons::script::Command;
 
-use super::run::Deeds;
+use super::run::{Deeds, RunEnd};
 use super::{Mode, Session, Trouble};
 use crate::browser::storage::{self, Place};
 use crate::client::live::LabDriver;
@@ -96,7 +96,16 @@ impl Session {
         self.perform(Command::Wait(0));
         self.run_up_to(start.up_to, start.and_on);
         self.take_press();
-        self.run(runner, deeds).await;
+        self.run_with_fallback(runner, deeds).await;
+    }
+
+    /// Runs the script. If the daily quota ends the run, replays it in the simulator and continues.
+    async fn run_with_fallback(self, runner: Runner<LabDriver>, deeds: Deeds) {
+        if self.run(runner, deeds).await == RunEnd::QuotaExceeded {
+            let (step, answers) = (self.step.get_untracked(), self.answers.get_untracked());
+            self.start(Start { up_to: step.saturating_sub(1), and_on: true, ..Start::default() });
+            self.answers.set(answers);
+        }
     }
 
     /// Goes on in a lab that was left.
@@ -128,7 +137,7 @@ impl Session {
         let runner = Runner::restore((*self.script()).clone(), driver, &log);
         self.keep_place();
         self.take_press();
-        self.run(runner, deeds).await;
+        self.run_with_fallback(runner, deeds).await;
     }
 
     /// Shows the step that was open, with everything up to its end.

@@ -18,7 +18,6 @@ use protocol::ids::{NodeId, OffsetMs};
 use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
-use super::open::Start;
 use super::steps::Press;
 use super::{Heading, Session, Trouble};
 use crate::client::live::LabDriver;
@@ -37,6 +36,15 @@ pub(super) enum Deed {
     Act(Command),
     /// Somebody or something more takes part.
     Declare(NodeId, RulesUpdate),
+}
+
+/// Why the run loop returned.
+#[derive(PartialEq, Eq)]
+pub(super) enum RunEnd {
+    /// The command queue was closed.
+    Closed,
+    /// The deployment reached its daily quota.
+    QuotaExceeded,
 }
 
 /// What is still to be done.
@@ -79,8 +87,8 @@ impl Session {
         });
     }
 
-    /// Does what is asked for, and listens in between.
-    pub(super) async fn run(self, mut runner: Runner<LabDriver>, mut deeds: Deeds) {
+    /// Executes queued commands in order, and listens for responses in between.
+    pub(super) async fn run(self, mut runner: Runner<LabDriver>, mut deeds: Deeds) -> RunEnd {
         while let Some(deed) = next_deed(&mut runner, &mut deeds).await {
             self.keep_place();
             let goes_on = match deed {
@@ -93,7 +101,7 @@ impl Session {
                 }
             };
             if !goes_on {
-                return;
+                return RunEnd::QuotaExceeded;
             }
             self.engine.update_value(|engine| {
                 if let Some(run) = &mut engine.run {
@@ -101,6 +109,7 @@ impl Session {
                 }
             });
         }
+        RunEnd::Closed
     }
 
     /// Runs the step that is open.
@@ -165,7 +174,7 @@ impl Session {
         }
     }
 
-    /// Shows what the step led to; false when the run goes on in another lab.
+    /// Shows what the step led to; false if the daily quota ended the run.
     async fn end_step(self, done: Result<Option<StepReport>, RunError>) -> bool {
         self.catch_up().await;
         let n_events = self.playback.with_untracked(Playback::len);
@@ -173,18 +182,10 @@ impl Session {
         self.stepping.set(false);
         self.keep_place();
         if done.is_err() && self.driver().is_some_and(|driver| driver.is_used_up()) {
-            self.go_on_in_page();
             return false;
         }
         self.take_report(done);
         true
-    }
-
-    /// The server does no more today: the same run up to here, and on, in the page.
-    fn go_on_in_page(self) {
-        let (step, answers) = (self.step.get_untracked(), self.answers.get_untracked());
-        self.start(Start { up_to: step.saturating_sub(1), and_on: true, ..Start::default() });
-        self.answers.set(answers);
     }
 
     fn take_report(self, done: Result<Option<StepReport>, RunError>) {
