@@ -1,7 +1,8 @@
 //! Workshop rooms: the connection, each role's behavior, and the widgets that lesson pages and room
 //! pages share. Nothing here imports a page.
 
-pub(crate) mod attendee;
+mod attendee;
+pub(crate) mod attendee_bar;
 mod client_controls;
 pub(crate) mod context;
 pub(crate) mod invitation;

@@ -34,9 +34,9 @@ use crate::components::take_along::{Share, Shown};
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::replace_address;
-use crate::room::attendee::FollowBar;
+use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
-use crate::room::menu::RoomPill;
+use crate::room::menu::RoomMenu;
 use crate::session::{Session, Trouble};
 
 use compare::Compare;
@@ -127,18 +127,18 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     };
     let session = Session::new(&slug, script);
     let room = use_context::<InRoom>();
-    let is_led = room.is_some_and(|room| room.role == Role::Follows);
+    let is_led = room.is_some_and(|room| room.role == Role::Attendee);
     match (room, take_asked_step()) {
         (Some(room), _) => room.begin(session, &lesson, next::press_button),
         (None, Some((rules, step))) => session.start_at(&rules, &step),
         (None, None) => session.resume_or_start(),
     }
     session.heed_other_tabs();
-    let drives = room.filter(|room| room.role == Role::Drives);
-    let goes_on = move || !drives.is_some_and(|room| room.takes_press(session));
-    let ask_label = Signal::derive(move || match drives {
+    let is_presenter = room.filter(|room| room.role == Role::Presenter);
+    let goes_on = move || !is_presenter.is_some_and(|room| room.intercept_next(session));
+    let ask_label = Signal::derive(move || match is_presenter {
         None => "Predict first",
-        Some(room) if room.asks() => "Close voting",
+        Some(room) if room.is_voting_open() => "Close voting",
         Some(_) => "See what happens",
     });
 
@@ -225,15 +225,15 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
             data-role=room.map(|room| room.role.word())
         >
             <Header crumb=crumb>
-                {room.map(|room| view! { <RoomPill seat=room.seat /> })}
+                {room.map(|room| view! { <RoomMenu seat=room.seat /> })}
                 {room
-                    .filter(|room| room.role == Role::IsApart)
+                    .filter(|room| room.role == Role::Solo)
                     .map(|room| {
                         view! {
                             <button
                                 class="pill room-pill"
                                 type="button"
-                                on:click=move |_| room.apart.set(None)
+                                on:click=move |_| room.solo.set(None)
                             >
                                 "Back to the room"
                             </button>
@@ -282,7 +282,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
             </main>
             {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
             {match room {
-                Some(room) if is_led => view! { <FollowBar room session /> }.into_any(),
+                Some(room) if is_led => view! { <AttendeeBar room session /> }.into_any(),
                 _ => {
                     view! {
                         <Transport session=session chapters=chapters tray=tray on_next=on_next ask_label=ask_label />

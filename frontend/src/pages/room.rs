@@ -1,7 +1,7 @@
-//! People who take a lesson together: `/room` opens a room, `/room/{code}` is a seat in it.
+//! Workshop pages: `/room` creates a room and `/room/{code}` joins one.
 //!
-//! Whoever drives takes the lesson as anybody does, and the room is told where. All others have the
-//! same page without a run of their own, on the driver's lab.
+//! The presenter runs a normal lesson page. Attendees see the same page, attached read-only to the
+//! presenter's lab.
 
 mod lead;
 mod notes;
@@ -22,8 +22,8 @@ use crate::pages::lesson::{self, Opened};
 use crate::pages::replace_address;
 use crate::room::context::{InRoom, Role};
 use crate::room::invitation::Invitation;
-use crate::room::menu::{RoomPill, people};
-use crate::room::seat::{Over, RoomSeat};
+use crate::room::menu::{RoomMenu, people};
+use crate::room::seat::{CloseReason, RoomConnection};
 
 pub(crate) use lead::LeadPage;
 pub(crate) use notes::NotesPage;
@@ -102,7 +102,7 @@ pub(crate) fn RoomsPage() -> impl IntoView {
     }
 }
 
-/// Takes the leader's key out of the address, which may be on a wall.
+/// Moves the host's key from the URL to session storage, because the URL may be projected.
 fn take_key(code: &str) -> Option<String> {
     let location = web_sys::window()?.location();
     let hash = location.hash().unwrap_or_default();
@@ -118,53 +118,53 @@ fn take_key(code: &str) -> Option<String> {
 #[component]
 pub(crate) fn RoomPage(code: String) -> impl IntoView {
     set_title(&format!("Room {}", code.to_uppercase()));
-    let seat = RoomSeat::enter(&code, take_key(&code));
-    let (apart, driven) = (RwSignal::new(None::<Shown>), RwSignal::new(None::<String>));
+    let seat = RoomConnection::join(&code, take_key(&code));
+    let (solo, presented) = (RwSignal::new(None::<Shown>), RwSignal::new(None::<String>));
     let shown = Memo::new(move |_| {
         seat.state.with(|state| Some(state.as_ref()?.shown.as_ref()?.lesson.to_string()))
     });
     let clients = RwSignal::new(Vec::new());
-    let drives = Memo::new(move |_| seat.drives());
-    // Whoever takes over goes on where the room is.
+    let is_presenter = Memo::new(move |_| seat.is_presenter());
+    // A new presenter continues from the room's position.
     Effect::new(move |_| {
-        if drives.get() {
-            apart.set(None);
-            driven.set(shown.get_untracked());
+        if is_presenter.get() {
+            solo.set(None);
+            presented.set(shown.get_untracked());
         }
     });
     Effect::new(move |before: Option<u32>| {
         let n_calls = seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_calls));
         if before.is_some_and(|before| n_calls > before) {
-            apart.set(None);
+            solo.set(None);
         }
         n_calls
     });
-    Effect::new(move |was_apart: Option<bool>| {
-        let is_apart = apart.with(Option::is_some);
-        if was_apart == Some(true) && !is_apart {
-            seat.say(&Said::StepOut(None));
+    Effect::new(move |was_solo: Option<bool>| {
+        let is_solo = solo.with(Option::is_some);
+        if was_solo == Some(true) && !is_solo {
+            seat.send(&Said::StepOut(None));
         }
-        is_apart
+        is_solo
     });
     let place = Memo::new(move |_| {
-        let is_apart = apart.with(|apart| apart.as_ref().map(|at| at.lesson.to_string()));
-        match (drives.get(), is_apart) {
-            (true, _) => (Role::Drives, driven.get()),
-            (false, Some(lesson)) => (Role::IsApart, Some(lesson)),
-            (false, None) => (Role::Follows, shown.get()),
+        let is_solo = solo.with(|solo| solo.as_ref().map(|at| at.lesson.to_string()));
+        match (is_presenter.get(), is_solo) {
+            (true, _) => (Role::Presenter, presented.get()),
+            (false, Some(lesson)) => (Role::Solo, Some(lesson)),
+            (false, None) => (Role::Attendee, shown.get()),
         }
     });
     let is_seated = Memo::new(move |_| seat.seated.read().is_some() && seat.state.read().is_some());
-    move || match (seat.over.get(), is_seated.get(), place.get()) {
+    move || match (seat.closed.get(), is_seated.get(), place.get()) {
         (Some(over), ..) => no_seat(seat, over),
         (None, false, _) => alone("Joining…", ().into_any()),
-        (None, true, (Role::Drives, None)) => view! { <Choice seat driven /> }.into_any(),
+        (None, true, (Role::Presenter, None)) => view! { <Choice seat presented /> }.into_any(),
         (None, true, (_, None)) => waits(seat),
         (None, true, (role, Some(slug))) => {
-            provide_context(InRoom { seat, role, apart, driven, clients });
+            provide_context(InRoom { seat, role, solo, presented, clients });
             let lesson = arrival(lesson::load(slug.clone()));
-            // A follower keeps no place and no progress, or it would lose its own.
-            let slug = if role == Role::Drives { slug } else { String::new() };
+            // Save no progress for attendees: it would overwrite their own.
+            let slug = if role == Role::Presenter { slug } else { String::new() };
             (move || match lesson.get() {
                 None => alone("Loading the lesson…", ().into_any()),
                 Some(Err(problem)) => lesson::missing(&problem),
@@ -186,9 +186,9 @@ fn alone(title: &'static str, more: AnyView) -> AnyView {
     .into_any()
 }
 
-fn no_seat(seat: RoomSeat, over: Over) -> AnyView {
+fn no_seat(seat: RoomConnection, over: CloseReason) -> AnyView {
     match over {
-        Over::Ended => alone(
+        CloseReason::Ended => alone(
             "Room not found",
             view! {
                 <p class="serif">
@@ -202,19 +202,19 @@ fn no_seat(seat: RoomSeat, over: Over) -> AnyView {
             }
             .into_any(),
         ),
-        Over::Full => alone(
+        CloseReason::Full => alone(
             "The room is full",
             view! { <p class="serif">"You can still take the lesson on your own: see " <a href="/">"all lessons"</a> "."</p> }
                 .into_any(),
         ),
-        Over::Replaced => alone(
+        CloseReason::Replaced => alone(
             "You joined this room in another tab",
             view! {
                 <p class="serif">
                     "The room accepts messages only from your newest connection, so this tab is \
                      disconnected."
                 </p>
-                <button class="button primary" type="button" on:click=move |_| seat.come_back()>
+                <button class="button primary" type="button" on:click=move |_| seat.reconnect()>
                     "Continue in this tab"
                 </button>
             }
@@ -224,7 +224,7 @@ fn no_seat(seat: RoomSeat, over: Over) -> AnyView {
 }
 
 /// Before the first lesson.
-fn waits(seat: RoomSeat) -> AnyView {
+fn waits(seat: RoomConnection) -> AnyView {
     let name = seat.seated.with_untracked(|seated| seated.as_ref().map(|one| one.name.clone()));
     let driver = move || seat.state.with(|state| state.as_ref()?.driver).map(name_of);
     alone(
@@ -244,9 +244,9 @@ fn waits(seat: RoomSeat) -> AnyView {
     )
 }
 
-/// The driver chooses where to go.
+/// The presenter's lesson picker.
 #[component]
-fn Choice(seat: RoomSeat, driven: RwSignal<Option<String>>) -> impl IntoView {
+fn Choice(seat: RoomConnection, presented: RwSignal<Option<String>>) -> impl IntoView {
     let index = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
     let part = move |part: Part, course: &[Entry]| {
         let lessons = part.lessons(course).map(|entry| {
@@ -254,7 +254,7 @@ fn Choice(seat: RoomSeat, driven: RwSignal<Option<String>>) -> impl IntoView {
             let mark = entry.in_an_hour.then(|| view! { <b class="short-way">" ●"</b> });
             view! {
                 <li>
-                    <button class="link-button" type="button" on:click=move |_| driven.set(Some(slug.clone()))>
+                    <button class="link-button" type="button" on:click=move |_| presented.set(Some(slug.clone()))>
                         {entry.heading()}
                     </button>
                     {mark}
@@ -265,7 +265,7 @@ fn Choice(seat: RoomSeat, driven: RwSignal<Option<String>>) -> impl IntoView {
         view! { <h2 class="eyebrow">{part.title()}</h2> <ol class="lesson-choice">{lessons.collect_view()}</ol> }
     };
     view! {
-        <Header><RoomPill seat /></Header>
+        <Header><RoomMenu seat /></Header>
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">{move || format!("You are presenting · {} here", people(seat.n_present()))}</p>
             <h1 class="serif">"Choose a lesson"</h1>

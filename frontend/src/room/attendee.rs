@@ -1,45 +1,42 @@
-//! A page that follows the driver: the same lesson, on the driver's lab, without a run of its own.
+//! The attendee role: mirrors the presenter's lab, votes, or goes solo in a separate lab.
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use protocol::room::{OwnPlace, Poll, Said, Shown, name_of};
+use protocol::room::{OwnPlace, Poll, Said, Shown};
 use wasm_bindgen_futures::spawn_local;
 
-use super::client_controls::Part;
 use super::context::{InRoom, Role};
 use super::presenter::start_at;
-use super::seat::RoomSeat;
 use crate::browser::storage::{self, Vote};
 use crate::client::api;
 use crate::client::live::LabDriver;
-use crate::client::reconnect::Link;
 use crate::session::Session;
 use crate::session::steps::NO_GUESS;
 
-/// With more people than this, stepping out uses the machines in the page: a lab for each would be
-/// more than a free account may have in a day.
+/// In larger rooms, solo runs use the simulator. One lab per attendee would exceed the free plan's
+/// daily quota.
 const OWN_LABS_MAX: u32 = 40;
 
-/// A vote as this seat tells it from the one before: the question, how the room has voted on it the
-/// first time, and whether it is open.
+/// Identifies a round of voting: the question, the previous round's results, and whether it is
+/// open.
 type Round = (String, Option<Vec<u32>>, bool);
 
 impl InRoom {
-    /// Begins as what this page is.
+    /// Starts the session for this page's role. `on_next` handles Next on the presenter's remote.
     pub(crate) fn begin(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
         match self.role {
-            Role::Drives => self.drive(session, lesson, on_next),
-            Role::Follows => self.follow(session, lesson),
-            Role::IsApart => self.step_out(session),
+            Role::Presenter => self.present(session, lesson, on_next),
+            Role::Attendee => self.follow(session, lesson),
+            Role::Solo => self.start_solo(session),
         }
     }
 
-    fn step_out(self, session: Session) {
-        let start = self.apart.with_untracked(|apart| apart.as_ref().map(start_at));
+    fn start_solo(self, session: Session) {
+        let start = self.solo.with_untracked(|solo| solo.as_ref().map(start_at));
         let code = self.seat.code.get_value();
         self.report_place(session);
         spawn_local(async move {
-            // Who follows is not told of everybody who comes.
+            // Fetch the count, because attendees are not notified of every join.
             let n_present = api::room(&code).await.map_or(0, |state| state.n_present);
             if n_present > OWN_LABS_MAX {
                 session.stay_in_page(true);
@@ -48,18 +45,18 @@ impl InRoom {
         });
     }
 
-    /// Whoever leads sees who has been at one step for long.
+    /// Reports the current step, so that the presenter can see who is stuck.
     fn report_place(self, session: Session) {
-        let Self { seat, apart, .. } = self;
+        let Self { seat, solo, .. } = self;
         let place = Memo::new(move |_| {
-            let lesson = apart.with(|apart| Some(apart.as_ref()?.lesson.clone()))?;
+            let lesson = solo.with(|solo| Some(solo.as_ref()?.lesson.clone()))?;
             Some(OwnPlace { lesson, step: session.step.get() as u32 })
         });
         Effect::new(move |_| {
-            // After each connection, too.
+            // Resend after every reconnect.
             seat.seated.track();
             if let Some(place) = place.get() {
-                seat.say(&Said::StepOut(Some(place)));
+                seat.send(&Said::StepOut(Some(place)));
             }
         });
     }
@@ -70,7 +67,7 @@ impl InRoom {
         let seat = self.seat;
         let shown = Memo::new(move |before: Option<&Option<Shown>>| {
             let shown = seat.state.with(|state| state.as_ref()?.shown.clone());
-            // Another lesson is another page.
+            // Ignore other lessons: a lesson change mounts a new page.
             let is_here = |shown: &Shown| shown.lesson.as_str() == lesson_name;
             shown.filter(is_here).or_else(|| before.cloned().flatten())
         });
@@ -94,7 +91,7 @@ impl InRoom {
             let Some((variant, view)) = lab.get() else { return };
             spawn_local(async move {
                 let Ok((driver, _)) = LabDriver::reach(&view).await else { return };
-                // The room may have gone on meanwhile.
+                // The presenter may have switched labs during the request.
                 let wanted = lab.try_get_untracked().flatten();
                 if wanted.is_some_and(|(_, wanted)| wanted == view) {
                     session.look_on(&variant, driver, view);
@@ -106,13 +103,12 @@ impl InRoom {
             shown.track();
             go_there();
         });
-        self.keep_vote(session);
-        self.pass_over(session);
+        self.sync_vote(session);
+        self.skip_closed_questions(session);
     }
 
-    /// The vote of this seat is the answer to the question, until the room votes again. The room
-    /// knows it, too, for a page that comes back.
-    fn keep_vote(self, session: Session) {
+    /// Restores this attendee's vote after a reconnect, and clears it when a new round opens.
+    fn sync_vote(self, session: Session) {
         let seat = self.seat;
         let asked = Memo::new(move |_| {
             let poll = seat.poll()?;
@@ -138,8 +134,8 @@ impl InRoom {
         });
     }
 
-    /// A question that is closed has no answer to wait for: whoever came late sees what happened.
-    fn pass_over(self, session: Session) {
+    /// Skips questions whose voting has closed, so that late joiners see the answer.
+    fn skip_closed_questions(self, session: Session) {
         let seat = self.seat;
         Effect::new(move |_| {
             let Some(question) = session.open_question() else { return };
@@ -152,18 +148,18 @@ impl InRoom {
         });
     }
 
-    /// Whoever follows votes; it is the driver's run that answers.
+    /// Casts this attendee's vote.
     pub(crate) fn vote(self, session: Session, question: &str, option: usize) {
         let (Ok(name), Ok(answer)) = (question.try_into(), u8::try_from(option)) else { return };
-        self.seat.say(&Said::Vote { question: name, answer });
-        self.note(session, question, option);
+        self.seat.send(&Said::Vote { question: name, answer });
+        self.save_vote(session, question, option);
         session.answers.update(|answers| {
             answers.insert(question.to_owned(), option);
         });
     }
 
-    /// Keeps a vote for the page that one takes home.
-    fn note(self, session: Session, question: &str, option: usize) {
+    /// Saves a vote for the workshop notes.
+    fn save_vote(self, session: Session, question: &str, option: usize) {
         let lesson = self
             .seat
             .state
@@ -175,63 +171,5 @@ impl InRoom {
             let vote = Vote { lesson, variant, step, question, option };
             self.seat.code.with_value(|code| storage::note_vote(code, vote));
         }
-    }
-}
-
-/// In the place of the bar with Back and Next: who drives, and what one can do meanwhile.
-#[component]
-pub(crate) fn FollowBar(room: InRoom, session: Session) -> impl IntoView {
-    let seat = room.seat;
-    let state = move || seat.state.get();
-    let driver = move || state().and_then(|state| state.driver).map(name_of);
-    let words = move || match (seat.link.get(), driver()) {
-        (Link::Open, Some(driver)) => format!("{driver} is presenting"),
-        (Link::Open, None) => "No presenter".to_owned(),
-        _ => "Reconnecting…".to_owned(),
-    };
-    let part = Memo::new(move |_| seat.part());
-    view! {
-        {move || part.get().map(|client| view! { <Part seat session client /> })}
-        <footer class="transport follow-bar" aria-label="Room" data-testid="follow-bar">
-            <p role="status">{words}</p>
-            <div class="follow-acts">
-                <button
-                    class="button"
-                    type="button"
-                    data-testid="step-out"
-                    on:click=move |_| room.apart.set(state().and_then(|state| state.shown))
-                >
-                    "Try it yourself"
-                </button>
-                <Hand seat />
-            </div>
-        </footer>
-    }
-}
-
-/// For whoever would like to drive, or to have a part, or is stuck.
-#[component]
-pub(super) fn Hand(seat: RoomSeat) -> impl IntoView {
-    let has_raised = RwSignal::new(false);
-    // It goes down when it has been taken.
-    Effect::new(move |_| {
-        let me = seat.number();
-        let hands = seat.state.with(|state| state.as_ref().map(|state| state.hands.clone()));
-        has_raised.set(hands.zip(me).is_some_and(|(hands, me)| hands.contains(&me)));
-    });
-    let raise = move |_| {
-        let up = !has_raised.get_untracked();
-        has_raised.set(up);
-        seat.say(&Said::RaiseHand(up));
-    };
-    view! {
-        <button
-            class="button"
-            type="button"
-            aria-pressed=move || has_raised.get().to_string()
-            on:click=raise
-        >
-            {move || if has_raised.get() { "Hand raised" } else { "Raise hand" }}
-        </button>
     }
 }

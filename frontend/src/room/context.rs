@@ -4,39 +4,39 @@ use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::Shown;
 
-use super::seat::RoomSeat;
+use super::seat::RoomConnection;
 
-/// What a page is in its room.
+/// A page's role in its room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// All others see what happens here.
-    Drives,
-    /// It shows what the driver does.
-    Follows,
-    /// It has stepped out, into a lab of its own.
-    IsApart,
+    /// Runs the lesson for the room.
+    Presenter,
+    /// Mirrors the presenter's run.
+    Attendee,
+    /// An attendee who is running the lesson in their own lab.
+    Solo,
 }
 
 impl Role {
-    /// As the styles know it.
+    /// The value of the `data-role` attribute.
     pub(crate) fn word(self) -> &'static str {
         match self {
-            Self::Drives => "drives",
-            Self::Follows => "follows",
-            Self::IsApart => "apart",
+            Self::Presenter => "drives",
+            Self::Attendee => "follows",
+            Self::Solo => "apart",
         }
     }
 }
 
-/// A lesson's page that is in a room.
+/// Provided to lesson pages that are shown in a room.
 #[derive(Clone, Copy)]
 pub(crate) struct InRoom {
-    pub(crate) seat: RoomSeat,
+    pub(crate) seat: RoomConnection,
     pub(crate) role: Role,
-    /// Where it has stepped out.
-    pub(crate) apart: RwSignal<Option<Shown>>,
-    /// The lesson that it drives through; nothing while one is chosen.
-    pub(crate) driven: RwSignal<Option<String>>,
-    /// The clients of that lesson, as which others can act.
+    /// Where the presenter was when this attendee went solo.
+    pub(crate) solo: RwSignal<Option<Shown>>,
+    /// The slug of the lesson being presented; `None` while the presenter chooses one.
+    pub(crate) presented: RwSignal<Option<String>>,
+    /// That lesson's clients, which attendees can be assigned to control.
     pub(crate) clients: RwSignal<Vec<Label>>,
 }

@@ -1,21 +1,21 @@
-//! How others get in: the code, the address, and both as a picture for a phone's camera.
+//! The invitation to a room: its code, URL and QR code.
 
 use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
 
-use super::seat::RoomSeat;
+use super::seat::RoomConnection;
 use crate::arrival::arrival;
 use crate::client::api;
 
-/// White around the picture, in modules: readers need it.
+/// The quiet zone that QR scanners need, in modules.
 const QUIET: i32 = 4;
 
-/// The way in, for everybody.
+/// Shows attendees how to join.
 #[component]
-pub(crate) fn Invitation(seat: RoomSeat) -> impl IntoView {
+pub(crate) fn Invitation(seat: RoomConnection) -> impl IntoView {
     let code = seat.code.get_value();
     let path = format!("/room/{code}");
-    let address = address_of(path);
+    let address = public_url(path);
     view! {
         <div class="invitation" data-testid="invitation">
             {move || address.get().map(|address| qr(&address))}
@@ -27,9 +27,8 @@ pub(crate) fn Invitation(seat: RoomSeat) -> impl IntoView {
     }
 }
 
-/// The address by which others reach a page of this copy. On this machine alone it has another name
-/// than on the network.
-pub(super) fn address_of(path: String) -> Signal<Option<String>> {
+/// The URL at which other devices can reach `path`. On localhost, this uses the LAN address.
+pub(super) fn public_url(path: String) -> Signal<Option<String>> {
     let location = web_sys::window().map(|window| window.location());
     let origin = location.as_ref().and_then(|one| one.origin().ok()).unwrap_or_default();
     let host = location.and_then(|one| one.hostname().ok()).unwrap_or_default();
@@ -44,7 +43,7 @@ pub(super) fn address_of(path: String) -> Signal<Option<String>> {
     })
 }
 
-/// The address as a picture. Too long a one has none.
+/// Renders a URL as a QR code; `None` if it is too long.
 pub(super) fn qr(address: &str) -> Option<AnyView> {
     let code = QrCode::encode_text(address, QrCodeEcc::Medium).ok()?;
     let n = code.size();

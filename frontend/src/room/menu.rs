@@ -1,18 +1,18 @@
-//! What there is to know and to do about the room, behind one button at the top.
+//! The Room menu in the header.
 
 use leptos::prelude::*;
 use protocol::room::{Said, name_of};
 
-use super::attendee::Hand;
+use super::attendee_bar::RaiseHandButton;
 use super::context::{InRoom, Role};
-use super::invitation::{Invitation, address_of, qr};
-use super::seat::RoomSeat;
+use super::invitation::{Invitation, public_url, qr};
+use super::seat::RoomConnection;
 use crate::client::reconnect::Link;
 use crate::components::keys::Dialog;
 
-/// The room's code and how many are there; it opens the rest.
+/// A button with the room code and head count, and the dialog that it opens.
 #[component]
-pub(crate) fn RoomPill(seat: RoomSeat) -> impl IntoView {
+pub(crate) fn RoomMenu(seat: RoomConnection) -> impl IntoView {
     let open = RwSignal::new(false);
     let code = seat.code.get_value().to_uppercase();
     let words = move || match seat.link.get() {
@@ -27,17 +27,17 @@ pub(crate) fn RoomPill(seat: RoomSeat) -> impl IntoView {
             <span class="sr-only">{move || format!(", {} here", people(seat.n_present()))}</span>
         </button>
         <Dialog title="Room" open=open>
-            <Sheet seat open />
+            <MenuBody seat open />
         </Dialog>
     }
 }
 
 #[component]
-fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
+fn MenuBody(seat: RoomConnection, open: RwSignal<bool>) -> impl IntoView {
     let room = use_context::<InRoom>();
     let name = move || seat.seated.with(|seated| seated.as_ref().map(|one| one.name.clone()));
     let say = move |said: Said| {
-        seat.say(&said);
+        seat.send(&said);
         open.set(false);
     };
     let hands = move || seat.state.with(|state| state.as_ref().map(|one| one.hands.clone()));
@@ -67,7 +67,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
             <h3 class="eyebrow">"Raised hands"</h3>
             {is_empty.then(|| view! { <p class="soft">"No hands are raised."</p> })}
             <div class="actions">{buttons}</div>
-            {parts_given(seat)}
+            {assigned_clients(seat)}
         }
     };
     let others = move |room: InRoom| {
@@ -81,7 +81,7 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
                     type="button"
                     on:click=move |_| {
                         open.set(false);
-                        room.driven.set(None);
+                        room.presented.set(None);
                     }
                 >
                     "Change lesson"
@@ -89,12 +89,12 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
             </div>
         }
     };
-    // It stands on a wall as soon as it is shown, so only when it is asked for.
+    // Hide the key until it is requested, because the screen may be projected.
     let shows_key = RwSignal::new(false);
     let remote = move || {
         let key = seat.key.get_value()?;
         let code = seat.code.get_value();
-        let address = address_of(format!("/room/{code}/lead#{key}"));
+        let address = public_url(format!("/room/{code}/lead#{key}"));
         Some(view! {
             <h3 class="eyebrow">"Use your phone as a remote"</h3>
             {move || {
@@ -121,11 +121,11 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
     view! {
         <p>
             "You are " <b>{name}</b>
-            {move || if seat.drives() { ", the presenter." } else { "." }}
+            {move || if seat.is_presenter() { ", the presenter." } else { "." }}
         </p>
         <Invitation seat />
         {move || {
-            (seat.leads() && !seat.drives()).then(|| {
+            (seat.can_moderate() && !seat.is_presenter()).then(|| {
                 seat.number().map(|me| view! {
                     <button class="button" type="button" on:click=move |_| say(Said::Drive(me))>
                         "Take over as presenter"
@@ -133,23 +133,23 @@ fn Sheet(seat: RoomSeat, open: RwSignal<bool>) -> impl IntoView {
                 })
             })
         }}
-        {room.filter(|room| room.role == Role::Drives).map(others)}
+        {room.filter(|room| room.role == Role::Presenter).map(others)}
         <p><a href=format!("/room/{}/notes", seat.code.get_value())>"Your workshop notes"</a></p>
-        {move || (!seat.leads()).then(|| view! { <Hand seat /> })}
-        {move || seat.leads().then(hand_over)}
-        {move || seat.leads().then(remote)}
+        {move || (!seat.can_moderate()).then(|| view! { <RaiseHandButton seat /> })}
+        {move || seat.can_moderate().then(hand_over)}
+        {move || seat.can_moderate().then(remote)}
         {move || seat.refusal.get().map(|why| view! { <p role="alert">{why}</p> })}
     }
 }
 
-/// Who acts as whom, to be ended.
-fn parts_given(seat: RoomSeat) -> impl IntoView {
+/// Buttons that revoke each client assignment.
+fn assigned_clients(seat: RoomConnection) -> impl IntoView {
     move || {
         let parts = seat.state.with(|state| state.as_ref().map(|one| one.parts.clone()));
         let parts = parts.unwrap_or_default().into_iter().map(|(client, holder)| {
             let label = format!("Take client {client} back from {}", name_of(holder));
             let take = move |_| {
-                seat.say(&Said::GivePart { client: client.clone(), seat: None });
+                seat.send(&Said::GivePart { client: client.clone(), seat: None });
             };
             view! { <button class="button" type="button" on:click=take>{label}</button> }
         });

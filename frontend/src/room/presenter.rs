@@ -1,4 +1,4 @@
-//! The page that drives tells the room where it is.
+//! The presenter role: runs the lesson and publishes its position to the room.
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
@@ -16,8 +16,8 @@ use crate::session::steps::{NO_GUESS, Press as NextPress};
 use crate::session::{Heading, Mode, Session};
 
 impl InRoom {
-    /// Begins where the room is: in the lab of this page, if it was there, else in a new one.
-    pub(super) fn drive(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
+    /// Starts at the room's position: in this page's saved lab if that matches, or in a new one.
+    pub(super) fn present(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
         let slug = lesson.entry.slug.clone();
         let shown = self.seat.state.with_untracked(|state| state.as_ref()?.shown.clone());
         let shown = shown.filter(|shown| shown.lesson.as_str() == slug);
@@ -31,8 +31,8 @@ impl InRoom {
         }
         self.clients.set(session.cast().clients);
         self.report(session, lesson);
-        self.heed_presses(session, on_next);
-        self.heed_acts(session);
+        self.handle_remote(session, on_next);
+        self.handle_client_commands(session);
     }
 
     fn report(self, session: Session, lesson: &Lesson) {
@@ -43,7 +43,7 @@ impl InRoom {
             .flat_map(|step| &step.predictions)
             .map(|one| (one.id.clone(), one.options.len() as u8))
             .collect();
-        // Others may look on, and not act.
+        // Attendees get the lab's read-only id.
         let view = RwSignal::new(None::<String>);
         Effect::new(move |_| match session.mode.get() {
             Mode::Live(lab) => spawn_local(async move {
@@ -73,25 +73,25 @@ impl InRoom {
         });
         let seat = self.seat;
         Effect::new(move |_| {
-            // After each connection, too.
+            // Resend after every reconnect.
             seat.seated.track();
             let Some(shown) = shown.get() else { return };
             let told = seat.state.with_untracked(|state| state.as_ref()?.shown.clone());
             if told.as_ref() != Some(&shown) {
-                seat.say(&Said::Show(shown));
+                seat.send(&Said::Show(shown));
             }
         });
     }
 
-    /// Somebody leads from another page, a phone perhaps.
-    fn heed_presses(self, session: Session, on_next: fn(Session)) {
+    /// Applies Back and Next from the presenter's remote.
+    fn handle_remote(self, session: Session, on_next: fn(Session)) {
         let press = self.seat.press;
         Effect::new(move |before: Option<u32>| {
             let Some((n, pressed)) = press.get() else { return 0 };
             if before.is_some_and(|before| n > before) {
                 match pressed {
                     Press::Back => session.back(),
-                    Press::Next if self.takes_press(session) => {}
+                    Press::Next if self.intercept_next(session) => {}
                     Press::Next => on_next(session),
                 }
             }
@@ -99,14 +99,14 @@ impl InRoom {
         });
     }
 
-    /// Somebody else acts as a client of this run, and as no other.
-    fn heed_acts(self, session: Session) {
+    /// Runs an attendee's commands, but only for the client that they control.
+    fn handle_client_commands(self, session: Session) {
         let act = self.seat.act;
         Effect::new(move |before: Option<u32>| {
             let Some((n, client, line)) = act.get() else { return 0 };
             if before.is_some_and(|before| n > before)
                 && let Ok(command) = parse_command(&session.cast(), &line)
-                && acts_as(&command) == Some(&client)
+                && acting_client(&command) == Some(&client)
                 && changes_something(session, &command)
             {
                 session.perform(command);
@@ -115,19 +115,19 @@ impl InRoom {
         });
     }
 
-    /// Whether votes are being taken.
-    pub(crate) fn asks(self) -> bool {
+    /// Whether voting is open.
+    pub(crate) fn is_voting_open(self) -> bool {
         self.seat.poll().is_some_and(|poll| poll.is_open)
     }
 
-    /// At a question the next press closes the vote, and the one after that runs the step: whoever
-    /// drives does not answer.
-    pub(crate) fn takes_press(self, session: Session) -> bool {
+    /// Handles Next at a question, which the presenter does not answer: the first press closes
+    /// voting and the second runs the step. Returns false if no question is open.
+    pub(crate) fn intercept_next(self, session: Session) -> bool {
         let asks =
             matches!(untrack(|| session.next_press()), NextPress::Ask | NextPress::Answer(_));
         if asks {
-            if untrack(|| self.asks()) {
-                self.seat.say(&Said::Close);
+            if untrack(|| self.is_voting_open()) {
+                self.seat.send(&Said::Close);
             } else {
                 session.answer(NO_GUESS);
             }
@@ -136,8 +136,8 @@ impl InRoom {
     }
 }
 
-/// Who does this, if a client does.
-fn acts_as(command: &Command) -> Option<&Label> {
+/// The client that performs this command, if any.
+fn acting_client(command: &Command) -> Option<&Label> {
     match command {
         Command::Act { client, .. }
         | Command::Pause(client)
@@ -148,7 +148,7 @@ fn acts_as(command: &Command) -> Option<&Label> {
     }
 }
 
-/// A phone that is locked twice pauses once.
+/// Filters out duplicate pauses and resumes, which a phone's lock screen can send.
 fn changes_something(session: Session, command: &Command) -> bool {
     let is_paused = |client: &Label| {
         let node = NodeId::Client(client.clone());
@@ -163,7 +163,7 @@ fn changes_something(session: Session, command: &Command) -> bool {
     }
 }
 
-/// The steps up to there are run at once.
+/// Fast-forwards to the room's position.
 pub(super) fn start_at(shown: &Shown) -> Start {
     let step = shown.step as usize;
     let variant = Some(shown.variant.to_string());

@@ -1,7 +1,7 @@
-//! A seat in a room, as this page has it.
+//! This page's WebSocket connection to a room.
 //!
-//! Invariant: all that a page knows of its room is what the room has said last, so that a page that
-//! slept, or comes late, is where all others are after one message.
+//! Invariant: the page keeps only the latest state that the room sent, so one message brings a
+//! suspended or late page up to date.
 
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
@@ -13,49 +13,49 @@ use crate::browser::storage;
 use crate::client::api;
 use crate::client::reconnect::{End, Line, Link, Standing};
 
-/// Why a page has no seat any more.
+/// Why the connection was closed for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Over {
-    /// There is no such room, or no more.
+pub(crate) enum CloseReason {
+    /// The room does not exist, or has expired.
     Ended,
-    /// The seat has been taken up in another page.
+    /// The same attendee connected from another tab.
     Replaced,
-    /// There was none left.
+    /// The room is at capacity.
     Full,
 }
 
-/// A handle to the seat; cheap to copy.
+/// A handle to the connection; cheap to copy.
 #[derive(Clone, Copy)]
-pub(crate) struct RoomSeat {
-    /// How the room is; nothing until it has said so.
+pub(crate) struct RoomConnection {
+    /// The room's state; `None` until it first arrives.
     pub(crate) state: RwSignal<Option<RoomState>>,
-    /// Which seat it is. Set anew with each connection.
+    /// This attendee's identity. Set again on every reconnect.
     pub(crate) seated: RwSignal<Option<Seated>>,
-    /// How the connection is.
+    /// The connection status.
     pub(crate) link: RwSignal<Link>,
-    /// Why there is no way in.
-    pub(crate) over: RwSignal<Option<Over>>,
-    /// What was said last and had no effect.
+    /// Set when reconnecting would not help.
+    pub(crate) closed: RwSignal<Option<CloseReason>>,
+    /// Why the last message was rejected or could not be sent.
     pub(crate) refusal: RwSignal<Option<String>>,
-    /// What was pressed on another page of whoever leads, and how many times something was.
+    /// The latest button press on the presenter's remote, with a sequence number.
     pub(crate) press: RwSignal<Option<(u32, Press)>>,
-    /// What somebody with a part does, and how many times something was.
+    /// The latest command from an attendee who controls a client, with a sequence number.
     pub(crate) act: RwSignal<Option<(u32, Label, String)>>,
     /// The room's code.
     pub(crate) code: StoredValue<String>,
-    /// The leader's key, where this page has it.
+    /// The host's key, if this page has it.
     pub(crate) key: StoredValue<Option<String>>,
     line: StoredValue<Option<Line<RoomEnd>>, LocalStorage>,
 }
 
-impl RoomSeat {
-    /// Sits down, and comes back by itself.
-    pub(crate) fn enter(code: &str, key: Option<String>) -> Self {
+impl RoomConnection {
+    /// Joins the room, and reconnects automatically.
+    pub(crate) fn join(code: &str, key: Option<String>) -> Self {
         let seat = Self {
             state: RwSignal::new(None),
             seated: RwSignal::new(None),
             link: RwSignal::new(Link::Connecting),
-            over: RwSignal::new(None),
+            closed: RwSignal::new(None),
             refusal: RwSignal::new(None),
             press: RwSignal::new(None),
             act: RwSignal::new(None),
@@ -67,8 +67,8 @@ impl RoomSeat {
         seat
     }
 
-    /// Says something to the room.
-    pub(crate) fn say(self, said: &Said) {
+    /// Sends a message to the room.
+    pub(crate) fn send(self, said: &Said) {
         self.refusal.set(None);
         let Ok(text) = serde_json::to_string(said) else { return };
         let is_said = self.line.with_value(|line| line.as_ref().is_some_and(|one| one.say(&text)));
@@ -77,18 +77,18 @@ impl RoomSeat {
         }
     }
 
-    /// Takes the seat up again that another page has.
-    pub(crate) fn come_back(self) {
-        self.over.set(None);
+    /// Reconnects, replacing the other tab's connection.
+    pub(crate) fn reconnect(self) {
+        self.closed.set(None);
         self.line.set_value(Some(Line::open(RoomEnd { seat: self })));
     }
 
-    /// Its number, once it has one.
+    /// This attendee's number, once assigned.
     pub(crate) fn number(self) -> Option<Seat> {
         self.seated.with(|seated| seated.as_ref().map(|seated| seated.seat))
     }
 
-    /// How many people are there.
+    /// The number of people connected.
     pub(crate) fn n_present(self) -> u32 {
         self.state.with(|state| state.as_ref().map_or(0, |state| state.n_present))
     }
@@ -98,27 +98,28 @@ impl RoomSeat {
         self.state.with(|state| state.as_ref()?.poll.clone())
     }
 
-    /// Whether this seat drives.
-    pub(crate) fn drives(self) -> bool {
+    /// Whether this attendee has the presenter role.
+    pub(crate) fn is_presenter(self) -> bool {
         let seat = self.number();
         seat.is_some() && self.state.with(|state| state.as_ref()?.driver) == seat
     }
 
-    /// The client of the lesson as which this seat acts.
-    pub(crate) fn part(self) -> Option<Label> {
+    /// The lesson client that this attendee controls.
+    pub(crate) fn assigned_client(self) -> Option<Label> {
         let me = self.number()?;
         let parts = self.state.with(|state| state.as_ref().map(|state| state.parts.clone()))?;
         parts.into_iter().find(|(_, seat)| *seat == me).map(|(client, _)| client)
     }
 
-    /// Whether this seat may do what only few may.
-    pub(crate) fn leads(self) -> bool {
-        self.drives() || self.seated.with(|seated| seated.as_ref().is_some_and(|one| one.leads))
+    /// Whether this attendee is the presenter or holds the host's key.
+    pub(crate) fn can_moderate(self) -> bool {
+        self.is_presenter()
+            || self.seated.with(|seated| seated.as_ref().is_some_and(|one| one.leads))
     }
 }
 
 struct RoomEnd {
-    seat: RoomSeat,
+    seat: RoomConnection,
 }
 
 impl End for RoomEnd {
@@ -133,7 +134,7 @@ impl End for RoomEnd {
     }
 
     fn take(&self, text: &str) -> bool {
-        let RoomSeat { state, seated, refusal, press, act, code, .. } = self.seat;
+        let RoomConnection { state, seated, refusal, press, act, code, .. } = self.seat;
         match serde_json::from_str(text) {
             Ok(Told::Seated(here)) => {
                 code.with_value(|code| storage::set_seat(code, &here.secret));
@@ -153,7 +154,7 @@ impl End for RoomEnd {
             Ok(Told::Refused(why)) => {
                 refusal.try_set(Some(why));
             }
-            // A newer release says more than this page knows.
+            // Forward compatibility: ignore message types from newer releases.
             Err(_) => {}
         }
         true
@@ -162,18 +163,18 @@ impl End for RoomEnd {
     fn heed(&self, link: Link) {
         self.seat.link.try_set(link);
         if link == Link::Gone {
-            self.seat.over.try_set(Some(Over::Ended));
+            self.seat.closed.try_set(Some(CloseReason::Ended));
         }
     }
 
     fn is_over(&self, code: u16) -> bool {
         let over = match code {
-            4404 => Over::Ended,
-            4409 => Over::Replaced,
-            4429 => Over::Full,
+            4404 => CloseReason::Ended,
+            4409 => CloseReason::Replaced,
+            4429 => CloseReason::Full,
             _ => return false,
         };
-        self.seat.over.try_set(Some(over));
+        self.seat.closed.try_set(Some(over));
         true
     }
 

@@ -1,4 +1,4 @@
-//! The vote on a question: how many have voted, and once it is closed, how.
+//! Voting status for a question, and the results once voting closes.
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
@@ -7,13 +7,13 @@ use protocol::room::{Advice, Poll, Said, advice};
 use super::context::{InRoom, Role};
 use crate::session::Session;
 
-/// How many have chosen the right answer.
+/// Counts the votes for the lesson's answer.
 pub(crate) fn n_right(question: &Prediction, split: &[u32]) -> u32 {
     let right = question.options.iter().zip(split).filter(|(option, _)| option.right);
     right.map(|(_, n)| n).sum()
 }
 
-/// Below the question.
+/// Shown with the question.
 #[component]
 pub(crate) fn Vote(room: InRoom, session: Session, prediction: Prediction) -> impl IntoView {
     let seat = room.seat;
@@ -21,11 +21,11 @@ pub(crate) fn Vote(room: InRoom, session: Session, prediction: Prediction) -> im
     let poll = Memo::new(move |_| seat.poll().filter(|poll| poll.question.id.as_str() == id));
     let n_voters =
         move || seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_voters));
-    let drives = room.role == Role::Drives;
+    let is_presenter = room.role == Role::Presenter;
     let has_run = move || session.step.get() <= session.n_run.get();
     let question = prediction.question_html.clone();
     let open = move |poll: &Poll| {
-        let words = match drives {
+        let words = match is_presenter {
             true => format!("{} of {} have voted", poll.n_voted, n_voters().max(poll.n_voted)),
             false if session.open_question().is_some() => "Voting is open.".to_owned(),
             false => "You have voted. Results appear when voting closes.".to_owned(),
@@ -64,14 +64,14 @@ pub(crate) fn Vote(room: InRoom, session: Session, prediction: Prediction) -> im
                 }
                 Advice::GoOn => "Most chose the lesson's answer. Run the step.",
             });
-        let leads = drives.then(|| view! {
-            // It is on the wall, and would tell the answer.
+        let leads = is_presenter.then(|| view! {
+            // Collapsed, because on a projector the tip would give the answer away.
             <details>
                 <summary>"Presenter tip"</summary>
                 <p>{advice.unwrap_or("No votes were cast.")}</p>
             </details>
             {move || (!has_run()).then(|| view! {
-                <button class="button" type="button" on:click=move |_| seat.say(&Said::VoteAgain)>
+                <button class="button" type="button" on:click=move |_| seat.send(&Said::VoteAgain)>
                     "Vote again"
                 </button>
             })}

@@ -49,7 +49,7 @@ pub(in crate::pages) fn Figure(
 ) -> impl IntoView {
     let waiting = Memo::new(move |_| session.playback.with(|log| delivery::waiting(log.events())));
     // Whoever follows looks on.
-    let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Follows);
+    let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
     let hold = if is_led { Hold::nothing() } else { hold::hold(session, newest, waiting) };
     let point = Signal::derive(move || point(session));
     let act = Callback::new(move |text: String| session.perform_line(&text));

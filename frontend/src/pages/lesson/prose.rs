@@ -110,10 +110,10 @@ fn step_page(
         let id_of_question = id.clone();
         let chosen = Memo::new(move |_| session.answers.read().get(&id).copied());
         let node = NodeRef::<leptos::html::Div>::new();
-        let room = use_context::<InRoom>().filter(|room| room.role != Role::IsApart);
+        let room = use_context::<InRoom>().filter(|room| room.role != Role::Solo);
         let question = id_of_question.clone();
         let answer = Callback::new(move |option: usize| match room {
-            Some(room) if room.role == Role::Follows => room.vote(session, &question, option),
+            Some(room) if room.role == Role::Attendee => room.vote(session, &question, option),
             // Whoever drives looks on while the room answers.
             Some(_) => {}
             None => next::answer(session, narrow, option),

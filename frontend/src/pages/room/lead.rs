@@ -11,14 +11,14 @@ use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::pages::lesson;
 use crate::room::menu::people;
-use crate::room::seat::RoomSeat;
+use crate::room::seat::RoomConnection;
 use crate::room::vote::n_right;
 
 /// Two large buttons, and what the wall does not show.
 #[component]
 pub(crate) fn LeadPage(code: String) -> impl IntoView {
     set_title("Presenter remote");
-    let seat = RoomSeat::enter(&code, take_key(&code));
+    let seat = RoomConnection::join(&code, take_key(&code));
     let shown = Memo::new(move |_| seat.state.with(|state| state.as_ref()?.shown.clone()));
     let slug = Memo::new(move |_| shown.with(|one| Some(one.as_ref()?.lesson.to_string())));
     let lesson = RwSignal::new(None::<Result<Lesson, String>>);
@@ -27,7 +27,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
             await_into(lesson, lesson::load(slug));
         }
     });
-    let press = move |press: Press| move |_| seat.say(&Said::Press(press));
+    let press = move |press: Press| move |_| seat.send(&Said::Press(press));
     let place = move || {
         let (Some(shown), Some(Ok(lesson))) = (shown.get(), lesson.get()) else {
             return view! { <p class="soft">"The presenter has not chosen a lesson yet."</p> }
@@ -83,7 +83,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
         };
         Some(view! {
             <p>{format!("{n_right} of {n_voted} chose the lesson's answer. ")} <b>{advice}</b></p>
-            <button class="button" type="button" on:click=move |_| seat.say(&Said::VoteAgain)>"Vote again"</button>
+            <button class="button" type="button" on:click=move |_| seat.send(&Said::VoteAgain)>"Vote again"</button>
         }
         .into_any())
     };
@@ -114,16 +114,15 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
             }
         })
     };
-    let hands =
-        move || {
-            let hands = seat.state.with(|state| state.as_ref().map(|one| one.hands.clone()));
-            let hands = hands.unwrap_or_default().into_iter().map(|hand| view! {
-            <button class="button" type="button" on:click=move |_| seat.say(&Said::Drive(hand))>
+    let hands = move || {
+        let hands = seat.state.with(|state| state.as_ref().map(|one| one.hands.clone()));
+        let hands = hands.unwrap_or_default().into_iter().map(|hand| view! {
+            <button class="button" type="button" on:click=move |_| seat.send(&Said::Drive(hand))>
                 {format!("Hand raised: make {} the presenter", name_of(hand))}
             </button>
         });
-            hands.collect_view()
-        };
+        hands.collect_view()
+    };
     let page = move || {
         view! {
             <Header />
@@ -141,7 +140,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
                 {apart}
                 <div class="actions">
                     {hands}
-                    <button class="button" type="button" on:click=move |_| seat.say(&Said::CallAll)>
+                    <button class="button" type="button" on:click=move |_| seat.send(&Said::CallAll)>
                         "Bring everyone back"
                     </button>
                 </div>
@@ -153,7 +152,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
             </main>
         }
     };
-    move || match seat.over.get() {
+    move || match seat.closed.get() {
         Some(over) => no_seat(seat, over),
         None => page().into_any(),
     }

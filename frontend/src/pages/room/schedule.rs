@@ -10,13 +10,13 @@ use crate::arrival::arrival;
 use crate::browser::clock::Clock;
 use crate::browser::storage;
 use crate::client::api;
-use crate::room::seat::RoomSeat;
+use crate::room::seat::RoomConnection;
 
 const TICK_MS: u32 = 5_000;
 
 /// Beside what the wall shows.
 #[component]
-pub(super) fn Schedule(seat: RoomSeat, shown: Memo<Option<Shown>>) -> impl IntoView {
+pub(super) fn Schedule(seat: RoomConnection, shown: Memo<Option<Shown>>) -> impl IntoView {
     let course = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
     let plans = arrival(api::json_file::<Vec<Plan>>("/plans.json"));
     let begun = RwSignal::new(seat.code.with_value(|code| storage::plan(code)));

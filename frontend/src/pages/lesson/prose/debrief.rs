@@ -33,7 +33,7 @@ fn half(session: Session, then: &SecondHalf) -> Start {
 
 /// Whether somebody else goes on, and this page follows.
 fn is_led() -> bool {
-    use_context::<InRoom>().is_some_and(|room| room.role == Role::Follows)
+    use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee)
 }
 
 /// Between the halves: what is different from now on, and a way to the step where it shows.
@@ -191,7 +191,7 @@ fn is_on_short_way(course: &[Entry], opened: &BTreeMap<String, Progress>, number
 #[component]
 fn NextLesson(number: u32) -> impl IntoView {
     let room = use_context::<InRoom>();
-    if room.is_some_and(|room| room.role != Role::Drives) {
+    if room.is_some_and(|room| room.role != Role::Presenter) {
         // A link would lead out of the room.
         return ().into_any();
     }
@@ -222,7 +222,7 @@ fn NextLesson(number: u32) -> impl IntoView {
             let slug: Option<String> = slug;
             match (room, slug) {
                 (Some(room), Some(slug)) => view! {
-                    <button id=id type="button" on:click=move |_| room.driven.set(Some(slug.clone()))>
+                    <button id=id type="button" on:click=move |_| room.presented.set(Some(slug.clone()))>
                         {words}
                     </button>
                 }

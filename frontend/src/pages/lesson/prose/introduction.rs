@@ -42,7 +42,7 @@ impl Paper {
 pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let entry = &lesson.entry;
     let papers = PAPERS.iter().filter_map(|paper| paper.cite(&lesson.paper)).collect_view();
-    let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Follows);
+    let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
     let is_expired = move || session.trouble.get() == Some(Trouble::Expired);
     let is_starting = move || session.mode.get() == Mode::Starting && !is_expired();
     let label = move || match (is_expired(), is_starting()) {
