@@ -15,6 +15,7 @@ use crate::kinds::rerun::Rerun;
 use crate::narration;
 use crate::playback::refusal::refusal;
 use crate::playback::{Object, Playback, Scene};
+use crate::wording::named;
 
 pub mod excerpt;
 
@@ -23,7 +24,7 @@ pub mod excerpt;
 pub struct Rejection {
     /// Position of the event in the log.
     pub index: usize,
-    /// `Fenced by ledger`.
+    /// The heading, with names in backticks.
     pub title: String,
     /// Who refused.
     pub node: NodeId,
@@ -78,25 +79,25 @@ pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
 }
 
 fn title(node: &NodeId, outcome: &str) -> String {
-    let name = node.name();
+    let (name, object) = (node.name(), named(node));
     match outcome {
         _ if node.object_kind() == Some(ObjectKind::Apiserver) => {
-            format!("Not made from the latest version of {name}")
+            format!("Version conflict at `{name}`")
         }
-        "fenced" => format!("Fenced by {name}"),
-        "not_claimed" => format!("Not claimed at {name}"),
-        "gap" => format!("Out of order at {name}"),
-        "lost" => format!("Lease {name} is lost"),
-        "not_holder" => format!("Not the holder of {name}"),
-        "timeout" => format!("Too late for {name}"),
-        "conflict" => format!("Same id, other contents at {name}"),
-        "sealed" => format!("Shard {name} is sealed"),
-        "wrong_epoch" => format!("Another map at shard {name}"),
-        "no" => format!("No from {name}"),
-        "stale" => format!("An older round at {name}"),
-        "unknown" => format!("Unknown to {name}"),
-        "aborted" | "committed" => format!("Already {outcome} at {name}"),
-        _ => format!("Refused by {name}"),
+        "fenced" => format!("Fenced by {object}"),
+        "not_claimed" => format!("No claim on {object}"),
+        "gap" => format!("Out of sequence at {object}"),
+        "lost" => format!("Lease `{name}` was lost"),
+        "not_holder" => format!("Not the holder of {object}"),
+        "timeout" => format!("Request expired at {object}"),
+        "conflict" => format!("Conflicting retry at {object}"),
+        "sealed" => format!("Shard `{name}` is sealed"),
+        "wrong_epoch" => format!("Wrong map epoch at {object}"),
+        "no" => format!("Participant `{name}` votes no"),
+        "stale" => format!("Stale epoch at {object}"),
+        "unknown" => format!("Transaction unknown to {object}"),
+        "aborted" | "committed" => format!("Already {outcome} at {object}"),
+        _ => format!("Rejected by {object}"),
     }
 }
 
@@ -115,16 +116,11 @@ fn without(event: &TraceEvent, before: &Scene, object: &Object, rule: &str) -> O
     let sentence = match kinds::consequence(object, last) {
         Some(sentence) => sentence,
         None if still_refused => {
-            format!("Refused all the same: {}", lower(&narration::sentence(&again)))
+            format!("The result is the same. {}", narration::marked(&again))
         }
-        None => narration::sentence(&again),
+        None => narration::marked(&again),
     };
     Some(Without { setting, sentence, still_refused })
-}
-
-fn lower(sentence: &str) -> String {
-    // A name stays as it is: only "The" and "A " begin sentences that are not names.
-    sentence.strip_prefix("The ").map_or(sentence.to_owned(), |rest| format!("the {rest}"))
 }
 
 #[cfg(test)]

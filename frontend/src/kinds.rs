@@ -76,7 +76,7 @@ pub(crate) fn caption(kind: ObjectKind, event: &TraceKind) -> Option<String> {
 /// What the object decided, beside it on the stage.
 pub(crate) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
     if let TraceKind::LossNoticed { .. } = event {
-        return Some(Verdict::bad("refused: storage lost"));
+        return Some(Verdict::bad("rejected: storage lost"));
     }
     ask!(object.kind, verdict(object, event))
 }
@@ -104,7 +104,7 @@ fn times(n: u64) -> String {
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     if let TraceKind::LossNoticed { operation, n_losses, .. } = event {
         let asked = operation.replace('_', " ");
-        return Some((fact::fact("asked", asked), fact::fact("storage lost", times(*n_losses))));
+        return Some((fact::fact("request", asked), fact::fact("storage lost", times(*n_losses))));
     }
     ask!(object.kind, refusal::facts(object, event))
 }
@@ -133,7 +133,7 @@ pub(crate) fn meaning(kind: ObjectKind, rule: &str, value: Option<&RuleValue>) -
     ask!(kind, refusal::meaning(rule, setting)).unwrap_or(Meaning {
         name: "a fixed rule",
         sentence: "This check is always on.",
-        paper: "L §5",
+        paper: "Leader paper §5",
         case: "–",
     })
 }

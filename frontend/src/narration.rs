@@ -8,7 +8,7 @@ use protocol::ids::{Label, NodeId};
 use protocol::trace::{Remark, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds;
-use crate::wording::{capital, the};
+use crate::wording::{capital, named, plain};
 
 mod call;
 mod client;
@@ -19,14 +19,19 @@ mod message;
 pub(crate) use condition::new_rules;
 pub(crate) use late::late;
 
-/// The sentence for one event.
+/// The sentence for one event, as plain text.
 pub fn sentence(event: &TraceEvent) -> String {
+    plain(&marked(event))
+}
+
+/// The sentence for one event, with names in backticks for rendering as code.
+pub fn marked(event: &TraceEvent) -> String {
     told(event).unwrap_or_else(|| {
         // The event's own word, for what nobody has words for.
         let word = event.kind.tag().replace('_', " ");
         match &event.node {
             NodeId::Client(name) => format!("{name}: {word}."),
-            NodeId::Object(..) => format!("{}: {word}.", capital(&the(&event.node))),
+            NodeId::Object(..) => format!("{}: {word}.", capital(&named(&event.node))),
             NodeId::Lab => format!("{}.", capital(&word)),
         }
     })
@@ -35,9 +40,9 @@ pub fn sentence(event: &TraceEvent) -> String {
 fn told(event: &TraceEvent) -> Option<String> {
     match &event.node {
         NodeId::Client(name) => client::sentence(name.as_str(), &event.kind)
-            .or_else(|| condition::sentence(name.as_str(), &event.kind)),
+            .or_else(|| condition::sentence(&named(&event.node), &event.kind)),
         NodeId::Object(kind, _) => {
-            let here = the(&event.node);
+            let here = named(&event.node);
             let sender = event.request.as_ref().and_then(sender_of);
             let sender = sender.as_ref().map(Label::as_str);
             kinds::sentence(*kind, &here, sender, &event.kind)
@@ -51,17 +56,17 @@ fn told(event: &TraceEvent) -> Option<String> {
 
 fn lab_sentence(kind: &TraceKind) -> Option<String> {
     let text = match kind {
-        TraceKind::LabCreated => "The lab begins.".to_owned(),
+        TraceKind::LabCreated => "The lab is created.".to_owned(),
         TraceKind::ObjectAdded { object_kind, name } => {
             let kind = object_kind.as_str();
             let article = if kind.starts_with(['a', 'e', 'i', 'o', 'u']) { "An" } else { "A" };
-            format!("{article} {kind} appears: {name}.")
+            format!("{article} {kind} is added: `{name}`.")
         }
         _ => match kind.remark()? {
-            Remark::Step(step) => format!("Step: {step}."),
+            Remark::Step(step) => format!("Step: `{step}`."),
             // A scene has no settings to choose from.
-            Remark::Variant("") => "The scene is set up.".to_owned(),
-            Remark::Variant(variant) => format!("Note: variant: {variant}"),
+            Remark::Variant("") => "The scenario is set up.".to_owned(),
+            Remark::Variant(variant) => format!("Variant: `{variant}`."),
             Remark::Text(text) => format!("Note: {text}"),
         },
     };
@@ -118,7 +123,8 @@ mod tests {
         );
         assert_eq!(
             sentence(&refused),
-            "A's write of balance = 95 with token 33 was refused: the ledger already knows token 34."
+            "Client A's write of balance = 95 with token 33 is rejected: resource ledger \
+             has seen token 34."
         );
     }
 
@@ -129,6 +135,9 @@ mod tests {
         for (name, log) in crate::test_logs::all_lessons() {
             for event in log.events() {
                 assert!(told(event).is_some(), "{name}: {event:?}");
+                assert!(marked(event).matches('`').count().is_multiple_of(2), "{name}: {event:?}");
+                let unmarked = sentence(event) + &caption(event).unwrap_or_default();
+                assert!(!unmarked.contains('`'), "{name}: {unmarked}");
                 kinds.extend(event.node.object_kind());
             }
         }

@@ -2,16 +2,53 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-/// The node as a sentence speaks of it: `A`, `the ledger`, `the orders lease`.
-pub(crate) fn the(node: &NodeId) -> String {
+/// The role that a kind of object plays in its protocol.
+pub(crate) fn role(kind: ObjectKind) -> &'static str {
+    match kind {
+        ObjectKind::Transaction => "coordinator",
+        ObjectKind::Account => "participant",
+        _ => kind.as_str(),
+    }
+}
+
+/// The node in a sentence: its role, then its name. An object's name is in backticks.
+pub(crate) fn named(node: &NodeId) -> String {
     match node {
         NodeId::Lab => "the lab".to_owned(),
-        NodeId::Client(name) => name.to_string(),
+        NodeId::Client(name) => format!("client {name}"),
         NodeId::Object(ObjectKind::Apiserver, _) => "the API server".to_owned(),
-        NodeId::Object(kind, name) if names_itself(*kind, name.as_str()) => name.to_string(),
-        NodeId::Object(ObjectKind::Resource, name) => format!("the {name}"),
-        NodeId::Object(ObjectKind::Lease, name) => format!("the {name} lease"),
-        NodeId::Object(kind, name) => format!("{} {name}", kind.as_str()),
+        NodeId::Object(kind, name) if names_itself(*kind, name.as_str()) => format!("`{name}`"),
+        NodeId::Object(kind, name) => format!("{} `{name}`", role(*kind)),
+    }
+}
+
+/// [`named`] as plain text.
+pub(crate) fn the(node: &NodeId) -> String {
+    plain(&named(node))
+}
+
+/// Strips backticks, for places that cannot render code: SVG, ARIA attributes and exports.
+pub(crate) fn plain(text: &str) -> String {
+    text.split('`').collect()
+}
+
+/// An amount of money: `$30`, `-$10`.
+pub(crate) fn dollars(amount: i64) -> String {
+    format!("{}${}", if amount < 0 { "-" } else { "" }, amount.unsigned_abs())
+}
+
+/// A credit or debit: `+$30`, `-$10`.
+pub(crate) fn signed_dollars(delta: i64) -> String {
+    format!("{}${}", if delta < 0 { "-" } else { "+" }, delta.unsigned_abs())
+}
+
+/// The display name of a message between objects, given its `operation` field.
+pub(crate) fn message_name(operation: &str) -> String {
+    match operation {
+        "prepare" | "precommit" | "commit" | "abort" | "ack" => operation.to_ascii_uppercase(),
+        "precommitted" | "resolved" => "ACK".to_owned(),
+        "inquire" => "inquiry".to_owned(),
+        _ => operation.replace('_', " "),
     }
 }
 
@@ -22,7 +59,7 @@ pub(crate) fn title(node: &NodeId) -> String {
         NodeId::Client(name) => name.to_string(),
         NodeId::Object(ObjectKind::Apiserver, _) => "API server".to_owned(),
         NodeId::Object(kind, name) if names_itself(*kind, name.as_str()) => name.to_string(),
-        NodeId::Object(kind, name) => format!("{} · {name}", kind.as_str()),
+        NodeId::Object(kind, name) => format!("{} · {name}", role(*kind)),
     }
 }
 
@@ -31,9 +68,14 @@ pub(crate) fn names_itself(kind: ObjectKind, name: &str) -> bool {
     name.starts_with(kind.as_str())
 }
 
-/// `A's`, for what comes from a client that may not be known.
+/// The sender at the start of a sentence: `Client A`, or `A client` if it is unknown.
+pub(crate) fn who(sender: Option<&str>) -> String {
+    sender.map_or("A client".to_owned(), |name| format!("Client {name}"))
+}
+
+/// The possessive of [`who`].
 pub(crate) fn whose(sender: Option<&str>) -> String {
-    sender.map_or("A".to_owned(), |name| format!("{name}'s"))
+    who(sender) + "'s"
 }
 
 /// A time span as a person says it: `0.4 s`, `12 s`, `3 min`.

@@ -95,10 +95,10 @@ pub fn Lanes(
     let value_text = move || {
         let cursor = cursor.get();
         let event = playback.with(|log| log.shared_event(cursor.checked_sub(1)?));
-        event.map_or("the beginning".to_owned(), |event| narration::sentence(&event))
+        event.map_or("start of the log".to_owned(), |event| narration::sentence(&event))
     };
     view! {
-        <section class="lanes" aria-label="Space-time diagram">
+        <section class="lanes" aria-label="Timeline">
             <div class="lanes-body">
                 <div class="lanes-names" style=move || format!("height:{:.0}px", height())>
                     <Controls axis zoom />
@@ -154,7 +154,7 @@ pub fn Lanes(
                 </div>
             </div>
             <Show when=move || playback.with(|log| log.tracks().begun_at.is_none())>
-                <p class="lanes-empty panel-empty">"Each client and object gets a lane here, and each message a line."</p>
+                <p class="lanes-empty panel-empty">"The timeline shows a row for each client and object, and a line for each message."</p>
             </Show>
         </section>
     }
@@ -250,8 +250,8 @@ fn Controls(axis: RwSignal<Axis>, zoom: RwSignal<f64>) -> impl IntoView {
                 {choice(Axis::Time, "time")}
                 {choice(Axis::Order, "order")}
             </span>
-            <button type="button" class="lanes-zoom" aria-label="Closer together" disabled=is_least on:click=move |_| zoom_by(1.0 / 1.6)>"−"</button>
-            <button type="button" class="lanes-zoom" aria-label="Further apart" disabled=is_most on:click=move |_| zoom_by(1.6)>"+"</button>
+            <button type="button" class="lanes-zoom" aria-label="Zoom out" disabled=is_least on:click=move |_| zoom_by(1.0 / 1.6)>"−"</button>
+            <button type="button" class="lanes-zoom" aria-label="Zoom in" disabled=is_most on:click=move |_| zoom_by(1.6)>"+"</button>
         </div>
     }
 }

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::playback::{Money, Scene};
+use crate::wording::{dollars, signed_dollars};
 
 /// One line below the stage of a lab with accounts; nothing in other labs.
 #[component]
@@ -24,40 +25,44 @@ pub fn MoneyLine(
 }
 
 fn draw(money: &Money) -> impl IntoView + use<> {
-    let sum = money.accounts.iter().map(|(name, balance)| format!("{name} {balance}"));
+    let sum = money.accounts.iter().map(|(name, balance)| format!("{name} {}", dollars(*balance)));
     let sum = sum.collect::<Vec<_>>().join(" + ");
     let (state, verdict) = verdict(money);
     view! {
         <p class="money" data-state=state data-testid="money">
-            <span class="mono">{format!("{sum} = {}", money.total())}</span>
+            <span class="mono">{format!("{sum} = {}", dollars(money.total()))}</span>
             <span class="money-verdict">{verdict}</span>
         </p>
     }
 }
 
 fn verdict(money: &Money) -> (&'static str, String) {
-    let opened_with = money.opened_with;
+    let opened_with = dollars(money.opened_with);
     match (money.surplus(), money.under_way) {
-        (0, 0) => ("kept", format!("✓ as they were opened with: {opened_with}")),
+        (0, 0) => ("kept", format!("✓ Total unchanged: {opened_with}")),
         (0, on_its_way) => (
             "under-way",
-            format!("… {on_its_way:+} is decided and still to be carried out: then {opened_with}"),
+            format!(
+                "… {} committed but not yet applied; total will be {opened_with}",
+                signed_dollars(on_its_way)
+            ),
         ),
         (_, under_way) if money.is_in_doubt => {
             let then = match under_way {
                 0 => String::new(),
-                _ => " once all that is decided is carried out".to_owned(),
+                _ => " after pending commits".to_owned(),
             };
             let total = money.total() + under_way;
-            let words = format!("… {total}{then}, not {opened_with}; an account is still in doubt");
+            let words = format!(
+                "… {}{then}, expected {opened_with}; a participant is still in doubt",
+                dollars(total)
+            );
             ("under-way", words)
         }
         (surplus, _) if surplus < 0 => {
-            ("broken", format!("✕ {} lost: they were opened with {opened_with}", -surplus))
+            ("broken", format!("✕ ${} lost: the total was {opened_with}", -surplus))
         }
-        (surplus, _) => {
-            ("broken", format!("✕ {surplus} from nowhere: they were opened with {opened_with}"))
-        }
+        (surplus, _) => ("broken", format!("✕ ${surplus} created: the total was {opened_with}")),
     }
 }
 
@@ -75,10 +80,7 @@ mod tests {
     fn the_line_tells_kept_from_under_way_from_broken() {
         assert_eq!(verdict(&money([100, 100], 0)).0, "kept");
         assert_eq!(verdict(&money([70, 100], 30)).0, "under-way");
-        assert_eq!(verdict(&money([70, 100], 0)).1, "✕ 30 lost: they were opened with 200");
-        assert_eq!(
-            verdict(&money([100, 130], 0)).1,
-            "✕ 30 from nowhere: they were opened with 200"
-        );
+        assert_eq!(verdict(&money([70, 100], 0)).1, "✕ $30 lost: the total was $200");
+        assert_eq!(verdict(&money([100, 130], 0)).1, "✕ $30 created: the total was $200");
     }
 }

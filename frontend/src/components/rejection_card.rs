@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 
 use crate::components::case_link::CaseLink;
+use crate::components::with_code::with_code;
 use crate::explain::Rejection;
 use crate::wording::capital;
 
@@ -22,18 +23,18 @@ pub fn RejectionCard(
         format!("{file}:{}", decided_by.line)
     });
     view! {
-        <section class="rejection" aria-label="Refusal">
-            <h3>{title}</h3>
+        <section class="rejection" aria-label="Rejection">
+            <h3>{with_code(&title)}</h3>
             <p class="rejection-facts">
                 <span class="fact">{presented.0}<b class="tok stale mono">{presented.1}</b></span>
-                <span class="fact-against" aria-hidden="true">"against"</span>
+                <span class="fact-against" aria-hidden="true">"vs."</span>
                 <span class="fact">{known.0}<b class="tok mono">{known.1}</b></span>
             </p>
             <p><b>{capital(meaning.name)}</b>". "{meaning.sentence}</p>
             <dl>
                 {without.map(|without| view! {
                     <dt>"Without it"</dt>
-                    <dd>{without.sentence}" "<code class="rejection-setting">{without.setting}</code></dd>
+                    <dd>{with_code(&without.sentence)}" "<code class="rejection-setting">{without.setting}</code></dd>
                 })}
                 <dt>"Paper"</dt>
                 <dd>{meaning.paper}" "<CaseLink case=meaning.case /></dd>

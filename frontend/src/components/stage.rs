@@ -9,12 +9,14 @@ use leptos::html::Figure;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
+use crate::components::with_code::with_code;
 use crate::diagram::motion::ARRIVED;
 use crate::diagram::stage as geometry;
 use crate::kinds;
 use crate::kinds::context::{Context, DrawObject};
 use crate::narration;
 use crate::playback::Scene;
+use crate::wording::{plain, role};
 
 mod client;
 pub(crate) mod hold;
@@ -70,7 +72,7 @@ pub fn Stage(
         point.get().unwrap_or_else(|| {
             scene.with(|scene| {
                 let event = scene.spotlight.as_ref();
-                event.map_or(String::new(), |event| narration::sentence(event))
+                event.map_or(String::new(), |event| narration::marked(event))
             })
         })
     });
@@ -90,7 +92,7 @@ pub fn Stage(
                 role="group"
                 aria-roledescription="diagram"
                 aria-label=move || {
-                    if nodes.with(Vec::is_empty) { "An empty lab.".to_owned() } else { caption.get() }
+                    if nodes.with(Vec::is_empty) { "An empty lab.".to_owned() } else { plain(&caption.read()) }
                 }
             >
                 <Marks />
@@ -107,7 +109,7 @@ pub fn Stage(
             </svg>
             <Show when=move || nodes.with(Vec::is_empty)>
                 <p class="stage-empty">
-                    "Nothing has happened yet. Clients and objects appear here as they act."
+                    "No events yet. Clients and Durable Objects appear here as they act."
                 </p>
             </Show>
             {menus.map(|(hold, menus)| (menus.open)(picture, hold, menus.acts))}
@@ -115,11 +117,11 @@ pub fn Stage(
             <figcaption class="stage-caption">
                 <Show when=move || !caption.with(String::is_empty)>
                     <span>
-                        {caption}
+                        {move || with_code(&caption.read())}
                         {move || broken.get().map(|sentence| view! {
                             <span class="stage-broken">
                                 <span aria-hidden="true">"✕ "</span>
-                                {sentence}
+                                {with_code(&sentence)}
                             </span>
                         })}
                     </span>
@@ -238,28 +240,30 @@ fn accessible_name(scene: &Scene, node: &NodeId) -> String {
             let is_elected = belief.lease.object_kind() == Some(ObjectKind::Apiserver);
             let how = match (is_true, is_elected) {
                 (true, true) => "leads",
-                (false, true) => "may still work for",
+                (false, true) => "may still act as leader of",
                 (true, false) => "holds",
                 (false, false) => "wrongly believes it holds",
             };
-            words.push(format!("{how} {} under token {}", belief.lease.name(), belief.token));
+            words.push(format!("{how} {} with token {}", belief.lease.name(), belief.token));
         }
         if let Some(majority) = &client.majority {
             let is_true = scene.has_majority(majority, scene.at_ms);
             let how = if is_true { "holds" } else { "wrongly believes it holds" };
             words.push(format!(
-                "{how} the lock, by {} of {} servers",
+                "{how} the lock on {} of {} servers",
                 majority.n_locked, majority.n_servers
             ));
         }
         match &client.activity {
             Activity::Idle => {}
             Activity::Paused { .. } => words.push("paused".to_owned()),
-            Activity::Waiting { on } => words.push(format!("waits for {}", on.name())),
+            Activity::Waiting { on } => {
+                words.push(format!("waiting for a response from {}", on.name()))
+            }
         }
         return words.join(", ");
     }
-    let title = node.to_string().replace('/', " ");
+    let title = format!("{} {}", node.object_kind().map_or("", role), node.name());
     let Some(object) = scene.object(node) else { return title };
     let state = match object.condition.is_down() {
         true => "down".to_owned(),

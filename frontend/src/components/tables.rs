@@ -57,7 +57,7 @@ pub fn Tables(
             {move || {
                 let blocks = blocks.get();
                 if blocks.is_empty() {
-                    return view! { <p class="panel-empty">"No object yet: an object's tables appear with its first request."</p> }.into_any();
+                    return view! { <p class="panel-empty">"No tables yet. A Durable Object's tables appear after its first request."</p> }.into_any();
                 }
                 blocks.into_iter().map(draw).collect::<Vec<_>>().into_any()
             }}
@@ -123,7 +123,7 @@ fn draw(block: Block) -> impl IntoView {
         <section class="table-block">
             <h3 class="eyebrow">
                 {heading}
-                {block.is_down.then(|| view! { <span class="table-down">"down · on disk"</span> })}
+                {block.is_down.then(|| view! { <span class="table-down">"down · stored data"</span> })}
             </h3>
             {if block.tables.is_empty() {
                 view! { <p class="panel-empty">"nothing stored yet"</p> }.into_any()

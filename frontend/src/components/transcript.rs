@@ -6,6 +6,7 @@ use leptos::html::Ol;
 use leptos::prelude::*;
 
 use crate::browser::scroll;
+use crate::components::with_code::with_code;
 use crate::diagram::lanes::{Dot, dot};
 use crate::narration;
 use crate::playback::Playback;
@@ -86,7 +87,7 @@ pub fn Transcript(
                 </button>
             </Show>
             <Show when=move || len() == 0>
-                <p class="panel-empty">"Nothing has happened yet."</p>
+                <p class="panel-empty">"No events yet."</p>
             </Show>
         </div>
     }
@@ -106,7 +107,7 @@ fn Entry(line: Line, cursor: Signal<usize>, on_seek: Callback<usize>) -> impl In
             >
                 <span class="transcript-number mono">{index + 1}</span>
                 <span class="transcript-text">
-                    {sentence}
+                    {with_code(&sentence)}
                     <span class="transcript-where">{format!("{node} · {time}")}</span>
                 </span>
             </button>
@@ -131,7 +132,7 @@ fn line(log: &Playback, index: usize) -> Option<Line> {
         index,
         time: format!("{:.3} s", passed_ms as f64 / 1000.0),
         node: title(&event.node),
-        sentence: narration::sentence(event),
+        sentence: narration::marked(event),
         class: if is_broken { "broken" } else { class },
     })
 }

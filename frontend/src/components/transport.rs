@@ -44,7 +44,7 @@ pub(crate) fn Transport(
     let runs = move || press.get() == Press::Wait;
     let waits = move || matches!(press.get(), Press::Ask | Press::Answer(_));
     let next_label = move || match press.get() {
-        Press::GoOn => "Go on",
+        Press::GoOn => "Continue",
         Press::Wait => "Running…",
         Press::Ask | Press::Answer(_) => ask_label.get(),
         Press::Show(step) if step > session.n_steps() => end_label,
@@ -109,7 +109,7 @@ pub(crate) fn Transport(
                                 on:click=move |_| session.take_back()
                             >
                                 <Icon name="back" />
-                                <span>"Back to the run before"</span>
+                                <span>"Back to previous run"</span>
                             </button>
                         }
                             .into_any()
@@ -119,7 +119,7 @@ pub(crate) fn Transport(
                                 class="button"
                                 type="button"
                                 data-testid="again"
-                                title="The same from the beginning, in a fresh lab"
+                                title="Restart from the beginning in a new lab"
                                 on:click=move |_| session.start_over()
                             >
                                 <Icon name="again" />
@@ -139,7 +139,7 @@ pub(crate) fn Transport(
                     on:click=move |_| tray.update(|open| *open = !*open)
                 >
                     <Icon name="bolt" />
-                    <span>"Break it"</span>
+                    <span>"Inject faults"</span>
                 </button>
             </div>
         </footer>
@@ -171,7 +171,7 @@ fn Scrubber(session: Session, chapters: Signal<Vec<String>>) -> impl IntoView {
         let cursor = session.cursor.get();
         session.playback.with(|log| {
             let here = cursor.checked_sub(1).and_then(|index| log.event(index));
-            let text = here.map_or("nothing has happened yet".to_owned(), narration::sentence);
+            let text = here.map_or("no events yet".to_owned(), narration::sentence);
             format!("event {cursor} of {}: {text}", log.len())
         })
     };

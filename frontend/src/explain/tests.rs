@@ -17,14 +17,14 @@ fn last_rejection(lab: &Rehearsal) -> Rejection {
 #[test]
 fn the_stale_write_would_have_lost_an_update() {
     let explained = last_rejection(&paused_holder("strict"));
-    assert_eq!(explained.title, "Fenced by ledger");
+    assert_eq!(explained.title, "Fenced by resource `ledger`");
     assert_eq!(explained.presented, ("token".to_owned(), "1".to_owned()));
     assert_eq!(explained.known, ("high-water mark".to_owned(), "2".to_owned()));
     assert_eq!(explained.meaning.name, "strict guard");
     let without = explained.without.expect("it can be run without");
     assert_eq!(
         without.sentence,
-        "balance 120 would be overwritten with 95: the update made under token 2 is lost."
+        "`balance = 120` would be overwritten with 95, losing the update made with token 2."
     );
     assert_eq!(without.setting, "guard = none");
     assert!(explained.decided_by.expect("a line").file.ends_with("fence.rs"));
@@ -36,7 +36,7 @@ fn a_stale_claim_is_refused_with_or_without_the_guard() {
     lab.ask("A", "resource/ledger", claim(1));
     let without = last_rejection(&lab).without.expect("it can be run without");
     assert!(without.still_refused, "{without:?}");
-    assert!(without.sentence.starts_with("Refused all the same: "), "{without:?}");
+    assert!(without.sentence.starts_with("The result is the same. "), "{without:?}");
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_zombie_renewal_would_have_been_given_a_fresh_token() {
     let explained = last_rejection(&lab);
     assert_eq!((explained.rule.as_str(), explained.meaning.case), ("renew_proves_grant", "B1"));
     let without = explained.without.expect("it can be run without");
-    assert!(without.sentence.contains("the fresh token 3"), "{without:?}");
+    assert!(without.sentence.contains("new token 3"), "{without:?}");
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn what_has_no_switch_is_not_run_without() {
     lab.ask("A", "lease/orders", acquire("A", 2000));
     lab.ask("B", "lease/orders", acquire("B", 2000));
     let explained = last_rejection(&lab);
-    assert_eq!(explained.meaning.name, "one holder");
+    assert_eq!(explained.meaning.name, "mutual exclusion");
     assert_eq!(explained.without, None);
 }
 
@@ -84,16 +84,17 @@ fn rejections(log: &Playback) -> Vec<Rejection> {
 fn a_no_to_money_that_is_promised_would_have_been_an_overdraft() {
     let log = lesson("the-coordinator-dies", "decided");
     let all = rejections(&log);
-    let no = all.iter().find(|one| one.title == "No from alice").expect("alice votes no");
-    assert_eq!(no.presented, ("part".to_owned(), "-80 for car".to_owned()));
-    assert_eq!(no.known, ("available".to_owned(), "70".to_owned()));
+    let no =
+        all.iter().find(|one| one.title == "Participant `alice` votes no").expect("alice votes no");
+    assert_eq!(no.presented, ("PREPARE".to_owned(), "-$80 for car".to_owned()));
+    assert_eq!(no.known, ("available".to_owned(), "$70".to_owned()));
     assert_eq!((no.rule.as_str(), no.meaning.case), ("reserve_holds", "P1"));
     let without = no.without.as_ref().expect("it can be run without");
     assert_eq!(without.setting, "reserve_holds = off");
     assert_eq!(
         without.sentence,
-        "alice would vote yes: 100 are in it, of which 30 are promised already. Once everything \
-         promised is carried out, it is overdrawn by 10."
+        "Participant `alice` would vote yes, although $30 of its $100 is already reserved. \
+         If every prepared transaction commits, the account is overdrawn by $10."
     );
 }
 

@@ -24,22 +24,23 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
     let here = capital(here);
     let text = match event {
         TraceKind::VotesAccepted { transaction, ballot: 0, votes } => {
-            format!("{here} keeps a vote on {transaction}: {}.", vote_words(votes))
+            format!("{here} accepts a vote on transaction `{transaction}`: {}.", vote_words(votes))
         }
         TraceKind::VotesAccepted { transaction, ballot, votes } => format!(
-            "{here} keeps the votes on {transaction} of ballot {ballot}: {}.",
+            "{here} accepts the votes on transaction `{transaction}` in ballot {ballot}: {}.",
             vote_words(votes)
         ),
         TraceKind::BallotPromised { transaction, ballot } => format!(
-            "{here} says what it has on {transaction}, and takes no vote of a ballot below {ballot} \
-             any more."
+            "{here} reports its votes on transaction `{transaction}` and promises to reject \
+             ballots below {ballot}."
         ),
         TraceKind::BallotRefused { transaction, ballot: 0, promised } => format!(
-            "{here} does not take a late vote on {transaction}: ballot {promised} goes by what was \
-             there before."
+            "{here} rejects a late vote on transaction `{transaction}`: it has already \
+             promised ballot {promised}."
         ),
         TraceKind::BallotRefused { transaction, ballot, promised } => format!(
-            "{here} refuses ballot {ballot} on {transaction}: it has promised ballot {promised}."
+            "{here} rejects ballot {ballot} on transaction `{transaction}`: it has promised \
+             ballot {promised}."
         ),
         _ => return None,
     };
@@ -49,9 +50,9 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
 /// The same in two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
-        TraceKind::VotesAccepted { .. } => "kept",
+        TraceKind::VotesAccepted { .. } => "accepted",
         TraceKind::BallotPromised { .. } => "promised",
-        TraceKind::BallotRefused { .. } => "too late",
+        TraceKind::BallotRefused { .. } => "rejected",
         _ => return None,
     };
     Some(text.to_owned())
@@ -60,10 +61,10 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
 /// What it decided, beside it on the stage.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
-        TraceKind::VotesAccepted { .. } => Verdict::good("kept"),
+        TraceKind::VotesAccepted { .. } => Verdict::good("accepted"),
         TraceKind::BallotPromised { ballot, .. } => Verdict::soft(format!("promised {ballot}")),
         TraceKind::BallotRefused { promised, .. } => {
-            Verdict::bad(format!("refused: {promised} is promised"))
+            Verdict::bad(format!("rejected: promised {promised}"))
         }
         _ => return None,
     })
@@ -74,9 +75,9 @@ pub(super) fn state(object: &Object, _: u64) -> String {
     let lines = kept(object).map(|(txn, votes)| format!("{txn}: {votes}"));
     let lines: Vec<_> = lines.collect();
     if lines.is_empty() {
-        "keeps no vote".to_owned()
+        "no votes accepted".to_owned()
     } else {
-        format!("keeps {}", lines.join("; "))
+        format!("accepted {}", lines.join("; "))
     }
 }
 

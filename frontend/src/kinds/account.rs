@@ -7,7 +7,7 @@ use super::by_hand::{ByHand, button};
 use super::two_phase::answer_words;
 use super::verdict::Verdict;
 use crate::playback::Object;
-use crate::wording::{capital, span};
+use crate::wording::{capital, dollars, signed_dollars, span};
 
 pub(crate) mod drawing;
 pub(super) mod refusal;
@@ -17,63 +17,93 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
     let here = capital(here);
     let text = match event {
         TraceKind::Claimed { token, lease, .. } => {
-            format!("{here} moves no money any more under grants of {lease} before token {token}.")
+            format!(
+                "{here} is claimed: it now rejects transfers under lease `{lease}` with a token \
+                 below {token}."
+            )
         }
         TraceKind::ClaimRefused { presented, high_water_mark, .. } => format!(
-            "{here} refuses a claim with token {presented}: it already knows token {high_water_mark}."
+            "{here} rejects a claim with token {presented}: its high-water mark is \
+             {high_water_mark}."
         ),
-        TraceKind::AccountOpened { balance } => format!("{here} is open, with {balance} in it."),
+        TraceKind::AccountOpened { balance } => {
+            format!("{here} opens with a balance of {}.", dollars(*balance))
+        }
         TraceKind::Prepared { transaction, delta, available, .. } => format!(
-            "{here} votes yes to {transaction}: it holds {delta:+} until it is told what was \
-             decided. {available} are still available."
+            "{here} votes yes on transaction `{transaction}` ({}) and is now in doubt. {} \
+             is available.",
+            signed_dollars(*delta),
+            dollars(*available)
         ),
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
             let reason = reason.replace('_', " ");
             format!(
-                "{here} votes no to {delta:+} for {transaction}: {reason}. {available} are available."
+                "{here} votes no on transaction `{transaction}` ({}): {reason}. {} is \
+                 available.",
+                signed_dollars(*delta),
+                dollars(*available)
             )
         }
         TraceKind::HoldCommitted { transaction, delta, balance } => {
-            format!("{here} did {delta:+} for {transaction} and now has {balance}.")
+            format!(
+                "{here} commits transaction `{transaction}`: {}, balance {}.",
+                signed_dollars(*delta),
+                dollars(*balance)
+            )
         }
         TraceKind::HoldAborted { transaction, delta, available } => {
-            format!("{here} dropped {delta:+} of {transaction}. {available} are available again.")
+            format!(
+                "{here} aborts transaction `{transaction}` ({}). {} is available.",
+                signed_dollars(*delta),
+                dollars(*available)
+            )
         }
         TraceKind::TombstoneLeft { transaction } => format!(
-            "{here} knows nothing of {transaction} and remembers that it is aborted, should its \
-             prepare still come."
+            "{here} never prepared transaction `{transaction}`. It stores a tombstone to \
+             reject a late PREPARE."
         ),
         TraceKind::DecisionRefused { transaction, decision, answer } => {
-            format!("{here} cannot {decision} {transaction}: {}.", answer_words(*answer))
+            format!(
+                "{here} cannot {decision} transaction `{transaction}`: {}.",
+                answer_words(*answer)
+            )
         }
         TraceKind::DecisionInquired { transaction, in_doubt_ms } => format!(
-            "{here} has been in doubt about {transaction} for {} and asks what was decided.",
+            "{here} asks for the outcome of transaction `{transaction}` after {} in doubt.",
             span(*in_doubt_ms)
         ),
         TraceKind::Precommitted { transaction } => {
-            format!("{here} notes that everybody has said yes to {transaction}.")
+            format!("{here} logs PRECOMMIT for transaction `{transaction}`: all votes were yes.")
         }
         TraceKind::DecidedAlone { transaction, decision, was_precommitted } => {
             let known = match was_precommitted {
-                true => "everybody has said yes",
-                false => "it knows of nobody who was told that all said yes",
+                true => "all votes were yes",
+                false => "it knows of no PRECOMMIT",
             };
             format!(
-                "{here} hears nothing and decides {transaction} alone: {decision}, since {known}."
+                "{here} times out and decides on its own to {decision} transaction \
+                 `{transaction}`, because {known}."
             )
         }
         TraceKind::BallotBegun { transaction: Some(transaction), ballot } => format!(
-            "{here} hears nothing from {transaction} and asks its acceptors, in ballot {ballot}."
+            "{here} times out on coordinator `{transaction}` and starts ballot {ballot} \
+             with the acceptors."
         ),
         TraceKind::OutcomeLearned { transaction: Some(transaction), decision, .. } => {
-            format!("{here} has it from most acceptors: {transaction} is {decision}.")
+            format!(
+                "{here} learns the outcome of transaction `{transaction}` from a majority of \
+                 acceptors: {decision}."
+            )
         }
         TraceKind::HoldResolved { transaction, decision, reason } => {
-            format!("A person made {here} {decision} {transaction}: {reason}.")
+            format!(
+                "{here} is told by an operator to {decision} transaction `{transaction}`: \
+                 {reason}."
+            )
         }
         TraceKind::MixedFound { transaction: Some(transaction), decision, by_hand, .. } => format!(
-            "{here} finds that {transaction} was decided: {decision}. A person had said {by_hand}. \
-             The outcome is mixed."
+            "{here} finds a mixed outcome: coordinator `{transaction}` decided to \
+             {decision}, but an operator chose to {by_hand}."
         ),
         _ => return None,
     };
@@ -85,18 +115,18 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::Claimed { token, .. } => format!("claimed {token}"),
         TraceKind::ClaimRefused { .. } => "fenced".to_owned(),
-        TraceKind::AccountOpened { balance } => format!("opened {balance}"),
+        TraceKind::AccountOpened { balance } => format!("opened {}", dollars(*balance)),
         TraceKind::Prepared { .. } => "yes".to_owned(),
         TraceKind::PrepareRefused { .. } => "no".to_owned(),
-        TraceKind::HoldCommitted { delta, .. } => format!("did {delta:+}"),
-        TraceKind::HoldAborted { .. } => "dropped".to_owned(),
+        TraceKind::HoldCommitted { delta, .. } => format!("commit {}", signed_dollars(*delta)),
+        TraceKind::HoldAborted { .. } => "aborted".to_owned(),
         TraceKind::TombstoneLeft { .. } => "tombstone".to_owned(),
         TraceKind::DecisionRefused { answer, .. } => answer.as_str().to_owned(),
-        TraceKind::HoldResolved { decision, .. } => format!("{decision} by hand"),
-        TraceKind::Precommitted { .. } => "all said yes".to_owned(),
-        TraceKind::DecidedAlone { decision, .. } => format!("{decision} alone"),
+        TraceKind::HoldResolved { decision, .. } => format!("manual {decision}"),
+        TraceKind::Precommitted { .. } => "PRECOMMIT".to_owned(),
+        TraceKind::DecidedAlone { decision, .. } => format!("{decision}s alone"),
         TraceKind::BallotBegun { ballot, .. } => format!("ballot {ballot}"),
-        TraceKind::OutcomeLearned { decision, .. } => format!("it is {decision}"),
+        TraceKind::OutcomeLearned { decision, .. } => format!("learns {decision}"),
         TraceKind::MixedFound { .. } => "mixed".to_owned(),
         _ => return None,
     };
@@ -106,31 +136,33 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
 /// What it decided, beside it on the stage.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
-        TraceKind::Claimed { token, .. } => {
-            Verdict::holds(format!("claimed: nothing below {token}"))
-        }
+        TraceKind::Claimed { token, .. } => Verdict::holds(format!("claimed with token {token}")),
         TraceKind::ClaimRefused { presented, high_water_mark, .. } => {
-            Verdict::bad(format!("fenced: {presented} is below {high_water_mark}"))
+            Verdict::bad(format!("rejected: token {presented} < {high_water_mark}"))
         }
         TraceKind::Prepared { delta, .. } if *delta < 0 => {
-            Verdict::doubt(format!("yes: {} set aside", delta.unsigned_abs()))
+            Verdict::doubt(format!("votes yes: ${} reserved", delta.unsigned_abs()))
         }
-        TraceKind::Prepared { delta, .. } => Verdict::doubt(format!("yes: {delta} may come")),
+        TraceKind::Prepared { delta, .. } => {
+            Verdict::doubt(format!("votes yes: +${delta} pending"))
+        }
         TraceKind::PrepareRefused { reason, .. } => {
             Verdict::bad(format!("no: {}", reason.replace('_', " ")))
         }
-        TraceKind::HoldCommitted { delta, .. } => Verdict::good(format!("done: {delta:+}")),
-        TraceKind::HoldAborted { .. } => Verdict::soft("dropped"),
-        TraceKind::TombstoneLeft { .. } => Verdict::soft("remembers the abort"),
-        TraceKind::Precommitted { .. } => Verdict::soft("knows: all said yes"),
+        TraceKind::HoldCommitted { delta, .. } => {
+            Verdict::good(format!("committed: {}", signed_dollars(*delta)))
+        }
+        TraceKind::HoldAborted { .. } => Verdict::soft("aborted"),
+        TraceKind::TombstoneLeft { .. } => Verdict::soft("tombstone stored"),
+        TraceKind::Precommitted { .. } => Verdict::soft("precommitted"),
         TraceKind::DecidedAlone { decision, .. } => {
             Verdict::doubt(format!("decides alone: {decision}"))
         }
         TraceKind::BallotBegun { .. } => Verdict::soft("asks the acceptors"),
         TraceKind::OutcomeLearned { decision, .. } => {
-            Verdict::good(format!("most acceptors: {decision}"))
+            Verdict::good(format!("majority: {decision}"))
         }
-        TraceKind::MixedFound { .. } => Verdict::bad("mixed: a person must look"),
+        TraceKind::MixedFound { .. } => Verdict::bad("mixed outcome"),
         _ => return None,
     })
 }
@@ -146,10 +178,10 @@ pub(super) fn state(object: &Object, _: u64) -> String {
         false => format!(", in doubt about {}", waits.join(" and ")),
     };
     let available = match object.is_on("reserve_holds") {
-        true => format!(", available {}", record.available()),
+        true => format!(", available {}", dollars(record.available())),
         false => String::new(),
     };
-    format!("balance {balance}{available}{doubt}")
+    format!("balance {}{available}{doubt}", dollars(balance))
 }
 
 /// A client has nothing to ask of it: its transactions do.

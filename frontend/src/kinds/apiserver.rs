@@ -6,7 +6,7 @@ use protocol::trace::TraceKind;
 use super::by_hand::{ByHand, button};
 use super::verdict::Verdict;
 use crate::playback::Object;
-use crate::wording::{span, whose};
+use crate::wording::{span, who, whose};
 
 pub(crate) mod drawing;
 pub(super) mod refusal;
@@ -19,32 +19,35 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
         } => {
             let lasts = span(*lasts_ms);
             if version == since {
-                format!("{holder} leads {lease} from version {version} on, for {lasts} at a time.")
+                format!(
+                    "Client {holder} becomes the leader: Lease `{lease}` is at version \
+                     {version} and lasts {lasts}."
+                )
             } else {
-                format!("{holder} goes on leading {lease}: version {version}, {lasts} more.")
+                format!("Client {holder} renews Lease `{lease}` for {lasts} (version {version}).")
             }
         }
         TraceKind::ElectionStored { lease, holder: None, version, .. } => {
-            format!("Nobody leads {lease} any more: version {version}.")
+            format!("Lease `{lease}` no longer has a holder (version {version}).")
         }
         TraceKind::ElectionRefused { lease, presented, current, leader, outcome, .. } => {
             let leader =
-                leader.as_ref().map_or(String::new(), |leader| format!(", and {leader} leads"));
+                leader.as_ref().map_or(String::new(), |leader| format!(", held by {leader}"));
             let made_from = match &**outcome {
-                "exists" => "as if there were no such lease".to_owned(),
-                "version_needed" => "from no version".to_owned(),
-                _ => format!("from version {presented}"),
+                "exists" => "tries to create it".to_owned(),
+                "version_needed" => "has no version".to_owned(),
+                _ => format!("is based on version {presented}"),
             };
             format!(
-                "{} update of {lease} was made {made_from}, and is refused: it is at version \
-                 {current}{leader}.",
+                "{} update of Lease `{lease}` is rejected. The request {made_from}, but the \
+                 Lease is at version {current}{leader}.",
                 whose(sender)
             )
         }
         TraceKind::ElectionDeleted { lease } => {
             format!(
-                "{} has deleted {lease}: whoever asks next leads.",
-                sender.unwrap_or("Somebody")
+                "{} deletes Lease `{lease}`. The next candidate to ask becomes the leader.",
+                who(sender)
             )
         }
         _ => return None,
@@ -60,9 +63,9 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         {
             format!("{holder} leads")
         }
-        TraceKind::ElectionStored { holder: None, .. } => "nobody leads".to_owned(),
+        TraceKind::ElectionStored { holder: None, .. } => "no leader".to_owned(),
         TraceKind::ElectionStored { version, .. } => format!("version {version}"),
-        TraceKind::ElectionRefused { .. } => "refused".to_owned(),
+        TraceKind::ElectionRefused { .. } => "rejected".to_owned(),
         TraceKind::ElectionDeleted { .. } => "deleted".to_owned(),
         _ => return None,
     };
@@ -75,11 +78,11 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
         TraceKind::ElectionStored { holder: Some(holder), .. } => {
             Verdict::holds(format!("{holder} leads"))
         }
-        TraceKind::ElectionStored { .. } => Verdict::soft("nobody leads"),
+        TraceKind::ElectionStored { .. } => Verdict::soft("no leader"),
         TraceKind::ElectionRefused { leader: Some(leader), .. } => {
-            Verdict::bad(format!("refused: {leader} leads"))
+            Verdict::bad(format!("rejected: {leader} leads"))
         }
-        TraceKind::ElectionRefused { .. } => Verdict::bad("refused: it has changed"),
+        TraceKind::ElectionRefused { .. } => Verdict::bad("rejected: version conflict"),
         TraceKind::ElectionDeleted { .. } => Verdict::soft("deleted"),
         _ => return None,
     })
@@ -92,8 +95,8 @@ pub(super) fn state(object: &Object, _: u64) -> String {
         .into_iter()
         .flatten()
         .map(|lease| {
-            let holder = lease.holder().unwrap_or("nobody");
-            format!("{holder} leads {} at version {}", lease.full_name(), lease.version)
+            let holder = lease.holder().unwrap_or("no client");
+            format!("{holder} holds {} at version {}", lease.full_name(), lease.version)
         })
         .collect();
     if leases.is_empty() { "no leases".to_owned() } else { leases.join(", ") }
@@ -102,7 +105,7 @@ pub(super) fn state(object: &Object, _: u64) -> String {
 /// What a client can ask of it by hand.
 pub(super) fn by_hand(client: &str, server: &str) -> Vec<ByHand> {
     vec![
-        button("Stand for election", format!("{client} elect {server} ttl=3s")),
-        button("Delete the lease", format!("{client} delete {server} name={server}")),
+        button("Run for leader", format!("{client} elect {server} ttl=3s")),
+        button("Delete Lease", format!("{client} delete {server} name={server}")),
     ]
 }

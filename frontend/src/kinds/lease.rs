@@ -16,76 +16,84 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
         TraceKind::LeaseGranted { holder, token, ttl_ms, by, .. } => {
             let how = match by {
                 GrantedBy::Acquire => "",
-                GrantedBy::ReEntry => ", let in again by its name alone",
-                GrantedBy::Renewal => ", as a renewal",
-                GrantedBy::Queue => ", first in the queue",
+                GrantedBy::ReEntry => " (re-entry by name alone)",
+                GrantedBy::Renewal => " (a renewal)",
+                GrantedBy::Queue => " (first in the queue)",
             };
             format!(
-                "{} goes to {holder} for {} under token {token}{how}.",
+                "{} is granted to client {holder} for {} with token {token}{how}.",
                 capital(here),
                 span(*ttl_ms)
             )
         }
         TraceKind::LeaseRenewed { holder, token, expires_at_ms, clock_ms } => {
             let left = span(expires_at_ms.saturating_sub(*clock_ms));
-            format!("{holder} renews {here}: token {token} stays, {left} more.")
+            format!("Client {holder} renews {here} for {left} and keeps token {token}.")
         }
         TraceKind::LeaseRefused { candidate, holder, remaining_ms, has_lapsed: true } => format!(
-            "{candidate} is refused {here}: {holder}'s grant has lapsed, and nobody gets it for \
-             another {}.",
+            "Client {candidate} cannot acquire {here}: {holder}'s lease expired, and its \
+             lock delay lasts another {}.",
             span(*remaining_ms)
         ),
         TraceKind::LeaseRefused { candidate, holder, remaining_ms, .. } => format!(
-            "{candidate} is refused {here}: {holder} holds it for another {}.",
+            "Client {candidate} cannot acquire {here}: {holder} holds it for another {}.",
             span(*remaining_ms)
         ),
         TraceKind::LeaseExpired { holder, token, .. } => {
-            format!("{holder}'s grant of {here} (token {token}) has expired.")
+            format!("Client {holder}'s grant of {here} (token {token}) has expired.")
         }
         TraceKind::LeaseReleased { holder, token, forced: None } => {
-            format!("{holder} gives {here} back (token {token}).")
+            format!("Client {holder} releases {here} (token {token}).")
         }
         TraceKind::LeaseReleased { holder, token, forced: Some(reason) } => {
-            format!("{} was taken from {holder} (token {token}): {reason}.", capital(here))
+            format!("{} is revoked from client {holder} (token {token}): {reason}.", capital(here))
         }
         TraceKind::ReleaseRefused { presented, current } => format!(
-            "{} release with token {presented} changes nothing: the last grant is {current}.",
+            "{} release with token {presented} has no effect: the latest token is {current}.",
             whose(sender)
         ),
         TraceKind::RenewalRefused { presented, current } => {
             let why = if presented < current {
-                format!("token {current} has been granted since")
+                format!("token {current} has since been issued")
             } else {
-                "that grant is over, or somebody else's".to_owned()
+                "that grant has ended or belongs to another client".to_owned()
             };
-            format!("{} renewal with token {presented} is refused: {why}.", whose(sender))
+            format!("{} renewal with token {presented} is rejected: {why}.", whose(sender))
         }
         TraceKind::ReleaseRepeated { token } => {
             format!(
-                "{} release of token {token} came again: the first one had worked.",
+                "{} release of token {token} is a duplicate: the first one succeeded.",
                 whose(sender)
             )
         }
         TraceKind::LockDelayBegun { holder, .. } => format!(
-            "{holder} had asked for a pause, should its grant lapse: nobody gets {here} for a while."
+            "The lock delay that client {holder} requested begins. No client can acquire \
+             {here} until it ends."
         ),
-        TraceKind::WaiterLeft { holder } => format!("{holder} does not want {here} any more."),
+        TraceKind::WaiterLeft { holder } => format!("Client {holder} leaves the queue for {here}."),
         TraceKind::WaiterQueued { holder, position, .. } => {
-            format!("{holder} waits for {here}, at position {position}.")
+            format!("Client {holder} is queued for {here} at position {position}.")
         }
         TraceKind::WaiterTimedOut { holder } => {
-            format!("{holder} has waited long enough for {here} and leaves the queue.")
+            format!("Client {holder} times out waiting for {here} and leaves the queue.")
         }
         TraceKind::RequestRepeated { request_id } => {
-            format!("Request {request_id} came again and got its first reply.")
+            format!("Request `{request_id}` is a duplicate and gets the original response.")
         }
         TraceKind::RequestExpired { holder, .. } => {
-            format!("{holder}'s request for {here} arrived too late to be granted.")
+            format!(
+                "Client {holder}'s request for {here} arrives after its deadline and is rejected."
+            )
         }
         TraceKind::RequestConflicted { request_id } => {
-            format!("Request {request_id} came again with other contents and was refused.")
+            format!(
+                "Request `{request_id}` is rejected: its ID was already used for a different \
+                 request."
+            )
         }
-        TraceKind::TokensExhausted => format!("{} has no token left to give.", capital(here)),
+        TraceKind::TokensExhausted => {
+            format!("{} has exhausted its fencing tokens.", capital(here))
+        }
         _ => return None,
     };
     Some(text)
@@ -96,18 +104,18 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::LeaseGranted { token, .. } => format!("granted {token}"),
         TraceKind::LeaseRenewed { token, .. } => format!("renewed {token}"),
-        TraceKind::LeaseRefused { .. } => "refused".to_owned(),
+        TraceKind::LeaseRefused { .. } => "rejected".to_owned(),
         TraceKind::LeaseExpired { .. } => "expired".to_owned(),
         TraceKind::LeaseReleased { forced: None, .. } => "released".to_owned(),
-        TraceKind::LeaseReleased { .. } => "taken away".to_owned(),
+        TraceKind::LeaseReleased { .. } => "revoked".to_owned(),
         TraceKind::RenewalRefused { .. } => "lost".to_owned(),
         TraceKind::ReleaseRefused { .. } => "not holder".to_owned(),
         TraceKind::WaiterQueued { .. } => "queued".to_owned(),
-        TraceKind::WaiterTimedOut { .. } => "gave up".to_owned(),
-        TraceKind::WaiterLeft { .. } => "left".to_owned(),
-        TraceKind::ReleaseRepeated { .. } => "released before".to_owned(),
+        TraceKind::WaiterTimedOut { .. } => "timed out".to_owned(),
+        TraceKind::WaiterLeft { .. } => "left queue".to_owned(),
+        TraceKind::ReleaseRepeated { .. } => "already released".to_owned(),
         TraceKind::LockDelayBegun { .. } => "lock delay".to_owned(),
-        TraceKind::RequestRepeated { .. } => "first reply again".to_owned(),
+        TraceKind::RequestRepeated { .. } => "duplicate".to_owned(),
         TraceKind::RequestExpired { .. } => "too late".to_owned(),
         TraceKind::RequestConflicted { .. } => "conflict".to_owned(),
         _ => return None,
@@ -118,26 +126,28 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
 /// What it decided, beside it on the stage.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
-        TraceKind::LeaseRefused { has_lapsed: true, .. } => Verdict::bad("refused: lock delay"),
+        TraceKind::LeaseRefused { has_lapsed: true, .. } => Verdict::bad("rejected: lock delay"),
         TraceKind::LeaseRefused { holder, .. } => {
-            Verdict::bad(format!("refused: {holder} holds it"))
+            Verdict::bad(format!("rejected: held by {holder}"))
         }
         TraceKind::RenewalRefused { presented, .. } => {
-            Verdict::bad(format!("lost: {presented} is not the current grant"))
+            Verdict::bad(format!("lease lost: token {presented} is stale"))
         }
         TraceKind::ReleaseRefused { presented, .. } => {
-            Verdict::bad(format!("{presented} is not the current grant"))
+            Verdict::bad(format!("token {presented} is not current"))
         }
-        TraceKind::RequestExpired { .. } => Verdict::bad("too late to be granted"),
+        TraceKind::RequestExpired { .. } => Verdict::bad("rejected: past deadline"),
         TraceKind::LeaseGranted { holder, token, .. } => {
-            Verdict::holds(format!("{token} goes to {holder}"))
+            Verdict::holds(format!("{holder} gets token {token}"))
         }
-        TraceKind::LeaseRenewed { token, .. } => Verdict::holds(format!("{token} renewed")),
-        TraceKind::LeaseExpired { holder, .. } => Verdict::soft(format!("{holder}'s time is over")),
-        TraceKind::LeaseReleased { .. } => Verdict::soft("given back"),
-        TraceKind::ReleaseRepeated { .. } => Verdict::soft("given back before"),
-        TraceKind::LockDelayBegun { .. } => Verdict::soft("nobody gets it for a while"),
-        TraceKind::WaiterLeft { holder } => Verdict::soft(format!("{holder} has left")),
+        TraceKind::LeaseRenewed { token, .. } => Verdict::holds(format!("token {token} renewed")),
+        TraceKind::LeaseExpired { holder, .. } => {
+            Verdict::soft(format!("{holder}'s lease expired"))
+        }
+        TraceKind::LeaseReleased { .. } => Verdict::soft("released"),
+        TraceKind::ReleaseRepeated { .. } => Verdict::soft("already released"),
+        TraceKind::LockDelayBegun { .. } => Verdict::soft("lock delay started"),
+        TraceKind::WaiterLeft { holder } => Verdict::soft(format!("{holder} left the queue")),
         _ => return None,
     })
 }
@@ -146,7 +156,7 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
 pub(super) fn state(object: &Object, at_ms: u64) -> String {
     let State::Lease(lease) = &object.state else { return String::new() };
     match lease.holder_at(at_ms) {
-        Some(holder) => format!("held by {holder} under token {}", lease.token),
+        Some(holder) => format!("held by {holder} with token {}", lease.token),
         None => format!("free, last token {}", lease.token),
     }
 }

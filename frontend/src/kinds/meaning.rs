@@ -7,7 +7,7 @@ pub struct Meaning {
     pub name: &'static str,
     /// What it says, in one sentence.
     pub sentence: &'static str,
-    /// Where the paper has it; `L` is *The Leader You Never Elected*, `C`
+    /// Where the paper has it; the Leader paper is *The Leader You Never Elected*, the 2PC paper
     /// *Coordinator Failure Domains in Durable-Object 2PC*.
     pub paper: &'static str,
     /// The case that it answers, by its number in `lessons/cases.toml`; `–` for none.

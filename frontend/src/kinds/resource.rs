@@ -7,7 +7,7 @@ use protocol::trace::TraceKind;
 use super::by_hand::{ByHand, button};
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::whose;
+use crate::wording::{who, whose};
 
 pub(crate) mod drawing;
 pub(super) mod refusal;
@@ -18,44 +18,52 @@ const NOTHING_STORED: &str = "nothing stored yet";
 /// What happened at a resource, as a sentence; `here` is the resource in the middle of one.
 pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
     let whose = whose(sender);
-    let who = sender.unwrap_or("Somebody");
+    let who = who(sender);
     let text = match event {
         TraceKind::Claimed { token, is_unknown: true, lease } => format!(
-            "{who} claims {here} with token {token}, which lease {lease} has never granted: whoever \
-             holds the lease is locked out now."
+            "{who} claims {here} with token {token}, which lease `{lease}` never issued. \
+             The real holder is now locked out."
         ),
         TraceKind::Claimed { token, .. } => {
-            format!("{who} claims {here}: nothing below token {token} gets in from now on.")
+            format!("{who} claims {here}, which now rejects tokens below {token}.")
         }
         TraceKind::ClaimRefused { presented, high_water_mark, .. } => format!(
-            "{whose} claim of {here} with token {presented} was refused: it already knows token {high_water_mark}."
+            "{whose} claim on {here} with token {presented} is rejected: the high-water \
+             mark is {high_water_mark}."
         ),
-        TraceKind::StoreFailed { reason } => format!("The store of {here} failed. {reason}"),
+        TraceKind::StoreFailed { reason } => format!("The store behind {here} failed. {reason}"),
         TraceKind::WriteAdmitted { token, key, value, .. } => format!(
-            "{whose} write of {key} = {value} with token {token} was admitted; the value is not stored yet."
+            "{whose} write of `{key} = {value}` with token {token} is admitted but not \
+             stored yet."
         ),
         TraceKind::WriteApplied { token, key, value, .. } => {
-            format!("{who} wrote {key} = {value} to {here} with token {token}.")
+            format!("{who} writes `{key} = {value}` to {here} with token {token}.")
         }
         TraceKind::WriteRepeated { write_id, .. } => {
-            format!("Write {write_id} came again: done before, nothing done now.")
+            format!("Write `{write_id}` is a duplicate and is not applied again.")
         }
         TraceKind::WriteConflicted { write_id, .. } => {
-            format!("Write {write_id} came again with another value and was refused.")
+            format!(
+                "Write `{write_id}` is rejected: its idempotency key was already used with a \
+                 different value."
+            )
         }
         TraceKind::WriteRefused { key, value, presented, high_water_mark, outcome, .. } => {
             let known = refused_because(here, outcome, *presented, *high_water_mark);
-            format!("{whose} write of {key} = {value} with token {presented} was refused: {known}.")
+            format!(
+                "{whose} write of `{key} = {value}` with token {presented} is rejected: {known}."
+            )
         }
         TraceKind::ValueRead { key, value, token, .. } => {
             let with = token.map_or(String::new(), |token| format!(" with token {token}"));
             match value {
-                Some(value) => format!("{who} read {key} = {value}{with}."),
-                None => format!("{who} read {key}{with}: there is no value yet."),
+                Some(value) => format!("{who} reads `{key} = {value}`{with}."),
+                None => format!("{who} reads `{key}`{with}: no value yet."),
             }
         }
         TraceKind::ReadRefused { key, presented, high_water_mark, .. } => format!(
-            "{whose} read of {key} with token {presented} was refused: {here} already knows token {high_water_mark}."
+            "{whose} read of `{key}` with token {presented} is rejected: {here} has seen \
+             token {high_water_mark}."
         ),
         _ => return None,
     };
@@ -70,9 +78,9 @@ fn refused_because(
 ) -> String {
     match outcome {
         "not_claimed" => format!("token {presented} has not claimed {here}"),
-        "gap" => "it is not the next in the order of its grant".to_owned(),
+        "gap" => "its sequence number is not the next one".to_owned(),
         "changed" => "the key has changed since it was read".to_owned(),
-        _ => format!("{here} already knows token {mark}"),
+        _ => format!("{here} has seen token {mark}"),
     }
 }
 
@@ -87,7 +95,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         TraceKind::WriteRefused { outcome, .. } => outcome.replace('_', " "),
         TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => "fenced".to_owned(),
         TraceKind::ValueRead { value, .. } => {
-            value.map_or("read nothing".to_owned(), |value| format!("read {value}"))
+            value.map_or("no value".to_owned(), |value| format!("read {value}"))
         }
         _ => return None,
     };
@@ -99,27 +107,25 @@ pub(super) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::WriteRefused { presented, high_water_mark, outcome, .. } => {
             Verdict::bad(match outcome.as_str() {
-                "not_claimed" => format!("refused: {presented} has not claimed"),
-                "gap" => "refused: not the next write".to_owned(),
-                "changed" => "refused: changed since it was read".to_owned(),
-                _ if is_strict(object) => {
-                    format!("fenced: {presented} is not above {high_water_mark}")
+                "not_claimed" => format!("rejected: token {presented} has no claim"),
+                "gap" => "rejected: out of sequence".to_owned(),
+                "changed" => "rejected: version conflict".to_owned(),
+                _ if is_strict(object) && presented == high_water_mark => {
+                    format!("rejected: token {presented} is not above {high_water_mark}")
                 }
-                _ => format!("fenced: {presented} is below {high_water_mark}"),
+                _ => format!("rejected: token {presented} < {high_water_mark}"),
             })
         }
         TraceKind::ClaimRefused { presented, high_water_mark, .. }
         | TraceKind::ReadRefused { presented, high_water_mark, .. } => {
-            Verdict::bad(format!("fenced: {presented} is below {high_water_mark}"))
+            Verdict::bad(format!("rejected: token {presented} < {high_water_mark}"))
         }
-        TraceKind::Claimed { token, .. } => {
-            Verdict::holds(format!("claimed: nothing below {token}"))
-        }
+        TraceKind::Claimed { token, .. } => Verdict::holds(format!("claimed with token {token}")),
         TraceKind::WriteApplied { key, value, .. } => {
             Verdict::good(format!("stored: {key} = {value}"))
         }
         TraceKind::WriteAdmitted { .. } => Verdict::soft("admitted, not stored yet"),
-        TraceKind::WriteRepeated { .. } => Verdict::soft("done before: first result again"),
+        TraceKind::WriteRepeated { .. } => Verdict::soft("duplicate: not applied again"),
         _ => return None,
     })
 }
@@ -149,7 +155,7 @@ pub(super) fn by_hand(client: &str, resource: &str) -> Vec<ByHand> {
         button("Read", format!("{client} read {resource} balance")),
         ByHand::Number {
             label: "Write".to_owned(),
-            field: format!("Value that {client} writes"),
+            field: format!("Value for {client} to write"),
             command: format!("{client} write {resource} balance="),
         },
     ]

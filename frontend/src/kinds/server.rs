@@ -16,20 +16,20 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
     let (at_start, whose) = (capital(here), whose(sender));
     let text = match event {
         TraceKind::Locked { value, ttl_ms, .. } => {
-            format!("{at_start} gives its lock to {value} for {}.", span(*ttl_ms))
+            format!("{at_start} grants its lock to `{value}` for {}.", span(*ttl_ms))
         }
         TraceKind::LockRefused { remaining_ms, .. } => format!(
-            "{whose} lock was refused: that of {here} is taken for {} more.",
+            "{whose} lock request is rejected: {here} is locked for another {}.",
             span(*remaining_ms)
         ),
         TraceKind::Unlocked { value, presented } if value == presented => {
-            format!("{at_start} has its lock back from {value}.")
+            format!("{at_start} releases the lock held by `{value}`.")
         }
         TraceKind::Unlocked { value, presented } => {
-            format!("{at_start} let {presented} end the lock of {value}.")
+            format!("{at_start} lets `{presented}` release the lock held by `{value}`.")
         }
         TraceKind::UnlockRefused { presented } => {
-            format!("{presented} has no lock at {here}, and cannot end that of anybody else.")
+            format!("{at_start} rejects the unlock: `{presented}` does not hold its lock.")
         }
         _ => return None,
     };
@@ -40,9 +40,9 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::Locked { .. } => "locked",
-        TraceKind::LockRefused { .. } => "taken",
+        TraceKind::LockRefused { .. } => "rejected",
         TraceKind::Unlocked { .. } => "unlocked",
-        TraceKind::UnlockRefused { .. } => "not yours",
+        TraceKind::UnlockRefused { .. } => "not holder",
         _ => return None,
     };
     Some(text.to_owned())
@@ -52,11 +52,9 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::Locked { value, .. } => Verdict::holds(format!("locked by {value}")),
-        TraceKind::LockRefused { .. } => Verdict::bad("refused: taken"),
+        TraceKind::LockRefused { .. } => Verdict::bad("already locked"),
         TraceKind::Unlocked { .. } => Verdict::soft("unlocked"),
-        TraceKind::UnlockRefused { presented } => {
-            Verdict::bad(format!("refused: not {presented}'s"))
-        }
+        TraceKind::UnlockRefused { presented } => Verdict::bad(format!("not held by {presented}")),
         _ => return None,
     })
 }

@@ -16,49 +16,61 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
     let text = match event {
         TraceKind::OperationNumbered { number, summary } => {
             format!(
-                "{} gives number {number} to {summary}; the effect is not stored yet.",
+                "{} assigns sequence number {number} to `{summary}` but has not stored the \
+                 result yet.",
                 capital(here)
             )
         }
         TraceKind::OperationApplied { number, summary, .. } => {
-            format!("{} does {summary} as number {number}.", capital(here))
+            format!("{} applies `{summary}` as operation {number}.", capital(here))
         }
         TraceKind::OperationRepeated { op_id, number } => {
-            format!("Operation {op_id} came again: done before as number {number}.")
+            format!(
+                "Operation `{op_id}` is a duplicate: it was already applied as operation \
+                 {number}."
+            )
         }
         TraceKind::OperationConflicted { op_id } => {
-            format!("Operation {op_id} came again as another operation and was refused.")
+            format!(
+                "Operation `{op_id}` is rejected: its ID was already used for a different \
+                 operation."
+            )
         }
         TraceKind::OperationMisplaced { client, summary, position, expected } => {
             let why = if position < expected {
-                format!("its number {position} has been applied")
+                format!("its operation {position} was already applied")
             } else {
-                format!("its number {expected} has not come yet")
+                format!("its operation {expected} has not arrived yet")
             };
-            format!("{client}'s {summary} was refused: {why}.")
+            format!("Client {client}'s `{summary}` is rejected: {why}.")
         }
         TraceKind::OperationRefused { outcome, presented_epoch, current_epoch } => {
             match outcome.as_str() {
                 "sealed" => format!(
-                    "{whose} operation was refused: {here} is sealed for map {current_epoch}."
+                    "{whose} operation is rejected: {here} is sealed for map epoch \
+                     {current_epoch}."
                 ),
                 _ => format!(
-                    "{whose} operation under map {presented_epoch} was refused: {here} serves map {current_epoch}."
+                    "{whose} operation for map epoch {presented_epoch} is rejected: {here} \
+                     is at epoch {current_epoch}."
                 ),
             }
         }
         TraceKind::WorkBegun { n, each_ms, .. } => format!(
-            "{} begins {n} operations, one after the other. Each takes {each_ms} ms of its time.",
+            "{} starts {n} operations, one at a time. Each takes {each_ms} ms.",
             capital(here)
         ),
         TraceKind::WorkDone { n, took_ms, .. } => {
-            format!("{} has done {n} operations in {}.", capital(here), seconds(*took_ms))
+            format!("{} completes {n} operations in {}.", capital(here), seconds(*took_ms))
         }
         TraceKind::ShardSealed { map_epoch, number } => {
-            format!("{} is sealed for map {map_epoch}, after number {number}.", capital(here))
+            format!(
+                "{} is sealed for map epoch {map_epoch}, after operation {number}.",
+                capital(here)
+            )
         }
         TraceKind::ShardOpened { map_epoch } => {
-            format!("{} opens for map {map_epoch}.", capital(here))
+            format!("{} opens for map epoch {map_epoch}.", capital(here))
         }
         _ => return None,
     };
@@ -72,7 +84,7 @@ fn seconds(ms: u64) -> String {
 /// The same in two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
-        TraceKind::OperationNumbered { number, .. } => format!("number {number}"),
+        TraceKind::OperationNumbered { number, .. } => format!("assigned {number}"),
         TraceKind::OperationApplied { number, .. } => format!("applied {number}"),
         TraceKind::OperationRepeated { .. } => "duplicate".to_owned(),
         TraceKind::OperationConflicted { .. } => "conflict".to_owned(),
@@ -92,27 +104,27 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::OperationRefused { outcome, presented_epoch, current_epoch } => {
             Verdict::bad(match outcome.as_str() {
-                "sealed" => "refused: sealed".to_owned(),
-                _ => format!("refused: map {presented_epoch}, not {current_epoch}"),
+                "sealed" => "rejected: sealed".to_owned(),
+                _ => format!("rejected: epoch {presented_epoch}, not {current_epoch}"),
             })
         }
         TraceKind::OperationMisplaced { client, position, expected, .. } if position > expected => {
-            Verdict::bad(format!("refused: {client}'s {position} before {client}'s {expected}"))
+            Verdict::bad(format!("rejected: {client}'s #{position} before #{expected}"))
         }
         TraceKind::OperationMisplaced { client, position, .. } => {
-            Verdict::bad(format!("refused: {client}'s {position} has been"))
+            Verdict::bad(format!("rejected: {client} reused #{position}"))
         }
         TraceKind::OperationApplied { number, .. } => {
-            Verdict::good(format!("done as number {number}"))
+            Verdict::good(format!("applied as #{number}"))
         }
         TraceKind::OperationNumbered { number, .. } => {
-            Verdict::soft(format!("number {number}, not stored yet"))
+            Verdict::soft(format!("#{number} not stored yet"))
         }
         TraceKind::WorkDone { n, took_ms, .. } => {
             Verdict::good(format!("{n} done in {}", seconds(*took_ms)))
         }
         TraceKind::OperationRepeated { number, .. } => {
-            Verdict::soft(format!("done before as {number}"))
+            Verdict::soft(format!("duplicate of #{number}"))
         }
         _ => return None,
     })
@@ -122,7 +134,7 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
 pub(super) fn state(object: &Object, _: u64) -> String {
     let State::Shard(shard) = &object.state else { return String::new() };
     let sealed = if shard.sealed { ", sealed" } else { "" };
-    format!("number {}, map {}{sealed}", shard.number, shard.map_epoch)
+    format!("sequence number {}, map epoch {}{sealed}", shard.number, shard.map_epoch)
 }
 
 /// What a client can ask of it by hand.

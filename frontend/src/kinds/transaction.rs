@@ -22,66 +22,80 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
         TraceKind::PreparingRecorded { legs, alarm_at_ms, .. } => {
             let n_legs = legs.len();
             let alarm = match alarm_at_ms {
-                Some(_) => "with an alarm, should the votes not come",
-                None => "without an alarm",
+                Some(_) => "and sets an alarm as a vote timeout",
+                None => "but sets no alarm",
             };
-            format!("{here} has stored that it asks its {n_legs} accounts, {alarm}.")
+            format!("{here} logs PREPARING for {n_legs} participants {alarm}.")
         }
         TraceKind::VoteReceived { account, vote, n_votes, n_legs } => {
             let vote = vote_words(*vote);
-            format!("{here} has {account}'s vote, {vote}: {n_votes} of {n_legs}.")
+            format!("{here} has {n_votes} of {n_legs} votes: participant `{account}` voted {vote}.")
         }
         TraceKind::VoteIgnored { account, vote } => {
-            format!("{here} gets {account}'s vote, {}, and nobody waits for it.", vote_words(*vote))
+            format!(
+                "{here} ignores a vote it is not waiting for: participant `{account}` voted {}.",
+                vote_words(*vote)
+            )
         }
         TraceKind::PrecommitRecorded { .. } => {
-            format!("{here} has stored that everybody has said yes, and tells them so first.")
+            format!(
+                "{here} logs PRECOMMIT. Before committing, it tells the participants that all \
+                 votes were yes."
+            )
         }
         TraceKind::BallotBegun { ballot, .. } => {
-            format!("{here} asks its acceptors what the votes were, in ballot {ballot}.")
+            format!("{here} starts ballot {ballot} to learn the votes from the acceptors.")
         }
         TraceKind::OutcomeLearned { decision, .. } => {
-            format!("{here} has it from most acceptors: {decision}.")
+            format!("{here} learns the outcome from a majority of acceptors: {decision}.")
         }
         TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
-            format!("{here} has decided: commit. From here on it may be told.")
+            format!("{here} logs COMMIT and can now announce the decision.")
         }
         TraceKind::DecisionRecorded { decision: Decision::Abort, reason, .. } => {
             let reason = reason.as_deref().unwrap_or("recovery").replace('_', " ");
-            format!("{here} has decided: abort ({reason}).")
+            format!("{here} logs ABORT ({reason}).")
         }
-        TraceKind::OutcomeTold { outcome } => format!("{here} told its caller: {outcome}."),
+        TraceKind::OutcomeTold { outcome } => format!("{here} responds to the client: {outcome}."),
         TraceKind::AckReceived { account, decision, answer, n_acked, n_legs } => format!(
-            "{here} heard from {account} about the {decision}: {}. {n_acked} of {n_legs}.",
+            "{here} has {n_acked} of {n_legs} ACKs. Participant `{account}` responded to \
+             the {decision}: {}.",
             answer_words(*answer)
         ),
         TraceKind::TransactionDone { decision } => {
-            format!("{here} is done: every account has answered the {decision}.")
+            format!("{here} is done: every participant has responded to the {decision}.")
         }
         TraceKind::RecoveryStarted { phase, attempt, fence } => {
-            let phase = phase.replace('_', " ");
-            format!("{here} goes on from {phase}: attempt {attempt}, round {fence}.")
+            let phase = phase.to_ascii_uppercase();
+            format!("{here} starts recovery from {phase} (attempt {attempt}, epoch {fence}).")
         }
         TraceKind::InquiryAnswered { account, decision: Some(decision) } => {
-            format!("{here} tells account {account}: {decision}.")
+            format!("{here} tells participant `{account}` the outcome: {decision}.")
         }
         TraceKind::InquiryAnswered { account, decision: None } => {
-            format!("{here} tells account {account} that nothing is decided.")
+            format!("{here} tells participant `{account}` that it has no decision on record.")
         }
-        TraceKind::RunRefused { reason, .. } => format!("{here} refused to run: {reason}."),
+        TraceKind::RunRefused { reason, .. } => format!("{here} rejects the request: {reason}."),
         TraceKind::ResolveSent { account, decision, reason } => {
-            format!("A person has {here} tell {account} to {decision}: {reason}.")
+            format!(
+                "{here} forwards an operator's decision to {decision} to participant \
+                 `{account}`: {reason}."
+            )
         }
         TraceKind::MixedFound { account: Some(account), decision, by_hand, .. } => format!(
-            "{here} decided {decision}, and {account} has ended with {by_hand}. The outcome is \
-             mixed, and a person has to look at it."
+            "{here} decided to {decision}, but participant `{account}` ended with \
+             {by_hand}. An operator must reconcile this mixed outcome."
         ),
         TraceKind::WrittenOff { account, decision, reason } => format!(
-            "A person has written {account} off: {reason}. {here} does not wait any more for it to \
-             {decision}."
+            "An operator writes off participant `{account}`: {reason}. {here} stops waiting \
+             for it to {decision}."
         ),
-        TraceKind::ForgetRefused { reason } => format!("{here} cannot be forgotten: {reason}."),
-        TraceKind::TransactionForgotten => format!("{here} may be forgotten by its accounts."),
+        TraceKind::ForgetRefused { reason } => {
+            format!("{here} cannot forget the transaction: {reason}.")
+        }
+        TraceKind::TransactionForgotten => {
+            format!("{here} lets its participants forget the transaction.")
+        }
         _ => return None,
     };
     Some(text)
@@ -100,7 +114,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         TraceKind::PreparingRecorded { .. } => "PREPARING".to_owned(),
         TraceKind::PrecommitRecorded { .. } => "PRECOMMIT".to_owned(),
         TraceKind::BallotBegun { ballot, .. } => format!("ballot {ballot}"),
-        TraceKind::OutcomeLearned { decision, .. } => format!("it is {decision}"),
+        TraceKind::OutcomeLearned { decision, .. } => format!("learns {decision}"),
         TraceKind::DecisionRecorded { decision, .. } => decision.as_str().to_uppercase(),
         TraceKind::TransactionDone { .. } => "DONE".to_owned(),
         TraceKind::MixedFound { .. } => "mixed".to_owned(),
@@ -117,22 +131,22 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
             Verdict::soft(format!("{n_votes} of {n_legs} votes"))
         }
         TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
-            Verdict::good("decided: it happens")
+            Verdict::good("decision: COMMIT")
         }
         TraceKind::DecisionRecorded { decision: Decision::Abort, .. } => {
-            Verdict::bad("decided: it does not happen")
+            Verdict::bad("decision: ABORT")
         }
         TraceKind::AckReceived { n_acked, n_legs, .. } => {
-            Verdict::soft(format!("{n_acked} of {n_legs} have confirmed"))
+            Verdict::soft(format!("{n_acked} of {n_legs} ACKs"))
         }
-        TraceKind::PrecommitRecorded { .. } => Verdict::soft("all said yes"),
+        TraceKind::PrecommitRecorded { .. } => Verdict::soft("all voted yes"),
         TraceKind::BallotBegun { .. } => Verdict::soft("asks the acceptors"),
         TraceKind::OutcomeLearned { decision, .. } => {
-            Verdict::good(format!("most acceptors: {decision}"))
+            Verdict::good(format!("majority: {decision}"))
         }
         TraceKind::TransactionDone { .. } => Verdict::good("done"),
-        TraceKind::RecoveryStarted { .. } => Verdict::soft("goes on from its record"),
-        TraceKind::MixedFound { .. } => Verdict::bad("mixed: a person must look"),
+        TraceKind::RecoveryStarted { .. } => Verdict::soft("recovering from its log"),
+        TraceKind::MixedFound { .. } => Verdict::bad("mixed outcome"),
         _ => return None,
     })
 }

@@ -7,12 +7,12 @@ use super::meaning::Meaning;
 /// What an account answers to a decision.
 pub(super) fn answer_words(answer: Answer) -> &'static str {
     match answer {
-        Answer::Applied => "it has done so",
-        Answer::Already => "it had done so before",
-        Answer::Unknown => "it knows nothing of it",
-        Answer::Aborted => "it was aborted here",
-        Answer::Committed => "it was committed here",
-        Answer::Stale => "a later round has been here",
+        Answer::Applied => "applied",
+        Answer::Already => "already applied",
+        Answer::Unknown => "unknown transaction",
+        Answer::Aborted => "already aborted",
+        Answer::Committed => "already committed",
+        Answer::Stale => "stale epoch",
     }
 }
 
@@ -20,111 +20,125 @@ pub(super) fn answer_words(answer: Answer) -> &'static str {
 pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match rule {
         "write_once_decision" => (
-            "decided once",
-            "A decision is written once: whoever comes later joins or is told.",
-            "C §2.2",
+            "write-once decision",
+            "The decision is logged only once. A later request joins the running \
+             transaction or gets its outcome.",
+            "2PC paper §2.2",
             "K1",
         ),
         "alarm_with_preparing" => (
-            "alarm from the start",
-            "The alarm is set in the commit that records PREPARING.",
-            "C §2.2",
+            "alarm with PREPARING",
+            "The alarm is set in the same write that logs PREPARING.",
+            "2PC paper §2.2",
             "K6",
         ),
         "alarm_records_abort_first" => (
-            "abort is recorded first",
-            "An alarm that finds PREPARING records ABORT before it says so.",
-            "C §2.2",
+            "log ABORT first",
+            "When the alarm finds PREPARING, the coordinator logs ABORT before sending it.",
+            "2PC paper §2.2",
             "K4",
         ),
         "abort_tombstone" | "tombstone" => (
             "tombstone",
-            "An abort of something unknown is remembered, so that a late prepare is refused.",
-            "C §2",
+            "A participant records an ABORT for an unknown transaction, so it can reject a \
+             late PREPARE.",
+            "2PC paper §2",
             "N7",
         ),
         "typed_acks" => (
-            "typed answers",
-            "Only an answer that says so counts as done, and each is recorded as it comes.",
-            "C §2.2",
+            "explicit ACKs",
+            "A response counts as an ACK only if it confirms the decision. Each ACK is \
+             logged on arrival.",
+            "2PC paper §2.2",
             "P3",
         ),
         "raise_fence" | "fence" => (
-            "rounds",
-            "Each recovery of the coordinator raises its fence; older rounds are refused.",
-            "C §2.2",
+            "coordinator epochs",
+            "Each recovery increments the coordinator's epoch. Participants reject older \
+             epochs.",
+            "2PC paper §2.2",
             "P2",
         ),
         "atomic_phase_and_alarm" => (
-            "phase and alarm together",
-            "The decision and its alarm are stored in one commit, and so is the end of both. Today's \
-             runtime does so by itself, unless something outside is awaited in between.",
-            "C §2.2",
+            "atomic phase and alarm",
+            "One write logs the decision and sets its alarm; one write completes it and \
+             clears the alarm. The current runtime does this automatically, unless the code \
+             awaits external I/O in between.",
+            "2PC paper §2.2",
             "K7",
         ),
         "reserve_holds" => (
-            "reserved money",
-            "Money that was promised is not available a second time.",
-            "C §2",
+            "reservations",
+            "Funds reserved by a yes vote are not available to other transactions.",
+            "2PC paper §2",
             "P1",
         ),
         "balance" => (
-            "enough money",
-            "An account promises no more than is in it. No switch turns this off.",
-            "C §2",
+            "sufficient funds",
+            "A participant votes no on a debit that exceeds its balance. This rule is \
+             always on.",
+            "2PC paper §2",
             "P1",
         ),
         "ended" => (
-            "ended once",
-            "Only what is held can be committed, and what has ended one way does not end the \
-             other. No switch turns this off.",
-            "C §2.2",
+            "final outcomes",
+            "A participant commits only a prepared transaction and never reverses an \
+             outcome. This rule is always on.",
+            "2PC paper §2.2",
             "P3",
         ),
         "compare_legs" => (
-            "the same legs",
-            "A repeated transaction or prepare must be about the same legs.",
-            "C §2",
+            "matching retries",
+            "A retried transaction or PREPARE must have the same accounts and amounts.",
+            "2PC paper §2",
             "P5",
         ),
-        "reject_duplicate_legs" => {
-            ("each account once", "A transaction names each account once.", "C §2", "K9")
-        }
+        "reject_duplicate_legs" => (
+            "no duplicate accounts",
+            "A transaction can list each account only once.",
+            "2PC paper §2",
+            "K9",
+        ),
         "fence_leases" => (
-            "fence at the accounts",
-            "A transfer under a lease is refused where a newer grant has been.",
-            "L §5, C §2",
+            "fenced participants",
+            "A participant rejects a transfer under a lease if it has seen a newer fencing \
+             token.",
+            "Leader paper §5, 2PC paper §2",
             "E2",
         ),
         "notice_lost_log" => (
-            "a lost log is noticed",
-            "A coordinator whose log is gone says so, instead of presuming an abort.",
-            "C §2.2",
+            "log loss detection",
+            "A coordinator that has lost its log reports the loss. It does not presume \
+             abort, because the transaction may have committed.",
+            "2PC paper §2.2",
             "E4",
         ),
         "notice_lost_storage" => (
-            "a lost account is noticed",
-            "An account whose storage was lost says nothing of transactions that it may have known.",
-            "C §2",
+            "storage loss detection",
+            "A participant that has lost its storage does not report on transactions it may \
+             have forgotten.",
+            "2PC paper §2",
             "FC-28",
         ),
         "ask_coordinator" => (
-            "inquiries",
-            "An account in doubt asks its coordinator, by its own alarm.",
-            "C §2.2",
+            "outcome inquiries",
+            "An in-doubt participant uses its own alarm to ask the coordinator for the \
+             outcome.",
+            "2PC paper §2.2",
             "P8",
         ),
         "three_phase" => (
-            "three phases",
-            "Nobody commits before everybody has been told that all said yes, so whoever is left \
-             alone can conclude how it ends.",
-            "C §1",
+            "three-phase commit",
+            "No participant commits until all have been told that every vote was yes, so a \
+             participant left on its own can infer the outcome.",
+            "2PC paper §1",
             "–",
         ),
         "acceptors" => (
-            "acceptors",
-            "The votes that most acceptors keep decide, whoever asks for them.",
-            "C §1",
+            "Paxos Commit",
+            "The votes stored by a majority of acceptors determine the outcome, no matter \
+             which node asks.",
+            "2PC paper §1",
             "–",
         ),
         _ => return None,

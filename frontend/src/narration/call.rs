@@ -9,15 +9,19 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, kind: &TraceKind) -> Op
     let TraceKind::CallDisturbed { operation, is_reply, how } = kind else { return None };
     let whose = whose(sender);
     Some(match (how.as_str(), is_reply) {
-        ("down", _) => format!("{whose} {operation} did not arrive: {here} is down."),
+        ("down", _) => format!("{whose} `{operation}` request fails: {here} is down."),
         ("unreachable", _) => {
-            format!("{whose} {operation} did not arrive: a fault cuts {here} off.")
+            format!(
+                "{whose} `{operation}` request fails: an injected fault makes {here} unreachable."
+            )
         }
-        ("lost", false) => format!("{whose} {operation} was lost on its way to {here}."),
-        ("lost", true) => format!("The answer to {whose} {operation} was lost: nobody heard it."),
-        ("doubled", _) => format!("{whose} {operation} comes to {here} twice."),
-        (_, false) => format!("{whose} {operation} takes long on its way to {here}."),
-        (_, true) => format!("The answer to {whose} {operation} takes long."),
+        ("lost", false) => format!("{whose} `{operation}` request to {here} is dropped."),
+        ("lost", true) => {
+            format!("{whose} `{operation}` request arrives, but the response is dropped.")
+        }
+        ("doubled", _) => format!("{whose} `{operation}` request reaches {here} twice."),
+        (_, false) => format!("{whose} `{operation}` request to {here} is delayed."),
+        (_, true) => format!("{whose} `{operation}` request arrives, but the response is delayed."),
     })
 }
 
@@ -25,8 +29,9 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, kind: &TraceKind) -> Op
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let TraceKind::CallDisturbed { is_reply, how, .. } = kind else { return None };
     Some(match (how.as_str(), is_reply) {
-        ("lost", true) => "answer lost".to_owned(),
-        ("down" | "unreachable", _) => "did not arrive".to_owned(),
+        ("lost", true) => "reply lost".to_owned(),
+        ("down" | "unreachable", _) => "not delivered".to_owned(),
+        ("doubled", _) => "duplicated".to_owned(),
         (how, _) => how.to_owned(),
     })
 }

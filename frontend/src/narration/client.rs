@@ -2,74 +2,83 @@
 
 use protocol::trace::TraceKind;
 
-use crate::wording::{span, the};
+use crate::wording::{named, span};
 
 /// As a sentence.
 pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::RequestSent { to, summary, .. } => {
-            format!("{name} asks {}: {summary}.", the(to))
+            format!("Client {name} sends a request to {}: {summary}.", named(to))
         }
         TraceKind::RequestDropped { to } => {
-            format!("{name}'s request to {} was lost on its way.", the(to))
+            format!("Client {name}'s request to {} is dropped.", named(to))
         }
         TraceKind::RequestDelayed { to, delay_ms } => {
-            format!("{name}'s request to {} is held up for {}.", the(to), span(*delay_ms))
+            format!("Client {name}'s request to {} is delayed by {}.", named(to), span(*delay_ms))
         }
         TraceKind::RequestDuplicated { to } => {
-            format!("The network sends {name}'s request to {} once more.", the(to))
+            format!("The network duplicates client {name}'s request to {}.", named(to))
         }
         TraceKind::ReplyReceived { from, summary, .. } => {
-            format!("{name} hears from {}: {summary}.", the(from))
+            format!("Client {name} gets a response from {}: {summary}.", named(from))
         }
         TraceKind::ReplyDropped { from } => {
-            format!("The reply of {} to {name} was lost: {name} does not know.", the(from))
+            format!(
+                "The response from {} is dropped, so client {name} does not know the outcome.",
+                named(from)
+            )
         }
         TraceKind::ReplyFailed { from, reason } => {
-            format!("{name} gets no answer from {}: {}.", the(from), reason_words(reason))
+            format!(
+                "Client {name} gets no response from {}, which {}.",
+                named(from),
+                reason_words(reason)
+            )
         }
-        TraceKind::ClientPaused => format!("{name} stops, in the middle of what it was doing."),
+        TraceKind::ClientPaused => format!("Client {name} pauses in the middle of its work."),
         TraceKind::ClientResumed { paused_ms } => {
-            format!("{name} goes on after {}, as if no time had passed.", span(*paused_ms))
+            format!(
+                "Client {name} resumes after {}, unaware that time has passed.",
+                span(*paused_ms)
+            )
         }
         TraceKind::BeliefGained { lease, token, .. } => {
-            format!("{name} now believes that it holds {} under token {token}.", the(lease))
+            format!("Client {name} now believes it holds {} with token {token}.", named(lease))
         }
         TraceKind::BeliefLost { lease, token, reason } => {
             let why = match reason.as_str() {
-                "released" => "it gave it back",
-                "lost" => "it was told that it had lost it",
+                "released" => "it released the lease",
+                "lost" => "it learned that the lease was lost",
                 "deadline" => "its own deadline has passed",
                 other => other,
             };
             format!(
-                "{name} no longer believes that it holds {} (token {token}): {why}.",
-                the(lease)
+                "Client {name} no longer believes it holds {} (token {token}): {why}.",
+                named(lease)
             )
         }
         TraceKind::MajorityGained { value, n_locked, n_servers, .. } => format!(
-            "{name} now believes that it holds the lock: {n_locked} of {n_servers} servers gave \
-             theirs to {value}."
+            "Client {name} now believes it holds the lock: {n_locked} of {n_servers} \
+             servers granted it to `{value}`."
         ),
         TraceKind::MajorityMissed { n_locked, n_servers, .. } => {
-            format!("{name} has {n_locked} of {n_servers} locks, which is no majority.")
+            format!("Client {name} has {n_locked} of {n_servers} locks, short of a majority.")
         }
         TraceKind::ClientRefrained { summary } => {
-            format!("{name} does not act, by its own deadline: {summary}.")
+            format!("Client {name} skips a request because its own deadline has passed: {summary}.")
         }
-        TraceKind::Noted { text, .. } => format!("{name}: {text}."),
+        TraceKind::Noted { text, .. } => format!("Client {name}: {text}."),
         _ => return None,
     };
     Some(text)
 }
 
-/// Why no answer came.
-pub(super) fn reason_words(reason: &str) -> &str {
+/// Why an object did not respond, as a predicate: `is down`.
+pub(super) fn reason_words(reason: &str) -> String {
     match reason {
-        "down" => "it is down",
-        "unreachable" => "it cannot be reached",
-        "crashed" => "it crashed while at work on the request",
-        other => other,
+        "down" | "unreachable" => format!("is {reason}"),
+        "crashed" => "crashed while handling the request".to_owned(),
+        other => format!("could not be called ({other})"),
     }
 }
 
@@ -77,13 +86,13 @@ pub(super) fn reason_words(reason: &str) -> &str {
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::RequestSent { operation, .. } => operation.replace('-', " "),
-        TraceKind::RequestDelayed { delay_ms, .. } => format!("held up {}", span(*delay_ms)),
+        TraceKind::RequestDelayed { delay_ms, .. } => format!("delayed {}", span(*delay_ms)),
         TraceKind::RequestDropped { .. } => "request lost".to_owned(),
-        TraceKind::RequestDuplicated { .. } => "sent twice".to_owned(),
+        TraceKind::RequestDuplicated { .. } => "duplicated".to_owned(),
         TraceKind::ReplyDropped { .. } => "reply lost".to_owned(),
-        TraceKind::ReplyFailed { reason, .. } => format!("no answer: {reason}"),
-        TraceKind::ClientResumed { .. } => "wakes".to_owned(),
-        TraceKind::ClientRefrained { .. } => "refrains".to_owned(),
+        TraceKind::ReplyFailed { reason, .. } => format!("no reply: {reason}"),
+        TraceKind::ClientResumed { .. } => "resumes".to_owned(),
+        TraceKind::ClientRefrained { .. } => "skips request".to_owned(),
         TraceKind::MajorityGained { n_locked, n_servers, .. } => {
             format!("{n_locked} of {n_servers} locks")
         }

@@ -17,45 +17,50 @@ pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
             let after = if *stays_down { " and stays down" } else { "" };
             let when = crash_words(*at);
             let lost = match storage {
-                Some(Storage::Lost) => "All that it had stored is gone, too",
-                None => "Its memory is gone, its tables are not",
+                Some(Storage::Lost) => "Its memory and storage are both lost",
+                None => "Its memory is lost, but its storage survives",
             };
-            format!("{here} crashed{when}{after}. {lost}.")
+            format!("{here} crashes{when}{after}. {lost}.")
         }
         TraceKind::LossNoticed { operation, lease, .. } => {
             let operation = operation.replace('_', " ");
             match lease {
                 Some(lease) => format!(
-                    "{here} has lost what it had stored, and with it which grants of {lease} have been \
-                     here: it refuses the {operation}."
+                    "{here} rejects the {operation}: it lost its storage, including the \
+                     high-water mark for lease `{lease}`."
                 ),
                 None => format!(
-                    "{here} has lost what it had stored, and cannot answer this any more: {operation}."
+                    "{here} lost its storage and can no longer handle this request: \
+                     {operation}."
                 ),
             }
         }
         TraceKind::Restarted { incarnation } => {
-            format!("{here} runs again from what is stored (start {incarnation}).")
+            format!("{here} restarts from storage (incarnation {incarnation}).")
         }
         TraceKind::RulesChanged { rules, changed } => {
             match &*new_rules(rules, changed.as_deref()) {
-                "" => format!("The rules of {place} stay as they are."),
-                news => format!("The rules of {place} are now: {news}."),
+                "" => format!("The rules for {place} are unchanged."),
+                news => format!("The rules for {place} change: `{news}`."),
             }
         }
-        TraceKind::ClockSet { offset_ms: 0 } => format!("{here}'s clock is right again."),
+        TraceKind::ClockSet { offset_ms: 0 } => format!("The clock of {place} is reset."),
         TraceKind::ClockSet { offset_ms } => {
             let way = if *offset_ms > 0 { "ahead" } else { "behind" };
-            format!("{here}'s clock now runs {} {way}.", span(offset_ms.unsigned_abs()))
+            format!("The clock of {place} is now {} {way}.", span(offset_ms.unsigned_abs()))
         }
         TraceKind::FaultsSet { faults, .. } if faults.is_empty() => {
-            format!("{here} has no faults any more.")
+            format!("All faults on {place} are cleared.")
         }
-        TraceKind::FaultsSet { faults, .. } => format!("{here} has faults: {}.", faults.join("; ")),
-        TraceKind::AlarmSuppressed => format!("{here}'s alarm will pass unheard."),
-        TraceKind::AlarmResumed => format!("{here}'s alarm is switched on again."),
-        TraceKind::AlarmFired { forced: true } => format!("{here}'s alarm was rung by hand."),
-        TraceKind::AlarmFired { forced: false } => format!("{here}'s alarm rang."),
+        TraceKind::FaultsSet { faults, .. } => {
+            format!("Faults injected on {place}: {}.", faults.join("; "))
+        }
+        TraceKind::AlarmSuppressed => format!("The alarm of {place} is suspended."),
+        TraceKind::AlarmResumed => format!("The alarm of {place} is resumed."),
+        TraceKind::AlarmFired { forced: true } => {
+            format!("The alarm of {place} is fired manually.")
+        }
+        TraceKind::AlarmFired { forced: false } => format!("The alarm of {place} fires."),
         _ => return None,
     };
     Some(text)
@@ -72,15 +77,15 @@ pub(crate) fn new_rules(rules: &[(String, RuleValue)], changed: Option<&[String]
 fn crash_words(at: CrashPoint) -> &'static str {
     match at {
         CrashPoint::Now => "",
-        CrashPoint::BeforePersist => " before storing anything",
-        CrashPoint::AfterPersist => " after storing, before telling anybody",
-        CrashPoint::AfterSend => " after answering",
-        CrashPoint::AfterPreparing => " after storing that it prepares",
+        CrashPoint::BeforePersist => " before persisting anything",
+        CrashPoint::AfterPersist => " between persisting and sending",
+        CrashPoint::AfterSend => " after responding",
+        CrashPoint::AfterPreparing => " after logging PREPARING",
         CrashPoint::AfterNthVote => " after a vote",
-        CrashPoint::BeforeDecision => " before storing its decision",
-        CrashPoint::AfterDecision => " after storing its decision, before telling anybody",
-        CrashPoint::AfterNthAck => " after an acknowledgement",
-        CrashPoint::BeforeDone => " before storing that it is done",
+        CrashPoint::BeforeDecision => " before logging its decision",
+        CrashPoint::AfterDecision => " between logging and sending its decision",
+        CrashPoint::AfterNthAck => " after an ACK",
+        CrashPoint::BeforeDone => " before logging DONE",
     }
 }
 
@@ -94,8 +99,8 @@ pub(super) fn caption(kind: &TraceKind) -> Option<String> {
         TraceKind::RulesChanged { .. } => "rules",
         TraceKind::ClockSet { .. } => "clock",
         TraceKind::FaultsSet { .. } => "faults",
-        TraceKind::AlarmSuppressed => "alarm held",
-        TraceKind::AlarmResumed => "alarm on",
+        TraceKind::AlarmSuppressed => "alarm suspended",
+        TraceKind::AlarmResumed => "alarm resumed",
         _ => return None,
     };
     Some(text.to_owned())

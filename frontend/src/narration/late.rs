@@ -4,7 +4,6 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::playback::Playback;
-use crate::wording::the;
 
 /// Why nothing stopped a write that came after its lease had ended, if this event is one.
 pub(crate) fn late(log: &Playback, index: usize) -> Option<String> {
@@ -15,7 +14,7 @@ pub(crate) fn late(log: &Playback, index: usize) -> Option<String> {
         let NodeId::Object(ObjectKind::Lease, name) = &event.node else { return false };
         name.as_str() == lease.as_str()
     };
-    let store = the(&write.node);
+
     for event in earlier().filter(of_lease) {
         match &event.kind {
             TraceKind::LeaseGranted { holder, token: newest, .. } if newest > token => {
@@ -29,8 +28,8 @@ pub(crate) fn late(log: &Playback, index: usize) -> Option<String> {
                 // said where it breaks something.
                 return (!earlier().any(heard)).then(|| {
                     format!(
-                        "The lease is {holder}'s by now, under token {newest}, and {store} has not heard \
-                         of that."
+                        "Client {holder} took over with token {newest}, but the resource has not \
+                         seen that token yet."
                     )
                 });
             }
@@ -40,7 +39,7 @@ pub(crate) fn late(log: &Playback, index: usize) -> Option<String> {
             {
                 let ends_at_ms = event.at_ms + expires_at_ms.saturating_sub(*clock_ms);
                 return (ends_at_ms < write.at_ms).then(|| {
-                    "The lease had run out by then: a fence compares tokens, and looks at no clock."
+                    "The lease had already expired, but a fence compares tokens, not clocks."
                         .to_owned()
                 });
             }
@@ -72,11 +71,11 @@ mod tests {
     fn a_write_that_comes_late_says_why_it_was_let_in() {
         assert_eq!(last_write("  A write ledger balance=1\n"), None);
         let run_out = last_write("  wait until orders expires\n  A write ledger balance=1\n");
-        assert!(run_out.expect("a sentence").contains("looks at no clock"));
+        assert!(run_out.expect("a sentence").contains("compares tokens, not clocks"));
         let taken =
             "  pause A\n  wait until orders expires\n  B acquire orders ttl=1min\n  resume A\n";
         let unheard = last_write(&format!("{taken}  A write ledger balance=1\n"));
-        let says = "The lease is B's by now, under token 2, and the ledger has not heard of that.";
+        let says = "Client B took over with token 2, but the resource has not seen that token yet.";
         assert_eq!(unheard.as_deref(), Some(says));
         let heard =
             "  B write ledger balance=1\n  rules ledger guard=none\n  A write ledger balance=1\n";

@@ -3,7 +3,7 @@
 use protocol::trace::{DeliveryMode, TraceKind};
 
 use super::client::reason_words;
-use crate::wording::{capital, span, the};
+use crate::wording::{capital, message_name, named, span};
 
 /// As a sentence; `place` is the object in the middle of one.
 pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
@@ -12,36 +12,40 @@ pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
         TraceKind::MessageSent { to, summary, .. } => {
             let end = if summary.ends_with('?') { "" } else { "." };
             // It leaves once this is stored, and a crash can come in between.
-            format!("{here} writes to {}: {summary}{end}", the(to))
+            format!("{here} queues a message to {}: {summary}{end}", named(to))
         }
         TraceKind::MessageHeld { to, .. } => {
-            format!("The message to {} waits to be delivered.", the(to))
+            format!("The message to {} is held for manual delivery.", named(to))
         }
         TraceKind::MessageDelayed { to, delay_ms } => {
-            format!("The message to {} takes {}.", the(to), span(*delay_ms))
+            format!("The message to {} is delayed by {}.", named(to), span(*delay_ms))
         }
-        TraceKind::MessageDropped { to, .. } => format!("The message to {} is lost.", the(to)),
+        TraceKind::MessageDropped { to, .. } => format!("The message to {} is dropped.", named(to)),
         TraceKind::MessageDuplicated { to, .. } => {
-            format!("The message to {} is sent twice.", the(to))
+            format!("The message to {} is duplicated.", named(to))
         }
-        TraceKind::MessageReleased { to, .. } => format!("The message to {} may leave.", the(to)),
+        TraceKind::MessageReleased { to, .. } => {
+            format!("The message to {} is released.", named(to))
+        }
         // The call broke off in the middle: what is lost may be the message, or the answer.
         TraceKind::MessageFailed { to, reason } if reason == "crashed" => {
-            let to = the(to);
-            format!("{here} gets no answer from {to}, which crashed. It may have had the message.")
+            let to = named(to);
+            format!(
+                "{here} gets no response from {to}, which crashed. The message may have arrived."
+            )
         }
         TraceKind::MessageFailed { to, reason } => {
             let reason = reason_words(reason);
-            format!("{here} learns that its message did not reach {}: {reason}.", the(to))
+            format!("{here} cannot deliver its message to {}, which {reason}.", named(to))
         }
         TraceKind::MessageDelivered { from, operation } => {
-            format!("{here} gets {}'s {operation}.", the(from))
+            format!("{here} receives the {} message from {}.", message_name(operation), named(from))
         }
         TraceKind::DeliverySet { mode: DeliveryMode::Auto } => {
-            format!("{here}'s messages leave at once.")
+            format!("Messages from {place} are delivered automatically.")
         }
         TraceKind::DeliverySet { mode: DeliveryMode::Manual } => {
-            format!("{here}'s messages wait to be delivered by hand.")
+            format!("Messages from {place} are held for manual delivery.")
         }
         _ => return None,
     };
@@ -51,9 +55,9 @@ pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
 /// In two or three words.
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let text = match kind {
-        TraceKind::MessageDropped { .. } => "lost",
-        TraceKind::MessageDuplicated { .. } => "sent twice",
-        TraceKind::MessageFailed { reason, .. } if reason == "crashed" => "no answer",
+        TraceKind::MessageDropped { .. } => "dropped",
+        TraceKind::MessageDuplicated { .. } => "duplicated",
+        TraceKind::MessageFailed { reason, .. } if reason == "crashed" => "no reply",
         TraceKind::MessageFailed { .. } => "not delivered",
         _ => return None,
     };

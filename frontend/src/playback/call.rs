@@ -125,8 +125,8 @@ fn asked(kind: &TraceKind) -> (&str, String, Asked) {
             ("put", format!("put {lease}"), nothing)
         }
         TraceKind::ElectionDeleted { lease } => ("delete", format!("delete {lease}"), nothing),
-        TraceKind::AccountOpened { balance } => ("open", format!("open with {balance}"), nothing),
+        TraceKind::AccountOpened { balance } => ("open", format!("open with ${balance}"), nothing),
         TraceKind::CallDisturbed { operation, .. } => (operation, operation.clone(), nothing),
-        _ => ("ask", "ask".to_owned(), nothing),
+        _ => ("request", "request".to_owned(), nothing),
     }
 }

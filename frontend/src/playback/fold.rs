@@ -84,7 +84,7 @@ impl Scene {
                 client.activity = Activity::Idle;
                 if from.object_kind() == Some(ObjectKind::Transaction) {
                     let is_answer = matches!(event.kind, TraceKind::ReplyReceived { .. });
-                    let word = if is_answer { word.replace('_', " ") } else { "no answer".into() };
+                    let word = if is_answer { word.replace('_', " ") } else { "no reply".into() };
                     client.told = Some((from.name().to_owned(), word));
                 }
             }

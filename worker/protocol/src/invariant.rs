@@ -71,58 +71,69 @@ impl Invariant {
     /// The words on the strip.
     pub fn label(self) -> &'static str {
         match self {
-            Self::TokensRise => "tokens rise",
-            Self::OneHolder => "one holder, by the lease's clock",
-            Self::EffectsInTokenOrder => "each key in token order",
-            Self::NoOlderEffect => "no older effect",
-            Self::NoLostUpdate => "no lost update",
-            Self::OneEffectPerWriteId => "one effect per write",
-            Self::OneOperationPerNumber => "effects follow the numbers",
-            Self::OneEffectPerOpId => "one effect per operation",
+            Self::TokensRise => "monotonic tokens",
+            Self::OneHolder => "mutual exclusion",
+            Self::EffectsInTokenOrder => "writes in token order",
+            Self::NoOlderEffect => "no stale writes",
+            Self::NoLostUpdate => "no lost updates",
+            Self::OneEffectPerWriteId => "no duplicate writes",
+            Self::OneOperationPerNumber => "operations in sequence",
+            Self::OneEffectPerOpId => "no duplicate operations",
             Self::OneShardPerKey => "one shard per key",
             Self::Agreement => "agreement",
             Self::Validity => "validity",
             Self::Stability => "stability",
-            Self::NothingLeftPrepared => "nothing held after the end",
-            Self::NobodyStuck => "nobody is stuck",
+            Self::NothingLeftPrepared => "no orphaned reservations",
+            Self::NobodyStuck => "termination",
             Self::NoOverdraft => "no overdraft",
             Self::MoneyConserved => "money conserved",
-            Self::SameOutcomeTold => "same outcome told",
+            Self::SameOutcomeTold => "consistent responses",
         }
     }
 
     /// One sentence.
     pub fn explanation(self) -> &'static str {
         match self {
-            Self::TokensRise => "Each grant carries a higher token than every grant before it.",
-            Self::OneHolder => "By the authority's own clock, at most one client holds the lease.",
-            Self::EffectsInTokenOrder => "Writes to one key land in the order of their tokens.",
+            Self::TokensRise => "Each grant has a higher fencing token than all earlier grants.",
+            Self::OneHolder => {
+                "At most one client holds the lease, by the lease authority's clock."
+            }
+            Self::EffectsInTokenOrder => "Writes to each key are applied in token order.",
             Self::NoOlderEffect => {
-                "Once a newer holder has claimed, read or written, nothing of an older grant lands."
+                "Once a newer holder has claimed, read or written, no write with an older \
+                 token is applied."
             }
-            Self::NoLostUpdate => "Nobody who has read a key overwrites a value it has not seen.",
-            Self::OneEffectPerWriteId => "A write that is sent twice under one id has one effect.",
+            Self::NoLostUpdate => {
+                "A client that has read a key never overwrites a value it has not seen."
+            }
+            Self::OneEffectPerWriteId => {
+                "Writes with the same idempotency key are applied only once."
+            }
             Self::OneOperationPerNumber => {
-                "Every number belongs to one operation, and effects follow the numbers without a gap."
+                "Each operation has its own sequence number and is applied in that order, \
+                 without gaps."
             }
-            Self::OneEffectPerOpId => {
-                "An operation that is sent twice under one id has one effect."
-            }
+            Self::OneEffectPerOpId => "Operations with the same ID are applied only once.",
             Self::OneShardPerKey => "No two shards serve the same key at the same time.",
-            Self::Agreement => "A transaction is done by all of its accounts or by none.",
-            Self::Validity => "A transaction commits only if every account holds its leg for it.",
-            Self::Stability => "What was decided once is never decided otherwise.",
+            Self::Agreement => "Either all participants commit a transaction or none do.",
+            Self::Validity => {
+                "A transaction commits only if every participant has prepared its part."
+            }
+            Self::Stability => "A decision never changes once it is made.",
             Self::NothingLeftPrepared => {
-                "When a transaction is over, no account holds anything for it."
+                "After a transaction ends, no participant still has a reservation for it."
             }
             Self::NobodyStuck => {
-                "A coordinator that crashes in the middle has set an alarm, and goes on by itself."
+                "Every in-doubt participant eventually learns the outcome. A coordinator \
+                 violates this if it crashes mid-transaction with no alarm to start \
+                 recovery."
             }
-            Self::NoOverdraft => "No account falls below zero.",
+            Self::NoOverdraft => "No balance falls below $0.",
             Self::MoneyConserved => {
-                "Once all legs of a transaction have ended, what was taken is what was given."
+                "Once every participant has finished a transaction, its debits equal its \
+                 credits."
             }
-            Self::SameOutcomeTold => "All callers of a transaction are told the same outcome.",
+            Self::SameOutcomeTold => "Every client gets the same outcome for a transaction.",
         }
     }
 
@@ -301,7 +312,8 @@ impl Checkers {
         };
         if token.get() <= before.token {
             let sentence = format!(
-                "{holder} was granted token {token}, but {} had been granted before.",
+                "Client {holder} was granted token {token}, but token {} had already been \
+                 issued.",
                 before.token
             );
             self.broken(Invariant::TokensRise, event, sentence);
@@ -315,8 +327,10 @@ impl Checkers {
                 holder.to_string()
             };
             let left_ms = before.expires_at_ms - clock_ms;
-            let sentence =
-                format!("The lease went to {who} while {other} still held it for {left_ms} ms.");
+            let sentence = format!(
+                "The lease was granted to {who} while {other}'s grant still had {left_ms} \
+                     ms left."
+            );
             self.broken(Invariant::OneHolder, event, sentence);
         }
     }
@@ -350,7 +364,8 @@ impl Checkers {
         let begun = self.begun.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
         if token < begun {
             let sentence = format!(
-                "Money was promised under token {token} although token {begun} had already begun."
+                "A transfer was prepared with stale token {token} after token {begun} was \
+                 already in use."
             );
             self.broken(Invariant::NoOlderEffect, event, sentence);
         }
@@ -366,13 +381,14 @@ impl Checkers {
         *last = token.get().max(before);
         if token.get() < before {
             let sentence =
-                format!("A write with token {token} landed after one with token {before}.");
+                format!("A write with token {token} was applied after one with token {before}.");
             self.broken(Invariant::EffectsInTokenOrder, event, sentence);
         }
         let begun = self.begun.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
         if token.get() < begun {
             let sentence = format!(
-                "A write with token {token} landed although token {begun} had already begun."
+                "A write with stale token {token} was applied after token {begun} was \
+                 already in use."
             );
             self.broken(Invariant::NoOlderEffect, event, sentence);
         }
@@ -380,7 +396,7 @@ impl Checkers {
         if let Some(write_id) = write_id
             && !self.ids.insert((event.node.clone(), write_id.clone()))
         {
-            let sentence = format!("Write {write_id} was applied a second time.");
+            let sentence = format!("Write `{write_id}` was applied twice.");
             self.broken(Invariant::OneEffectPerWriteId, event, sentence);
         }
         self.check_lost_update(event, key);
@@ -397,8 +413,8 @@ impl Checkers {
         if n_unseen > 0 {
             let who = sender.name();
             let sentence = match n_unseen {
-                1 => format!("{who} overwrote a write to {key} that it had never seen."),
-                n => format!("{who} overwrote {n} writes to {key} that it had never seen."),
+                1 => format!("Client {who} overwrote an update to `{key}` that it never read."),
+                n => format!("Client {who} overwrote {n} updates to `{key}` that it never read."),
             };
             self.broken(Invariant::NoLostUpdate, event, sentence);
         }
@@ -411,24 +427,27 @@ impl Checkers {
         *last = (*number).max(before);
         if *number != before + 1 {
             let sentence = if *number > before {
-                format!("Operation {number} took effect when operation {} had not.", before + 1)
+                format!("Operation {number} was applied before operation {}.", before + 1)
             } else {
-                format!("Operation {number} took effect after operation {before}.")
+                format!("Operation {number} was applied after operation {before}.")
             };
             self.broken(Invariant::OneOperationPerNumber, event, sentence);
         }
         if let Some(op_id) = op_id
             && !self.ids.insert((event.node.clone(), op_id.clone()))
         {
-            let sentence = format!("Operation {op_id} took effect a second time.");
+            let sentence = format!("Operation `{op_id}` was applied twice.");
             self.broken(Invariant::OneEffectPerOpId, event, sentence);
         }
         let other = self.shard_of_key.insert(key.clone(), event.node.clone());
         if let Some(other) =
             other.filter(|other| *other != event.node && !self.sealed.contains(other))
         {
-            let sentence =
-                format!("{} wrote {key}, which {} still serves.", event.node.name(), other.name());
+            let sentence = format!(
+                "Shard `{}` wrote key `{key}`, which shard `{}` still serves.",
+                event.node.name(),
+                other.name()
+            );
             self.broken(Invariant::OneShardPerKey, event, sentence);
         }
     }

@@ -52,9 +52,9 @@ fn cuts(picture: &Picture, bottom: f64, view: View) -> Vec<AnyView> {
     all.map(|Cut { left, right, ms, n_retries }| {
         let time = span(*ms).replace(".0 s", " s");
         let text = match n_retries {
-            0 => format!("{time} pass"),
-            1 => format!("again in {time}"),
-            n => format!("{n} times more in {time}"),
+            0 => format!("{time} idle"),
+            1 => format!("1 retry in {time}"),
+            n => format!("{n} retries in {time}"),
         };
         let (middle, half) = ((left + right) / 2.0, measure::sans(&text, SMALL) / 2.0);
         let (left, width) = (left + 9.0, right - left - 18.0);

@@ -67,16 +67,18 @@ fn card(scene: &Scene, client: &Client, now_ms: f64, width: f64, note_room: f64)
     let is_elected =
         client.beliefs.iter().any(|one| one.lease.object_kind() == Some(ObjectKind::Apiserver));
     let mut state = match &client.activity {
-        _ if is_wrong && is_elected => longest_that_fits(&["may still work", "may work"]),
-        _ if is_wrong => longest_that_fits(&["believes it holds", "believes"]),
-        _ if is_elected => "leads".to_owned(),
+        _ if is_wrong && is_elected => {
+            longest_that_fits(&["may still act as leader", "stale leader", "stale"])
+        }
+        _ if is_wrong => longest_that_fits(&["thinks it's the holder", "stale holder", "stale"]),
+        _ if is_elected => "leader".to_owned(),
         _ if !beliefs.is_empty() => {
             let names: Vec<_> = client.beliefs.iter().map(|belief| belief.lease.name()).collect();
-            longest_that_fits(&[&format!("holds {}", names.join(", ")), "holds"])
+            longest_that_fits(&[&format!("holds {}", names.join(", ")), "holder"])
         }
         _ if majority.is_some() => longest_that_fits(&["holds the lock", "has lock"]),
         Activity::Waiting { on } => {
-            longest_that_fits(&[&format!("waits for {}", on.name()), "waits"])
+            longest_that_fits(&[&format!("calling {}", on.name()), "waiting"])
         }
         Activity::Paused { .. } => "paused".to_owned(),
         Activity::Idle if scene.leases().next().is_none() => String::new(),
@@ -107,11 +109,11 @@ fn card(scene: &Scene, client: &Client, now_ms: f64, width: f64, note_room: f64)
         _ if client.clock_offset_ms != 0 => Some((clock_off(client.clock_offset_ms), "note fault")),
         (_, Some((at_ms, paused_ms))) if now.saturating_sub(at_ms) < 6000 => {
             let long = format!(
-                "woke {} ago · paused {}",
+                "resumed {} ago after {}",
                 span(now.saturating_sub(at_ms)),
                 span(paused_ms)
             );
-            let short = format!("slept {}", span(paused_ms));
+            let short = format!("{} pause", span(paused_ms));
             let fits = measure::sans(&long, 11.0) <= note_room;
             Some((if fits { long } else { short }, "note bad"))
         }

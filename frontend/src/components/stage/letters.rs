@@ -74,7 +74,7 @@ fn control(
                 let found = scene.messages.iter().find(|one| one.id == letter);
                 found.map(|one| {
                     let (from, to) = (one.from.name(), one.to.name());
-                    format!("{} from {from} to {to}, waits for you", one.request)
+                    format!("{} from {from} to {to}, held for manual delivery", one.request)
                 })
             })
         }

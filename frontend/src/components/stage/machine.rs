@@ -49,7 +49,7 @@ pub(super) fn Machines(context: Context) -> impl IntoView {
             view! {
                 <g class="machine" class:down=is_down aria-hidden="true">
                     <rect x=frame.left() y=frame.top() width=frame.width height=frame.height rx="16" />
-                    <text x=frame.middle.x y=frame.top() + 4.0 text-anchor="middle">"one machine"</text>
+                    <text x=frame.middle.x y=frame.top() + 4.0 text-anchor="middle">"same node"</text>
                 </g>
             }
         };

@@ -116,7 +116,7 @@ fn Menu(
                 class:of-letter=is_letter
                 data-testid="menu"
                 role="group"
-                aria-label="What you can do"
+                aria-label="Actions"
                 tabindex="-1"
                 node_ref=node
                 on:keydown=on_key

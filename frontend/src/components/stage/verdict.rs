@@ -64,16 +64,16 @@ fn words(scene: &Scene, layout: &Layout) -> Option<Words> {
 /// What can happen to any object.
 fn common(event: &TraceKind) -> Option<Verdict> {
     Some(match event {
-        TraceKind::CrashArmed { .. } => Verdict::fault("will crash on the way"),
+        TraceKind::CrashArmed { .. } => Verdict::fault("crash scheduled"),
         TraceKind::Crashed { .. } => Verdict::bad("crashed: memory lost"),
         TraceKind::Restarted { incarnation } => {
-            Verdict::soft(format!("start {incarnation}, from disk"))
+            Verdict::soft(format!("restarted: incarnation {incarnation}"))
         }
         TraceKind::RulesChanged { .. } => Verdict::fault("rules changed"),
-        TraceKind::ClockSet { .. } => Verdict::fault("clock moved"),
-        TraceKind::FaultsSet { faults, .. } if faults.is_empty() => Verdict::soft("no faults"),
-        TraceKind::FaultsSet { .. } => Verdict::fault("faults set"),
-        TraceKind::AlarmFired { .. } => Verdict::soft("alarm"),
+        TraceKind::ClockSet { .. } => Verdict::fault("clock changed"),
+        TraceKind::FaultsSet { faults, .. } if faults.is_empty() => Verdict::soft("faults cleared"),
+        TraceKind::FaultsSet { .. } => Verdict::fault("faults injected"),
+        TraceKind::AlarmFired { .. } => Verdict::soft("alarm fired"),
         _ => return None,
     })
 }

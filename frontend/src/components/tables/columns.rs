@@ -3,37 +3,42 @@
 /// One sentence for a column that does not explain itself.
 pub(super) fn meaning(column: &str) -> Option<&'static str> {
     Some(match column {
-        "acked" => "Whether this account has confirmed the decision.",
-        "attempts" => "How often the coordinator has set to work.",
-        "by_hand" => "What a person decided here.",
-        "claimed" => "The token that claimed last; 0 for none.",
-        "delta" => "What is added to the balance.",
-        "expires_at_ms" => "When the grant ends, by the object's own clock.",
-        "fence" => "The round of the coordinator; an older one is refused.",
-        "high_water_mark" => "The highest token admitted so far.",
-        "inquire_at_ms" => "When it asks what was decided.",
-        "leg" => "The part of a transaction that one account has.",
-        "lost" => "What it had stored was lost, and nobody has told it anew.",
-        "map_epoch" => "The map of keys to shards that is in force here.",
+        "acked" => "Whether this participant has acknowledged the decision.",
+        "attempts" => "The number of attempts the coordinator has made.",
+        "by_hand" => "An operator's heuristic decision.",
+        "claimed" => "The token of the latest claim, or 0 if there is none.",
+        "delta" => "The amount added to the balance.",
+        "expires_at_ms" => "When the lease expires, by this object's clock.",
+        "fence" => "The coordinator's epoch. Older epochs are rejected.",
+        "high_water_mark" => "The highest fencing token accepted so far.",
+        "inquire_at_ms" => "When the participant will next ask for the outcome.",
+        "leg" => "One participant's part of a transaction.",
+        "lost" => "Set if the object lost its storage and has not been reinitialized.",
+        "map_epoch" => "The version of the shard map that this shard uses.",
         "max_seen_ms" => {
-            "The latest time that its clock has shown. A clock that shows less was set back."
+            "The highest clock reading so far. A lower reading means the clock was set back."
         }
-        "missing" => "It could not be reached, or knew nothing of it, when it was told last.",
-        "mixed" => "Whether it ended otherwise than was decided.",
-        "n_inquiries" => "How often it has asked what was decided.",
-        "n_losses" => "How often all that was stored here was lost.",
-        "next_attempt_at_ms" => "When its alarm goes on by itself; empty without an alarm.",
-        "next_seq" => "The number that the holder's next write must have.",
-        "nonce" => "Which process of that name it is.",
-        "number" => "The last number given to an operation.",
-        "over" => "The version that a store outside was to replace, while its answer is not known.",
-        "phase" => "How far the transaction is.",
-        "scope" => "What this fence covers.",
-        "sealed" => "Whether it has stopped, since its keys have moved.",
-        "since_ms" => "Since when, by the object's own clock.",
-        "token" => "The number of the grant.",
-        "version" => "How often the key has been written.",
-        "written_off" => "Why a person does not wait for it any more.",
+        "missing" => {
+            "On the last attempt, the participant was unreachable or did not know the \
+             transaction."
+        }
+        "mixed" => "Whether the participant's outcome differs from the decision.",
+        "n_inquiries" => "How many times the participant has asked for the outcome.",
+        "n_losses" => "How many times this object has lost its storage.",
+        "next_attempt_at_ms" => {
+            "When the alarm will start the next attempt. Empty if no alarm is set."
+        }
+        "next_seq" => "The sequence number required on the holder's next write.",
+        "nonce" => "Distinguishes processes that share a name.",
+        "number" => "The last sequence number assigned to an operation.",
+        "over" => "The version that a pending write to an external store is meant to replace.",
+        "phase" => "The transaction's current phase.",
+        "scope" => "The lease or key that this fence covers.",
+        "sealed" => "Whether the shard has stopped serving because its keys moved.",
+        "since_ms" => "When this state began, by this object's clock.",
+        "token" => "The grant's fencing token.",
+        "version" => "How many times the key has been written.",
+        "written_off" => "The operator's reason for writing off this participant.",
         _ => return None,
     })
 }

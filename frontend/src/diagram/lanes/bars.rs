@@ -65,13 +65,16 @@ pub(super) fn place_bars(
                 // Of a candidate nobody knows whether it works: only for how long it may.
                 let is_elected = lease.object_kind() == Some(ObjectKind::Apiserver);
                 let (holds, believes) = if is_elected {
-                    (format!("leads · {token}"), "may still work".to_owned())
+                    (format!("leads · {token}"), "may still act as leader".to_owned())
                 } else {
-                    (format!("holds {token}"), format!("still believes it holds {token}"))
+                    (
+                        format!("holds token {token}"),
+                        format!("still believes it holds token {token}"),
+                    )
                 };
                 let texts = [holds, token.to_string()];
                 labels.inside(x0, split, y, &texts, Tone::Holds, view);
-                let short = if is_elected { "may work" } else { "believes" };
+                let short = if is_elected { "stale leader" } else { "stale" };
                 let texts = [believes, short.to_owned()];
                 labels.inside(split, x1, y, &texts, Tone::Bad, view);
             }
@@ -82,7 +85,7 @@ pub(super) fn place_bars(
                 let share = format!("{} of {}", belief.n_locked, belief.n_servers);
                 let texts = [format!("has {share} locks"), share];
                 labels.inside(x0, split, y, &texts, Tone::Holds, view);
-                let texts = ["still believes it has the lock".to_owned(), "believes".to_owned()];
+                let texts = ["still believes it has the lock".to_owned(), "stale".to_owned()];
                 labels.inside(split, x1, y, &texts, Tone::Bad, view);
             }
             BarKind::Paused => {
@@ -96,21 +99,21 @@ pub(super) fn place_bars(
             BarKind::InDoubt { delta, .. } => {
                 push(x0, x1, Look::InDoubt);
                 let money = match delta {
-                    ..0 => format!("{} reserved", delta.unsigned_abs()),
-                    _ => format!("+{delta} promised"),
+                    ..0 => format!("${} reserved", delta.unsigned_abs()),
+                    _ => format!("+${delta} pending"),
                 };
                 let texts = [format!("in doubt: {money}"), "in doubt".to_owned()];
                 labels.inside(x0, x1, y, &texts, Tone::Doubt, view);
             }
             BarKind::Preparing => {
                 push(x0, x1, Look::Preparing);
-                let texts = ["not decided".to_owned()];
+                let texts = ["undecided".to_owned()];
                 labels.inside(x0, x1, y, &texts, Tone::Soft, view);
             }
             BarKind::Telling(decision) => {
                 push(x0, x1, Look::Telling(*decision));
                 let tone = if *decision == Decision::Commit { Tone::Good } else { Tone::Bad };
-                let texts = [format!("{decision}, not all know"), decision.to_string()];
+                let texts = [format!("{decision}, awaiting ACKs"), decision.to_string()];
                 labels.inside(x0, x1, y, &texts, tone, view);
             }
         }

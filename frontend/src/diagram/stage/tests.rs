@@ -159,7 +159,7 @@ fn a_letter_goes_from_its_coordinator_to_its_account_and_is_inside_a_sender_that
     let arrives = cursor_of(|kind| matches!(kind, TraceKind::MessageDelivered { .. }));
     let (drawn, coordinator, account) = letters(arrives);
     let prepare = drawn.last().expect("the letter that arrives is in the spotlight");
-    assert_eq!((prepare.text.as_str(), prepare.is_spotlit), ("prepare -30", true));
+    assert_eq!((prepare.text.as_str(), prepare.is_spotlit), ("PREPARE -$30", true));
     assert!(prepare.curve.at(0.0).x > coordinator.expect("asked").right());
     assert!(prepare.curve.at(1.0).x < account.expect("opened").left());
 

@@ -48,7 +48,7 @@ fn face(acceptor: &Object, frame: Frame) -> Face {
     });
     let votes: Vec<_> = votes.collect();
     let nothing = votes.is_empty().then(|| {
-        view! { <text class="foot" x=x y=y + 39.0>"no vote yet"</text> }
+        view! { <text class="foot" x=x y=y + 39.0>"no votes yet"</text> }
     });
     Face { class: "acceptor", badge, inside: view! { {votes} {nothing} }.into_any() }
 }

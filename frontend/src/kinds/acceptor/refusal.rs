@@ -13,7 +13,7 @@ use crate::playback::{Object, Scene};
 /// What came, and what the acceptor knew.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let TraceKind::BallotRefused { ballot, promised, .. } = event else { return None };
-    Some((fact("ballot", ballot), fact("has promised", promised)))
+    Some((fact("ballot", ballot), fact("promised ballot", promised)))
 }
 
 /// What would have happened with the rule off. The votes are not in the event, so it is asked for
@@ -33,15 +33,18 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 /// The rule of an acceptor.
 pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, case) = match rule {
-        "keep_promise" => {
-            ("promises", "After a promise, nothing of a lower ballot is accepted.", "–")
-        }
+        "keep_promise" => (
+            "ballot promises",
+            "After promising a ballot, an acceptor rejects all lower ballots.",
+            "–",
+        ),
         "notice_lost_storage" => (
-            "a lost disk is noticed",
-            "After its storage was lost it votes no more; another acceptor takes its place.",
+            "storage loss detection",
+            "An acceptor that has lost its storage stops voting. Another acceptor must \
+             replace it.",
             "FC-28",
         ),
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper: "C §1", case })
+    Some(Meaning { name, sentence, paper: "2PC paper §1", case })
 }

@@ -10,6 +10,7 @@ use crate::diagram::measure;
 use crate::kinds::card::{Face, PAD, draw_card};
 use crate::kinds::context::Context;
 use crate::playback::{Object, Scene};
+use crate::wording::dollars;
 
 /// Draws it, anew whenever it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
@@ -69,19 +70,22 @@ fn draw_money(
     let [free, held, to_come] = shares(available, reserved, expected).map(|share| share * width);
     let promised = match (reserved, expected) {
         (0, 0) => String::new(),
-        (0, _) => format!("+{expected} promised"),
-        (_, 0) => format!("{reserved} reserved"),
-        _ => format!("{reserved} held · +{expected}"),
+        (0, _) => format!("+${expected} pending"),
+        (_, 0) => format!("${reserved} reserved"),
+        _ => format!("-${reserved} · +${expected}"),
     };
-    let words =
-        if reserves { format!("{available} available") } else { format!("balance {available}") };
+    let words = if reserves {
+        format!("{} available", dollars(available))
+    } else {
+        format!("balance {}", dollars(available))
+    };
     let is_tight = measure::mono(&words, NUMBERS) + measure::mono(&promised, NUMBERS) + 8.0 > width;
-    let words = if is_tight && !promised.is_empty() { available.to_string() } else { words };
+    let words = if is_tight && !promised.is_empty() { dollars(available) } else { words };
     let y = top + 32.0;
-    let round = round.map_or(String::new(), |round| format!("round {round}"));
+    let round = round.map_or(String::new(), |round| format!("epoch {round}"));
     let foot_room = width - if round.is_empty() { 0.0 } else { measure::sans(&round, 11.0) + 8.0 };
     let foot = match account.unsent.first() {
-        Some(_) => "its answer has not left yet".to_owned(),
+        Some(_) => "reply not sent".to_owned(),
         None => waits(record, account.condition.is_cut_off(), foot_room),
     };
     view! {
@@ -106,14 +110,14 @@ fn shares(available: i64, reserved: i64, expected: i64) -> [f64; 3] {
     if all > 0.0 { parts.map(|part| part / all) } else { [0.0; 3] }
 }
 
-/// `cut off · waits for rent · asked twice`: for whom an account in doubt waits.
+/// `blocked on rent · asked twice`, or the longest shorter label that fits.
 fn waits(record: &AccountRecord, is_cut_off: bool, room: f64) -> String {
     let names: Vec<_> = record.in_doubt().map(|(txn, _)| txn.as_str()).collect();
     if names.is_empty() {
-        return if is_cut_off { "cut off".to_owned() } else { String::new() };
+        return if is_cut_off { "partitioned".to_owned() } else { String::new() };
     }
-    let cut = if is_cut_off { "cut off · " } else { "" };
-    let words = format!("{cut}waits for {}", names.join(" and "));
+    let cut = if is_cut_off { "partitioned · " } else { "" };
+    let words = format!("{cut}blocked on {}", names.join(", "));
     let n_asked = record.in_doubt().map(|(_, hold)| hold.n_inquiries).max().unwrap_or(0);
     let asked = match n_asked {
         0 => String::new(),
@@ -122,7 +126,8 @@ fn waits(record: &AccountRecord, is_cut_off: bool, room: f64) -> String {
         n => format!(" · asked {n} times"),
     };
     let whole = format!("{words}{asked}");
-    if measure::sans(&whole, 11.0) <= room { whole } else { measure::fit(&words, 11.0, room) }
+    let fitting = [whole, words].into_iter().find(|text| measure::sans(text, 11.0) <= room);
+    fitting.unwrap_or_else(|| if is_cut_off { "partitioned" } else { "blocked" }.to_owned())
 }
 
 #[cfg(test)]

@@ -12,13 +12,14 @@ use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 pub(crate) use crate::kinds::two_phase::meaning;
 use crate::playback::{Object, Scene};
+use crate::wording::{dollars, signed_dollars};
 
 /// What came, and what the account knew.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let older = |transaction: &Name| {
         let hold = object.record_of::<Account>().and_then(|record| record.holds.get(transaction));
         let seen = hold.map_or(0, |hold| hold.fence);
-        (fact("letter", "of an older round"), fact("has seen round", seen))
+        (fact("message epoch", "stale"), fact("current epoch", seen))
     };
     Some(match event {
         TraceKind::PrepareRefused { transaction, reason, .. } if reason == "stale_coordinator" => {
@@ -28,17 +29,17 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         TraceKind::PrepareRefused { under: Some(grant), reason, .. } if reason == "fenced" => {
             let record = object.record_of::<Account>();
             let mark = record.and_then(|record| record.marks.get(&grant.lease).copied());
-            (fact("token", grant.token), fact("has seen token", mark.unwrap_or(0)))
+            (fact("token", grant.token), fact("high-water mark", mark.unwrap_or(0)))
         }
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
             let known = match reason.as_str() {
-                "insufficient_funds" => fact("available", available),
-                other => fact("known", other.replace('_', " ")),
+                "insufficient_funds" => fact("available", dollars(*available)),
+                other => fact("state", other.replace('_', " ")),
             };
-            (fact("part", format!("{delta:+} for {transaction}")), known)
+            (fact("PREPARE", format!("{} for {transaction}", signed_dollars(*delta))), known)
         }
         TraceKind::DecisionRefused { transaction, decision, answer } => {
-            (fact("told", format!("{decision} {transaction}")), fact("known", answer.as_str()))
+            (fact("decision", format!("{decision} {transaction}")), fact("state", answer.as_str()))
         }
         _ => return None,
     })
@@ -77,8 +78,9 @@ fn overdraft(name: &str, delta: i64, record: &AccountRecord) -> Option<String> {
     let rest = available.checked_add(delta)?;
     (rest < 0).then(|| {
         format!(
-            "{name} would vote yes: {balance} are in it, of which {} are promised already. Once \
-             everything promised is carried out, it is overdrawn by {}.",
+            "Participant `{name}` would vote yes, although ${} of its ${balance} is already \
+             reserved. If every prepared transaction commits, the account is overdrawn by \
+             ${}.",
             balance - available,
             -rest
         )

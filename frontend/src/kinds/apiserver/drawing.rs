@@ -36,7 +36,7 @@ fn face(server: &Object, frame: Frame) -> Face {
         .map(|(nth, lease)| {
             let y = y + 44.0 + ROW * nth as f64;
             let holder =
-                lease.holder().map_or("nobody leads".to_owned(), |who| format!("{who} leads"));
+                lease.holder().map_or("no leader".to_owned(), |who| format!("{who} leads"));
             let more = if nth + 1 == n_fit && n_more > 0 {
                 format!(" · +{n_more}")
             } else {

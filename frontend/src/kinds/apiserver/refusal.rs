@@ -12,10 +12,7 @@ use crate::playback::{Object, Scene};
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let TraceKind::ElectionRefused { presented, current, leader, .. } = event else { return None };
     let leader = leader.as_ref().map_or(String::new(), |leader| format!(", {leader} leads"));
-    Some((
-        fact("made from version", presented),
-        fact("is at version", format!("{current}{leader}")),
-    ))
+    Some((fact("request version", presented), fact("stored version", format!("{current}{leader}"))))
 }
 
 /// What would have happened with a rule off.
@@ -46,14 +43,13 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence) = match rule {
         "check_version" => (
-            "update from the latest version",
-            "An update takes effect only if it was made from the version that is stored.",
+            "optimistic concurrency",
+            "An update succeeds only if it is based on the stored version.",
         ),
-        "one_of_each_name" => (
-            "one of each name",
-            "Whoever makes a lease that is there gets none. No switch turns this off.",
-        ),
+        "one_of_each_name" => {
+            ("unique names", "Creating a Lease that already exists fails. This rule is always on.")
+        }
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper: "L §2", case: "FC-03" })
+    Some(Meaning { name, sentence, paper: "Leader paper §2", case: "FC-03" })
 }

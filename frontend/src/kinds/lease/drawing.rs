@@ -84,7 +84,7 @@ fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
             marked("token", lease.token),
         ),
         None if lease.delayed_until_ms.is_some_and(|until_ms| now < until_ms) => {
-            ("lock delay".to_owned(), "", "nobody".to_owned(), marked("last:", lease.token))
+            ("lock delay".to_owned(), "", "on hold".to_owned(), marked("last:", lease.token))
         }
         // The row still names somebody. Whether that counts is what one is asked about.
         None if let Some(holder) = &lease.holder => {
@@ -112,28 +112,30 @@ pub(crate) fn notes(object: &Object, lease: &Lease) -> Vec<(String, bool)> {
     let mut notes = Vec::new();
     if !lease.waiters.is_empty() {
         let names: Vec<_> = lease.waiters.iter().map(ToString::to_string).collect();
-        notes.push((format!("waiting: {}", names.join(", ")), false));
+        notes.push((format!("queue: {}", names.join(", ")), false));
     }
     if condition.clock_offset_ms != 0 {
         notes.push((clock_off(condition.clock_offset_ms), true));
     }
     if condition.alarm_suppressed {
-        notes.push(("alarm held".to_owned(), true));
+        notes.push(("alarm suspended".to_owned(), true));
     }
     let mut faults = condition.faults.iter();
     if let Some(fault) = faults.find(|fault| fault.action == FaultAction::Unreachable) {
         // The others can reach it.
         let from = fault.from.as_ref();
-        notes
-            .push((from.map_or("cut off".to_owned(), |from| format!("cut off from {from}")), true));
+        notes.push((
+            from.map_or("partitioned".to_owned(), |from| format!("partitioned from {from}")),
+            true,
+        ));
     } else if !condition.faults.is_empty() {
-        notes.push(("has faults".to_owned(), true));
+        notes.push(("faults injected".to_owned(), true));
     }
     if condition.will_crash {
         notes.push(("will crash".to_owned(), true));
     }
     if condition.crashed.is_some() && !condition.is_down() {
-        notes.push(("crashed · starts at the next call".to_owned(), true));
+        notes.push(("crashed · restarts on next call".to_owned(), true));
     }
     notes
 }

@@ -23,14 +23,14 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         ),
         TraceKind::RenewalRefused { presented, current }
         | TraceKind::ReleaseRefused { presented, current } => {
-            (fact("token", presented), fact("last grant", current))
+            (fact("token", presented), fact("latest token", current))
         }
         TraceKind::RequestExpired { not_after_ms, clock_ms, .. } => (
-            fact("not after", format!("{} ago", span(clock_ms.saturating_sub(*not_after_ms)))),
-            fact("by the clock of", object.node.name()),
+            fact("deadline", format!("{} ago", span(clock_ms.saturating_sub(*not_after_ms)))),
+            fact("clock", object.node.name()),
         ),
         TraceKind::RequestConflicted { request_id } => {
-            (fact("request", request_id), fact("known", "other contents"))
+            (fact("request", request_id), fact("first used with", "different fields"))
         }
         _ => return None,
     })
@@ -78,12 +78,13 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
             TraceKind::LeaseGranted { holder, token, by: GrantedBy::Renewal, .. },
             State::Lease(lease),
         ) => Some(format!(
-            "{holder} would be given the fresh token {token} for work that began before token {}: no fence could tell it from new work.",
+            "Client {holder} would get new token {token} for work that began before token \
+             {}. No fence could tell that work is stale.",
             lease.token
         )),
-        (TraceKind::LeaseGranted { holder, .. }, State::Lease(_)) => {
-            Some(format!("{holder} would be granted the lease, whether it still wants it or not."))
-        }
+        (TraceKind::LeaseGranted { holder, .. }, State::Lease(_)) => Some(format!(
+            "Client {holder} would be granted the lease, even if it has stopped waiting."
+        )),
         _ => None,
     }
 }
@@ -92,69 +93,78 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
 pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match rule {
         "renew_proves_grant" => (
-            "renewal proves the grant",
-            "Renewing needs the token of the current grant.",
-            "L §6B",
+            "renewal requires the token",
+            "A renewal must present the current grant's token.",
+            "Leader paper §6B",
             "B1",
         ),
         "holder_has_nonce" => (
             "holder and nonce",
-            "A name is not an identity: the same name does not get in again.",
-            "L §6B",
+            "A nonce identifies the holder, so a second process with the same name cannot \
+             acquire its lease.",
+            "Leader paper §6B",
             "B2",
         ),
-        "remember_requests" => {
-            ("request ids", "A request that comes again gets its first reply.", "L §6B", "B4")
-        }
-        "check_not_after" => {
-            ("not after", "A request is not granted after the time that it names.", "L §6B", "B4")
-        }
+        "remember_requests" => (
+            "idempotent requests",
+            "A retry with the same request ID gets the original response.",
+            "Leader paper §6B",
+            "B4",
+        ),
+        "check_not_after" => (
+            "deadline",
+            "A request that arrives after its deadline is rejected.",
+            "Leader paper §6B",
+            "B4",
+        ),
         "notice_lost_storage" => (
-            "no number twice",
-            "After its storage was lost it grants on above every token that it can have granted.",
-            "L §5",
+            "no token reuse",
+            "After losing its storage, the lease authority resumes above any token it could \
+             have issued.",
+            "Leader paper §5",
             "FC-27",
         ),
         "check_waiter_deadline" => (
-            "waiting has an end",
-            "Nobody is granted the lease who has stopped waiting for it.",
-            "L §6B",
+            "wait timeout",
+            "A client whose wait has timed out is never granted the lease.",
+            "Leader paper §6B",
             "B10",
         ),
         "fifo_queue" => (
-            "queue",
-            "Candidates are served in the order in which they came, while they still wait.",
-            "L §6B",
+            "FIFO queue",
+            "Clients that are still waiting get the lease in arrival order.",
+            "Leader paper §6B",
             "B10",
         ),
         "keep_token" => (
-            "kept token",
-            "The number of the last grant stays when the lease is over, so the next one is higher.",
-            "L §2, §6B",
+            "persistent token counter",
+            "The last token is kept after the lease ends, so the next token is higher.",
+            "Leader paper §2, §6B",
             "B3",
         ),
         "monotonic_clock" => (
             "monotonic clock",
-            "A clock that is set back leaves the lease the time that it had left.",
-            "L §6B",
+            "Setting the clock back does not change the lease's remaining time.",
+            "Leader paper §6B",
             "B7",
         ),
         "keep_lock_delay" => (
             "lock delay",
-            "After a grant that lapsed nobody is granted for as long as its holder asked.",
-            "L §2, §6B",
+            "After a lease expires, no client can acquire it during the delay that its \
+             holder requested.",
+            "Leader paper §2, §6B",
             "E5",
         ),
         "one_holder" => (
-            "one holder",
-            "While a grant lasts, nobody else gets one. No switch turns this off.",
-            "L §2, §6B",
+            "mutual exclusion",
+            "No other client can acquire a lease while it is held. This rule is always on.",
+            "Leader paper §2, §6B",
             "–",
         ),
         "release_proves_grant" => (
-            "release proves the grant",
-            "Only the current grant can be given back. No switch turns this off.",
-            "L §6B",
+            "release requires the token",
+            "Only the current grant can be released. This rule is always on.",
+            "Leader paper §6B",
             "B3",
         ),
         _ => return None,

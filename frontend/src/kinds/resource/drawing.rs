@@ -136,8 +136,8 @@ fn foot(resource: &Resource) -> String {
             "no token in the file".to_owned()
         }
         // After a lost disk tokens are long.
-        (_, Some(stored)) if stored.token >= 1_000_000 => format!("written under {}", stored.token),
-        (_, Some(stored)) => format!("written under token {}", stored.token),
+        (_, Some(stored)) if stored.token >= 1_000_000 => format!("token {}", stored.token),
+        (_, Some(stored)) => format!("written with token {}", stored.token),
         (None, None) => String::new(),
     }
 }

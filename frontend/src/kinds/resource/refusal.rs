@@ -13,11 +13,11 @@ use crate::playback::{Object, Scene, State};
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     Some(match event {
         TraceKind::WriteRefused { lease, presented, outcome, .. } if outcome == "not_claimed" => {
-            (fact("token", presented), fact("claimed", claimed(object, lease)))
+            (fact("token", presented), fact("claimed by", claimed(object, lease)))
         }
         TraceKind::WriteRefused { outcome, key, kept, .. } if outcome == "changed" => {
-            let now = kept.map_or("nothing".to_owned(), |kept| kept.to_string());
-            (fact("worked out from", "an older version"), fact(key.as_str(), now))
+            let now = kept.map_or("no value".to_owned(), |kept| kept.to_string());
+            (fact("based on", "an older version"), fact(key.as_str(), now))
         }
         TraceKind::WriteRefused { presented, high_water_mark, .. }
         | TraceKind::ClaimRefused { presented, high_water_mark, .. }
@@ -25,7 +25,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
             (fact("token", presented), fact("high-water mark", high_water_mark))
         }
         TraceKind::WriteConflicted { write_id, .. } => {
-            (fact("write", write_id), fact("known", "another value"))
+            (fact("idempotency key", write_id), fact("first used with", "another value"))
         }
         _ => return None,
     })
@@ -77,15 +77,19 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
             let old = resource.values.iter().find(|stored| stored.key == key.as_str());
             Some(match old {
                 Some(old) if old.token > token.get() => format!(
-                    "{key} {} would be overwritten with {value}: the update made under token {} is lost.",
+                    "`{key} = {}` would be overwritten with {value}, losing the update made \
+                     with token {}.",
                     old.value, old.token
                 ),
                 Some(old) if old.value == *value => {
-                    format!("{key} {value} would be stored once more, and nothing would be lost.")
+                    format!("`{key} = {value}` would be stored again, and nothing would be lost.")
                 }
-                Some(old) => format!("{key} {} would be overwritten with {value}.", old.value),
+                Some(old) => format!("`{key} = {}` would be overwritten with {value}.", old.value),
                 None => {
-                    format!("{key} = {value} would be stored, although a newer grant has begun.")
+                    format!(
+                        "`{key} = {value}` would be stored, although a newer holder has taken \
+                         over."
+                    )
                 }
             })
         }
@@ -96,75 +100,89 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
 /// The rules of a fenced resource.
 pub(crate) fn meaning(rule: &str, setting: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match (rule, setting) {
-        ("guard", "strict") => {
-            ("strict guard", "Admit only a token above the mark.", "L §5, §6C", "C9")
+        ("guard", "strict") => (
+            "strict guard",
+            "The resource accepts only tokens above its high-water mark.",
+            "Leader paper §5, §6C",
+            "C9",
+        ),
+        ("guard", "at_least") => (
+            "at-least guard",
+            "The resource accepts tokens at or above its high-water mark.",
+            "Leader paper §5",
+            "C9",
+        ),
+        ("guard", "none") => {
+            ("no guard", "The resource accepts any token.", "Leader paper §3", "C1")
         }
-        ("guard", "at_least") => {
-            ("at-least guard", "Admit a token at the mark or above.", "L §5", "C9")
-        }
-        ("guard", "none") => ("no guard", "Admit everything.", "L §3", "C1"),
         ("guard", _) => (
             "claimed guard",
-            "Admit only the token that last claimed the resource, and no claim below the mark.",
-            "L §5",
+            "The resource accepts only the token that last claimed it, and rejects claims \
+             below its high-water mark.",
+            "Leader paper §5",
             "C1",
         ),
         ("fence_per_lease", _) => (
             "one fence per lease",
-            "The fence covers everything that the lease covers.",
-            "L §5",
+            "One high-water mark covers every key that the lease protects.",
+            "Leader paper §5",
             "C5",
         ),
         ("atomic_write", _) => (
             "atomic write",
-            "Mark and value are stored in one commit. Today's runtime does so by itself, unless the value \
-             goes to a store outside.",
-            "L §6C",
+            "The high-water mark and the value are stored in one commit. The current \
+             runtime does this automatically, unless the value goes to an external store.",
+            "Leader paper §6C",
             "C4",
         ),
-        ("remember_write_ids", _) => {
-            ("write ids", "A write that comes again gets its first result.", "L §6C", "C2")
-        }
+        ("remember_write_ids", _) => (
+            "idempotency keys",
+            "A retried write gets the original result.",
+            "Leader paper §6C",
+            "C2",
+        ),
         ("check_sequence", _) => (
             "sequence check",
-            "Writes of one grant are applied in its order, without gaps.",
-            "L §6C",
+            "Writes under one grant are applied in sequence, without gaps.",
+            "Leader paper §6C",
             "C3",
         ),
         ("fence_reads", _) => (
             "fenced reads",
-            "A read with a token below the mark is refused; one above it closes the fence.",
-            "L §5",
+            "A read with a token below the high-water mark is rejected. A higher token \
+             raises the mark.",
+            "Leader paper §5",
             "C8",
         ),
         ("store", "table") => (
-            "fence in the statement",
-            "The database changes no row that was written under a newer token.",
-            "L §6C",
+            "fence in the SQL statement",
+            "The database does not update a row that was written with a newer token.",
+            "Leader paper §6C",
             "–",
         ),
         ("store", _) => (
-            "same content",
-            "The bucket replaces a file only if its content is the one that was read.",
-            "L §6C",
+            "conditional write",
+            "The bucket replaces a file only if its content still matches what was read.",
+            "Leader paper §6C",
             "–",
         ),
         ("token_in_file", _) => (
             "token in the file",
-            "Each file has the token in it, so that no old content ever comes back.",
-            "L §6C",
+            "Each file includes the token, so earlier content never recurs (the ABA problem).",
+            "Leader paper §6C",
             "–",
         ),
         ("notice_lost_storage", _) => (
-            "a lost fence is noticed",
-            "After its storage was lost it takes a claim only from whoever has acquired the lease since.",
-            "L §5",
+            "storage loss detection",
+            "After losing its storage, the resource accepts a claim only from a client that \
+             has acquired the lease since. This keeps stale holders out.",
+            "Leader paper §5",
             "FC-27",
         ),
         ("check_version", _) => (
             "version check",
-            "A write worked out from a value that has changed since is refused.",
-            "L §6C",
+            "A write is rejected if the value it was computed from has changed.",
+            "Leader paper §6C",
             "E1",
         ),
         _ => return None,

@@ -13,7 +13,7 @@ use crate::wording::span;
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let record = object.record_of::<LockServer>();
     let held = record.and_then(|record| record.held.as_ref());
-    let holder = held.map_or("nobody".to_owned(), |held| held.value.to_string());
+    let holder = held.map_or("no client".to_owned(), |held| held.value.to_string());
     Some(match event {
         TraceKind::LockRefused { value, remaining_ms } => (
             fact("lock", value),
@@ -41,13 +41,14 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence) = match rule {
         "first_come" => (
-            "first come",
-            "Until its time is up, a lock is given to nobody else. No switch turns this off.",
+            "first come, first served",
+            "A held lock is not granted to another client until it expires. This rule is \
+             always on.",
         ),
         "unlock_proves_value" => {
-            ("unlock by value", "Only who knows the value that a lock was taken with can end it.")
+            ("unlock by value", "Releasing a lock requires the value that it was acquired with.")
         }
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper: "L §3", case: "–" })
+    Some(Meaning { name, sentence, paper: "Leader paper §3", case: "–" })
 }

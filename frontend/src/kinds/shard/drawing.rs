@@ -53,10 +53,10 @@ fn picture(shown: Shown, heading: String, frame: Frame) -> impl IntoView {
     };
     // Before the first map there is none to speak of.
     let epoch = match (shard.busy_with, shard.sealed, shard.map_epoch) {
-        (Some(n), ..) => format!("busy with {n} operations"),
-        (None, true, map) => format!("sealed · map {map}"),
-        (None, false, 0) => "one writer".to_owned(),
-        (None, false, map) => format!("one writer · map {map}"),
+        (Some(n), ..) => format!("running {n} operations"),
+        (None, true, map) => format!("sealed · epoch {map}"),
+        (None, false, 0) => "single writer".to_owned(),
+        (None, false, map) => format!("single writer · epoch {map}"),
     };
     view! {
         <g class="shard" class:down=is_down class:sealed=shard.sealed class:busy=shard.busy_with.is_some()>

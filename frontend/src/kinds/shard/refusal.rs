@@ -12,13 +12,13 @@ use crate::playback::{Object, Scene, State};
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     Some(match event {
         TraceKind::OperationRefused { presented_epoch, current_epoch, .. } => {
-            (fact("map", presented_epoch), fact("shard's map", current_epoch))
+            (fact("request epoch", presented_epoch), fact("shard epoch", current_epoch))
         }
         TraceKind::OperationMisplaced { position, expected, .. } => {
-            (fact("position", position), fact("next of this client", expected))
+            (fact("sequence number", position), fact("expected", expected))
         }
         TraceKind::OperationConflicted { op_id } => {
-            (fact("operation", op_id), fact("known", "another operation"))
+            (fact("operation", op_id), fact("first used for", "another operation"))
         }
         _ => return None,
     })
@@ -59,37 +59,42 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match rule {
         "sealed" => (
-            "seal",
-            "A sealed shard has handed its keys over. No switch turns this off.",
-            "L §4, §6A",
+            "sealed shard",
+            "A sealed shard has handed off its keys and rejects operations. This rule is \
+             always on.",
+            "Leader paper §4, §6A",
             "A6",
         ),
         "check_map_epoch" => (
             "map epoch",
-            "Caller and shard must go by the same map of keys to shards.",
-            "L §4, §6A",
+            "The client and the shard must use the same version of the shard map.",
+            "Leader paper §4, §6A",
             "A6",
         ),
-        "remember_op_ids" => {
-            ("operation ids", "An operation that comes again gets its first number.", "L §6A", "A4")
-        }
+        "remember_op_ids" => (
+            "idempotent operations",
+            "A retried operation gets its original sequence number.",
+            "Leader paper §6A",
+            "A4",
+        ),
         "notice_lost_storage" => (
-            "a lost shard is noticed",
-            "After its storage was lost it serves no key until it is opened anew.",
-            "L §4",
+            "storage loss detection",
+            "After losing its storage, a shard serves no keys until it is reopened.",
+            "Leader paper §4",
             "FC-27",
         ),
         "check_sequence" => (
             "sequence check",
-            "Operations of one client are applied in the order in which it sent them.",
-            "L §4, §6A",
+            "Each client's operations are applied in the order they were sent.",
+            "Leader paper §4, §6A",
             "E6",
         ),
         "atomic_apply" => (
             "atomic apply",
-            "Number, log and state are stored in one commit. Today's runtime does so by itself, unless \
-             something outside is awaited in between.",
-            "L §6A",
+            "The sequence number, log and state are stored in one commit. The current \
+             runtime does this automatically, unless the code awaits external I/O in \
+             between.",
+            "Leader paper §6A",
             "A2",
         ),
         _ => return None,

@@ -11,6 +11,7 @@ use crate::diagram::measure;
 use crate::kinds::card::{Face, PAD, draw_card};
 use crate::kinds::context::Context;
 use crate::playback::{Condition, Object, State, Transaction};
+use crate::wording::signed_dollars;
 
 /// Draws it, anew whenever it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
@@ -42,12 +43,12 @@ fn face(transaction: &Object, frame: Frame) -> Face {
 /// The decision as a stamp, which is there exactly when it is on disk.
 fn draw_decision(phase: Phase, frame: Frame) -> impl IntoView + use<> {
     let (words, class) = match phase {
-        Phase::None => ("nothing on disk", "stamp"),
+        Phase::None => ("log empty", "stamp"),
         Phase::Preparing => ("PREPARING · undecided", "stamp open"),
         Phase::Precommit => ("PRECOMMIT · all yes", "stamp open"),
-        Phase::Commit => ("COMMIT · on disk", "stamp commit"),
+        Phase::Commit => ("COMMIT · logged", "stamp commit"),
         Phase::DoneCommit => ("COMMIT · done", "stamp commit"),
-        Phase::Abort => ("ABORT · on disk", "stamp abort"),
+        Phase::Abort => ("ABORT · logged", "stamp abort"),
         Phase::DoneAbort => ("ABORT · done", "stamp abort"),
     };
     let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0 + 31.0);
@@ -72,12 +73,12 @@ fn draw_legs(transaction: &Object, record: &Transaction, frame: Frame) -> Vec<An
     let lines = record.legs.iter().take(LEGS_SHOWN).enumerate().map(|(nth, leg)| {
         let is_unsent = transaction.unsent.iter().any(|to| to.name() == leg.account.as_str());
         let (mark, class) = match is_unsent {
-            true => ("not sent yet", "waits"),
+            true => ("not sent", "waits"),
             false => progress(record, leg, is_typed),
         };
         let y = top + 67.0 + 14.0 * nth as f64;
         let room = width - measure::mono(mark, LINE) - 6.0;
-        let delta = format!(" {:+}", leg.delta);
+        let delta = format!(" {}", signed_dollars(leg.delta));
         let name = measure::fit(leg.account.as_str(), LINE, room - measure::mono(&delta, LINE));
         let class = format!("mono foot {class}");
         view! {
@@ -97,12 +98,16 @@ fn draw_alarm(condition: &Condition, record: &TxnRecord, frame: Frame) -> impl I
     let (words, class) = match (is_open, record.next_attempt_at_ms) {
         (false, _) => ("", "bell"),
         (true, None) => ("no alarm", "bell none"),
-        (true, Some(_)) if condition.alarm_suppressed => ("alarm held back", "bell held"),
+        // The epoch shares this line.
+        (true, Some(_)) if condition.alarm_suppressed && record.fence > 1 => {
+            ("suspended", "bell held")
+        }
+        (true, Some(_)) if condition.alarm_suppressed => ("alarm suspended", "bell held"),
         (true, Some(_)) => ("alarm set", "bell"),
     };
     let round = match record.fence {
         0 | 1 => String::new(),
-        n => format!("round {n}"),
+        n => format!("epoch {n}"),
     };
     let y = bottom - 9.0;
     view! {
@@ -130,13 +135,13 @@ fn progress(record: &Transaction, leg: &TxnLeg, is_typed: bool) -> (&'static str
         (false, true) if is_typed && record.phase.decision() == Some(Decision::Abort) => {
             ("✓ aborted", "acked")
         }
-        (false, true) if is_typed => ("✓ confirmed", "acked"),
-        (false, true) => ("has answered", "waits"),
-        (false, false) if is_decided => ("unconfirmed", "waits"),
+        (false, true) if is_typed => ("✓ ACK", "acked"),
+        (false, true) => ("responded", "waits"),
+        (false, false) if is_decided => ("no ACK yet", "waits"),
         (false, false) => match record.votes.get(&leg.account) {
-            Some(Vote::Yes) => ("says yes", "acked"),
-            Some(Vote::No(_)) => ("says no", "mixed"),
-            None => ("asked", "waits"),
+            Some(Vote::Yes) => ("voted yes", "acked"),
+            Some(Vote::No(_)) => ("voted no", "mixed"),
+            None => ("vote due", "waits"),
         },
     }
 }

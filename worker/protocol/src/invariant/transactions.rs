@@ -77,7 +77,10 @@ impl Transactions {
                 txn.committed.insert(account.clone(), *delta);
                 broken.extend(txn.other_leg(name, account, *delta));
                 if *balance < 0 {
-                    let sentence = format!("{account} has {balance} after {name}.");
+                    let sentence = format!(
+                        "Account `{account}` is overdrawn by ${} after transaction `{name}`.",
+                        balance.unsigned_abs()
+                    );
                     broken.push((Invariant::NoOverdraft, sentence));
                 }
             }
@@ -102,7 +105,9 @@ impl Transaction {
         if !self.done {
             return Vec::new();
         }
-        let sentence = format!("{account} holds its part of {name}, which is over.");
+        let sentence = format!(
+            "Participant `{account}` prepared transaction `{name}`, which has already ended."
+        );
         vec![(Invariant::NothingLeftPrepared, sentence)]
     }
 
@@ -118,7 +123,10 @@ impl Transaction {
                 let mut broken = self.change(name, *decision);
                 self.done = true;
                 if let Some(account) = self.waiting.first() {
-                    let sentence = format!("{name} is over, and {account} still holds its part.");
+                    let sentence = format!(
+                        "Transaction `{name}` has ended, but participant `{account}` is still \
+                         prepared."
+                    );
                     broken.push((Invariant::NothingLeftPrepared, sentence));
                 }
                 broken.extend(self.split(name));
@@ -127,10 +135,13 @@ impl Transaction {
             }
             TraceKind::Crashed { .. } if !self.goes_on && !self.waiting.is_empty() => {
                 let stuck: Vec<&str> = self.waiting.iter().map(Name::as_str).collect();
-                let (is, stuck) =
-                    (if stuck.len() == 1 { "is" } else { "are" }, stuck.join(" and "));
+                let (role, stuck) = (
+                    if stuck.len() == 1 { "participant" } else { "participants" },
+                    stuck.join("` and `"),
+                );
                 let sentence = format!(
-                    "{name} crashed with no alarm set: {stuck} {is} in doubt until somebody comes."
+                    "Coordinator `{name}` crashed with no alarm set, leaving {role} \
+                     `{stuck}` in doubt with no automatic recovery."
                 );
                 vec![(Invariant::NobodyStuck, sentence)]
             }
@@ -139,7 +150,8 @@ impl Transaction {
                 if !self.told.insert(outcome.clone()) || !is_other {
                     return Vec::new();
                 }
-                let sentence = format!("One caller of {name} was told the opposite of another.");
+                let sentence =
+                    format!("Two requests for transaction `{name}` got opposite outcomes.");
                 vec![(Invariant::SameOutcomeTold, sentence)]
             }
             _ => Vec::new(),
@@ -153,7 +165,10 @@ impl Transaction {
         if let (Decision::Commit, Some((account, delta))) =
             (decision, self.legs.iter().find(has_not_prepared))
         {
-            let sentence = format!("{name} commits, and {account} never held {delta:+} for it.");
+            let sentence = format!(
+                "Transaction `{name}` committed, but participant `{account}` never prepared {}.",
+                signed_dollars(*delta)
+            );
             broken.push((Invariant::Validity, sentence));
         }
         broken.extend(self.split(name));
@@ -165,7 +180,8 @@ impl Transaction {
         let before = self.decision.replace(decision);
         let Some(before) = before.filter(|before| *before != decision) else { return Vec::new() };
         self.is_split = false;
-        let sentence = format!("{name} was decided: {before}. Now it is {decision}.");
+        let sentence =
+            format!("The decision on transaction `{name}` changed from {before} to {decision}.");
         vec![(Invariant::Stability, sentence)]
     }
 
@@ -174,12 +190,20 @@ impl Transaction {
         let committed = self.committed.keys().next();
         let aborted = self.aborted.first();
         let sentence = match (committed, aborted, self.decision) {
-            (Some(one), Some(other), _) => format!("{one} did its leg of {name}, {other} did not."),
+            (Some(one), Some(other), _) => format!(
+                "Participant `{one}` committed transaction `{name}`, but `{other}` aborted it."
+            ),
             (Some(one), None, Some(Decision::Abort)) => {
-                format!("{one} did its leg of {name}, which is aborted.")
+                format!(
+                    "Participant `{one}` committed transaction `{name}`, but the decision is \
+                     ABORT."
+                )
             }
             (None, Some(one), Some(Decision::Commit)) => {
-                format!("{one} dropped its leg of {name}, which is committed.")
+                format!(
+                    "Participant `{one}` aborted transaction `{name}`, but the decision is \
+                     COMMIT."
+                )
             }
             _ => return None,
         };
@@ -192,7 +216,11 @@ impl Transaction {
     fn other_leg(&self, name: &Name, account: &Name, delta: i64) -> Option<Broken> {
         let own = self.legs.iter().filter(|(other, _)| other == account);
         let meant: i64 = own.map(|(_, delta)| delta).sum();
-        let sentence = format!("{account} did {delta:+} for {name}, whose leg is {meant:+}.");
+        let sentence = format!(
+            "Participant `{account}` applied {}, but transaction `{name}` specifies {}.",
+            signed_dollars(delta),
+            signed_dollars(meant)
+        );
         (meant != delta).then_some((Invariant::Validity, sentence))
     }
 
@@ -207,10 +235,15 @@ impl Transaction {
         }
         self.has_lost_money = true;
         let sentence = if sum < 0 {
-            format!("{name} has taken {} and given it to nobody.", -sum)
+            format!("Transaction `{name}` debited ${} with no matching credit.", -sum)
         } else {
-            format!("{name} has given {sum} and taken it from nobody.")
+            format!("Transaction `{name}` credited ${sum} with no matching debit.")
         };
         Some((Invariant::MoneyConserved, sentence))
     }
+}
+
+/// A credit or debit: `+$30`, `-$10`.
+fn signed_dollars(delta: i64) -> String {
+    format!("{}${}", if delta < 0 { "-" } else { "+" }, delta.unsigned_abs())
 }
