@@ -1,11 +1,11 @@
-//! Kubernetes' API server, as far as leader electors need one: it keeps leases, and decides nothing.
+//! The subset of the Kubernetes API server that leader election needs: a store for Lease objects.
 //!
-//! Here the candidates decide who leads, each by its own clock: whoever has seen a lease unchanged for
-//! as long as it lasts writes its own name into it. The server's clock plays no part. What it answers
-//! on the wire is the Worker's matter; the words are those of Kubernetes.
+//! Candidates elect the leader using their own clocks. A candidate that sees a lease unchanged for
+//! its full duration writes its own identity into it. The server's clock plays no part. The Worker
+//! translates these responses to the Kubernetes wire format.
 //!
-//! Invariant (repaired): an update takes effect only if it was made from the version that is stored.
-//! All leases share one counter, so a version is never given twice, not even after a lease was deleted.
+//! Invariant (all rules on): an update applies only if it is based on the stored version. All
+//! leases share one counter, so a version is never reused, even after a lease is deleted.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -24,82 +24,82 @@ pub use record::{ApiserverRecord, Leader, Lease, LeaseSpec};
 pub(crate) use request::name_problem;
 pub use request::{DeleteLease, GetLease, LEASE_NAME_LENGTH_MAX, ListLeases, PutLease};
 
-/// How many leases one server keeps.
+/// The maximum number of leases per server.
 pub const LEASES_MAX: usize = 64;
-/// The name by which electors find it; the others are for scripts.
+/// The name of the server that leader election clients reach. Scripts can use other names.
 pub const NAME: &str = "kubernetes";
 
 switches! {
-    /// The API server's safety measures.
+    /// The API server's safety rules.
     ApiserverRules {
-        /// An update needs the version that it was made from. Off: two candidates that have seen the
-        /// same old lease both get it.
+        /// An update must carry the current version (optimistic concurrency control). Off: two
+        /// candidates that read the same expired lease both acquire it.
         check_version: true,
     }
 }
 
-/// What can be asked of the server.
+/// An input to the server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ApiserverInput {
     /// Reads a lease.
     Get(GetLease),
-    /// Reads all of them.
+    /// Lists leases.
     List(ListLeases),
-    /// Makes a lease, or updates it.
+    /// Creates or updates a lease.
     Put(PutLease),
-    /// Deletes one.
+    /// Deletes a lease.
     Delete(DeleteLease),
-    /// Time has passed, which means nothing here.
+    /// The alarm fired. A no-op, because the server has no deadlines.
     Tick,
 }
 
-/// What the server answers.
+/// A response from the server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ApiserverReply {
-    /// The lease as it is.
+    /// The lease was found.
     Found {
-        /// It.
+        /// The stored lease.
         lease: Box<Lease>,
     },
-    /// All leases.
+    /// The list of leases.
     Listed {
-        /// The last version given out.
+        /// The latest resource version assigned.
         version: u64,
-        /// By namespace and name.
+        /// The leases, sorted by namespace and name.
         leases: Vec<Lease>,
     },
-    /// There is no such lease.
+    /// The lease does not exist.
     Missing,
-    /// The lease as it is now.
+    /// The lease was created or updated.
     Stored {
-        /// It.
+        /// The stored lease.
         lease: Box<Lease>,
-        /// There was none before.
+        /// Whether this request created the lease.
         is_new: bool,
     },
-    /// There is such a lease already.
+    /// A lease with this name already exists.
     Exists,
-    /// The lease has changed since that version.
+    /// The lease has changed since the version in the request.
     Conflict {
-        /// Its version now.
+        /// The current version.
         current: u64,
     },
-    /// An update without the version that it was made from.
+    /// The update is missing the resource version that it is based on.
     VersionNeeded,
-    /// It is gone.
+    /// The lease was deleted.
     Deleted,
-    /// The server keeps no more of them.
+    /// The server has reached its limit of leases.
     Full {
-        /// So many.
+        /// The maximum number of leases.
         leases_max: u64,
     },
 }
 
-/// The machine.
+/// The API server's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ApiServer {
     record: ApiserverRecord,
@@ -138,7 +138,7 @@ impl Machine for ApiServer {
 
     fn step(&mut self, now_ms: u64, input: ApiserverInput, effects: &mut Effects<Self>) {
         let reply = match input {
-            // An elector looks every few seconds: a log of that would hide everything else.
+            // Reads are not logged: clients poll every few seconds and would flood the event log.
             ApiserverInput::Get(GetLease { namespace, name }) => {
                 let lease = self.record.lease(&namespace, &name).cloned();
                 lease.map_or(ApiserverReply::Missing, |lease| ApiserverReply::Found {
@@ -177,7 +177,7 @@ impl ApiServer {
         let mut lease =
             old.clone().unwrap_or_else(|| Lease::new(&put, self.record.version + 1, now_ms));
         (lease.spec, lease.labels, lease.annotations) = (*put.spec, put.labels, put.annotations);
-        // Kubernetes writes nothing then, and its version stays.
+        // As in Kubernetes, a no-op update writes nothing and keeps the version.
         if old.as_ref() == Some(&lease) {
             return ApiserverReply::Stored { lease: Box::new(lease), is_new };
         }
@@ -199,7 +199,7 @@ impl ApiServer {
         ApiserverReply::Stored { lease: Box::new(lease), is_new }
     }
 
-    /// Whether a lease may be written, as the real server has it.
+    /// Checks a write's version precondition, as the real API server does.
     fn admit(
         &self,
         old: Option<&Lease>,

@@ -1,15 +1,15 @@
 //! The fenced resource: the only place where a stale holder can be stopped.
 //!
-//! Source: L §5 and §6C, with the holes and fixes C1 to C8 in `lessons/cases.toml`.
+//! Source: Leader paper §5 and §6C, with bugs and fixes C1 to C8 in `lessons/cases.toml`.
 //!
-//! Invariant (repaired): once a grant has claimed the resource, no effect of an older
-//! grant is accepted; guard and payload are stored in one commit.
+//! Invariant (all rules on): once a grant has claimed the resource, operations under older grants
+//! are rejected. The high-water mark and the value are stored atomically.
 //!
-//! What it does not do: it cannot know whether a token was ever granted. A caller that
-//! makes one up can jump ahead (C7); signed grants would close that, and are outside the
-//! faults that the lab injects. Tokens that are no safe integers are refused by the types
-//! of [`crate::ids`] under every rule. Two authorities in front of one fence (C6) cannot
-//! happen here: a scope is the name of a lease, and a lab has one authority per name.
+//! The resource cannot verify that a token was ever granted, so a caller can forge a higher one
+//! (C7). Signed grants would prevent that, but forgery is outside the lab's fault model. The
+//! types in [`crate::ids`] always reject tokens that are not safe integers. Two authorities
+//! cannot share a fence (C6), because a fence is scoped to a lease name and a lab has one
+//! authority per name.
 
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
@@ -32,80 +32,80 @@ pub use outside::Store;
 pub use record::{FenceRecord, Mark, RememberedWrite, Stored};
 pub use request::{Claim, FenceInput, FenceReply, FirstWrite, Read, Write};
 
-/// How many keys one resource holds; a write to one more is refused.
+/// The maximum number of keys per resource. Writes to further keys are rejected.
 pub const KEYS_MAX: usize = 64;
-/// How many fences one resource holds; a claim or write that needs one more is refused.
+/// The maximum number of fences per resource. A claim or write that needs another is rejected.
 pub const SCOPES_MAX: usize = 64;
-/// How many write ids the record has, the latest ones.
+/// How many recent idempotency keys the record holds.
 pub const WRITES_MAX: usize = 64;
 
-/// Which comparison the fence makes.
+/// How the resource checks a fencing token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Guard {
-    /// No comparison: everything is admitted.
+    /// No check: every token is accepted.
     None,
-    /// At least the high-water mark (>=).
+    /// The token must be at least the high-water mark (>=).
     AtLeast,
-    /// Above the high-water mark (>): the paper's.
+    /// The token must be above the high-water mark (>), as in the paper.
     Strict,
-    /// Exactly the token that last claimed the resource.
+    /// The token must equal the one that last claimed the resource.
     Claimed,
 }
 
 impl Guard {
-    /// The word used in rules.
+    /// The name used as a rule value.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 }
 
-/// The resource's safety measures. As in `switches!`, one that an object was stored without is off.
+/// The fenced resource's safety rules. A switch missing from stored data defaults to off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FenceRules {
-    /// The comparison. With `claimed` a holder claims before its first read or write (C1).
+    /// The token check. With `claimed`, a holder claims before its first read or write (C1).
     pub guard: Guard,
-    /// One fence per lease. Off: one per key, and the lease covers more than a key (C5).
+    /// One fence per lease. Off: one per key, although the lease covers several keys (C5).
     #[serde(default)]
     pub fence_per_lease: bool,
-    /// Guard and payload in one commit. Off: the mark first, the payload after other I/O,
-    /// and an older value can land under a newer mark (C4).
+    /// The high-water mark and the value are stored atomically. Off: the value is stored after
+    /// other I/O, so a stale value can land after a newer token has raised the mark (C4).
     #[serde(default)]
     pub atomic_write: bool,
-    /// A write id is applied once and its first result given again (C2).
+    /// A retry with the same `write_id` gets the original result and is not applied again (C2).
     #[serde(default)]
     pub remember_write_ids: bool,
-    /// Writes of one grant that carry `seq` are applied in its order, without gaps (C3).
+    /// A grant's writes that carry `seq` are applied in sequence, without gaps (C3).
     #[serde(default)]
     pub check_sequence: bool,
-    /// Reads that carry a token are refused below the mark (C8), and under a new one close the
-    /// fence as a claim does: what was read must not change under its reader. With `strict` they
-    /// cannot, or the reader's own write would be refused.
+    /// A read with a token below the high-water mark is rejected (C8). A read with a higher token
+    /// acts as a claim, so a stale holder cannot change what was read. With `strict`, reads do not
+    /// claim, because the reader's own write would then be rejected.
     #[serde(default)]
     pub fence_reads: bool,
-    /// A write that says which version it was worked out from is refused when the key has
-    /// changed since: a fresh token does not make an old premise true.
+    /// A write with `if_version` is rejected if the key has changed (compare-and-swap). A fresh
+    /// token does not prove that the value was computed from fresh data.
     #[serde(default)]
     pub check_version: bool,
-    /// Where the values are kept. In a `table` the guard is part of the statement; a `bucket`
-    /// compares contents only, and its files need no claim.
+    /// Where values are stored. A `table` checks the token in the SQL statement. A `bucket`
+    /// compares only file contents and needs no claim.
     #[serde(default)]
     pub store: Store,
-    /// The token is part of each file in a bucket, so that no old content ever comes back.
+    /// Each file in a bucket includes the token, so a new holder never repeats old content (ABA).
     #[serde(default)]
     pub token_in_file: bool,
-    /// After its storage was lost it takes a claim only from whoever has acquired the lease since, and
-    /// gives no version twice. Off: a fence that is lost passes for one where nobody has been. Needs
-    /// the guard `claimed`.
+    /// After storage loss, only a holder that has since acquired the lease can claim, and versions
+    /// are never reused. Off: the resource looks unused and accepts stale tokens. Requires the
+    /// `claimed` guard.
     #[serde(default)]
     pub notice_lost_storage: bool,
 }
 
-/// The machine.
+/// The fenced resource's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FencedResource {
     record: FenceRecord,
@@ -175,7 +175,7 @@ impl Machine for FencedResource {
                 self.write_outside(write, &mut asked, &mut happened)
             }
             FenceInput::Outside(statement, said) => {
-                // Nobody has asked the store: whoever runs this machine has to.
+                // The shell must query the store before it passes this input back.
                 let said = said.unwrap_or_else(|| Said::Failed("store not queried".to_owned()));
                 Some(self.hear(statement, said, &mut happened))
             }
@@ -236,9 +236,9 @@ impl FencedResource {
         self.record.marks.get(scope).cloned().unwrap_or_default()
     }
 
-    /// Raises the mark of the lease before its holder reads or writes, so that a write
-    /// still on its way from an older grant finds the fence closed (C1). A claim covers
-    /// the lease, so it has no effect on per-key fences.
+    /// Raises the lease's high-water mark before the holder reads or writes, so that an in-flight
+    /// write from an older grant is rejected (C1). A claim is scoped to the lease, so it has no
+    /// effect on per-key fences.
     fn claim(&mut self, claim: Claim, happened: &mut Happened) -> FenceReply {
         let scope = format!("lease/{}", claim.lease);
         if self.has_no_room_for(&scope) {
@@ -262,8 +262,8 @@ impl FencedResource {
         FenceReply::Claimed { token: claim.token }
     }
 
-    /// Which tokens had been here before a loss nobody knows. A grant that was acquired after it is
-    /// newer than all of them.
+    /// After storage loss, the high-water mark is unknown. Rejects requests until a holder claims
+    /// with a grant acquired after the loss, whose token is higher than all earlier ones.
     fn misses_fence(
         &self,
         scope: &str,
@@ -283,13 +283,13 @@ impl FencedResource {
         Some(FenceReply::StorageLost { n_losses })
     }
 
-    /// The key's version; of one that was never written, the one before its first.
+    /// The key's version. An unwritten key has version 0, or a higher base after storage loss.
     fn version(&self, key: &Label) -> u64 {
         let stored = self.record.values.get(key.as_str());
         stored.map_or(loss::first_number(self.record.n_losses), |stored| stored.version)
     }
 
-    /// Nothing of an older grant gets in from now on.
+    /// Records a claim, which fences off all older grants.
     fn close(&mut self, scope: String, with: FencingToken) {
         let mut mark = self.mark(&scope);
         if with.get() > mark.high_water_mark {
@@ -319,7 +319,7 @@ impl FencedResource {
         }
         let mut mark = self.mark(&scope);
         if write.token.get() > mark.high_water_mark {
-            // A newer grant numbers its writes from 1, claimed or not.
+            // Sequence numbers restart at 1 for each new grant, whether or not it has claimed.
             mark.next_seq = 1;
         }
         if let Err((reply, why)) = self.admit(&write, &mark) {
@@ -334,7 +334,7 @@ impl FencedResource {
         if self.rules.atomic_write {
             return Some(self.store(write, happened));
         }
-        // The paper raises the mark, then awaits the payload's store (C4).
+        // The paper raises the high-water mark, then stores the value after an await (C4).
         let kind = TraceKind::WriteAdmitted {
             lease: Label::from(&write.lease),
             token: write.token,
@@ -362,7 +362,7 @@ impl FencedResource {
             return Some(FenceReply::Conflict { write_id });
         }
         if known.over.is_some() {
-            // The store outside has to say what became of it.
+            // The first attempt's outcome is unknown, so query the external store.
             return None;
         }
         let kind = TraceKind::WriteRepeated { write_id, key };
@@ -370,16 +370,16 @@ impl FencedResource {
         Some(FenceReply::Duplicate { first: known.first.clone() })
     }
 
-    /// The fence itself. `presented` is what the write carries, `mark` what the resource
-    /// has admitted, and neither says what time it is.
+    /// The fencing check: compares the write's token (`presented`) with the highest token accepted
+    /// so far (`mark`). No clock is involved.
     fn admit(&self, write: &Write, mark: &Mark) -> Result<(), (FenceReply, Option<DecidedBy>)> {
         let presented = write.token.get();
         let fenced = FenceReply::Fenced {
             presented: write.token,
             high_water_mark: token(mark.high_water_mark),
         };
-        // A claim covers the lease: fences of single keys never hear of one, and compare with
-        // their mark only. 0 stands for "nobody has claimed" and is nobody's token.
+        // Claims are scoped to the lease, so per-key fences check only the high-water mark. Token 0
+        // means "unclaimed" and is never granted.
         let is_unclaimed = presented != mark.claimed || presented == 0;
         match self.rules.guard {
             Guard::None => {}
@@ -501,7 +501,7 @@ impl FencedResource {
     }
 }
 
-/// A token that was valid when it was stored.
+/// Converts a stored token, which was validated before it was written.
 fn token(value: u64) -> FencingToken {
     FencingToken::try_from(value).expect("only valid tokens are ever stored")
 }

@@ -1,13 +1,12 @@
-//! What every object has around its machine: rules, crashes, a clock, faults, a log.
+//! The host wraps a state machine with rules, crashes, a clock, fault injection and an event log.
 //!
-//! The Worker's shell and the simulator both drive this, so that a crash, a partition or
-//! a moved clock means the same in both. A [`Turn`] says what must become durable and what
-//! must then happen; writing it down, aborting the object and setting the one alarm is the
-//! shell's work.
+//! The Worker and the simulator share this code, so crashes, partitions and clock skew behave the
+//! same in both. Each input produces a [`Turn`], which lists what to persist and what to do next.
+//! The calling code, or *shell*, does the I/O: it writes to storage, aborts the object and sets the
+//! alarm.
 //!
-//! Invariant: the events of a turn are durable together with the record that they report,
-//! or not at all. The one exception is a crash `before_persist`: that event alone is
-//! durable, and the step is lost.
+//! Invariant: a turn's events are persisted atomically with the record that they describe. The
+//! exception is a `before_persist` crash, which persists the crash event and discards the step.
 
 use serde::Deserialize as _;
 use serde_json::Value as Json;
@@ -34,39 +33,39 @@ pub use network::{Arrival, OUTBOX_MAX, Outgoing, RESEND_MS};
 pub use record::HostRecord;
 pub use turn::{Envelope, Ticket, Turn, Unavailable};
 
-/// How long the second half of a step takes with an `atomic_…` rule off, in ms, when no
-/// `slow_store` fault says otherwise.
+/// The delay before the second half of a step when an `atomic_…` rule is off, in ms. A `slow_store`
+/// fault overrides it.
 pub const STORE_DELAY_MS: u64 = 20;
 
-/// A machine with everything that an object has around it.
+/// A state machine plus the facilities that every Durable Object in a lab shares.
 #[derive(Clone, Debug)]
 pub struct Host<M: Machine> {
     node: NodeId,
     record: HostRecord<M::Rules>,
     machine: M,
-    /// Callers that wait, by the machine's key.
+    /// Callers awaiting a response, by the key from `Effect::Await`.
     waiting: Vec<(u64, Ticket)>,
     n_tickets: u64,
 }
 
 impl<M: Addressed> Host<M> {
-    /// The host as it is after a start.
+    /// Restores the host from its durable records.
     pub fn restore(node: NodeId, record: HostRecord<M::Rules>, machine: Option<M::Record>) -> Self {
         let mut machine = M::restore(machine, record.rules);
-        // What cannot be read is of another release, and lost as in a crash.
+        // An unreadable snapshot comes from another release. Discard it, as a crash would.
         if let Ok(memory) = M::Memory::deserialize(&record.memory) {
             machine.recall(memory);
         }
         Self { node, record, machine, waiting: Vec::new(), n_tickets: 0 }
     }
 
-    /// Its durable part.
+    /// The host's durable state.
     pub fn record(&self) -> &HostRecord<M::Rules> {
         &self.record
     }
 
-    /// Takes into the record what the machine would lose in its sleep. Whether that is new. What a
-    /// crash has ended is not remembered.
+    /// Snapshots the in-flight state into the record so that it survives idle eviction. A crash
+    /// clears the snapshot. Returns whether the snapshot changed.
     pub fn remember(&mut self) -> bool {
         let memory = self.machine.memory();
         let memory = if self.record.crashed || memory == M::Memory::default() {
@@ -79,32 +78,32 @@ impl<M: Addressed> Host<M> {
         is_new
     }
 
-    /// The machine.
+    /// The hosted state machine.
     pub fn machine(&self) -> &M {
         &self.machine
     }
 
-    /// The id of what comes next, if something may be known of it outside the record.
+    /// The archive key to look up before handling `input`, if any.
     pub fn asks_for(&self, input: &M::Input) -> Option<String> {
         self.machine.asks_for(input)
     }
 
-    /// The same for a message that arrives.
+    /// The archive key to look up before handling an incoming message, if any.
     pub fn asks_for_message(&self, arrival: &Arrival) -> Option<String> {
         self.machine.asks_for(&M::received(&arrival.from, arrival.body.clone())?)
     }
 
-    /// What is known of that id; see [`Turn::kept`].
+    /// Loads an archived entry; see [`Turn::kept`].
     pub fn fetch(&mut self, entry: &str) {
         self.machine.fetch(entry);
     }
 
-    /// Its name in the log.
+    /// The object's ID in the event log.
     pub fn node(&self) -> &NodeId {
         &self.node
     }
 
-    /// When the alarm must ring, by the real clock; `None` for no alarm.
+    /// When the alarm must fire, by the real clock; `None` for no alarm.
     pub fn alarm_at_ms(&self) -> Option<u64> {
         if self.record.down {
             return None;
@@ -112,9 +111,8 @@ impl<M: Addressed> Host<M> {
         self.deadline_at_ms().into_iter().chain(self.outbox_alarm_at_ms()).min()
     }
 
-    /// When the machine itself wants to be woken, by the real clock; `None` while its alarm is
-    /// suppressed, or while a person delivers what it waits for. The outbox needs the alarm all
-    /// the same.
+    /// The state machine's next deadline, by the real clock. `None` while its alarm is suspended or
+    /// it awaits manually delivered messages. The outbox may still need the alarm.
     pub fn deadline_at_ms(&self) -> Option<u64> {
         if self.record.down || self.record.alarm_suppressed || self.stands_still() {
             return None;
@@ -127,7 +125,7 @@ impl<M: Addressed> Host<M> {
         self.record.delivery == DeliveryMode::Manual && self.machine.waits_for_messages()
     }
 
-    /// A request for the machine. `operation` is its word in the API.
+    /// Handles a client request. `operation` is its name in the API.
     pub fn request(
         &mut self,
         now_ms: u64,
@@ -176,7 +174,7 @@ impl<M: Addressed> Host<M> {
         turn
     }
 
-    /// The caller has waited for too long: what it is told.
+    /// Times out a waiting caller and returns the response to send.
     pub fn give_up(&mut self, now_ms: u64, ticket: Ticket) -> Option<M::Reply> {
         let n_before = self.waiting.len();
         self.waiting.retain(|(_, other)| *other != ticket);
@@ -186,7 +184,7 @@ impl<M: Addressed> Host<M> {
         self.machine.gave_up(self.clock_ms(now_ms))
     }
 
-    /// The second half of a step (see [`Turn::deferred`]).
+    /// Runs the second half of a step (see [`Turn::deferred`]).
     pub fn deferred(
         &mut self,
         now_ms: u64,
@@ -199,14 +197,14 @@ impl<M: Addressed> Host<M> {
         turn
     }
 
-    /// The alarm rang, or a person rang it.
+    /// Handles the alarm. `forced` means that it was fired manually.
     pub fn alarm(&mut self, now_ms: u64, forced: bool) -> Turn<M> {
         let mut turn = Turn::empty();
         if self.record.down {
             return turn;
         }
         if (self.record.alarm_suppressed || self.stands_still()) && !forced {
-            // The outbox is not the machine's: what waits in it goes on after a crash.
+            // Suspending the alarm does not suspend the outbox, which must resume after a crash.
             if !self.record.outbox.is_empty() {
                 self.note_start(now_ms, &mut turn);
             }
@@ -220,7 +218,7 @@ impl<M: Addressed> Host<M> {
         let input = if forced { M::forced_tick() } else { M::tick() };
         self.step(now_ms, None, input, &mut turn);
         turn.reply = None;
-        // An alarm that changed nothing is not worth a line: it came early, or twice.
+        // Do not log an early or duplicate alarm that changed nothing.
         if !forced && turn.events.len() == position + 1 {
             turn.events.truncate(position);
             (self.record.lamport, self.record.local_seq) = before;
@@ -231,7 +229,7 @@ impl<M: Addressed> Host<M> {
         turn
     }
 
-    /// The machine's own time, by which its record counts.
+    /// The state machine's clock, including injected skew. Its record uses this time.
     pub fn clock_ms(&self, now_ms: u64) -> u64 {
         now_ms.saturating_add_signed(self.record.clock_offset_ms).min(MAX_SAFE_INTEGER)
     }
@@ -309,7 +307,7 @@ impl<M: Addressed> Host<M> {
         });
     }
 
-    /// The first input after an injected crash records the start.
+    /// Records the restart on the first input after an injected crash.
     fn note_start(&mut self, now_ms: u64, turn: &mut Turn<M>) {
         if !self.record.crashed {
             return;
@@ -340,7 +338,7 @@ impl<M: Addressed> Host<M> {
         self.crash_at_passed_point(now_ms, request, n_before_step, turn);
     }
 
-    /// Crashes if the step has passed the point for which a crash waits.
+    /// Crashes if the step passed the armed crash point.
     fn crash_at_passed_point(
         &mut self,
         now_ms: u64,
@@ -351,8 +349,8 @@ impl<M: Addressed> Host<M> {
         let Some(way) = turn.passed.take() else { return };
         let Some(crash) = self.record.crash.take() else { return };
         if way == CrashPoint::BeforePersist {
-            // What the step did never becomes true, so the log must not show it. That the
-            // object had started before is true.
+            // The step is rolled back, so remove its events. Keep the events from before it, such
+            // as a restart.
             let n_kept = turn.passed_at.unwrap_or(n_before_step);
             let n_lost = (turn.events.len() - n_kept) as u64;
             self.record.local_seq -= n_lost;
@@ -367,7 +365,7 @@ impl<M: Addressed> Host<M> {
             self.unsay(n_before_step, turn);
         }
         self.go_down(now_ms, request, crash, turn);
-        // A step that is lost with the whole storage needs no care of its own.
+        // Storage loss already discards the step, and the wiped record must be persisted.
         let is_whole = turn.loses_storage && way == CrashPoint::BeforePersist;
         turn.crash = Some(if is_whole { CrashPoint::AfterPersist } else { way });
         if way != CrashPoint::AfterSend {
@@ -378,8 +376,7 @@ impl<M: Addressed> Host<M> {
         turn.waits = None;
     }
 
-    /// A crash has come before the answer: its caller heard nothing, so the log must not say
-    /// that it was told.
+    /// Removes `OutcomeTold` events when a crash prevents the response from being sent.
     fn unsay(&mut self, n_before_step: usize, turn: &mut Turn<M>) {
         let mut n_unsaid = 0;
         let mut kept: Vec<TraceEvent> = Vec::with_capacity(turn.events.len());
@@ -400,8 +397,7 @@ impl<M: Addressed> Host<M> {
         self.record.lamport -= n_unsaid;
     }
 
-    /// Whether the crash that waits is for the point that this event marks, and how the
-    /// object then crashes.
+    /// If this event marks the armed crash point, records how the object must crash.
     fn note_passed_point(&self, kind: &TraceKind, turn: &mut Turn<M>) {
         let Some(crash) = &self.record.crash else { return };
         let n = crash.n.unwrap_or(1);
@@ -425,7 +421,7 @@ impl<M: Addressed> Host<M> {
             _ => return,
         };
         turn.passed = Some(way);
-        // The last vote was in before the decision on it was lost.
+        // Keep the last vote's event: only the decision that followed it is lost.
         turn.passed_at = (crash.at == CrashPoint::BeforeDecision).then_some(turn.events.len());
     }
 
@@ -442,7 +438,7 @@ impl<M: Addressed> Host<M> {
         self.record.down = crash.stay_down;
         turn.host_changed = true;
         if crash.storage == Some(Storage::Lost) {
-            // What waits in the outbox is lost with the rest, and the log says so.
+            // Waiting messages are lost with the storage, so log them as dropped.
             self.withdraw(now_ms, turn);
         }
         let kind = TraceKind::Crashed {

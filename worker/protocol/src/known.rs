@@ -1,8 +1,8 @@
-//! Ids that were used before: what came of each is known for as long as the lab lives.
+//! Stores the result for each idempotency key for the lifetime of the lab.
 //!
-//! A record travels with every event and every answer, so it has the latest ids only. What
-//! leaves it goes into a table of its own, from which the shell fetches the one entry that an
-//! input may need: [`Machine::asks_for`](crate::machine::Machine::asks_for).
+//! Records are attached to events and responses, so they hold only recent entries. Older entries
+//! move to an archive table, from which the shell loads the one that an input may need: see
+//! [`Machine::asks_for`](crate::machine::Machine::asks_for).
 
 use std::collections::BTreeMap;
 
@@ -11,16 +11,17 @@ use serde::de::DeserializeOwned;
 
 use crate::ids::Name;
 
-/// How many ids one object takes. One more is refused; the old ones stay known.
+/// The maximum number of idempotency keys per object. New keys are then rejected; existing keys
+/// still work.
 pub const IDS_MAX: u64 = 100_000;
 
-/// What came of something that has an id.
+/// A stored result that can be looked up by key.
 pub trait Known: Clone + Serialize + DeserializeOwned {
-    /// Its id; `None` if it was given none, and cannot be asked for.
+    /// The lookup key; `None` if the request had no ID.
     fn key(&self) -> Option<String>;
 }
 
-/// The way between the entries of a record and those that have left it.
+/// Moves entries between a list in the record and the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct KnownIds<T> {
     fetched: Option<T>,
@@ -34,13 +35,13 @@ impl<T> Default for KnownIds<T> {
 }
 
 impl<T: Known> KnownIds<T> {
-    /// What is known of this id, in the record or from the table.
+    /// Finds `key` among the recent entries or the entry loaded from the archive.
     pub(crate) fn find<'a>(&'a self, latest: &'a [T], key: &str) -> Option<&'a T> {
         let mut all = latest.iter().rev().chain(&self.fetched);
         all.find(|entry| entry.key().as_deref() == Some(key))
     }
 
-    /// Adds an entry to the record; the oldest makes room.
+    /// Adds an entry to the record, and archives the oldest if there are more than `most`.
     pub(crate) fn add(&mut self, latest: &mut Vec<T>, entry: T, most: usize) {
         latest.push(entry);
         if latest.len() > most {
@@ -48,23 +49,23 @@ impl<T: Known> KnownIds<T> {
         }
     }
 
-    /// Takes the place of the only entry that the record has.
+    /// Replaces the record's single entry and archives the previous one.
     pub(crate) fn replace(&mut self, latest: &mut Option<T>, entry: T) {
         self.leaving.extend(latest.replace(entry));
     }
 
-    /// The key to look for in the table: one that the record may have lost.
+    /// Returns `key` if it needs an archive lookup: the record is full and does not contain it.
     pub(crate) fn missing(&self, latest: &[T], key: String, most: usize) -> Option<String> {
         (latest.len() >= most && self.find(latest, &key).is_none()).then_some(key)
     }
 
-    /// Takes an entry of the table, for the next step only.
+    /// Loads an archived entry for the next step only.
     pub(crate) fn fetch(&mut self, entry: &str) {
-        // One that cannot be read is of another release: as if it were not there.
+        // An unreadable entry has another type or comes from another release. Treat it as absent.
         self.fetched = serde_json::from_str(entry).ok();
     }
 
-    /// Ends a step: the entries that have left the record, with their keys.
+    /// Ends a step and returns the entries to archive, with their keys.
     pub(crate) fn take_leaving(&mut self) -> Vec<(String, String)> {
         self.fetched = None;
         let entry = |entry: T| {
@@ -75,8 +76,8 @@ impl<T: Known> KnownIds<T> {
     }
 }
 
-/// The way between a map in a record and its entries that have left it: each comes back for the step
-/// that is about it.
+/// Moves entries between a map in the record and the archive. An archived entry is restored for the
+/// step that needs it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Shelf<T> {
     fetched: Option<(Name, T)>,
@@ -90,26 +91,26 @@ impl<T> Default for Shelf<T> {
 }
 
 impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
-    /// The key to look for in the table: what is not in the record may have been there.
+    /// The archive key to look up, unless the entry is in the record or already loaded.
     pub(crate) fn missing(&self, latest: &BTreeMap<Name, T>, name: &Name) -> Option<String> {
         let is_fetched = self.fetched.as_ref().is_some_and(|(fetched, _)| fetched == name);
         (!is_fetched && !latest.contains_key(name)).then(|| name.to_string())
     }
 
-    /// Takes an entry of the table.
+    /// Loads an archived entry.
     pub(crate) fn fetch(&mut self, entry: &str) {
         self.fetched = serde_json::from_str(entry).ok();
     }
 
-    /// Begins a step: what was fetched is in the record again.
+    /// Begins a step by restoring the loaded entry to the record.
     pub(crate) fn put_back(&self, latest: &mut BTreeMap<Name, T>) {
         if let Some((name, entry)) = &self.fetched {
             latest.entry(name.clone()).or_insert_with(|| entry.clone());
         }
     }
 
-    /// Ends a step: what was fetched leaves again, and the oldest make room until there are `most`.
-    /// Those without an age stay.
+    /// Ends a step by evicting the loaded entry, then the oldest entries until `most` remain.
+    /// Entries without an age are never evicted.
     pub(crate) fn make_room(
         &mut self,
         latest: &mut BTreeMap<Name, T>,
@@ -123,7 +124,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
             if entry != before {
                 self.leave(&name, &entry);
             }
-            // The same input may come a second time at once.
+            // Keep the entry loaded, because a duplicate of the input may follow immediately.
             self.fetched = Some((name, entry));
         }
         loop {
@@ -143,7 +144,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
         self.leaving.push((name.to_string(), text));
     }
 
-    /// The entries that have left the record, with their keys.
+    /// Returns the entries to archive, with their keys.
     pub(crate) fn take_leaving(&mut self) -> Vec<(String, String)> {
         std::mem::take(&mut self.leaving)
     }

@@ -1,19 +1,19 @@
-//! The lease authority: who holds the lease, until when, and under which token.
+//! The lease authority: tracks the holder, the expiry time and the fencing token.
 //!
-//! Source: L §5 and §6B, with the holes and fixes B1 to B10 in `lessons/cases.toml`.
+//! Source: Leader paper §5 and §6B, with bugs and fixes B1 to B10 in `lessons/cases.toml`.
 //!
-//! Invariant: tokens strictly rise over grants, and by the authority's own clock there
-//! is at most one holder. Expiry is a comparison of times on every call; the alarm only
-//! tidies up, so a late or lost alarm never lets two in.
+//! Invariant: fencing tokens strictly increase, and by the authority's clock there is at most one
+//! holder. Each request checks expiry against the clock. The alarm only cleans up, so a late or
+//! lost alarm cannot violate mutual exclusion.
 //!
-//! What it does not do: it cannot stop a client that was paused from acting on an old
-//! grant. Only the resource can (see [`crate::fence`]).
+//! The authority cannot stop a paused client from acting on an expired lease. Only the resource can
+//! (see [`crate::fence`]).
 //!
-//! Not rules, and why: bad arguments (B5) and tokens beyond 2^53 (B9) are refused by
-//! the types of [`crate::ids`] in every setting, since a lab that can be poisoned teaches
-//! nothing; which clock a client counts by (B6) is the client's own matter, so the reply
-//! says how long is left and never asks the client to compare clocks; a token stream that
-//! restarts (B8) is what `keep_token` off shows.
+//! Some cases have no rule of their own. The types in [`crate::ids`] always reject invalid
+//! arguments (B5) and tokens beyond 2^53 (B9), because a corrupted lab teaches nothing. The
+//! choice of clock (B6) is up to the client, so responses carry the remaining TTL and clients
+//! never need to compare clocks. To see a token sequence that restarts (B8), turn off
+//! `keep_token`.
 
 use crate::event::{DecidedBy, GrantedBy, TraceKind, decided};
 use crate::ids::{FencingToken, Label, MAX_SAFE_INTEGER, ObjectKind, TimestampMs, WaitMs};
@@ -31,45 +31,45 @@ mod tests;
 pub use record::{GivenBack, Holder, LeaseRecord, LockDelay, RememberedReply, Waiter};
 pub use request::{Acquire, ForceRelease, LeaseInput, LeaseReply, Leave, Release, Renew};
 
-/// How many candidates may wait at once; one more is refused.
+/// The maximum queue length. Further requests are rejected.
 pub const WAITERS_MAX: usize = 32;
-/// How many replies the record has, the latest ones.
+/// How many recent responses the record holds.
 pub const REPLIES_MAX: usize = 32;
 
 switches! {
-    /// The authority's safety measures.
+    /// The lease authority's safety rules.
     LeaseRules {
-        /// Renewing needs the whole current grant, holder and token, and keeps it. Off: renewing
-        /// is acquiring, and a zombie is given a fresh token (B1).
+        /// A renewal must match the current holder and token, and keeps that token. Off: a renewal
+        /// is an acquisition, so a stale holder gets a fresh token (B1).
         renew_proves_grant: false,
-        /// A name is not an identity: the same name does not re-enter. Off: equal strings
-        /// share the lease (B2).
+        /// A matching name is not enough to reacquire a held lease. Off: processes with the same
+        /// name share the lease (B2).
         holder_has_nonce: false,
-        /// A request id gets its first reply again. Off: every lost reply burns a token or
-        /// leaves a ghost (B4).
+        /// A retry with the same request ID gets the original response. Off: each lost response
+        /// wastes a token or leaves an orphaned lease (B4).
         remember_requests: false,
         /// A request that arrives after its `not_after_ms` is not granted (B4, FC-04).
         check_not_after: false,
-        /// Candidates that said `wait_ms` queue, first come first served (B10).
+        /// Clients that set `wait_ms` wait in a FIFO queue (B10).
         fifo_queue: false,
-        /// A waiter whose own deadline has passed is not granted (FC-04).
+        /// A waiter whose deadline has passed is not granted the lease (FC-04).
         check_waiter_deadline: false,
-        /// A clock that is set back leaves each lease the time that it had left (B7). Off: a lease lasts
-        /// for longer by as much, and one that is over can look alive.
+        /// If the clock jumps back, a lease keeps its remaining TTL (B7). Off: the jump extends the
+        /// lease, and an expired lease can look valid.
         monotonic_clock: false,
-        /// The token survives release, expiry and clean-up. Off: the row is deleted, and the
-        /// numbers start again (B3, B8). The paper keeps it.
+        /// The token counter survives release, expiry and cleanup, as in the paper. Off: the row is
+        /// deleted and tokens restart (B3, B8).
         keep_token: true,
-        /// After a grant that lapsed nobody is granted for as long as its holder asked. It makes
-        /// a late write rarer, and stops none that is later still.
+        /// After expiry, new grants wait for the lock delay that the holder requested. This makes
+        /// stale writes less likely, but cannot stop one that arrives after the delay.
         keep_lock_delay: false,
-        /// After its storage was lost it goes on above every token that it can have granted. Off: it
-        /// begins anew, and two holders show the same number.
+        /// After storage loss, tokens resume above any that could have been granted. Off: tokens
+        /// restart, so two holders can present the same one.
         notice_lost_storage: false,
     }
 }
 
-/// The machine.
+/// The lease authority's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LeaseAuthority {
     record: LeaseRecord,
@@ -78,7 +78,7 @@ pub struct LeaseAuthority {
     releases: KnownIds<GivenBack>,
 }
 
-/// What a candidate asks for.
+/// The parameters of a requested grant.
 struct Wanted {
     holder: Holder,
     ttl_ms: u64,
@@ -86,7 +86,7 @@ struct Wanted {
     request_id: Option<Label>,
 }
 
-/// Events of the step in progress, with the lines that decided them.
+/// The current step's events, each with the rule and source line that caused it.
 type Happened = Vec<(TraceKind, Option<DecidedBy>)>;
 
 impl Machine for LeaseAuthority {
@@ -115,7 +115,7 @@ impl Machine for LeaseAuthority {
     }
 
     fn follow_clock(&mut self, by_ms: i64) -> bool {
-        // With the rule off it takes each time as it is.
+        // With the rule off, stored deadlines are not adjusted.
         if self.rules.monotonic_clock {
             self.shift(by_ms);
         }
@@ -151,7 +151,7 @@ impl Machine for LeaseAuthority {
     }
 
     fn fetch(&mut self, entry: &str) {
-        // It is one or the other, and reads as nothing else.
+        // An entry deserializes as only one of the two types, so try both.
         self.requests.fetch(entry);
         self.releases.fetch(entry);
     }
@@ -190,8 +190,8 @@ impl Machine for LeaseAuthority {
 
     fn next_deadline(&self) -> Option<u64> {
         let expiry = self.record.holder.as_ref().map(|_| self.record.expires_at_ms);
-        // A waiter has given up once its deadline is past, not at it. Where the rule is off
-        // nobody looks at the deadline, and an alarm for it would ring for ever.
+        // A waiter times out just after its deadline, hence the + 1. With the rule off, waiters
+        // never time out, so an alarm for that deadline would fire forever.
         let waiter = self.record.waiters.iter().map(|waiter| waiter.deadline_ms + 1).min();
         let waiter = waiter.filter(|_| self.rules.check_waiter_deadline);
         let delay = self.record.lock_delay.as_ref().map(|delay| delay.until_ms);
@@ -201,10 +201,10 @@ impl Machine for LeaseAuthority {
 }
 
 impl LeaseAuthority {
-    /// A clock that is behind what it has shown before was set back, or is another machine's. What was
-    /// left of the lease then is left now, so that no expiry is undone and no lease lasts for longer
-    /// than it was granted for (B7, FC-30). A clock that is ahead ends a lease too early. Neither breaks
-    /// safety, which rests on the fence.
+    /// Handles a clock that went backward, because it was reset or belongs to another node. Shifts
+    /// the deadlines to preserve the remaining TTL, so the jump neither undoes an expiry nor
+    /// extends a lease (B7, FC-30). A forward jump expires a lease early. Neither affects safety,
+    /// which depends on fencing at the resource.
     fn heed_clock(&mut self, now_ms: u64) {
         let behind_ms = self.record.max_seen_ms.saturating_sub(now_ms);
         if self.rules.monotonic_clock && behind_ms > 0 {
@@ -212,7 +212,7 @@ impl LeaseAuthority {
         }
     }
 
-    /// Moves every time that is noted down.
+    /// Shifts the stored deadlines and the last clock reading by `by_ms`.
     fn shift(&mut self, by_ms: i64) {
         let LeaseRecord { expires_at_ms, max_seen_ms, waiters, lock_delay, .. } = &mut self.record;
         let deadlines = waiters.iter_mut().map(|waiter| &mut waiter.deadline_ms);
@@ -222,7 +222,7 @@ impl LeaseAuthority {
         }
     }
 
-    /// Makes the time part of the record, when the record changes anyway.
+    /// Records the clock reading. Called only when the record is being written anyway.
     fn touch_clock(&mut self, now_ms: u64) {
         if self.rules.monotonic_clock {
             self.record.max_seen_ms = now_ms;
@@ -251,7 +251,7 @@ impl LeaseAuthority {
         };
         let (holder, until_ms, why) = match (&self.record.holder, &self.record.lock_delay) {
             (None, None) => return self.grant(now_ms, wanted, GrantedBy::Acquire, happened),
-            // The paper compares names: a restarted twin, or a zombie, is let in again (B2).
+            // The paper compares only names, so another process with that name gets in too (B2).
             (Some(holder), _)
                 if !self.rules.holder_has_nonce && holder.name == wanted.holder.name =>
             {
@@ -268,7 +268,7 @@ impl LeaseAuthority {
             (self.rules.fifo_queue, ask.wait_ms, wanted.request_id.clone())
             && self.record.waiters.len() < WAITERS_MAX
         {
-            // Whichever comes first: it is tired of waiting, or its request is out of date.
+            // Wait until `wait_ms` elapses or `not_after_ms` passes, whichever comes first.
             let limit_ms = ask.not_after_ms.filter(|_| self.rules.check_not_after);
             let limit_ms = limit_ms.map_or(MAX_SAFE_INTEGER, TimestampMs::get);
             let deadline_ms = (now_ms + wait_ms.get()).min(limit_ms);
@@ -283,8 +283,8 @@ impl LeaseAuthority {
         LeaseReply::Refused { holder, remaining_ms, lock_delay: has_lapsed }
     }
 
-    /// The answer to a request id that came before: its first reply, or its place in the
-    /// queue. A refusal changed nothing and is not remembered.
+    /// Deduplicates by request ID: returns the original response or the queue position. Rejections
+    /// change no state, so they are not stored.
     fn repeated(
         &mut self,
         now_ms: u64,
@@ -294,7 +294,7 @@ impl LeaseAuthority {
     ) -> Option<LeaseReply> {
         let request_id = request_id?;
         if self.rules.fifo_queue {
-            // The deadline of a waiter must not depend on an alarm having come in time.
+            // Check waiter deadlines here, because the alarm may be late.
             self.expire(now_ms, happened);
             let mut waiters = self.record.waiters.iter();
             if let Some(index) = waiters.position(|waiter| waiter.request_id == *request_id) {
@@ -304,7 +304,7 @@ impl LeaseAuthority {
                 return Some(LeaseReply::Queued { position: index as u64 + 1 });
             }
         }
-        // A queued request can only learn its outcome this way, so the queue implies it.
+        // Queued clients poll by request ID, so `fifo_queue` also needs stored responses.
         if !self.rules.remember_requests && !self.rules.fifo_queue {
             return None;
         }
@@ -318,8 +318,8 @@ impl LeaseAuthority {
         }
         let request_id = request_id.clone();
         happened.push((TraceKind::RequestRepeated { request_id }, decided!("remember_requests")));
-        // The same grant as at first, but the time left is what is left now: it may have been
-        // prolonged, or have ended by a release or by force.
+        // Return the original grant with its current TTL: it may have been renewed, released or
+        // revoked since the first response.
         let is_held = self.record.holder.as_ref() == Some(asked_by)
             && token.is_some_and(|token| token.get() == self.record.token);
         let expires_at_ms =
@@ -351,8 +351,8 @@ impl LeaseAuthority {
         self.record.expires_at_ms = expires_at_ms;
         self.record.holder = Some(holder.clone());
         self.record.lock_delay_ms = lock_delay_ms;
-        // A queued request can only learn its outcome by asking again, so the queue needs
-        // no rule for this.
+        // A queued client learns the outcome only by polling, so a grant from the queue is stored
+        // even with `remember_requests` off.
         let is_remembered = self.rules.remember_requests || by == GrantedBy::Queue;
         if let Some(request_id) = request_id.filter(|_| is_remembered) {
             self.remember(request_id, holder.clone(), Some(token), expires_at_ms);
@@ -386,7 +386,7 @@ impl LeaseAuthority {
         };
         let expires_at_ms = (now_ms + ask.ttl_ms.get()).min(MAX_SAFE_INTEGER);
         self.touch_clock(now_ms);
-        // A renewal never shortens what was promised.
+        // A renewal never shortens the lease.
         self.record.expires_at_ms = self.record.expires_at_ms.max(expires_at_ms);
         let expires_at_ms = self.record.expires_at_ms;
         let kind = TraceKind::LeaseRenewed {
@@ -399,14 +399,14 @@ impl LeaseAuthority {
         LeaseReply::Granted { token: ask.token, ttl_ms: expires_at_ms - now_ms, expires_at_ms }
     }
 
-    /// Whether the holder itself asks: a token can be read in any log.
+    /// Whether the request comes from the holder. A token is not proof: it appears in logs.
     fn is_of(&self, holder: &Holder, ask: &Renew) -> bool {
         let has_nonce = self.rules.holder_has_nonce && holder.nonce.is_some();
         holder.name == ask.holder && (!has_nonce || holder.nonce == ask.nonce)
     }
 
-    /// The paper's renewal: `acquire` again. Whoever wakes after others came and went gets
-    /// a fresh token for work that is stale (B1).
+    /// The paper's renewal calls `acquire` again. A client that was paused while others held the
+    /// lease gets a fresh token for stale work (B1).
     fn renew_by_acquiring(
         &mut self,
         now_ms: u64,
@@ -467,20 +467,20 @@ impl LeaseAuthority {
         LeaseReply::Released
     }
 
-    /// Whether this is the token of a grant that is in force.
+    /// Whether `token` belongs to the active grant.
     fn is_current(&self, token: FencingToken) -> bool {
         self.record.holder.is_some() && token.get() == self.record.token
     }
 
-    /// Whether this grant was ended before, and in this way. One that lapsed was not: its holder
-    /// has to know that.
+    /// Whether this grant was already released in the same way (forced or not). Expiry does not
+    /// count, because the holder must learn that it lost the lease.
     fn was_given_back(&self, token: FencingToken, by_force: bool) -> bool {
         let latest = self.record.given_back.as_slice();
         let grant = self.releases.find(latest, &release_key(token));
         self.rules.keep_token && grant.is_some_and(|grant| grant.by_force == by_force)
     }
 
-    /// Ends a grant whose time is over and drops waiters who have given up.
+    /// Expires the lease if its TTL has elapsed, and removes waiters that have timed out.
     fn expire(&mut self, now_ms: u64, happened: &mut Happened) {
         let due = self.record.expires_at_ms <= now_ms;
         if let Some(holder) = self.record.holder.take_if(|_| due) {
@@ -510,7 +510,7 @@ impl LeaseAuthority {
         }
     }
 
-    /// After a grant has ended: what becomes of the token, and who is next.
+    /// Passes the lease to the next waiter, unless a lock delay is in progress.
     fn end_grant(&mut self, now_ms: u64, happened: &mut Happened) {
         if !self.rules.keep_token {
             self.record.token = 0;
@@ -535,7 +535,7 @@ impl LeaseAuthority {
         }
     }
 
-    /// The highest token ever granted. Grants stop before the safe range ends.
+    /// The highest token ever granted. `grant` keeps it within the safe integer range.
     fn current_token(&self) -> FencingToken {
         FencingToken::try_from(self.record.token.min(MAX_SAFE_INTEGER))
             .expect("the token is within the safe range: it was cut to it just now")
@@ -550,7 +550,7 @@ fn release_key(token: FencingToken) -> String {
     format!("release/{token}")
 }
 
-/// The request id belongs to somebody else.
+/// Rejects a request ID that another client has already used.
 fn conflict(request_id: &Label, happened: &mut Happened) -> LeaseReply {
     let request_id = request_id.clone();
     let kind = TraceKind::RequestConflicted { request_id: request_id.clone() };

@@ -1,15 +1,14 @@
 //! The protocols of Fencepost as pure state machines.
 //!
-//! A machine is restored from its durable record, is given one input at a time
-//! together with the time, and answers with effects in the order in which they
-//! must happen: `Persist`, `Reply`, `Record`, `Send`. Nothing here reads a clock, draws a
-//! random number, does I/O or walks an unordered map, so that one and the same
-//! machine runs in a Durable Object, in the simulator, in the model checker and in
-//! the page.
+//! A state machine is restored from its durable record and handles one input at a time. Given the
+//! input and the current time, it returns an ordered list of effects: `Persist`, `Reply`, `Record`,
+//! `Send`. Nothing here reads a clock, uses randomness, does I/O or iterates over an unordered map,
+//! so the same code runs in a Durable Object, the simulator, the model checker and the browser.
 //!
-//! Reading order: [`ids`] and [`event`] for the words, [`machine`] for the contract
-//! of a step, then [`lease`], [`fence`], [`shard`], [`server`], [`apiserver`] and [`transaction`], then [`host`] (what
-//! every object has: rules, crashes, clock, messages, log), [`sim`] and [`invariant`]. [`room`] is no protocol under test.
+//! Reading order: [`ids`] and [`event`] for the shared types, and [`machine`] for the interface.
+//! Then the protocols: [`lease`], [`fence`], [`shard`], [`server`], [`apiserver`] and
+//! [`transaction`]. Then [`host`] (rules, crashes, clock, messages and event log), [`sim`] and
+//! [`invariant`]. [`room`] implements workshop rooms and is not a protocol under test.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 

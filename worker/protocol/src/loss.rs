@@ -1,19 +1,19 @@
-//! What an object still knows that has lost all it had stored: that it has, and how often.
+//! Recovery from storage loss, based on a loss counter that survives in the host's record.
 //!
-//! The host keeps that count, as it keeps how often the object has started. With it, numbers that must
-//! never be given twice go on above all that can have been given before. For the rest nobody can vouch:
-//! which tokens have been here, which keys have moved away. An object says so, with the number of the
-//! loss. Whoever answers with that number has heard of it, and has asked for what it shows since then.
+//! The counter acts as an epoch: tokens, versions and sequence numbers resume above any value that
+//! could have been issued before. High-water marks and key ownership cannot be reconstructed, so
+//! the object rejects requests and returns the count. A client echoes it as `after_loss` to confirm
+//! that it has refreshed its grant or shard map since the loss.
 
-/// More numbers than an object gives out between two losses.
+/// The size of each epoch's range: more numbers than an object issues between two losses.
 const NUMBERS_EACH: u64 = 1_000_000_000;
 
-/// The number from which an object counts on after so many losses.
+/// The base value for counters after `n_losses` losses.
 pub(crate) const fn first_number(n_losses: u64) -> u64 {
     n_losses.saturating_mul(NUMBERS_EACH)
 }
 
-/// How many losses there had been when a number was given out.
+/// The number of losses that had occurred when `number` was issued.
 pub(crate) const fn losses_before(number: u64) -> u64 {
     number / NUMBERS_EACH
 }

@@ -1,14 +1,12 @@
-//! The contract that every protocol keeps: restore, step, deadline.
+//! The interface that every state machine implements: restore, step and next deadline.
 //!
-//! - `step` is total and deterministic: same record, rules, time and input, same
-//!   effects. Refusals are replies, never errors, since lessons show them.
-//! - Effects are in the order in which they must become true: what is persisted
-//!   before what reveals it.
-//! - The machine's fields outside its record are volatile: a crash loses them. An object that
-//!   nobody asks for a while is put to sleep, and that is no crash: what it knows of calls that
-//!   are under way is its [`Machine::Memory`].
-//! - `next_deadline` is the earliest time at which a tick could change anything. The
-//!   shell owns the one alarm; a tick that comes early or twice does no harm.
+//! - `step` is total and deterministic: the same record, rules, time and input produce the same
+//!   effects. Rejections are responses, not errors, because lessons display them.
+//! - Effects are ordered: state is persisted before any output that reveals it.
+//! - Fields outside the record are volatile and lost in a crash. Idle eviction must not look like a
+//!   crash, so in-flight state is saved as [`Machine::Memory`].
+//! - `next_deadline` is the earliest time at which a tick could change anything. The *shell* (the
+//!   Worker or the simulator) owns the alarm. Early and duplicate ticks are harmless.
 
 #[cfg(test)]
 pub(crate) mod scripted;
@@ -25,80 +23,77 @@ use crate::rules::Rules;
 use crate::table::Tabled;
 use crate::transaction::message::Message;
 
-/// What a machine asks of its shell.
+/// A side effect that a state machine asks its shell to perform.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect<Record, Reply, Input> {
-    /// Make this record durable, before anything that follows.
+    /// Persist this record before performing any later effect.
     Persist(Record),
-    /// Answer the request that caused this step.
+    /// Respond to the request that caused this step.
     Reply(Reply),
-    /// Something happened that the log must show, and the line that decided it.
+    /// Log an event, with the rule and source line that caused it.
     Record(TraceKind, Option<DecidedBy>),
-    /// Only with an `atomic_…` rule off, or a store outside: give the machine this input after
-    /// some other I/O has been awaited, in the same request. Other inputs get in between, and a
-    /// crash loses it.
+    /// Feed this input back after awaiting I/O, within the same request. Other inputs can
+    /// interleave, and a crash loses it. Used only with an external store or with an `atomic_…`
+    /// rule off.
     Defer(Input),
-    /// The same after so many ms. With a reply in the same step the caller does not wait for it.
+    /// Like `Defer`, with a delay in ms. If the step also responds, the caller does not wait.
     DeferFor(u64, Input),
-    /// Send this to another object. Its answer, if one comes, is another input.
+    /// Send a message to another Durable Object. Any response arrives as another input.
     Send {
-        /// Whom.
+        /// The recipient.
         to: NodeId,
-        /// What.
+        /// The payload.
         message: Message,
     },
-    /// The record has let go of what came of this id: it must be there when it is asked for. It
-    /// is durable with the record.
+    /// Archive an entry that was evicted from the record, in the same write as the record.
     Keep {
-        /// The id, by which it is found again.
+        /// The lookup key.
         key: String,
-        /// What came of it.
+        /// The serialized entry.
         entry: String,
     },
-    /// What has not left yet never leaves, held copies included: it belongs to something that
-    /// is to be forgotten.
+    /// Discard held and delayed messages, because their transaction is being forgotten.
     Withdraw,
-    /// Whoever sent the request that caused this step is answered later, under this key. A
-    /// crash loses the caller, as it loses everything volatile.
+    /// Keep the caller waiting under this key until an `Answer`. A crash drops waiting callers.
     Await(u64),
-    /// Answer everybody who waits under this key.
+    /// Respond to every caller waiting under this key.
     Answer(u64, Reply),
 }
 
-/// The effects of one machine.
+/// The effects of one step.
 pub type Effects<M> =
     Vec<Effect<<M as Machine>::Record, <M as Machine>::Reply, <M as Machine>::Input>>;
 
-/// One protocol.
+/// A deterministic state machine that implements one protocol role.
 pub trait Machine: Sized {
-    /// The only part that survives a crash.
+    /// The durable state: the only part that survives a crash.
     type Record: Clone + Debug + Eq + Default + Tabled;
-    /// Its safety measures.
+    /// The configurable safety rules.
     type Rules: Rules;
-    /// What survives a sleep besides; `()` when there is nothing.
+    /// In-flight state that survives idle eviction but not a crash; `()` if there is none.
     type Memory: Default + PartialEq + Serialize + DeserializeOwned;
-    /// What can be asked of it.
+    /// The requests, messages and ticks that the state machine handles.
     type Input: Clone + Debug + Eq;
-    /// What it can answer.
+    /// The responses that it returns to clients.
     type Reply: Clone + Debug + Eq;
 
-    /// The kind of object that runs this machine.
+    /// The kind of Durable Object that runs this state machine.
     const KIND: ObjectKind;
 
-    /// Whether time alone can make it do something, so that a person may want to ring its alarm.
+    /// Whether the state machine has deadlines, and so an alarm that users can fire.
     const HAS_ALARM: bool;
 
-    /// The machine as it is after a start; `None` when nothing was ever stored.
+    /// Restores the state machine on startup. `record` is `None` if nothing was ever stored.
     fn restore(record: Option<Self::Record>, rules: Self::Rules) -> Self;
 
-    /// What is stored after all of it was lost, for the `n_losses`-th time. An object that can tell
-    /// that from a beginning leaves itself a note.
+    /// The record to start from after storage loss number `n_losses`. A state machine that detects
+    /// loss adds a marker to distinguish it from a first start.
     fn after_loss(_rules: Self::Rules, _n_losses: u64) -> Self::Record {
         Self::Record::default()
     }
 
-    /// The clock was put right, and is now so much further than it would be: what was left until each
-    /// time in the record is left still. Whether the record has changed.
+    /// Shifts stored deadlines after a clock adjustment of `by_ms`, preserving the time remaining.
+    /// Returns whether the record changed.
     fn follow_clock(&mut self, _by_ms: i64) -> bool {
         false
     }
@@ -106,47 +101,46 @@ pub trait Machine: Sized {
     /// The record as it would be persisted now.
     fn record(&self) -> &Self::Record;
 
-    /// What it would lose if it were put to sleep now.
+    /// Snapshots the in-flight state that eviction would lose.
     fn memory(&self) -> Self::Memory {
         Self::Memory::default()
     }
 
-    /// Takes up again what it knew before it was put to sleep.
+    /// Restores the in-flight state after eviction.
     fn recall(&mut self, _memory: Self::Memory) {}
 
-    /// The rules in force.
+    /// The active rules.
     fn rules(&self) -> Self::Rules;
 
-    /// Changes the rules; the record stays.
+    /// Replaces the rules without changing the record.
     fn set_rules(&mut self, rules: Self::Rules);
 
-    /// Takes one input. `now_ms` is the object's own clock, which may jump.
+    /// Handles one input. `now_ms` is the object's own clock, which may jump.
     fn step(&mut self, now_ms: u64, input: Self::Input, effects: &mut Effects<Self>);
 
-    /// The id of this input, if something may be known of it that has left the record: the
-    /// shell looks for it and gives it to [`Machine::fetch`] before the step.
+    /// The archive key that this input may need. The shell looks it up and passes the entry to
+    /// [`Machine::fetch`] before the step.
     fn asks_for(&self, _input: &Self::Input) -> Option<String> {
         None
     }
 
-    /// Takes what was kept under the id of the next input.
+    /// Loads an archived entry for the next input.
     fn fetch(&mut self, _entry: &str) {}
 
-    /// What a store outside has to be asked before this input, which was deferred, is given;
-    /// nothing for a machine that has all it needs.
+    /// The statement to run on an external store before this deferred input is handled, if any.
     fn asks_store(_input: &Self::Input) -> Option<&Statement> {
         None
     }
 
-    /// The same input with what the store has said.
+    /// Attaches the external store's response to the input.
     fn hears_store(input: Self::Input, _said: Said) -> Self::Input {
         input
     }
 
-    /// The input that an alarm stands for.
+    /// The input for a scheduled alarm.
     fn tick() -> Self::Input;
 
-    /// The input that an alarm stands for which a person rings, early perhaps.
+    /// The input for a manually fired alarm, which may be early.
     fn forced_tick() -> Self::Input {
         Self::tick()
     }
@@ -154,36 +148,34 @@ pub trait Machine: Sized {
     /// When a tick could change something, by the object's own clock.
     fn next_deadline(&self) -> Option<u64>;
 
-    /// Whether all is done that will ever be done here: an alarm would ring for nothing.
+    /// Whether the state machine has finished and will never need another alarm.
     fn is_over(&self) -> bool {
         false
     }
 
-    /// The input that a message of another object stands for; `None` when it means nothing
-    /// to this kind of object.
+    /// Converts an incoming message to an input; `None` to ignore it.
     fn received(_from: &NodeId, _message: Message) -> Option<Self::Input> {
         None
     }
 
-    /// The input that a message stands for which did not reach its object; `None` when the
-    /// machine does not care. `why` is a word: `down`, `unreachable` or `crashed`.
+    /// Converts a delivery failure to an input; `None` to ignore it. `why` is `down`, `unreachable`
+    /// or `crashed`.
     fn undelivered(_to: &NodeId, _message: &Message, _why: &str) -> Option<Self::Input> {
         None
     }
 
-    /// Whether its deadline is for messages that have to come first. It stands still while a
-    /// person delivers them.
+    /// Whether the deadline is a timeout for messages. Such a timeout is paused during manual
+    /// delivery.
     fn waits_for_messages(&self) -> bool {
         false
     }
 
-    /// The input that says that messages leave by themselves again.
+    /// The input that signals a return to automatic delivery.
     fn delivery_resumed() -> Option<Self::Input> {
         None
     }
 
-    /// What a caller is told who has waited for too long; `None` for a machine that lets
-    /// nobody wait.
+    /// The response for a caller that timed out; `None` if callers never wait.
     fn gave_up(&self, _now_ms: u64) -> Option<Self::Reply> {
         None
     }

@@ -1,8 +1,8 @@
-//! Rules: every safety measure of a machine is a named switch.
+//! Rules: each safety mechanism in a state machine is a named switch.
 //!
-//! `published()` is the paper's code, `repaired()` has everything on. A lesson flips
-//! one switch and runs the same script again. A switch is read in exactly one place,
-//! which [`crate::event::DecidedBy`] points at.
+//! `published()` matches the paper's code, and `repaired()` turns every rule on. A lesson flips one
+//! rule and reruns the same script. [`crate::event::DecidedBy`] links an event to the source line
+//! where its rule applied.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -10,14 +10,14 @@ use std::collections::BTreeMap;
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// The value of one rule: most are on or off, the fence's guard is a word.
+/// A rule's value: a boolean for most rules, or a string for `guard` and `store`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum RuleValue {
     /// On or off.
     Switch(bool),
-    /// One of several words.
+    /// One of several named options.
     Choice(String),
 }
 
@@ -54,26 +54,26 @@ impl fmt::Display for RuleValue {
     }
 }
 
-/// The two named settings of every machine.
+/// A named set of rule values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Preset {
-    /// What the paper's code does.
+    /// The paper's version.
     Published,
-    /// Every measure on.
+    /// The fixed version, with every safety rule on.
     Repaired,
 }
 
-/// A change of rules: a preset first, if one is given, then single rules.
+/// Updates the rules: applies the preset, if any, then the individual overrides.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RulesUpdate {
-    /// Start from this preset; without it, from the rules in force.
+    /// The preset to start from. Defaults to the current rules.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
-    /// Single rules to set, by name.
+    /// Individual rules to set, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub set: BTreeMap<String, RuleValue>,
 }
@@ -84,12 +84,12 @@ impl From<Preset> for RulesUpdate {
     }
 }
 
-/// Why a change of rules was refused.
+/// Why a rule update was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadRule {
     /// The rule's name as given.
     pub rule: String,
-    /// What may be used instead.
+    /// The valid names or values.
     pub allowed: String,
 }
 
@@ -99,20 +99,20 @@ impl fmt::Display for BadRule {
     }
 }
 
-/// The switches of one machine.
+/// The rules of one state machine.
 pub trait Rules:
     Copy + fmt::Debug + Eq + core::hash::Hash + Serialize + serde::de::DeserializeOwned
 {
-    /// The paper's code.
+    /// The paper's version.
     fn published() -> Self;
-    /// Everything on.
+    /// The fixed version, with every safety rule on.
     fn repaired() -> Self;
-    /// Every rule with its value, in the order of the source.
+    /// Every rule with its value, in declaration order.
     fn entries(&self) -> Vec<(&'static str, RuleValue)>;
     /// Sets one rule by name.
     fn set(&mut self, rule: &str, value: &RuleValue) -> Result<(), BadRule>;
 
-    /// The rules that a new object starts with.
+    /// The rules of a preset.
     fn of(preset: Preset) -> Self {
         match preset {
             Preset::Published => Self::published(),
@@ -120,7 +120,7 @@ pub trait Rules:
         }
     }
 
-    /// The rules after a change, or why it is refused; `self` is untouched then.
+    /// Returns the updated rules, or an error if any name or value is invalid.
     fn updated(self, update: &RulesUpdate) -> Result<Self, BadRule> {
         let mut rules = update.preset.map_or(self, Self::of);
         for (rule, value) in &update.set {
@@ -132,8 +132,8 @@ pub trait Rules:
 
 /// Defines a struct of on/off switches: `name: published value,`.
 ///
-/// An object that was stored before a rule existed goes on without it: with a new rule off, a
-/// machine must do what it did before.
+/// A rule missing from stored data defaults to off. With a new rule off, the state machine must
+/// therefore behave as it did before the rule existed.
 macro_rules! switches {
     ($(#[$doc:meta])* $name:ident { $($(#[$rule_doc:meta])* $rule:ident: $published:literal,)+ }) => {
         $(#[$doc])*

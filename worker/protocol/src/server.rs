@@ -1,11 +1,11 @@
-//! A lock server: one of the several that Redlock asks, each by itself.
+//! A lock server: one of the independent nodes in a Redlock quorum.
 //!
-//! Source: L §3. It gives its lock to whoever comes first, under a value that the client made
-//! up, and for a time that it measures by its own clock.
+//! Source: Leader paper §3. The server grants its lock to the first client that asks. The lock has
+//! a client-generated value and a TTL measured on the server's clock.
 //!
-//! Invariant (repaired): until its time is up, a lock ends only for who knows its value. What a
-//! majority of such servers is worth is no matter of one of them. It numbers nothing, so there
-//! is nothing that a resource could compare.
+//! Invariant (all rules on): before it expires, a lock can be released only with its value. The
+//! client counts the quorum; the servers do not coordinate. They issue no fencing tokens, so a
+//! resource has nothing to compare.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -24,88 +24,88 @@ use crate::table::{
 mod tests;
 
 switches! {
-    /// The lock server's safety measures.
+    /// The lock server's safety rules.
     ServerRules {
-        /// Only who knows the lock's value can end it. Off: whoever comes late, with a lock
-        /// that has run out, ends that of somebody else.
+        /// Unlocking requires the lock's value. Off: a client whose lock has expired can release
+        /// another client's lock.
         unlock_proves_value: true,
     }
 }
 
-/// Asks for the lock.
+/// Acquires the lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lock {
-    /// What the client made up for this lock; nobody else knows it.
+    /// A unique value that the client generates for this lock and keeps private.
     pub value: Label,
-    /// How long the lock is to last.
+    /// The lock's TTL, in ms.
     pub ttl_ms: TtlMs,
 }
 
-/// Ends a lock.
+/// Releases the lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Unlock {
-    /// The value that it was taken with.
+    /// The value used to acquire the lock.
     pub value: Label,
 }
 
-/// What can be asked of the server.
+/// An input to the server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ServerInput {
-    /// Asks for the lock.
+    /// Acquires the lock.
     Lock(Lock),
-    /// Ends one.
+    /// Releases the lock.
     Unlock(Unlock),
-    /// Time has passed. The server looks at its clock when it is asked; this changes nothing.
+    /// The alarm fired. A no-op, because expiry is checked on each request.
     Tick,
 }
 
-/// What the server answers.
+/// A response from the server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ServerReply {
-    /// The lock is the caller's.
+    /// The lock was acquired.
     Locked {
-        /// For how long, in ms.
+        /// The lock's TTL, in ms.
         ttl_ms: u64,
     },
-    /// Somebody has it.
+    /// The lock is already held.
     Taken {
-        /// For how much longer, in ms.
+        /// The remaining TTL, in ms.
         remaining_ms: u64,
     },
-    /// Nobody has it now.
+    /// The lock was released.
     Unlocked,
-    /// It is not the caller's, or not any more.
+    /// The caller does not hold the lock, or no longer does.
     NotYours,
 }
 
-/// A lock that was given.
+/// A granted lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Held {
-    /// The value that it was taken with.
+    /// The value used to acquire the lock.
     pub value: Label,
-    /// When it runs out, by the server's own clock.
+    /// When the lock expires, by the server's clock.
     pub expires_at_ms: u64,
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ServerRecord {
-    /// The latest lock that nobody has ended; its time may be up.
+    /// The latest unreleased lock, which may have expired.
     pub held: Option<Held>,
 }
 
 impl ServerRecord {
-    /// The lock, if it has not run out at this time of the server's clock.
+    /// The lock, unless it has expired by `now_ms` on the server's clock.
     pub fn held_at(&self, now_ms: u64) -> Option<&Held> {
         self.held.as_ref().filter(|held| held.expires_at_ms > now_ms)
     }
@@ -134,7 +134,7 @@ impl Tabled for ServerRecord {
     }
 }
 
-/// The machine.
+/// The lock server's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LockServer {
     record: ServerRecord,

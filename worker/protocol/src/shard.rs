@@ -1,14 +1,14 @@
-//! The shard coordinator: a single writer by name, with no election.
+//! The shard coordinator: a single writer addressed by name, with no leader election.
 //!
-//! Source: L §4 and §6A, with the holes and fixes A1 to A7 in `lessons/cases.toml`.
+//! Source: Leader paper §4 and §6A, with bugs and fixes A1 to A7 in `lessons/cases.toml`.
 //!
-//! Invariant (repaired): sequence number and operation are one to one, effects are in the
-//! order of the numbers, and two maps of keys to shards are never served at once.
+//! Invariant (all rules on): sequence numbers map one-to-one to operations, operations take effect
+//! in sequence, and two shard maps are never served at once.
 //!
-//! Not rules, and why: a missing row (A1) cannot occur, since a record has a default; one
-//! spelling of a name (A5) is what [`crate::ids::Name`] enforces; a superseded incarnation
-//! that finishes an effect elsewhere (A7) needs an effect elsewhere, and a shard here has
-//! none: the incarnation that [`crate::host`] counts is in the log.
+//! Some cases have no rule of their own. A missing row (A1) cannot occur, because the record has a
+//! default. [`crate::ids::Name`] enforces canonical names (A5). A superseded instance cannot
+//! complete an external side effect (A7), because these shards have none; [`crate::host`] records
+//! each incarnation in the event log.
 
 use std::collections::BTreeMap;
 
@@ -30,33 +30,33 @@ pub use record::{Logged, ShardRecord};
 pub use request::{Apply, MovedOperation, Op, Open, Seal, ShardInput, ShardReply};
 pub use work::{JOBS_MAX, Work};
 
-/// How many operations the record has, the latest ones.
+/// How many recent operations the record holds.
 pub const LOG_MAX: usize = 64;
 
-/// Of how many clients it knows the order of their operations.
+/// The maximum number of clients whose sequence numbers are tracked.
 pub const CLIENTS_MAX: usize = 64;
 
 switches! {
-    /// The shard's safety measures.
+    /// The shard's safety rules.
     ShardRules {
-        /// Number, log and state in one commit. Off: the number first, the effect after
-        /// other I/O, so that effects and numbers part (A2, A3).
+        /// The sequence number, log entry and state are stored atomically. Off: the operation is
+        /// applied after other I/O, so it can be reordered or lost (A2, A3).
         atomic_apply: false,
-        /// An operation id is applied once and its first number given again (A4).
+        /// A retry with the same `op_id` gets the original result and is not applied again (A4).
         remember_op_ids: false,
-        /// Requests carry the epoch of the caller's map of keys to shards; another epoch
-        /// than the shard's is refused (A6).
+        /// Each request carries the epoch of the caller's shard map, and is rejected if that
+        /// differs from the shard's epoch (A6).
         check_map_epoch: false,
-        /// Operations of one client that carry `seq` are applied in its order, without gaps. Off:
-        /// the last to arrive wins, whichever was sent last.
+        /// A client's operations that carry `seq` are applied in sequence, without gaps. Off: the
+        /// last to arrive wins, regardless of the order in which they were sent.
         check_sequence: false,
-        /// After its storage was lost it serves no key until it is opened anew. Off: it serves all of
-        /// them from 0, those too that had moved away.
+        /// After storage loss, the shard serves no keys until it is reopened. Off: it serves every
+        /// key starting from 0, including keys that have moved to another shard.
         notice_lost_storage: false,
     }
 }
 
-/// The machine.
+/// The shard's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ShardCoordinator {
     record: ShardRecord,
@@ -161,8 +161,8 @@ impl ShardCoordinator {
         deferred: &mut Option<ShardInput>,
         happened: &mut Happened,
     ) -> Option<ShardReply> {
-        // Before the map: whoever missed the answer must be able to learn it here after the
-        // keys have moved, or would apply the operation again at the new shard.
+        // Deduplicate before checking the map. A client that missed the response must still get it
+        // after the keys have moved, or it would apply the operation again on the new shard.
         if let Some(reply) = self.repeated(&apply, happened) {
             return Some(reply);
         }
@@ -181,8 +181,8 @@ impl ShardCoordinator {
         if self.rules.atomic_apply {
             return Some(self.store(number, apply, happened));
         }
-        // The paper writes the number, then awaits the effect: another call, or a crash,
-        // gets in between (A2, A3).
+        // The paper stores the sequence number, then applies the operation after an await. Another
+        // request or a crash can come in between (A2, A3).
         let summary = apply.op.summary();
         happened.push((TraceKind::OperationNumbered { number, summary }, decided!("atomic_apply")));
         *deferred = Some(ShardInput::StoreOperation { number, apply });
@@ -211,7 +211,7 @@ impl ShardCoordinator {
         None
     }
 
-    /// Which keys it served is lost, until somebody tells it.
+    /// After storage loss, rejects requests until the shard is reopened with a shard map.
     fn misses_map(&self, operation: &str, happened: &mut Happened) -> Option<ShardReply> {
         let n_losses = self.record.lost;
         (n_losses > 0).then(|| {
@@ -232,7 +232,7 @@ impl ShardCoordinator {
         }
     }
 
-    /// An earlier operation of the same client must not arrive after a later one.
+    /// Rejects an operation that arrives out of sequence for its client.
     fn check_sequence(&self, apply: &Apply, happened: &mut Happened) -> Option<ShardReply> {
         let (true, Some(client), Some(seq)) = (self.rules.check_sequence, &apply.client, apply.seq)
         else {
@@ -256,7 +256,7 @@ impl ShardCoordinator {
         Some(ShardReply::Gap { expected })
     }
 
-    /// Also with the rule off, so that it can be turned on while clients are at work.
+    /// Tracks `seq` even with the rule off, so that it can be turned on while clients are active.
     fn note_sequence(&mut self, apply: &Apply) {
         let (Some(client), Some(seq)) = (&apply.client, apply.seq) else { return };
         let is_known = self.record.sequences.contains_key(client.as_str());
@@ -272,7 +272,7 @@ impl ShardCoordinator {
         let op_id = apply.op_id.clone()?;
         let known = self.known.find(&self.record.log, op_id.as_str());
         let known = known.map(|known| (known.number, known.summary.as_str(), known.value));
-        // Or where the key was before.
+        // Also check operations migrated from the key's previous shard.
         let moved = self.record.moved.get(op_id.as_str());
         let moved = moved.map(|known| (known.seq, known.summary.as_str(), known.value));
         let Some((number, summary, value)) = known.or(moved) else {
@@ -291,7 +291,7 @@ impl ShardCoordinator {
         Some(reply)
     }
 
-    /// The key's value after the operation, or why it does not fit.
+    /// Computes the key's new value, or a rejection if a limit would be exceeded.
     fn result(&self, op: &Op) -> Result<i64, ShardReply> {
         let known = self.record.state.get(op.key().as_str()).copied();
         if known.is_none() && self.record.state.len() >= KEYS_MAX {
@@ -353,8 +353,8 @@ impl ShardCoordinator {
             return reply;
         }
         if map_epoch == self.record.map_epoch && !self.record.sealed {
-            // Open already, as every shard is under map 0. A copy of the request that comes
-            // late must not undo what has been written since.
+            // Already open (every shard starts open at epoch 0). A delayed duplicate of this
+            // request must not overwrite later writes.
             return ShardReply::Opened { map_epoch };
         }
         let new_keys =
@@ -374,7 +374,7 @@ impl ShardCoordinator {
         self.record.map_epoch = map_epoch;
         let copied = open.state.into_iter().map(|(key, value)| (String::from(key), value.get()));
         self.record.state.extend(copied);
-        // Else a client in the middle of its operations would be asked for its first one.
+        // Copy the sequence numbers too, or the shard would expect active clients to restart at 1.
         let copied = open.sequences.into_iter().map(|(client, seq)| (client.into(), seq.get()));
         self.record.sequences.extend(copied);
         self.record.moved.extend(open.operations.into_iter().map(|(id, one)| (id.into(), one)));

@@ -1,12 +1,11 @@
-//! A durable record as rows: what an object stores and what the page shows.
+//! Maps durable records to and from SQL rows.
 //!
-//! The object's SQLite tables and the page's tables come from the same two functions,
-//! so that a table on the screen cannot differ from the one on disk. The first column
-//! of every table is its primary key.
+//! SQLite storage and the Tables tab use the same mapping, so the UI shows exactly what is stored.
+//! The first column of every table is its primary key.
 
 use serde::{Deserialize, Serialize};
 
-/// What a column holds.
+/// A column's SQL type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ColumnType {
     /// A safe integer.
@@ -38,17 +37,17 @@ pub enum Cell {
 }
 
 impl Cell {
-    /// The integer as an unsigned one; 0 for anything else.
+    /// The value as a `u64`; 0 if it is negative or not an integer.
     pub fn as_u64(&self) -> u64 {
         u64::try_from(self.as_i64()).unwrap_or(0)
     }
 
-    /// The integer; 0 for anything else.
+    /// The value as an `i64`; 0 if it is not an integer.
     pub fn as_i64(&self) -> i64 {
         if let Self::Integer(value) = self { *value } else { 0 }
     }
 
-    /// The text, if it is one.
+    /// The value as a string, if it is text.
     pub fn as_text(&self) -> Option<&str> {
         if let Self::Text(text) = self { Some(text) } else { None }
     }
@@ -89,11 +88,11 @@ pub trait Tabled: Sized {
     /// The rows of each table, in the order of [`Tabled::SCHEMA`].
     fn to_rows(&self) -> Vec<Rows>;
 
-    /// The record that these rows hold; `None` when nothing was ever stored.
+    /// Rebuilds the record from its rows; `None` if nothing was ever stored.
     fn from_rows(tables: &[Rows]) -> Option<Self>;
 }
 
-/// Whether a record leaves a number out: one of a release that did not know it has none.
+/// Omits a zero field during serialization, matching records from releases without that field.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 pub(crate) fn is_zero(number: &u64) -> bool {
     *number == 0

@@ -1,17 +1,17 @@
-//! Two-phase commit: a transfer across accounts that happens at all of them or at none.
+//! Two-phase commit (2PC): an atomic transfer across accounts.
 //!
-//! Source: C §2, with the holes and fixes P1 to P9 and K1 to K17 in `lessons/cases.toml`.
+//! Source: 2PC paper §2, with bugs and fixes P1 to P9 and K1 to K17 in `lessons/cases.toml`.
 //!
-//! Reading order: this file (the rules and the words), [`message`] (what the objects say to
-//! each other), [`account`] (the participant), [`coordinator`]. A transaction can also be run by
-//! three-phase commit or by Paxos Commit: [`Termination`] is what these two add, [`three_phase`] has
-//! the rule of the first, [`ballot`] and [`acceptor`] that of the second.
+//! Reading order: this file (rules and shared types), [`message`], [`account`] (the participant),
+//! then [`coordinator`]. A transaction can also use three-phase commit ([`three_phase`]) or Paxos
+//! Commit ([`ballot`] and [`acceptor`]). Both add a [`Termination`] protocol.
 //!
-//! Not rules, and why: types and ranges (P6), legs that do not sum to zero (K9) and accounts
-//! that were never opened (P7) are refused in every setting, since a lab that can be poisoned
-//! teaches nothing; the caller is answered when the decision is durable (N8), where the paper
-//! waits for the participants, which changes when it is told and not what. The paper leaves a
-//! tombstone for an abort of something unknown (N7), so `abort_tombstone` is on in both.
+//! Some cases have no rule of their own. Invalid types and ranges (P6), legs that do not sum to
+//! zero (K9) and unopened accounts (P7) are always rejected, because a corrupted lab teaches
+//! nothing. The client gets its response as soon as the decision is durable (N8). The paper waits
+//! for the participants first, which changes the latency but not the outcome. The paper already
+//! leaves a tombstone when it aborts an unknown transaction (N7), so `abort_tombstone` is on in
+//! both presets.
 
 use core::fmt;
 
@@ -29,80 +29,83 @@ pub mod coordinator;
 pub mod message;
 pub mod three_phase;
 
-/// How many legs a transaction can have.
+/// The maximum number of legs per transaction.
 pub const LEGS_MAX: usize = 16;
 
-/// The longest reason that a person gives, in characters.
+/// The maximum length of an operator's reason, in characters.
 pub const REASON_LENGTH_MAX: usize = 200;
 
-/// How long the coordinator waits for votes when the caller does not say, in ms.
+/// The default vote timeout, in ms.
 pub const VOTE_WITHIN_MS: u64 = 5_000;
 
-/// The first pause before something is tried again, in ms; it doubles up to the longest.
+/// The initial retry delay, in ms. It doubles on each attempt (exponential backoff).
 pub const RETRY_FIRST_MS: u64 = 500;
-/// The longest pause, in ms. There is no jitter: a machine draws no random numbers, and the
-/// objects of one lab are too few to fall into step.
+/// The maximum retry delay, in ms. There is no jitter: the state machines are deterministic, and a
+/// lab has too few Durable Objects to cause a thundering herd.
 pub const RETRY_LONGEST_MS: u64 = 60_000;
 
-/// The pause after so many attempts, in ms.
+/// The backoff delay after `n_attempts` attempts, in ms.
 pub(crate) fn pause_ms(n_attempts: u64) -> u64 {
     (RETRY_FIRST_MS << n_attempts.min(10)).min(RETRY_LONGEST_MS)
 }
 
 switches! {
-    /// The safety measures of coordinator and participants. Each machine reads its own.
+    /// The safety rules of the coordinator and participants. Each role reads the rules that apply
+    /// to it.
     TwoPhaseRules {
-        /// A decision is written once: whoever comes later joins the round under way or is
-        /// told what was decided. Off: every `run` decides anew (K1, K2, K3, K11).
+        /// The decision is logged once. A retry joins the attempt in progress or gets the logged
+        /// decision. Off: every `run` decides again (K1, K2, K3, K11).
         write_once_decision: false,
-        /// The alarm is set in the commit that records PREPARING. Off: only after the
-        /// decision, so that a crash before it leaves everybody in doubt (K6).
+        /// The alarm is set in the same write as PREPARING. Off: it is set only after the decision,
+        /// so an earlier crash leaves the participants in doubt (K6).
         alarm_with_preparing: false,
-        /// An alarm that finds PREPARING records ABORT before it says so. Off: it tells the
-        /// participants to abort and leaves the decision open (K4).
+        /// An alarm that finds PREPARING logs ABORT before sending it. Off: it sends ABORT without
+        /// logging a decision (K4).
         alarm_records_abort_first: false,
-        /// Aborting something unknown is remembered, so that its prepare is refused when it
-        /// comes late (N7). The paper has this.
+        /// An ABORT for an unknown transaction leaves a tombstone, so that a late PREPARE is
+        /// rejected (N7). The paper does this too.
         abort_tombstone: true,
-        /// Only an answer that says so counts as done, and each is recorded as it comes. Off:
-        /// any answer counts, and none is recorded before all have answered (P3, P4, K12).
+        /// Only a response that confirms the decision counts as an ACK, and each is logged on
+        /// arrival. Off: any response counts, and none is logged until all have arrived (P3, P4,
+        /// K12).
         typed_acks: false,
-        /// The coordinator raises its fence at each recovery, and participants raise theirs
-        /// with each message (P2, K15).
+        /// The coordinator increments its epoch on each recovery, and participants update theirs
+        /// from each message (P2, K15).
         raise_fence: false,
-        /// The decision and its alarm, DONE and the end of the alarm: one commit each. Off:
-        /// two, and a crash fits between them (K5, K7).
+        /// The decision is logged atomically with setting the alarm, and DONE with clearing it.
+        /// Off: each takes two writes, and a crash can separate them (K5, K7).
         atomic_phase_and_alarm: false,
-        /// Money that was promised is not available a second time (P1).
+        /// A yes vote reserves the funds, so another transaction cannot spend them (P1).
         reserve_holds: false,
-        /// A repeated transaction or prepare must be about the same legs (P5, K10).
+        /// A retried transaction or PREPARE must have the same legs as the original (P5, K10).
         compare_legs: false,
-        /// A transaction names each account once (K9).
+        /// An account may appear only once in a transaction (K9).
         reject_duplicate_legs: false,
-        /// A participant in doubt asks its coordinator, by its own alarm (P8).
+        /// An in-doubt participant uses its own alarm to ask the coordinator for the decision (P8).
         ask_coordinator: false,
-        /// A prepare under a lease is refused where a newer grant has been. Off: whoever wakes up
-        /// late moves the money once more.
+        /// A participant rejects a PREPARE with a stale fencing token. Off: a paused holder can
+        /// resume and repeat the transfer.
         fence_leases: false,
-        /// A coordinator whose log is gone says that it does not know. Off: an empty log passes
-        /// for one in which nothing was ever run, and whoever asks is told to abort.
+        /// A coordinator that lost its log reports the outcome as unknown. Off: it presumes that
+        /// the transaction never ran, and answers inquiries with ABORT.
         notice_lost_log: false,
-        /// An account whose storage was lost promises nothing under a lease until somebody claims it
-        /// who has acquired the lease since, and says nothing of transactions that it may have known.
+        /// After storage loss, a participant rejects transfers under a lease until a holder
+        /// reacquires the lease and claims the account. It also stays silent about transactions
+        /// that it may have forgotten.
         notice_lost_storage: false,
     }
 }
 
-/// What becomes of a transaction. There is no third.
+/// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Decision {
-    /// Every leg happens.
+    /// Every leg is applied.
     Commit,
-    /// No leg happens.
+    /// No leg is applied.
     Abort,
 }
 
@@ -112,7 +115,7 @@ impl Decision {
         self.into()
     }
 
-    /// The other one.
+    /// The opposite decision.
     pub const fn opposite(self) -> Self {
         match self {
             Self::Commit => Self::Abort,
@@ -127,36 +130,35 @@ impl fmt::Display for Decision {
     }
 }
 
-/// The grant of a lease under which a transaction is run.
+/// The lease grant under which a transaction runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Grant {
     /// The lease.
     pub lease: Name,
-    /// Its token.
+    /// The grant's fencing token.
     pub token: FencingToken,
 }
 
-/// How the accounts of a transaction end it when its coordinator is silent: its termination
-/// protocol. Two-phase commit has none, so they wait.
+/// The configuration of the termination protocol, which lets participants finish without the
+/// coordinator. Two-phase commit has none here, so its participants block.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Termination {
-    /// Everybody who has a leg, in the order of the legs. In three-phase commit they ask one
-    /// another.
+    /// All participants, in leg order. In three-phase commit, they query each other.
     pub accounts: Vec<Name>,
-    /// Who keeps the votes in Paxos Commit; nobody in three-phase commit.
+    /// The acceptors that store the votes in Paxos Commit. Empty in three-phase commit.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub acceptors: Vec<Name>,
 }
 
 impl Termination {
-    /// Whether a majority of acceptors has the votes.
+    /// Whether the transaction uses Paxos Commit.
     pub fn is_paxos(&self) -> bool {
         !self.acceptors.is_empty()
     }
 
-    /// Two names of one row each, as it is stored.
+    /// Encodes the accounts and acceptors as two cells of space-separated names.
     pub(crate) fn to_cells(this: Option<&Self>) -> [Cell; 2] {
         let joined = |names: &[Name]| {
             let names: Vec<_> = names.iter().map(Name::as_str).collect();
@@ -170,7 +172,7 @@ impl Termination {
         ]
     }
 
-    /// The same read back.
+    /// The inverse of `to_cells`.
     pub(crate) fn from_cells(accounts: &Cell, acceptors: &Cell) -> Option<Self> {
         let names = |cell: &Cell| -> Vec<Name> {
             let words = cell.as_text().unwrap_or_default().split(' ');
@@ -181,7 +183,7 @@ impl Termination {
     }
 }
 
-/// Three or five acceptors, by name: one or two of them can be gone.
+/// The names of three or five acceptors, which tolerate one or two failures respectively.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "Vec<Name>", into = "Vec<Name>")]
 #[cfg_attr(
@@ -192,7 +194,7 @@ impl Termination {
 pub struct Acceptors(Vec<Name>);
 
 impl Acceptors {
-    /// In the order of the request.
+    /// The names, in request order.
     pub fn as_slice(&self) -> &[Name] {
         &self.0
     }
@@ -229,11 +231,11 @@ impl From<Acceptors> for Vec<Name> {
 pub struct Leg {
     /// The account, by name.
     pub account: Name,
-    /// What is added to it: negative for a debit, never 0.
+    /// The change to the balance: negative for a debit, never 0.
     pub delta: Value,
 }
 
-/// The legs of a transaction: 1 to 16, none of them 0, together 0.
+/// The 1 to 16 legs of a transaction. The deltas must be nonzero and sum to 0.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "Vec<Leg>", into = "Vec<Leg>")]
 #[cfg_attr(
@@ -244,13 +246,13 @@ pub struct Leg {
 pub struct Legs(Vec<Leg>);
 
 impl Legs {
-    /// In the order of the request.
+    /// The legs, in request order.
     pub fn as_slice(&self) -> &[Leg] {
         &self.0
     }
 }
 
-/// Why legs make no transaction; the text says what to do.
+/// A validation error for a transaction's legs. The message says how to fix them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLegs(String);
 
@@ -288,7 +290,7 @@ impl From<Legs> for Vec<Leg> {
     }
 }
 
-/// A reason given by a person: 1 to 200 characters, not only blanks.
+/// An operator's reason: 1 to 200 characters, not all whitespace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 #[cfg_attr(
@@ -299,7 +301,7 @@ impl From<Legs> for Vec<Leg> {
 pub struct Reason(String);
 
 impl Reason {
-    /// The text itself.
+    /// The reason as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -1,4 +1,4 @@
-//! The leases as they are stored, and who has led.
+//! The API server's durable state: Lease objects and the history of leaders.
 
 use std::collections::BTreeMap;
 
@@ -12,60 +12,60 @@ use crate::table::{
     Rows, TableSchema, Tabled,
 };
 
-/// So many changes of leader are known, the latest ones: a fence asks about their versions.
+/// How many recent leader changes are kept, to look up versions used as fencing tokens.
 const LEADERS_MAX: usize = 64;
 
-/// What electors use unless they are told otherwise.
+/// The lease duration that leader election clients use by default.
 const USUAL_DURATION_S: u32 = 15;
 
-/// What a lease says, as Kubernetes names it.
+/// The `spec` of a Kubernetes Lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LeaseSpec {
-    /// Who leads; empty or nothing if nobody does.
+    /// The leader's identity; empty or absent if there is no leader.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holder_identity: Option<String>,
-    /// For how long after a renewal, by the clock of each candidate.
+    /// How long the lease lasts after a renewal, measured on each candidate's own clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lease_duration_seconds: Option<u32>,
-    /// Since when, by the holder's clock.
+    /// When the lease was acquired, by the holder's clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acquire_time: Option<String>,
-    /// When it was renewed, by the holder's clock.
+    /// When the lease was last renewed, by the holder's clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub renew_time: Option<String>,
-    /// How often the leader has changed, as the candidates count it.
+    /// The number of leader changes, maintained by the candidates.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lease_transitions: Option<u32>,
-    /// For coordinated election; kept as it is.
+    /// Used by coordinated leader election. Stored but not interpreted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub strategy: Option<String>,
-    /// For coordinated election; kept as it is.
+    /// Used by coordinated leader election. Stored but not interpreted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preferred_holder: Option<String>,
 }
 
-/// A lease.
+/// A Kubernetes Lease object.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lease {
-    /// Its namespace.
+    /// The lease's namespace.
     pub namespace: String,
-    /// Its name.
+    /// The lease's name.
     pub name: String,
-    /// With each change it gets the next one.
+    /// The resource version, which increases with each change.
     pub version: u64,
-    /// The one that it was made with.
+    /// The resource version at creation.
     pub made_version: u64,
-    /// When it was made, by the server's clock.
+    /// The creation time, by the server's clock.
     pub made_at_ms: u64,
-    /// What candidates write into it.
+    /// The fields that candidates write.
     pub spec: LeaseSpec,
-    /// Kept as they are.
+    /// Kubernetes metadata. Stored but not interpreted.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
-    /// Kept as they are.
+    /// Kubernetes metadata. Stored but not interpreted.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
 }
@@ -76,13 +76,12 @@ impl Lease {
         Self { namespace, name, made_version, made_at_ms, ..Self::default() }
     }
 
-    /// Who leads.
+    /// The leader's identity, if there is a leader.
     pub fn holder(&self) -> Option<&str> {
         self.spec.holder_identity.as_deref().filter(|holder| !holder.is_empty())
     }
 
-    /// For how long it leads after a renewal, in ms. An elector that does not say so has a time of its
-    /// own, as a rule the usual one.
+    /// The lease duration, in ms. If the spec omits it, assumes that the client uses the default.
     pub fn lasts_ms(&self) -> u64 {
         u64::from(self.spec.lease_duration_seconds.unwrap_or(USUAL_DURATION_S)) * 1_000
     }
@@ -97,37 +96,38 @@ pub(super) fn full_name(namespace: &str, name: &str) -> String {
     if namespace == "default" { name.to_owned() } else { format!("{namespace}/{name}") }
 }
 
-/// Somebody has begun to lead.
+/// The start of a leader's term.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Leader {
-    /// With this version.
+    /// The resource version at which the term began.
     pub since: u64,
-    /// The lease, by its whole name.
+    /// The lease's full name.
     pub lease: String,
-    /// Who.
+    /// The leader's identity.
     pub holder: String,
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ApiserverRecord {
-    /// The last one given out.
+    /// The latest resource version assigned.
     pub version: u64,
-    /// By namespace and name.
+    /// The leases, sorted by namespace and name.
     pub leases: Vec<Lease>,
-    /// Who has led, the latest last.
+    /// Recent leaders, oldest first.
     pub leaders: Vec<Leader>,
 }
 
 impl ApiserverRecord {
-    /// The lease of this name.
+    /// Looks up a lease.
     pub fn lease(&self, namespace: &str, name: &str) -> Option<&Lease> {
         self.leases.iter().find(|lease| lease.namespace == namespace && lease.name == name)
     }
 
-    /// Whether whoever the log calls so has led since this version, and still does.
+    /// Whether the client called `name` in the event log became leader at version `since` and still
+    /// leads.
     pub fn leads(&self, name: &str, since: u64) -> bool {
         let Some(leader) = self.leaders.iter().find(|one| one.since == since) else { return false };
         let lease = self.leases.iter().find(|lease| lease.full_name() == leader.lease);
@@ -137,7 +137,7 @@ impl ApiserverRecord {
             && Label::short_for(&leader.holder).is_some_and(|short| short.as_str() == name)
     }
 
-    /// Who led a lease when it had this version, if that is known. The namespace may be left out.
+    /// The lease's leader at `version`, if known. The namespace in `lease` is optional.
     pub fn leader_at(&self, lease: &str, version: u64) -> Option<&Leader> {
         let is_it =
             |one: &&Leader| one.lease == lease || one.lease.rsplit('/').next() == Some(lease);
@@ -145,7 +145,8 @@ impl ApiserverRecord {
         began.filter(|_| version <= self.version)
     }
 
-    /// With which version the holder of a lease began to lead; 0 if there is none.
+    /// Records a leader change, if any. Returns the version at which the holder's term began, or 0
+    /// if there is no holder.
     pub(super) fn note_leader(&mut self, before: Option<&str>, lease: &Lease) -> u64 {
         let Some(holder) = lease.holder() else { return 0 };
         let name = lease.full_name();
@@ -170,7 +171,7 @@ impl ApiserverRecord {
     }
 }
 
-/// What has members of its own, in one cell.
+/// Stores a nested value as JSON in one cell.
 fn json<T: Serialize>(value: &T) -> Cell {
     serde_json::to_string(value).map_or(Cell::Null, Cell::Text)
 }

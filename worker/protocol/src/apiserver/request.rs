@@ -1,4 +1,4 @@
-//! What can be asked for, in the words of Kubernetes.
+//! Requests to the Kubernetes API server.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::LeaseSpec;
 use crate::ids::Count;
 
-/// The longest name of a lease or a namespace.
+/// The maximum length of a lease name or namespace.
 pub const LEASE_NAME_LENGTH_MAX: usize = 253;
 
 fn usual() -> String {
@@ -19,42 +19,43 @@ fn usual() -> String {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GetLease {
-    /// Its namespace.
+    /// The lease's namespace.
     #[serde(default = "usual")]
     pub namespace: String,
-    /// Its name.
+    /// The lease's name.
     pub name: String,
 }
 
-/// Reads all leases.
+/// Lists leases.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ListLeases {
-    /// Those of one namespace only.
+    /// Restricts the list to this namespace.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
 }
 
-/// Makes a lease, or updates it.
+/// Creates or updates a lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PutLease {
-    /// Its namespace.
+    /// The lease's namespace.
     #[serde(default = "usual")]
     pub namespace: String,
-    /// Its name.
+    /// The lease's name.
     pub name: String,
-    /// The version that the update was made from; 0 if there must be no such lease yet.
+    /// The resource version that the update is based on; 0 to create the lease only if it does not
+    /// exist.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<Count>,
-    /// Who leads, for how long, since when.
+    /// The holder, duration and timestamps.
     pub spec: Box<LeaseSpec>,
-    /// Kept as they are.
+    /// Kubernetes metadata. Stored but not interpreted.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
-    /// Kept as they are.
+    /// Kubernetes metadata. Stored but not interpreted.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
 }
@@ -64,17 +65,17 @@ pub struct PutLease {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DeleteLease {
-    /// Its namespace.
+    /// The lease's namespace.
     #[serde(default = "usual")]
     pub namespace: String,
-    /// Its name.
+    /// The lease's name.
     pub name: String,
-    /// Only if it still has this version.
+    /// Delete only if the lease still has this resource version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<Count>,
 }
 
-/// Why something is not a lease name, if it is not.
+/// Returns an error message if `name` is not a valid lease name.
 pub(crate) fn name_problem(name: &str) -> Option<String> {
     let is_inner =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte);

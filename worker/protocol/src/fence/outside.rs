@@ -1,11 +1,11 @@
-//! A store that is not the object's own: an SQL table, or a bucket of files.
+//! Fencing an external store: a SQL table or a bucket of files.
 //!
-//! The object asks, and waits; meanwhile others get in. So the store itself has to compare. A
-//! table does what the statement says. A bucket compares contents and nothing else, by a hash of
-//! them: an old content that has come back is the old one to it.
+//! While the Durable Object awaits the store, other requests can interleave, so the store itself
+//! must do the comparison. A table evaluates the statement's WHERE clause. A bucket compares only
+//! content hashes, so it cannot detect content that changed and changed back (the ABA problem).
 //!
-//! Invariant: what is in the store is decided there. The object's record of it is what it has
-//! seen last, for the log.
+//! Invariant: the external store is the source of truth. The Durable Object's record holds only the
+//! last values it observed, for the event log.
 
 use std::collections::BTreeMap;
 
@@ -27,28 +27,28 @@ use crate::ids::Label;
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Store {
-    /// In the object's own storage.
+    /// In the Durable Object's own storage.
     #[default]
     Own,
-    /// In an SQL table of somebody else's.
+    /// In an external SQL table.
     Table,
-    /// In somebody else's bucket, a file for each key.
+    /// In an external bucket, with one file per key.
     Bucket,
 }
 
 impl Store {
-    /// The word used in rules.
+    /// The name used as a rule value.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 }
 
-/// The table, in the words that SQLite and PostgreSQL share.
+/// Creates the table, in SQL that both SQLite and PostgreSQL accept.
 pub const CREATE: &str = "CREATE TABLE IF NOT EXISTS ledger (owner TEXT, key TEXT, value BIGINT, \
      token BIGINT, version BIGINT, PRIMARY KEY (owner, key))";
 /// Reads a row.
 pub const SELECT: &str = "SELECT value, token, version FROM ledger WHERE owner = $1 AND key = $2";
-/// Removes what belonged to one object.
+/// Deletes the rows of one Durable Object.
 pub const DELETE: &str = "DELETE FROM ledger WHERE owner = $1";
 
 const STORE: &str = "INSERT INTO ledger (owner, key, value, token, version) \
@@ -57,8 +57,8 @@ const STORE: &str = "INSERT INTO ledger (owner, key, value, token, version) \
 const NOT_OLDER: &str = "ledger.token <= excluded.token";
 const NOT_CHANGED: &str = "ledger.version = $5";
 
-/// Stores a value. With a fence, or a version that was read, only if the row allows it: no row
-/// comes back when it does not.
+/// Builds the upsert. A fence or a version check makes it a conditional write, which returns no row
+/// if the condition fails.
 pub fn store_sql(has_fence: bool, has_version: bool) -> String {
     let conditions = match (has_fence, has_version) {
         (false, false) => String::new(),
@@ -69,25 +69,25 @@ pub fn store_sql(has_fence: bool, has_version: bool) -> String {
     format!("{STORE}{conditions} RETURNING value, token, version")
 }
 
-/// What is asked of a store.
+/// A request to an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Statement {
-    /// Of which.
+    /// The target store.
     pub store: Store,
-    /// What.
+    /// The operation.
     pub asked: Asked,
-    /// A table compares tokens; in a bucket the token is part of the content.
+    /// Whether to fence: a table compares tokens, and a bucket includes the token in the content.
     pub has_fence: bool,
-    /// It was asked for this write before, and what it said then is not known.
+    /// Whether this retries a write whose outcome is unknown.
     pub is_repeated: bool,
 }
 
-/// What a caller wants of a store.
+/// An operation on an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Asked {
-    /// A value.
+    /// Reads a value.
     Read(Read),
-    /// To store one; with `if_version` only if that version is there.
+    /// Writes a value. With `if_version`, the write is a compare-and-swap.
     Write(Write),
 }
 
@@ -96,50 +96,50 @@ pub enum Asked {
 pub struct Row {
     /// The value.
     pub value: i64,
-    /// The token of the last write; 0 where a file does not tell.
+    /// The fencing token of the last write; 0 if the file contains none.
     pub token: u64,
-    /// How often it was written; of a file the hash of its content, as a number.
+    /// For a table, the write count. For a file, its content hash as a number.
     pub version: u64,
 }
 
-/// Why nobody can say what became of a write.
+/// The error for a retried write whose original outcome can no longer be determined.
 const HAS_GONE_ON: &str = "The store's response to the first attempt was lost, and the key has \
      been written since.";
 
-/// Whether this is what the write leaves behind.
+/// Whether `row` matches what `write` would have stored.
 fn is_result_of(write: &Write, row: Row) -> bool {
-    // A file without a token does not tell whose it is: it is as it was to be.
+    // A file without a token does not identify its writer, so a matching value is enough.
     row.value == write.value.get() && [0, write.token.get()].contains(&row.token)
 }
 
-/// What stands for a key that nobody has written.
+/// The placeholder row for a key that was never written.
 pub const NOTHING: Row = Row { value: 0, token: 0, version: 0 };
 
-/// What a store says.
+/// A response from an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Said {
-    /// This is stored now, or was read; nothing for a key that nobody has written.
+    /// The row that was written or read; `None` if the key was never written.
     Row(Option<Row>),
-    /// It was not stored: this is there.
+    /// The write's condition failed. Contains the current row.
     Refused(Row),
-    /// It could not be asked: why, and what to do.
+    /// The request failed. Contains the cause and the next step.
     Failed(String),
 }
 
-/// What a file says: the value, and the token if it is to be part of it.
+/// Formats a file's content: the value, plus the token if fencing is on.
 pub fn content(value: i64, token: u64, has_fence: bool) -> String {
     if has_fence { format!("{value} token {token}") } else { value.to_string() }
 }
 
-/// What a file with this content has in it.
+/// Parses a file's content into a row.
 pub fn row_of(content: &str, version: u64) -> Option<Row> {
     let (value, token) = content.split_once(" token ").unwrap_or((content, "0"));
     Some(Row { value: value.parse().ok()?, token: token.parse().ok()?, version })
 }
 
 impl FencedResource {
-    /// What the store is asked for this. Numbers of writes, and claims, are the object's own affair: a
-    /// store of somebody else's knows none of them.
+    /// Builds the request to the external store. Sequence numbers and claims apply only to the
+    /// Durable Object's own storage, so they are not checked there.
     pub(super) fn statement(&self, asked: Asked) -> Statement {
         let has_fence = match self.rules.store {
             Store::Table => self.rules.guard != super::Guard::None,
@@ -148,7 +148,7 @@ impl FencedResource {
         Statement { store: self.rules.store, asked, has_fence, is_repeated: false }
     }
 
-    /// Has the store asked, unless there is an answer already.
+    /// Prepares a write to the external store, unless the response can be determined locally.
     pub(super) fn write_outside(
         &mut self,
         mut write: Write,
@@ -162,7 +162,7 @@ impl FencedResource {
             return Some(FULL);
         }
         write.if_version = write.if_version.filter(|_| self.rules.check_version);
-        // Nobody can have read a version of a key that has none.
+        // A key that was never written cannot match a nonzero version.
         let is_there = self.record.values.contains_key(write.key.as_str());
         if !is_there && write.if_version.is_some_and(|version| version.get() > 0) {
             let statement = self.statement(Asked::Write(write));
@@ -173,8 +173,8 @@ impl FencedResource {
         None
     }
 
-    /// Remembers the id before the store is asked, since its answer can be lost (FC-32). Whether it was asked
-    /// before: then the write must not lie over what has come since.
+    /// Records the write ID before calling the store, whose response may be lost (FC-32). Returns
+    /// true for a retry, which is made conditional so that it cannot overwrite a later write.
     fn note_asked(&mut self, write: &mut Write) -> bool {
         let write_id = write.write_id.clone().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return false };
@@ -188,7 +188,7 @@ impl FencedResource {
         false
     }
 
-    /// The store has answered: the id stands for this version from now on, or for nothing.
+    /// Records the result under the write ID, or frees the ID if the store rejected the write.
     fn settle(&mut self, write: &Write, stored: Option<Row>) {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return };
@@ -198,7 +198,7 @@ impl FencedResource {
         }
     }
 
-    /// The store has said something.
+    /// Handles the external store's response.
     pub(super) fn hear(
         &mut self,
         statement: Statement,
@@ -246,7 +246,7 @@ impl FencedResource {
                 happened.push((kind, None));
                 FenceReply::Value { value, version: row.version, token: token(row.token) }
             }
-            // It was stored when it came first, and the answer was lost.
+            // The first attempt succeeded, but its response was lost.
             Asked::Write(write) if is_refused && is_repeated && is_result_of(&write, row) => {
                 self.settle(&write, Some(row));
                 if let Some(write_id) = write.write_id {
@@ -300,14 +300,14 @@ impl FencedResource {
     }
 }
 
-/// Stores in memory, which do what the real ones do.
+/// An in-memory simulation of the external table and bucket.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
     rows: BTreeMap<(Store, String, String), Row>,
 }
 
 impl Memory {
-    /// Does what is asked; `owner` is the object that asks.
+    /// Executes the statement for the Durable Object named `owner`.
     pub fn perform(&mut self, owner: &str, statement: &Statement) -> Said {
         let Statement { store, asked, has_fence, .. } = statement;
         let key = match asked {
@@ -343,7 +343,7 @@ impl Memory {
     }
 }
 
-/// Any hash will do here; a bucket has one of its own.
+/// Stands in for a real bucket's content hash. The algorithm does not matter.
 fn hash(content: &str) -> u64 {
     let fnv =
         |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3) & 0xffff_ffff;

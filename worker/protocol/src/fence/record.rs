@@ -1,7 +1,6 @@
-//! What a fenced resource has on disk: marks, values and write ids.
+//! A fenced resource's durable state: high-water marks, values and idempotency keys.
 //!
-//! Invariant: what is written as rows is read back the same. How high a mark must be is the
-//! fence's matter.
+//! Invariant: the record round-trips through its SQL rows unchanged.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +19,11 @@ use crate::table::{
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Mark {
-    /// The token that last claimed; 0 for none.
+    /// The fencing token of the latest claim; 0 if there is none.
     pub claimed: u64,
-    /// The highest token admitted.
+    /// The highest fencing token accepted.
     pub high_water_mark: u64,
-    /// The next `seq` of the claiming grant, from 1.
+    /// The next `seq` expected from the current grant, starting at 1.
     pub next_seq: u64,
 }
 
@@ -34,27 +33,27 @@ pub struct Mark {
 pub struct Stored {
     /// The value.
     pub value: i64,
-    /// The token of the last write.
+    /// The fencing token of the last write.
     pub token: u64,
-    /// How often the key has been written.
+    /// The key's version, incremented on each write.
     pub version: u64,
 }
 
-/// A remembered write id.
+/// A write stored under its idempotency key, used to detect retries.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RememberedWrite {
-    /// Order of the writes.
+    /// Insertion order.
     pub ordinal: u64,
-    /// The write id.
+    /// The write's idempotency key.
     pub write_id: Label,
-    /// Where it wrote.
+    /// The key written.
     pub key: Label,
-    /// What it wrote.
+    /// The value written.
     pub value: i64,
-    /// The first result.
+    /// The result of the original write.
     pub first: FirstWrite,
-    /// A store outside was asked to write it over this version, and what it said is not known.
+    /// The version being overwritten in an external store. Set while the outcome is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub over: Option<u64>,
 }
@@ -65,17 +64,17 @@ impl Known for RememberedWrite {
     }
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FenceRecord {
     /// The fences, by scope: `lease/orders` or `key/balance`.
     pub marks: BTreeMap<String, Mark>,
-    /// The values.
+    /// The stored values, by key.
     pub values: BTreeMap<String, Stored>,
-    /// The latest write ids, oldest first.
+    /// The most recent writes with an idempotency key, oldest first.
     pub writes: Vec<RememberedWrite>,
-    /// How often all of this was lost, as far as that was noticed.
+    /// The number of storage losses detected.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub n_losses: u64,
 }

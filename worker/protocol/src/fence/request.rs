@@ -1,7 +1,7 @@
-//! What is asked of a fenced resource, and what it answers.
+//! Requests and responses of a fenced resource.
 //!
-//! Invariant: a request that can be read is valid, since its parts are of the types of
-//! [`crate::ids`]. Whether its token is still good is the fence's matter.
+//! The types in [`crate::ids`] validate each field during deserialization. The state machine
+//! decides whether the fencing token is stale.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -9,17 +9,17 @@ use strum::IntoStaticStr;
 use super::outside::{Said, Statement};
 use crate::ids::{Count, FencingToken, Label, Name, Value};
 
-/// Raises the mark before the first read or write.
+/// Raises the high-water mark before the holder's first read or write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Claim {
-    /// The lease whose holder claims.
+    /// The lease that the caller holds.
     pub lease: Name,
-    /// Its token, from 1.
+    /// The grant's fencing token, at least 1.
     pub token: FencingToken,
-    /// The number that came with `storage_lost`, once you have acquired the lease again: so no grant
-    /// of before that loss gets in.
+    /// The `n_losses` value from a `storage_lost` response. Reacquire the lease before sending it,
+    /// so that grants from before the loss are fenced off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after_loss: Option<Count>,
 }
@@ -31,21 +31,21 @@ pub struct Claim {
 pub struct Write {
     /// The lease under which the caller writes.
     pub lease: Name,
-    /// Its token.
+    /// The grant's fencing token.
     pub token: FencingToken,
-    /// Where.
+    /// The key.
     pub key: Label,
-    /// What.
+    /// The value to store.
     pub value: Value,
-    /// Names this write, so that it can be sent again without a second effect. Without it a
-    /// write whose answer was lost can count twice. Another value needs another id.
+    /// Idempotency key: a retry with the same ID is not applied again. Without it, retrying after a
+    /// lost response can apply the write twice. Use a new ID for a different value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_id: Option<Label>,
-    /// The position among this grant's writes, from 1.
+    /// The write's sequence number within this grant, starting at 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seq: Option<Count>,
-    /// The version that was read, and that the value was worked out from; 0 for a key that was
-    /// never written. Without it a write can undo another one that it has not seen.
+    /// Write only if the key still has the version that you read; 0 for a key that was never
+    /// written. Without it, the write can cause a lost update.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub if_version: Option<Count>,
 }
@@ -55,20 +55,20 @@ pub struct Write {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Read {
-    /// The lease under which the caller reads. Needs `token`, which needs it.
+    /// The lease under which the caller reads. Send `lease` and `token` together, or neither.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lease: Option<Name>,
-    /// Its token.
+    /// The grant's fencing token.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<FencingToken>,
-    /// Where.
+    /// The key.
     pub key: Label,
 }
 
-/// What can be asked of the resource.
+/// An input to the fenced resource.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum FenceInput {
-    /// Raises the mark.
+    /// Raises the high-water mark.
     Claim(Claim),
     /// Stores a value.
     Write(Write),
@@ -76,101 +76,102 @@ pub enum FenceInput {
     Read(Read),
     /// The second half of a write, with `atomic_write` off.
     StorePayload(Write),
-    /// What a store outside is asked, and what it has said.
+    /// A request to an external store, with its response once that has arrived.
     Outside(Statement, Option<Said>),
-    /// Time has passed. The resource has no deadlines; this changes nothing.
+    /// The alarm fired. A no-op, because the resource has no deadlines.
     Tick,
 }
 
-/// What the resource answers.
+/// A response from the fenced resource.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum FenceReply {
-    /// The resource now belongs to this grant.
+    /// The claim succeeded. Older grants are now fenced off.
     Claimed {
-        /// Its token.
+        /// The grant's fencing token.
         token: FencingToken,
     },
-    /// The value is stored.
+    /// The write was applied.
     Applied {
-        /// How often this key has been written.
+        /// The key's version: its write count, or a content hash in a bucket.
         version: u64,
     },
-    /// This write id was applied before; nothing was done now.
+    /// A write with this `write_id` was already applied. Nothing was changed.
     Duplicate {
-        /// The first result.
+        /// The result of the original write.
         first: FirstWrite,
     },
-    /// A newer grant has been here.
+    /// The fencing token was rejected by the comparison with the high-water mark.
     Fenced {
-        /// The token that was sent.
+        /// The fencing token in the request.
         presented: FencingToken,
-        /// The highest token admitted.
+        /// The highest fencing token accepted.
         high_water_mark: FencingToken,
     },
-    /// Claim with this token first.
+    /// Claim the resource with this token before writing.
     NotClaimed {
-        /// The token that was sent.
+        /// The fencing token in the request.
         presented: FencingToken,
-        /// The token that last claimed; 0 for none.
+        /// The fencing token of the latest claim; 0 if there is none.
         claimed: FencingToken,
     },
-    /// An earlier write of this grant is missing, or this one was applied already.
+    /// The write is out of sequence: an earlier one is missing, or this one was already applied.
     Gap {
-        /// The `seq` to send.
+        /// The next expected `seq`.
         expected: u64,
     },
-    /// The key has another version than `if_version`: read it again.
+    /// The key's version does not match `if_version`. Read the key again.
     Changed {
-        /// Its version now.
+        /// The current version.
         version: u64,
     },
     /// The value of the key.
     Value {
-        /// `null` when it was never written.
+        /// The value, or `null` if the key was never written.
         value: Option<i64>,
-        /// How often this key has been written.
+        /// The key's version: its write count, or a content hash in a bucket.
         version: u64,
-        /// The token of the last write.
+        /// The fencing token of the last write.
         token: FencingToken,
     },
-    /// This `write_id` was used for another write.
+    /// This `write_id` was already used for a different write.
     Conflict {
-        /// The write id.
+        /// The write's idempotency key.
         write_id: Label,
     },
-    /// The object has taken as many ids as it may: this one is new. Those it has taken it still
-    /// knows.
+    /// The Durable Object has reached its limit of idempotency keys and rejected this new one.
+    /// Existing keys still work.
     TooManyIds {
-        /// How many.
+        /// The maximum number of idempotency keys.
         ids_max: u64,
     },
-    /// What was stored here is lost, and with it which tokens have been here. Nothing was changed.
+    /// The resource lost its storage, including its high-water marks. Nothing was changed.
     StorageLost {
-        /// For the how-many-eth time: show it as `after_loss`.
+        /// The number of storage losses. Reacquire the lease, then claim with this as `after_loss`.
         n_losses: u64,
     },
-    /// The store outside could not be asked, or has not said what became of this write. Whether it has stored anything is not known.
+    /// The external store was unavailable or did not report the outcome. The write may or may not
+    /// have been applied.
     NoStore {
-        /// Why, and what to do.
+        /// The cause and the next step.
         reason: String,
     },
-    /// The resource holds as many keys, or fences, as it may.
+    /// The resource has reached its limit of keys or fences.
     Full {
-        /// How many.
+        /// The maximum number of keys or fences.
         keys_max: u64,
     },
 }
 
-/// What became of a write when it was first applied.
+/// The result of a write when it was first applied.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FirstWrite {
-    /// The version it made.
+    /// The version that the write created.
     pub version: u64,
-    /// The token it carried.
+    /// The write's fencing token.
     pub token: FencingToken,
 }

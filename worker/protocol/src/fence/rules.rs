@@ -1,7 +1,7 @@
-//! The rules of the fence by name. For the other machines a macro writes this; here two rules
-//! are words and no switches.
+//! Gets and sets the fence's rules by name. The `switches!` macro cannot generate this code,
+//! because `guard` and `store` are not booleans.
 //!
-//! Invariant: every rule can be read and set, and its published value is the paper's.
+//! Invariant: every rule can be read and set, and `published` matches the paper.
 
 use super::{FenceRules, Guard, Store};
 use crate::rules::{BadRule, RuleValue, Rules};

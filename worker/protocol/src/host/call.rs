@@ -1,8 +1,7 @@
-//! Faults on the calls of programs: what gets lost, takes long or comes twice between a program
-//! and an object.
+//! Fault injection between a client and a Durable Object: dropped, delayed and duplicated calls.
 //!
-//! A client that writes the log itself tells what became of its calls. For one that does not, the
-//! object tells.
+//! A client that emits its own events logs these faults itself. For other clients, the object logs
+//! them.
 
 use super::{Envelope, Host, Turn};
 use crate::control::{Fault, FaultAction};
@@ -11,7 +10,7 @@ use crate::object::Addressed;
 use crate::trace::{TraceEvent, TraceKind};
 
 impl<M: Addressed> Host<M> {
-    /// How long the next call is held up on its way, if a fault does that.
+    /// Consumes a delay fault that matches this request, and returns the delay in ms.
     pub fn take_call_delay(
         &mut self,
         now_ms: u64,
@@ -26,7 +25,7 @@ impl<M: Addressed> Host<M> {
         Some((fault.delay_ms.unwrap_or(0), turn))
     }
 
-    /// The fault that hits this call, or with `true` the answer to it.
+    /// Consumes a fault that matches this request, or its response if `is_reply` is set.
     pub(super) fn take_call_fault(
         &mut self,
         action: FaultAction,
@@ -43,7 +42,7 @@ impl<M: Addressed> Host<M> {
         Some(self.use_up_fault(index, turn))
     }
 
-    /// The call came twice. Whoever called hears the first answer.
+    /// Handles a duplicate of the request. The caller gets the first response.
     pub(super) fn step_again(
         &mut self,
         now_ms: u64,
@@ -60,7 +59,7 @@ impl<M: Addressed> Host<M> {
         turn.waits = waits.or(turn.waits);
     }
 
-    /// What a fault does to the answer.
+    /// Applies drop and delay faults to the response.
     pub(super) fn disturb_reply(
         &mut self,
         now_ms: u64,
@@ -98,7 +97,7 @@ impl<M: Addressed> Host<M> {
     }
 }
 
-/// The claims among these events are of a grant that nobody knows.
+/// Flags the claims among these events as using a grant that no lease authority recognizes.
 pub(super) fn mark_unknown(events: &mut [TraceEvent]) {
     for event in events {
         if let TraceKind::Claimed { is_unknown, .. } = &mut event.kind {

@@ -1,7 +1,7 @@
-//! What a person does to an object, whatever its machine.
+//! Control commands shared by all Durable Objects: rules, crashes, clocks, faults and alarms.
 //!
-//! Invariant: an act that is refused changes nothing. What crashes and faults then do to the
-//! steps of the machine is not decided here, but where the steps are made.
+//! Invariant: a rejected command changes nothing. This module arms crashes and faults; the code
+//! that runs each step triggers them.
 
 use super::{Host, Turn};
 use crate::control::{
@@ -12,7 +12,7 @@ use crate::rules::{BadRule, Rules};
 use crate::trace::{CrashPoint, TraceKind};
 
 impl<M: Addressed> Host<M> {
-    /// A person's act. An error means that nothing was changed.
+    /// Applies a control command. On error, nothing has changed.
     pub fn control(
         &mut self,
         now_ms: u64,
@@ -42,7 +42,7 @@ impl<M: Addressed> Host<M> {
                 (TraceKind::RulesChanged { rules: named, changed: Some(changed) }, reply)
             }
             Control::Crash(crash) if crash.at == CrashPoint::Now => {
-                // What has just crashed starts again to crash again.
+                // If the object has just crashed, record its restart before crashing it again.
                 self.note_start(now_ms, &mut turn);
                 self.go_down(now_ms, None, crash, &mut turn);
                 turn.crash = Some(CrashPoint::Now);
@@ -124,13 +124,13 @@ impl<M: Addressed> Host<M> {
     }
 }
 
-/// How much of a clock's jump the object notices: that it goes back, or that a clock which was behind
-/// is put right. A jump ahead looks as if the object had slept.
+/// The part of a clock jump that the object can detect: a backward jump, or the correction of a
+/// clock that was behind. A forward jump is indistinguishable from idle time.
 fn noticed(before_ms: i64, now_ms: i64) -> i64 {
     if now_ms < before_ms { now_ms - before_ms } else { now_ms.min(0) - before_ms.min(0) }
 }
 
-/// Why a person's act was refused; the text says what to do.
+/// Why a control command was rejected. The message gives the next step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ControlRefused(pub String);
 

@@ -1,12 +1,11 @@
-//! Messages between objects: the durable outbox, delivery by hand, faults on the way.
+//! Messaging between Durable Objects: a transactional outbox, manual delivery and fault injection.
 //!
-//! Invariant: a message is durable with the step that sent it, and stays in the outbox until
-//! its object has it or is known not to get it. A crash in between sends it again, so an
-//! object may see a message twice, and must cope. Only an inquiry may leave before it is durable
-//! ([`Host::only_inquires`]).
+//! Invariant: a message is persisted with the step that sent it, and stays in the outbox until
+//! delivery succeeds or definitely fails. It is resent after a crash, so recipients must handle
+//! duplicates. Only an inquiry may be sent before it is durable ([`Host::only_inquires`]).
 //!
-//! The shell carries what is [`Host::ready`] and reports back: [`Host::delivered`] or
-//! [`Host::undelivered`]. At the other end it calls [`Host::receive`].
+//! The shell sends the messages from [`Host::ready`], then calls [`Host::delivered`] or
+//! [`Host::undelivered`]. The recipient's shell calls [`Host::receive`].
 
 use serde::{Deserialize, Serialize};
 
@@ -18,52 +17,52 @@ use crate::trace::{DeliveryMode, MessageId, TraceKind};
 use crate::transaction::account::is_safe;
 use crate::transaction::message::Message;
 
-/// A message that a crash left in the outbox is sent again after this long, in ms.
+/// The delay before resending a message that a crash left in the outbox, in ms.
 pub const RESEND_MS: u64 = 1_000;
 
-/// How many messages can wait in one outbox; the oldest that waits makes room.
+/// The outbox's capacity. On overflow, the oldest message is dropped.
 pub const OUTBOX_MAX: usize = 128;
 
 /// A message in the outbox.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Outgoing {
-    /// Its number in this outbox, from 1.
+    /// The message's number in this outbox, starting at 1.
     pub id: u64,
-    /// Its name in the log. A second copy has the same.
+    /// The message's ID in the event log. Duplicates share it.
     pub message_id: MessageId,
-    /// Where it goes.
+    /// The recipient.
     pub to: NodeId,
-    /// The message that it answers.
+    /// The message that this one responds to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reply_to: Option<MessageId>,
-    /// What it says.
+    /// The payload.
     pub body: Message,
-    /// The sender's Lamport clock when it was sent.
+    /// The sender's Lamport clock at send time.
     pub lamport: u64,
-    /// When it was sent.
+    /// When the message was sent.
     pub sent_ms: u64,
-    /// It does not leave before then.
+    /// The earliest delivery time.
     pub due_ms: u64,
-    /// It waits for a person.
+    /// Whether the message is held for manual delivery.
     pub held: bool,
 }
 
-/// A message as it arrives.
+/// An incoming message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Arrival {
-    /// Its name in the log.
+    /// The message's ID in the event log.
     pub id: MessageId,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
-    /// The sender's Lamport clock when it was sent.
+    /// The sender's Lamport clock at send time.
     pub lamport: u64,
-    /// What it says.
+    /// The payload.
     pub body: Message,
 }
 
 impl Outgoing {
-    /// What its object is given.
+    /// The message as its recipient sees it.
     pub fn arrival(&self, from: &NodeId) -> Arrival {
         Arrival {
             id: self.message_id.clone(),
@@ -75,9 +74,9 @@ impl Outgoing {
 }
 
 impl<M: Addressed> Host<M> {
-    /// What the shell has to carry now, in the order in which it was sent.
+    /// The messages that are due for delivery, in send order.
     pub fn ready(&self, now_ms: u64) -> Vec<Outgoing> {
-        // After a crash the alarm, or whoever calls first, starts the object.
+        // After a crash, wait until the alarm or a request restarts the object.
         if self.record.down || self.record.crashed {
             return Vec::new();
         }
@@ -85,13 +84,13 @@ impl<M: Addressed> Host<M> {
         self.record.outbox.iter().filter(is_ready).cloned().collect()
     }
 
-    /// The message has arrived. It leaves the outbox with the next write: if that never
-    /// comes, it is sent once more.
+    /// Removes a delivered message. The removal is persisted with the next write, so a crash before
+    /// then causes a resend.
     pub fn delivered(&mut self, id: u64) {
         self.record.outbox.retain(|message| message.id != id);
     }
 
-    /// The message has not arrived and will not, and its sender knows, as of a failed call.
+    /// Handles a delivery failure that the sender can observe, like a failed RPC.
     pub fn undelivered(&mut self, now_ms: u64, id: u64, why: Unavailable) -> Turn<M> {
         let mut turn = Turn::empty();
         let Some(index) = self.record.outbox.iter().position(|message| message.id == id) else {
@@ -115,30 +114,30 @@ impl<M: Addressed> Host<M> {
         turn
     }
 
-    /// Whether nothing is set to happen here, neither to a message nor to the object. Only
-    /// then may an answer come back with the call that asked for it: else it is a message of
-    /// its own, which can fail by itself.
+    /// Whether delivery is automatic and no fault or crash is armed. Only then may a response
+    /// piggyback on the request's call. Otherwise it is sent separately, so that it can fail
+    /// independently.
     pub fn is_undisturbed(&self) -> bool {
         let HostRecord { delivery, faults, crash, .. } = &self.record;
         *delivery == DeliveryMode::Auto && faults.is_empty() && crash.is_none()
     }
 
-    /// Whether a message of this turn leaves at once, and nothing is set to happen to it.
+    /// Whether this turn sends a message immediately, with no fault or crash armed.
     pub fn lets_leave(&self, now_ms: u64, turn: &Turn<M>) -> bool {
         self.is_undisturbed()
             && self.ready(now_ms).iter().any(|message| turn.sent.contains(&message.id))
     }
 
-    /// Whether all that the turn sends are inquiries, which leave at once. They promise nothing: an
-    /// object that a crash makes forget them asks again when its alarm rings.
+    /// Whether the turn only sends inquiries, and sends them immediately. These need not be durable
+    /// first: after a crash, the participant asks again when its alarm fires.
     pub fn only_inquires(&self, now_ms: u64, turn: &Turn<M>) -> bool {
         let is_inquiry = |message: &Outgoing| matches!(message.body, Message::Inquire { .. });
         let mut sent = self.record.outbox.iter().filter(|message| turn.sent.contains(&message.id));
         turn.only_sends() && self.lets_leave(now_ms, turn) && sent.all(is_inquiry)
     }
 
-    /// Takes the turn's answers to a message out of the outbox, for the call that brought it.
-    /// The asker keeps its message until it has them, so that a lost one is asked for again.
+    /// Takes the responses to `request` out of the outbox, to return them on the same call. The
+    /// sender keeps its request until they arrive, so a lost response causes a retry.
     pub fn take_answers(
         &mut self,
         now_ms: u64,
@@ -158,7 +157,7 @@ impl<M: Addressed> Host<M> {
         answers.iter().map(|message| message.arrival(&self.node)).collect()
     }
 
-    /// A crash that comes after everything was sent: what this turn has sent is on its way.
+    /// For an `after_send` crash: marks this turn's due messages to be sent before the crash.
     pub(super) fn let_part(&mut self, now_ms: u64, turn: &mut Turn<M>) {
         let parts = |message: &mut Outgoing| {
             !message.held && message.due_ms <= now_ms && turn.sent.contains(&message.id)
@@ -166,8 +165,7 @@ impl<M: Addressed> Host<M> {
         turn.parting = self.record.outbox.extract_if(.., parts).collect();
     }
 
-    /// The answer to a message of this object's own came back with the call. The message
-    /// leaves the outbox in the same turn.
+    /// Handles a piggybacked response, and removes its request from the outbox in the same turn.
     pub fn answered(&mut self, now_ms: u64, id: u64, arrival: Arrival) -> Turn<M> {
         let mut turn = Turn::empty();
         self.delivered(id);
@@ -180,7 +178,7 @@ impl<M: Addressed> Host<M> {
         turn
     }
 
-    /// A message of another object.
+    /// Handles a message from another Durable Object.
     pub fn receive(&mut self, now_ms: u64, arrival: Arrival) -> Turn<M> {
         let mut turn = Turn::empty();
         if self.record.down {
@@ -205,7 +203,7 @@ impl<M: Addressed> Host<M> {
         let n_before_step = turn.events.len();
         let kind = TraceKind::MessageDelivered { from: from.clone(), operation: operation.into() };
         self.push(now_ms, Some(&id), kind, None, turn);
-        // A number that would be rounded is none that a machine may see.
+        // Keep numbers outside the safe integer range away from the state machine.
         let input = if is_safe(&body) { M::received(&from, body) } else { None };
         if let Some(input) = input {
             self.step(now_ms, Some(&id), input, turn);
@@ -214,7 +212,7 @@ impl<M: Addressed> Host<M> {
         self.crash_at_point(now_ms, Some(&id), (operation, sender.as_ref()), n_before_step, turn);
     }
 
-    /// Puts a message into the outbox, and does to it what a fault says.
+    /// Adds a message to the outbox and applies any matching fault.
     pub(super) fn send(
         &mut self,
         now_ms: u64,
@@ -275,7 +273,7 @@ impl<M: Addressed> Host<M> {
         self.keep(now_ms, message, turn);
     }
 
-    /// Throws away what waits, for a person or for its time. What is under way arrives.
+    /// Drops held and delayed messages. Messages already in flight still arrive.
     pub(super) fn withdraw(&mut self, now_ms: u64, turn: &mut Turn<M>) {
         let waits = |message: &mut Outgoing| message.held || message.due_ms > now_ms;
         let withdrawn: Vec<Outgoing> = self.record.outbox.extract_if(.., waits).collect();
@@ -294,7 +292,7 @@ impl<M: Addressed> Host<M> {
         turn.sent.push(message.id);
         self.record.outbox.push(message);
         if self.record.outbox.len() > OUTBOX_MAX {
-            // The oldest gives way, and the log says so.
+            // The outbox is full: drop the oldest message and log it.
             let Outgoing { id, message_id, to, .. } = self.record.outbox.remove(0);
             turn.sent.retain(|sent| *sent != id);
             let kind = TraceKind::MessageDropped { to, number: id };
@@ -302,7 +300,7 @@ impl<M: Addressed> Host<M> {
         }
     }
 
-    /// `transaction.t1:5`; a name too long for a label gives way to its own checksum.
+    /// Builds an ID such as `transaction.t1:5`. A long name is truncated and given a hash suffix.
     fn message_id(&self, number: u64) -> MessageId {
         let (kind, name) = match &self.node {
             NodeId::Object(kind, name) => (kind.as_str(), name.as_str()),
@@ -319,8 +317,8 @@ impl<M: Addressed> Host<M> {
         MessageId::try_from(id).expect("a kind, a name and a number make a label")
     }
 
-    /// When the outbox needs the shell again, should it have been forgotten by then. Whoever inquires
-    /// does so again by itself if its own alarm is set, and each one is paid for.
+    /// When the alarm must fire to send delayed or leftover messages. Inquiries are skipped if the
+    /// participant's own alarm will retry them, because each one is billed.
     pub(super) fn outbox_alarm_at_ms(&self) -> Option<u64> {
         let asks_again = self.deadline_at_ms().is_some();
         let at_ms = |message: &Outgoing| match message {
@@ -332,7 +330,7 @@ impl<M: Addressed> Host<M> {
         self.record.outbox.iter().filter_map(at_ms).min()
     }
 
-    // ---- by hand -----------------------------------------------------------------------
+    // ---- manual delivery ---------------------------------------------------------------
 
     pub(super) fn set_delivery(&mut self, now_ms: u64, mode: DeliveryMode, turn: &mut Turn<M>) {
         if self.record.delivery == mode {

@@ -1,7 +1,6 @@
-//! What every object has on disk besides its machine's record.
+//! The durable state that every Durable Object has besides its state machine's record.
 //!
-//! Invariant: a record that was written before a field existed can still be read, so a new
-//! field has a default.
+//! Every new field needs a default, so that records from earlier releases still deserialize.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
@@ -16,47 +15,47 @@ use crate::trace::DeliveryMode;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound = "R: Rules")]
 pub struct HostRecord<R> {
-    /// The rules in force.
+    /// The active rules.
     pub rules: R,
-    /// How often the object has started after a crash, from 1.
+    /// Starts at 1 and increases with each restart after a crash.
     pub incarnation: u64,
-    /// How often all that the machine had stored was lost.
+    /// The number of storage losses.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub n_losses: u64,
     /// A crash was injected and the next start has not yet been recorded.
     pub crashed: bool,
-    /// Stays down until told to restart.
+    /// Whether the object is down until explicitly restarted.
     pub down: bool,
-    /// The crash that waits for its point.
+    /// The armed crash, which triggers at its crash point.
     pub crash: Option<Crash>,
-    /// Added to the real time, in ms.
+    /// The clock skew added to the real time, in ms.
     pub clock_offset_ms: i64,
-    /// Faults in force.
+    /// The active faults.
     pub faults: Vec<Fault>,
-    /// The alarm passes unheard.
+    /// Whether the state machine's alarm is suspended.
     pub alarm_suppressed: bool,
     /// Whether events are recorded at all.
     pub tracing: bool,
     /// Lamport clock.
     pub lamport: u64,
-    /// Count of own events.
+    /// The number of events that this object has emitted.
     pub local_seq: u64,
-    /// How messages to other objects leave.
+    /// Whether outgoing messages are delivered automatically or manually.
     #[serde(default)]
     pub delivery: DeliveryMode,
-    /// Messages that have not been delivered yet, in the order of their numbers.
+    /// Undelivered messages, in ID order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outbox: Vec<Outgoing>,
-    /// Count of messages.
+    /// The counter for outbox IDs.
     #[serde(default)]
     pub n_messages: u64,
-    /// What the machine knew of calls under way when it was last written; `null` for nothing.
+    /// A snapshot of the state machine's in-flight state, or `null` if there is none.
     #[serde(default, skip_serializing_if = "Json::is_null")]
     pub memory: Json,
 }
 
 impl<R: Rules> HostRecord<R> {
-    /// A new object, with every measure on.
+    /// The record of a new object with the given rules.
     pub fn new(rules: R, tracing: bool) -> Self {
         Self {
             rules,

@@ -1,6 +1,6 @@
-//! What comes into a host with a request, and what comes out of one turn.
+//! A host's request metadata ([`Envelope`]) and the result of handling one input ([`Turn`]).
 //!
-//! Invariant: the shell carries a turn out from top to bottom and decides nothing itself.
+//! Invariant: the shell executes a turn's fields in order and makes no protocol decisions.
 
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
@@ -11,35 +11,36 @@ use crate::ids::Label;
 use crate::machine::Machine;
 use crate::trace::{CrashPoint, MessageId, TraceEvent};
 
-/// What comes with a request: who sent it and what the sender's log has not told yet.
+/// Request metadata: the sender's identity and the events that it has not reported yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Envelope {
     /// The sender's Lamport clock.
     #[serde(default)]
     pub lamport: u64,
-    /// Names the request.
+    /// The request's ID in the event log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<MessageId>,
     /// The client, by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<Label>,
-    /// The sender's own events so far, which the lab must sequence before the object's.
+    /// The sender's unreported events, which the lab must sequence before the object's.
     #[serde(default)]
     pub events: Vec<TraceEvent>,
-    /// The sender only hands on what a program asks, which shall hear what it would hear without it.
+    /// The sender is a transparent proxy: its client must get the same response as from a direct
+    /// call.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_handed_on: bool,
-    /// The sender keeps no log of its own, so the object tells what became of its call.
+    /// The sender logs no events, so the object logs any fault that hits the call.
     #[serde(skip)]
     pub is_silent: bool,
-    /// No authority knows of the grant that it shows.
+    /// No lease authority recognizes the grant in the request.
     #[serde(skip)]
     pub has_unknown_grant: bool,
 }
 
 impl Envelope {
-    /// As it travels: JSON in ASCII, so that it can stand in a header. Other characters are in
-    /// texts only, where JSON has an escape for each.
+    /// Encodes the envelope as ASCII-only JSON for an HTTP header. Other characters occur only
+    /// inside strings, where they can be escaped.
     pub fn to_header(&self) -> String {
         let json = serde_json::to_string(self).expect("its maps have texts as keys");
         let mut header = String::with_capacity(json.len());
@@ -53,72 +54,72 @@ impl Envelope {
     }
 }
 
-/// Why a request got no answer from the machine.
+/// Why a request got no response from the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum Unavailable {
-    /// The object is down and stays down until it is restarted.
+    /// The object is down until it is restarted.
     Down,
-    /// A fault cuts it off.
+    /// An injected network partition blocked the request.
     Unreachable,
-    /// It crashed while it worked on the request.
+    /// The object crashed while handling the request.
     Crashed,
-    /// A fault has thrown away the request, or the answer.
+    /// An injected fault dropped the request or the response.
     Lost,
 }
 
 impl Unavailable {
-    /// The word used in problems and in the log.
+    /// The name used in error responses and in the event log.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 }
 
-/// What one input led to, for the shell to carry out from top to bottom.
+/// The result of one input, which the shell executes in field order.
 #[derive(Debug)]
 pub struct Turn<M: Machine> {
-    /// The machine's record, if it changed: make it durable.
+    /// The state machine's record to persist, if it changed.
     pub record: Option<M::Record>,
-    /// What has left the record, to be made durable with it and found again by its key.
+    /// Entries to archive by key, in the same write as the record.
     pub kept: Vec<(String, String)>,
-    /// All that was stored is lost: `record` is what is left of it.
+    /// Whether to simulate storage loss, leaving only `record`.
     pub loses_storage: bool,
-    /// Messages that leave before the crash, which nobody will send again.
+    /// Messages to send before the crash. They will not be resent.
     pub parting: Vec<Outgoing>,
-    /// The host's own record changed: make it durable too.
+    /// Whether the host's record changed and must be persisted too.
     pub host_changed: bool,
-    /// Events to make durable with them, then to send to the lab.
+    /// Events to persist with the records, then send to the lab.
     pub events: Vec<TraceEvent>,
-    /// Crash here. `Now` and `AfterPersist`: after the writes, before the reply;
-    /// `BeforePersist`: everything but `record` is durable; `AfterSend`: after the reply.
+    /// Where to crash. `Now` and `AfterPersist`: after the writes, before the response.
+    /// `BeforePersist`: after persisting everything but `record`. `AfterSend`: after the response.
     pub crash: Option<CrashPoint>,
-    /// The machine was not asked at all.
+    /// Set if the input never reached the state machine.
     pub unavailable: Option<Unavailable>,
-    /// Feed this back after so many ms, as part of the same request.
+    /// A delay in ms, and an input to feed back after it as part of the same request.
     pub deferred: Option<(u64, M::Input)>,
-    /// The answer is thrown away: the caller is told that something was lost.
+    /// Whether to drop the response and report the loss to the caller.
     pub loses_reply: bool,
-    /// The answer takes so many ms.
+    /// How long to delay the response, in ms.
     pub reply_delay_ms: u64,
-    /// What follows for the lease that the call named.
+    /// The fault's follow-up action on the lease named in the request.
     pub then: Option<Then>,
-    /// The answer.
+    /// The response.
     pub reply: Option<M::Reply>,
-    /// The answer comes with a later turn, under this ticket.
+    /// Set if a later turn will provide the response under this ticket.
     pub waits: Option<Ticket>,
-    /// Answers to earlier requests.
+    /// Responses to earlier requests.
     pub answers: Vec<(Ticket, M::Reply)>,
-    /// How to crash, once the step is whole.
+    /// How to crash once the step completes.
     pub(super) passed: Option<CrashPoint>,
-    /// How many of the events had happened by then, when it matters.
+    /// How many events preceded the crash point, if they must be kept.
     pub(super) passed_at: Option<usize>,
-    /// The messages that the step sent and nobody has taken along, by their numbers in the outbox.
+    /// The outbox IDs of this step's messages, excluding piggybacked responses.
     pub(super) sent: Vec<u64>,
 }
 
-/// Names a caller that waits for an answer; counted anew after each start.
+/// Identifies a caller that awaits a response. Numbering restarts with the object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ticket(pub u64);
 
@@ -146,7 +147,7 @@ impl<M: Machine> Turn<M> {
         }
     }
 
-    /// Whether messages to other objects are all that comes of the turn.
+    /// Whether the turn's only output is messages to other objects.
     pub fn only_sends(&self) -> bool {
         !self.sent.is_empty()
             && self.crash.is_none()
@@ -156,7 +157,7 @@ impl<M: Machine> Turn<M> {
             && self.answers.is_empty()
     }
 
-    /// Whether nobody but the log learns that the turn took place: no caller, and no other object.
+    /// Whether the turn is visible only in the event log, not to any caller or other object.
     pub fn is_unseen(&self) -> bool {
         self.crash.is_none()
             && self.deferred.is_none()

@@ -1,7 +1,7 @@
-//! Who waits for the lease, and what they learn when they ask again.
+//! The FIFO queue of clients waiting for the lease.
 //!
-//! Invariant: whoever leaves the queue, with a grant or too late, finds the reply under its
-//! request id. Who is next when a grant ends is not decided here, but where grants are made.
+//! Invariant: a waiter that is granted the lease or times out can fetch that response by retrying
+//! with its request ID. `grant_next` in the parent module picks the next holder.
 
 use super::{
     FencingToken, Happened, Holder, Label, LeaseAuthority, LeaseReply, Leave, REPLIES_MAX,
@@ -49,7 +49,7 @@ impl LeaseAuthority {
         self.requests.add(&mut self.record.replies, reply, REPLIES_MAX);
     }
 
-    /// Gives up waiting. Whoever was granted in that very moment gives the lease back.
+    /// Cancels a queued request. If it has been granted in the meantime, releases the lease.
     pub(super) fn leave(
         &mut self,
         now_ms: u64,
@@ -89,7 +89,7 @@ impl LeaseAuthority {
         LeaseReply::Left
     }
 
-    /// Should the request come again, or only now, it is not granted.
+    /// Stores a tombstone, so that a retried or delayed copy of the request is not granted.
     fn forget_request(&mut self, request_id: Label, holder: Holder, happened: &mut Happened) {
         let kind = TraceKind::WaiterLeft { holder: holder.name.clone() };
         self.remember(request_id, holder, None, 0);

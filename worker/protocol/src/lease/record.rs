@@ -1,7 +1,6 @@
-//! What a lease authority has on disk.
+//! The lease authority's durable state.
 //!
-//! Invariant: what is written as rows is read back the same. What the fields mean for the
-//! next grant is the machine's matter.
+//! Invariant: the record round-trips through its SQL rows unchanged.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,49 +12,49 @@ use crate::table::{
     Rows, TableSchema, Tabled,
 };
 
-/// Who holds a lease: a name and, where the rule asks for it, which process.
+/// The identity of a lease holder: a name and an optional per-process nonce.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Holder {
-    /// The name.
+    /// The holder's name.
     pub name: Label,
-    /// Which process of that name.
+    /// Distinguishes processes that share a holder name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nonce: Option<Label>,
 }
 
-/// A candidate in the queue.
+/// A client waiting in the queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Waiter {
     /// Order of arrival.
     pub ticket: u64,
-    /// The request to answer.
+    /// The ID of the queued request.
     pub request_id: Label,
-    /// Who waits.
+    /// The waiting client.
     pub holder: Holder,
-    /// How long its lease is to last.
+    /// The requested TTL, in ms.
     pub ttl_ms: u64,
-    /// How long nobody is to be granted after it, should it lapse.
+    /// The lock delay to apply if this client's lease expires, in ms.
     #[serde(default)]
     pub lock_delay_ms: u64,
-    /// Until when it waits, by the authority's clock.
+    /// When the wait times out, by the authority's clock.
     pub deadline_ms: u64,
 }
 
-/// The first reply to a request id.
+/// The stored response to a request ID, replayed on retries.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RememberedReply {
-    /// The request.
+    /// The request's idempotency key.
     pub request_id: Label,
-    /// Order of the replies.
+    /// Insertion order.
     pub ordinal: u64,
-    /// Who asked.
+    /// The client that sent the request.
     pub holder: Holder,
-    /// The token granted; `None` for a timeout.
+    /// The fencing token granted, if the request did not time out.
     pub token: Option<FencingToken>,
-    /// When the grant ends, by the authority's clock.
+    /// When the grant expires, by the authority's clock.
     pub expires_at_ms: u64,
 }
 
@@ -65,13 +64,13 @@ impl Known for RememberedReply {
     }
 }
 
-/// A grant that was ended by whoever had it, or by force.
+/// A grant that was released, by its holder or by force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GivenBack {
-    /// Its token.
+    /// The grant's fencing token.
     pub token: FencingToken,
-    /// Somebody else did it.
+    /// Whether the release was forced.
     pub by_force: bool,
 }
 
@@ -81,41 +80,41 @@ impl Known for GivenBack {
     }
 }
 
-/// The time after a grant that has lapsed, in which nobody is granted.
+/// A lock delay: a period after expiry during which the lease is not granted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LockDelay {
-    /// Who had it.
+    /// The holder of the expired lease.
     pub holder: Label,
-    /// Until when, by the authority's clock.
+    /// When the delay ends, by the authority's clock.
     pub until_ms: u64,
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LeaseRecord {
-    /// The holder, until it is known that the lease ended.
+    /// The holder. Cleared on release, or when the authority detects expiry.
     pub holder: Option<Holder>,
-    /// The highest token ever granted.
+    /// The highest fencing token ever granted.
     pub token: u64,
-    /// When the current grant ends, by the authority's clock.
+    /// When the current grant expires, by the authority's clock.
     pub expires_at_ms: u64,
-    /// The largest time ever seen (rule `monotonic_clock`).
+    /// The latest clock reading recorded (rule `monotonic_clock`).
     pub max_seen_ms: u64,
-    /// Tickets and reply ordinals handed out.
+    /// The counter for queue tickets and response ordinals.
     pub counter: u64,
-    /// The queue, first come first.
+    /// The queue, in arrival order.
     pub waiters: Vec<Waiter>,
-    /// The latest remembered replies, oldest first.
+    /// The most recent stored responses, oldest first.
     pub replies: Vec<RememberedReply>,
-    /// How long nobody is to be granted after the current grant, should it lapse.
+    /// The lock delay to apply if the current grant expires, in ms.
     #[serde(default)]
     pub lock_delay_ms: u64,
-    /// Nobody is granted now, after a grant that lapsed.
+    /// The lock delay in progress, if any.
     #[serde(default)]
     pub lock_delay: Option<LockDelay>,
-    /// The last grant that was given back.
+    /// The most recently released grant.
     #[serde(default)]
     pub given_back: Option<GivenBack>,
 }

@@ -1,7 +1,7 @@
-//! What is asked of a lease authority, and what it answers.
+//! Requests and responses of the lease authority.
 //!
-//! Invariant: a request that can be read is valid, since its parts are of the types of
-//! [`crate::ids`]. Whether it is granted is the machine's matter.
+//! The types in [`crate::ids`] validate each field during deserialization. The state machine
+//! decides whether to grant the request.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -10,167 +10,168 @@ use crate::ids::{FencingToken, Label, TimestampMs, TtlMs, WaitMs};
 #[cfg(feature = "schema")]
 use crate::transaction::REASON_LENGTH_MAX;
 
-/// Asks for the lease.
+/// Acquires the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Acquire {
-    /// Who asks.
+    /// The client's name.
     pub holder: Label,
-    /// Which process of that name.
+    /// Distinguishes processes that share a holder name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nonce: Option<Label>,
-    /// How long the lease is to last.
+    /// The lease's time to live (TTL), in ms.
     pub ttl_ms: TtlMs,
-    /// Names this request, so that it can be asked again without a second grant. Each round has
-    /// one of its own.
+    /// Idempotency key: a retry with the same ID does not create a second grant. Use a new ID for
+    /// each acquisition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_id: Option<Label>,
-    /// Ready to queue for this long. Needs `request_id`: ask again with it to learn the
-    /// outcome.
+    /// How long to wait in the queue, in ms. Requires `request_id`: poll with the same ID to get
+    /// the outcome.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait_ms: Option<WaitMs>,
-    /// Do not grant after this time of the authority's clock.
+    /// The request's deadline, by the authority's clock. The lease is not granted after it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub not_after_ms: Option<TimestampMs>,
-    /// Should this grant lapse, grant nobody for so long: time for its last writes to arrive or
-    /// to be lost. It helps and proves nothing.
+    /// If this lease expires, block new grants for this many ms so that in-flight writes can drain.
+    /// This makes stale writes less likely but does not prevent them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lock_delay_ms: Option<WaitMs>,
 }
 
-/// Gives up waiting, and the lease if it was granted in that very moment.
+/// Cancels a queued request. If it has been granted in the meantime, releases the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Leave {
-    /// The request that is to be forgotten.
+    /// The ID of the request to cancel.
     pub request_id: Label,
-    /// Who asked. With it, a request that is still on its way is not granted either.
+    /// The client that sent the request. If set, a request still in flight is canceled too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holder: Option<Label>,
-    /// Which process of that name.
+    /// Distinguishes processes that share a holder name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nonce: Option<Label>,
 }
 
-/// Asks for more time.
+/// Renews the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Renew {
-    /// Who asks.
+    /// The client's name.
     pub holder: Label,
-    /// Which process of that name.
+    /// Distinguishes processes that share a holder name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nonce: Option<Label>,
-    /// The grant to prolong.
+    /// The fencing token of the grant to renew.
     pub token: FencingToken,
-    /// How long from now.
+    /// The new TTL, in ms from now.
     pub ttl_ms: TtlMs,
-    /// Names this request.
+    /// The request's idempotency key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_id: Option<Label>,
 }
 
-/// Gives the lease back.
+/// Releases the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Release {
-    /// The grant to end. A token that is no longer current changes nothing.
+    /// The fencing token of the grant to release. A stale token has no effect.
     pub token: FencingToken,
 }
 
-/// Takes the lease from its holder.
+/// Revokes the lease from its holder.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ForceRelease {
-    /// The grant to end, so that nobody ends another one by accident (FC-26).
+    /// The fencing token of the grant to revoke. Prevents revoking a newer grant by accident
+    /// (FC-26).
     pub token: FencingToken,
-    /// Why, for the log: 1 to 200 characters.
+    /// The reason to record in the event log: 1 to 200 characters.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = REASON_LENGTH_MAX)))]
     pub reason: String,
 }
 
-/// What can be asked of the authority.
+/// An input to the lease authority.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum LeaseInput {
-    /// Asks for the lease.
+    /// Acquires the lease.
     Acquire(Acquire),
-    /// Asks for more time.
+    /// Renews the lease.
     Renew(Renew),
-    /// Gives up waiting.
+    /// Cancels a queued request.
     Leave(Leave),
-    /// Gives the lease back.
+    /// Releases the lease.
     Release(Release),
-    /// Takes the lease from its holder.
+    /// Revokes the lease from its holder.
     ForceRelease(ForceRelease),
-    /// Time has passed.
+    /// The alarm fired.
     Tick,
 }
 
-/// What the authority answers.
+/// A response from the lease authority.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum LeaseReply {
-    /// The lease is yours.
+    /// The lease was granted.
     Granted {
-        /// Tag every write with it.
+        /// The fencing token. Send it with every write.
         token: FencingToken,
-        /// Time left when this was answered. Count it from when you *sent* the request, by
-        /// your own clock that never jumps.
+        /// The TTL remaining at the time of the response, in ms. Count it from when you *sent* the
+        /// request, on a monotonic clock.
         ttl_ms: u64,
-        /// The same moment by the authority's clock; do not compare it with your own.
+        /// The expiry time by the authority's clock. Do not compare it with your own clock.
         expires_at_ms: u64,
     },
-    /// Somebody else holds it, or held it and asked for a lock delay.
+    /// The lease is already held, or the previous holder's lock delay is in progress.
     Refused {
-        /// Who.
+        /// The current holder, or the previous one during a lock delay.
         holder: Label,
-        /// For how long still, by the authority's clock.
+        /// The time remaining by the authority's clock, in ms.
         remaining_ms: u64,
-        /// Nobody holds it: this is the time after a lease that has run out.
+        /// True if the lease has expired and its lock delay is in progress.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         lock_delay: bool,
     },
-    /// You wait. Ask again with the same `request_id`.
+    /// The request is queued. Poll with the same `request_id`.
     Queued {
-        /// 1 is next.
+        /// The position in the queue; 1 is next.
         position: u64,
     },
-    /// You waited long enough or have left, or the request came after its `not_after_ms`.
+    /// The wait timed out or was canceled, or the request arrived after its `not_after_ms`.
     Timeout,
-    /// You do not wait any more, and were not granted.
+    /// The request is no longer queued and does not hold the lease.
     Left,
-    /// This is not the current grant: somebody was granted since, it lapsed, or it is another
-    /// holder's.
+    /// The renewal was rejected: the grant was superseded, has expired, or belongs to another
+    /// holder.
     Lost {
-        /// The highest token ever granted.
+        /// The highest fencing token ever granted.
         current_token: FencingToken,
     },
-    /// The lease is free again, or with the next in the queue.
+    /// The lease was released. It is now free, or granted to the next client in the queue.
     Released,
-    /// The token is not the current grant; nothing was changed.
+    /// The token does not match the current grant. Nothing was changed.
     NotHolder {
-        /// The highest token ever granted.
+        /// The highest fencing token ever granted.
         current_token: FencingToken,
     },
-    /// This `request_id` was used for something else.
+    /// This `request_id` was already used for a different request.
     Conflict {
-        /// The request id.
+        /// The reused request ID.
         request_id: Label,
     },
-    /// No token is left.
+    /// The range of fencing tokens is exhausted.
     Exhausted,
-    /// The object has taken as many ids as it may: this one is new. Those it has taken it still
-    /// knows.
+    /// The Durable Object has reached its limit of idempotency keys and rejected this new one.
+    /// Existing keys still work.
     TooManyIds {
-        /// How many.
+        /// The maximum number of idempotency keys.
         ids_max: u64,
     },
 }

@@ -1,9 +1,9 @@
-//! For the tests of machines that are asked in words: one step, and what it led to.
+//! Test helpers that run a single step of a state machine.
 
 use super::{Effect, Effects, Machine};
 
-/// Gives an input to a machine that starts anew, from nothing but what was persisted. Answers
-/// its reply and what it defers.
+/// Restores a state machine from `record` and runs one step. Returns its response and deferred
+/// inputs.
 pub(crate) fn step_anew<M: Machine>(
     record: &mut M::Record,
     rules: M::Rules,
@@ -33,7 +33,7 @@ pub(crate) fn step_anew<M: Machine>(
     (reply, deferred)
 }
 
-/// The kinds of event of a step, with the rules that decided them.
+/// Lists a step's event kinds, each with the rule that caused it.
 pub(crate) fn events_of<M: Machine>(
     record: M::Record,
     rules: M::Rules,

@@ -1,7 +1,6 @@
-//! What a shard has on disk: its state, and the latest operations.
+//! A shard's durable state: its keys and its recent operations.
 //!
-//! Invariant: what is written as rows is read back the same. In which order it changes is the
-//! machine's matter.
+//! Invariant: the record round-trips through its SQL rows unchanged.
 
 use std::collections::BTreeMap;
 
@@ -16,20 +15,20 @@ use crate::table::{
     Rows, TableSchema, Tabled, is_zero,
 };
 
-/// A remembered operation.
+/// An entry in the operation log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Logged {
-    /// The order in which effects landed, which with `atomic_apply` off is not the order
-    /// of the numbers.
+    /// The order in which operations took effect. With `atomic_apply` off, it can differ from the
+    /// order of their sequence numbers.
     pub ordinal: u64,
-    /// Its number.
+    /// The operation's sequence number.
     pub number: u64,
-    /// Its id.
+    /// The operation's idempotency key.
     pub op_id: Option<Label>,
-    /// One line.
+    /// A one-line description of the operation.
     pub summary: String,
-    /// What the key had then; logs of earlier releases do not say.
+    /// The key's value after the operation. Absent in logs from earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<i64>,
 }
@@ -40,33 +39,34 @@ impl Known for Logged {
     }
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ShardRecord {
-    /// The last number given out.
+    /// The last sequence number assigned.
     pub number: u64,
-    /// The epoch of the map it serves.
+    /// The epoch of the shard map in use.
     pub map_epoch: u64,
-    /// Whether it has stopped.
+    /// Whether the shard is sealed and rejects new operations.
     pub sealed: bool,
-    /// The state.
+    /// The stored values, by key.
     pub state: BTreeMap<String, i64>,
     /// The latest operations, oldest first.
     pub log: Vec<Logged>,
-    /// The next `seq` of each client that sends one.
+    /// The next expected `seq` of each client that sends one.
     #[serde(default)]
     pub sequences: BTreeMap<String, u64>,
-    /// Operations that were applied to its keys where these were before, by their ids.
+    /// Operations applied by the shard that previously owned these keys, by `op_id`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub moved: BTreeMap<String, MovedOperation>,
-    /// All of this was lost for the how-many-eth time, and nobody has opened the shard since.
+    /// The number of storage losses, if the shard has not been reopened since the last; otherwise
+    /// 0.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub lost: u64,
 }
 
 impl ShardRecord {
-    /// The latest operations by their ids, for whoever serves the keys from now on.
+    /// Recent operations by `op_id`, to hand over to the shard that takes the keys.
     pub fn operations(&self) -> BTreeMap<String, MovedOperation> {
         let own = self.log.iter().filter_map(|Logged { number, op_id, summary, value, .. }| {
             let (seq, summary, value) = (*number, summary.clone(), *value);

@@ -1,7 +1,7 @@
-//! What is asked of a shard, and what it answers.
+//! Requests and responses of a shard.
 //!
-//! Invariant: a request that can be read is valid, since its parts are of the types of
-//! [`crate::ids`]. Whether the shard still serves its key is the machine's matter.
+//! The types in [`crate::ids`] validate each field during deserialization. The state machine
+//! decides whether the shard still serves the key.
 
 use std::collections::BTreeMap;
 
@@ -19,22 +19,22 @@ use crate::ids::{Count, Label, Value};
 pub enum Op {
     /// Sets a key.
     Put {
-        /// Where.
+        /// The key.
         key: Label,
-        /// What.
+        /// The value to store.
         value: Value,
     },
-    /// Adds to a key, which starts at 0. Not idempotent: done twice, it shows.
+    /// Adds to a key, which starts at 0. Not idempotent: a duplicate changes the result.
     Add {
-        /// Where.
+        /// The key.
         key: Label,
-        /// How much.
+        /// The amount to add.
         amount: Value,
     },
 }
 
-/// Read as one object with all members. The reader that serde would derive looks for the type
-/// first and then no longer knows where it is, so that a refusal could not name the member.
+/// Deserializes through a flat struct. Serde's derived code for tagged enums loses the field path,
+/// so its errors could not name the invalid field.
 impl<'de> Deserialize<'de> for Op {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
@@ -72,7 +72,8 @@ impl Op {
         }
     }
 
-    /// One line: `put a = 5`, `add a + 5`.
+    /// A one-line description: `put a = 5`, `add a + 5`. Stored and compared to detect retries, so
+    /// the format must not change.
     pub fn summary(&self) -> String {
         match self {
             Self::Put { key, value } => format!("put {key} = {value}"),
@@ -86,186 +87,187 @@ impl Op {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Apply {
-    /// What to do.
+    /// The operation to apply.
     pub op: Op,
-    /// Names it, so that it can be sent again without a second effect.
+    /// Idempotency key: a retry with the same ID is not applied again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub op_id: Option<Label>,
-    /// The epoch of the caller's map of keys to shards. Absent counts as 0.
+    /// The epoch of the caller's shard map. Defaults to 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub map_epoch: Option<Count>,
-    /// Who sends it. Needed with `seq`.
+    /// The client's name. Required with `seq`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<Label>,
-    /// The position among this client's operations, from 1.
+    /// The operation's sequence number for this client, starting at 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seq: Option<Count>,
 }
 
-/// Stops the shard, so that its keys can move (A6).
+/// Seals the shard against new operations, so that its keys can be migrated (A6).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Seal {
-    /// The epoch of the map that no longer names this shard.
+    /// The epoch of the new shard map, which no longer includes this shard.
     pub map_epoch: Count,
 }
 
-/// An operation that a shard has applied, as it hands it on with its keys.
+/// An applied operation, migrated along with the shard's keys.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MovedOperation {
-    /// Its number there.
+    /// The sequence number on the original shard.
     pub seq: u64,
-    /// What it did, in one line: `add stock + -30`.
+    /// A one-line description: `add stock + -30`.
     pub summary: String,
-    /// What the key had then.
+    /// The key's value after the operation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<i64>,
 }
 
-/// Opens the shard under a map.
+/// Opens the shard under a shard map.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Open {
-    /// The epoch of that map; lower than the shard's is refused.
+    /// The map's epoch. Rejected if lower than the shard's current epoch.
     pub map_epoch: Count,
-    /// State copied from a sealed shard; keys already here are overwritten, unless the shard
-    /// is open under that map already.
+    /// State copied from a sealed shard. Overwrites existing keys, unless the shard is already open
+    /// at this epoch.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub state: BTreeMap<Label, Value>,
     /// The `seq` that each client sends next, copied from a sealed shard.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub sequences: BTreeMap<Label, Count>,
-    /// Its latest operations by their `op_id`, copied from a sealed shard: so that one which is sent
-    /// again is not applied here once more. Older ones it still knows: send them there.
+    /// Recent operations by `op_id`, copied from a sealed shard so that retries are deduplicated
+    /// here. Send retries of older operations to the sealed shard, which still has them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub operations: BTreeMap<Label, MovedOperation>,
-    /// The number that came with `storage_lost`, once you have the newest map and what is to be stored
-    /// here again.
+    /// The `n_losses` value from a `storage_lost` response. Send it once you have the latest shard
+    /// map and the state to restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after_loss: Option<Count>,
 }
 
-/// What can be asked of the shard.
+/// An input to the shard.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ShardInput {
     /// Applies an operation.
     Apply(Apply),
-    /// The second half of it, with `atomic_apply` off.
+    /// The second half of an operation, with `atomic_apply` off.
     StoreOperation {
-        /// The number it was given.
+        /// The assigned sequence number.
         number: u64,
         /// The operation.
         apply: Apply,
     },
-    /// Keeps the shard busy.
+    /// Runs simulated load.
     Work(Work),
-    /// The time has come for this job to go on.
+    /// Continues the job with this ID.
     GoOn(u64),
-    /// Stops the shard.
+    /// Seals the shard.
     Seal(Seal),
     /// Opens the shard.
     Open(Open),
-    /// Time has passed. The shard has no deadlines; this changes nothing.
+    /// The alarm fired. A no-op, because the shard has no deadlines.
     Tick,
 }
 
-/// What the shard answers.
+/// A response from the shard.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ShardReply {
-    /// Done.
+    /// The operation was applied.
     Applied {
-        /// Its number in the shard's order.
+        /// The sequence number that the shard assigned.
         seq: u64,
-        /// The key's value now.
+        /// The key's new value.
         value: i64,
     },
-    /// Done before; nothing was done now.
+    /// An operation with this `op_id` was already applied. Nothing was changed.
     Duplicate {
-        /// Its number.
+        /// The original operation's sequence number.
         seq: u64,
-        /// The key's value then. Of what an earlier release has applied it is not known.
+        /// The key's value after the original operation. Absent if an earlier release applied it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<i64>,
     },
-    /// This `op_id` was used for another operation.
+    /// This `op_id` was already used for a different operation.
     Conflict {
-        /// The operation id.
+        /// The reused idempotency key.
         op_id: Label,
     },
-    /// The caller's map is not the shard's.
+    /// The caller's map epoch does not match the shard's.
     WrongEpoch {
-        /// The shard's.
+        /// The shard's map epoch.
         current: u64,
     },
-    /// The shard's keys have moved, or are moving. The state is what to copy.
+    /// The shard is sealed: its keys have moved or are moving. Copy `state` to the new shard.
     Sealed {
-        /// The epoch under which it was sealed.
+        /// The epoch at which the shard was sealed.
         map_epoch: u64,
-        /// The last number.
+        /// The last sequence number assigned.
         seq: u64,
-        /// The state at the seal; only to the caller that sealed it.
+        /// The final state. Returned only by `seal`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         state: BTreeMap<String, i64>,
-        /// The `seq` that each client sends next; only to the caller that sealed it.
+        /// Each client's next `seq`. Returned only by `seal`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         sequences: BTreeMap<String, u64>,
-        /// The latest operations, by their ids; only to the caller that sealed it.
+        /// Recent operations by `op_id`. Returned only by `seal`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         operations: BTreeMap<String, MovedOperation>,
     },
-    /// What was stored here is lost, and with it which keys it serves. Nothing was done.
+    /// The shard lost its storage and no longer knows which keys it serves. Nothing was changed.
     StorageLost {
-        /// For the how-many-eth time: show it as `after_loss` when you open the shard again.
+        /// The number of storage losses. Send it as `after_loss` when you reopen the shard.
         n_losses: u64,
     },
-    /// The shard works on it now, and goes on by itself.
+    /// The job has started and continues in the background.
     Begun,
-    /// The shard does one thing after the other, and this is not the first.
+    /// The job is queued behind other jobs.
     Queued {
-        /// How many operations come before.
+        /// The number of operations ahead of this job.
         n_before: i64,
     },
-    /// So much waits already that nothing more is taken.
+    /// The job queue is full.
     Busy {
-        /// How much may wait.
+        /// The maximum number of jobs.
         jobs_max: u64,
     },
-    /// The shard serves this map.
+    /// The shard is open under this shard map.
     Opened {
-        /// Its epoch.
+        /// The map's epoch.
         map_epoch: u64,
     },
-    /// The sum would be a number that JSON and JavaScript round. Nothing was done.
+    /// The result would be outside JavaScript's safe integer range. Nothing was changed.
     OutOfRange {
-        /// The key's value, as it was.
+        /// The key's unchanged value.
         value: i64,
         /// The smallest value that a key can have.
         min: i64,
-        /// The largest one.
+        /// The largest value that a key can have.
         max: i64,
     },
-    /// An earlier operation of this client is missing, or this one was applied already.
+    /// The operation is out of sequence: an earlier one from this client is missing, or this one
+    /// was already applied.
     Gap {
-        /// The `seq` to send.
+        /// The next expected `seq`.
         expected: u64,
     },
-    /// The object has taken as many ids as it may: this one is new. Those it has taken it still
-    /// knows.
+    /// The Durable Object has reached its limit of idempotency keys and rejected this new one.
+    /// Existing keys still work.
     TooManyIds {
-        /// How many.
+        /// The maximum number of idempotency keys.
         ids_max: u64,
     },
-    /// The shard holds as many keys as it may.
+    /// The shard has reached its limit of keys or clients.
     Full {
-        /// How many keys.
+        /// The limit that was reached.
         keys_max: u64,
     },
 }

@@ -1,7 +1,7 @@
-//! Work that takes a shard's time, to see how much of it there is.
+//! Simulated load, used to measure a shard's throughput.
 //!
-//! Invariant: while one such operation is done no other begins, whoever asked for it. What waits
-//! is in memory only: a crash loses it, and whoever asked sees that the key has not changed.
+//! Invariant: these operations run one at a time, across all clients. The queue is in memory only,
+//! so a crash loses the unfinished jobs and leaves their keys unchanged.
 
 use std::collections::VecDeque;
 
@@ -11,23 +11,23 @@ use super::{Happened, Op, ShardCoordinator, ShardReply};
 use crate::event::{TraceKind, decided};
 use crate::ids::{Label, OperationCount, OperationMs};
 
-/// How much may wait.
+/// The maximum number of jobs in the queue.
 pub const JOBS_MAX: usize = 16;
 
-/// Adds 1 to a key so many times, one after the other.
+/// Increments a key `n` times, one operation at a time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Work {
-    /// Where.
+    /// The key.
     pub key: Label,
-    /// How many operations.
+    /// The number of operations.
     pub n: OperationCount,
-    /// How long each keeps the shard busy, as one does that computes.
+    /// The simulated compute time of each operation, in ms.
     pub each_ms: OperationMs,
 }
 
-/// Work that was asked for.
+/// A queued or running `Work` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Job {
     id: u64,
@@ -36,13 +36,13 @@ pub(super) struct Job {
     begun_ms: Option<u64>,
 }
 
-/// The jobs, the one that is done now first.
+/// The job queue. The running job is at the front.
 pub(super) type Jobs = VecDeque<Job>;
 
-/// What follows for a job: after how many ms, and its id.
+/// A job's next wake-up: the delay in ms, and the job ID.
 type Next = (u64, u64);
 
-/// How long somebody waits who should have been next by now, in ms.
+/// The polling interval for a job whose predecessor is running late, in ms.
 const AGAIN_MS: u64 = 10;
 
 impl Job {
@@ -53,7 +53,7 @@ impl Job {
 }
 
 impl ShardCoordinator {
-    /// Takes work. The answer comes at once, and the shard goes on by itself.
+    /// Queues a job and responds immediately. The job runs in the background.
     pub(super) fn take_work(
         &mut self,
         now_ms: u64,
@@ -80,7 +80,7 @@ impl ShardCoordinator {
         (ShardReply::Begun, self.go_on(now_ms, id, happened))
     }
 
-    /// The time has come for a job to begin, or an operation of it is done.
+    /// Starts a job, or completes one of its operations.
     pub(super) fn go_on(&mut self, now_ms: u64, id: u64, happened: &mut Happened) -> Option<Next> {
         let job = self.jobs.front_mut()?;
         if job.id != id {
@@ -97,7 +97,7 @@ impl ShardCoordinator {
         if job.n_left > 0 {
             return Some((each_ms, id));
         }
-        // It fitted when it was taken. A key that has grown since stays as it is.
+        // The sum was in range when the job was queued. If it no longer is, skip the update.
         if let Ok(value) = self.jobs.pop_front().map(|job| self.result(&sum(&job.work)))? {
             self.record.state.insert(key.as_str().to_owned(), value);
         }
@@ -107,7 +107,7 @@ impl ShardCoordinator {
     }
 }
 
-/// All of it as one operation.
+/// The job's total effect as a single operation.
 fn sum(work: &Work) -> Op {
     Op::Add { key: work.key.clone(), amount: work.n.into() }
 }

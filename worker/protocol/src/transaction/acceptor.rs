@@ -1,10 +1,10 @@
-//! The acceptor: one of those who keep the votes of a transaction in Paxos Commit.
+//! The acceptor: stores a replica of each transaction's votes in Paxos Commit.
 //!
-//! Invariant (repaired): what it has promised to the leader of a ballot it keeps, so it accepts
-//! nothing of a lower one. What a majority of such acceptors is worth is no matter of one of them:
+//! Invariant (all rules on): after promising a ballot, an acceptor accepts nothing from a lower
+//! ballot. Acceptors do not coordinate with each other. The ballot's leader counts the majority:
 //! see [`super::ballot`].
 //!
-//! What it does not do: it never asks and has no alarm.
+//! An acceptor is passive: it only responds to messages and has no alarm.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -22,23 +22,23 @@ mod tests;
 
 pub use record::{AcceptorRecord, Kept};
 
-/// Of so many transactions the votes stay in the record. The acceptor keeps those of all others, too,
-/// and can look them up.
+/// How many transactions the record holds. The votes of the others are archived and loaded on
+/// demand.
 const TRANSACTIONS_MAX: usize = 64;
 
 switches! {
-    /// The acceptor's safety measures.
+    /// The acceptor's safety rules.
     AcceptorRules {
-        /// After a promise nothing of a lower ballot is accepted. Off: two leaders who do not know
-        /// of each other can each find a majority, for opposite outcomes.
+        /// After a promise, lower ballots are rejected. Off: two concurrent leaders can each win a
+        /// majority, for opposite outcomes.
         keep_promise: true,
-        /// After its storage was lost it is silent for good: another acceptor takes its place, under a
-        /// new name. Off: it answers as if it had never promised anything, and its vote counts twice.
+        /// After storage loss, the acceptor stays silent and must be replaced under a new name.
+        /// Off: it forgets its promises, so it can count toward two conflicting majorities.
         notice_lost_storage: false,
     }
 }
 
-/// Asks which votes of a transaction it keeps. One acceptor's word is not the outcome.
+/// Reads the votes stored for a transaction. A single acceptor does not determine the outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -47,43 +47,43 @@ pub struct ReadVotes {
     pub transaction: Name,
 }
 
-/// What can be asked of the acceptor.
+/// An input to the acceptor.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum AcceptorInput {
-    /// Somebody wants to know what it keeps.
+    /// Reads the stored votes.
     Read(ReadVotes),
-    /// A message of an account, or of a coordinator.
+    /// A message from a participant or a coordinator.
     Received(NodeId, Message),
-    /// Time has passed, which changes nothing here.
+    /// The alarm fired. A no-op, because the acceptor has no deadlines.
     Tick,
 }
 
-/// What the acceptor answers.
+/// A response from the acceptor.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum AcceptorReply {
-    /// It keeps these.
+    /// The acceptor's state for this transaction.
     Kept {
-        /// The highest ballot that it has promised.
+        /// The highest ballot promised.
         ballot: u64,
         /// The votes, by account.
         votes: Votes,
     },
-    /// It has heard nothing of this transaction.
+    /// The acceptor has no record of this transaction.
     Nothing,
-    /// What it kept is lost, so it says nothing any more.
+    /// The acceptor lost its storage and no longer takes part in ballots.
     StorageLost,
 }
 
-/// The machine.
+/// The acceptor's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor {
     record: AcceptorRecord,
     rules: AcceptorRules,
-    /// What has left the record.
+    /// Archived transactions.
     others: Shelf<Kept>,
 }
 
@@ -182,9 +182,9 @@ impl Acceptor {
             Message::Accept { ballot, votes, .. } => {
                 self.accept(from, transaction, ballot, votes, effects);
             }
-            // Nobody will ask about this transaction any more.
+            // The transaction is complete, so its votes are no longer needed.
             Message::Forget => drop(self.record.transactions.remove(&transaction)),
-            // What only an account or a coordinator is told.
+            // The other messages are meant for participants or coordinators.
             _ => {}
         }
     }
@@ -220,7 +220,7 @@ impl Acceptor {
         let kept = self.record.transactions.entry(txn.clone()).or_default();
         let promised = kept.ballot;
         if ballot < promised && keeps_promise {
-            // Nobody is told: the leader of the higher ballot goes on from here.
+            // No response is needed: the leader of the higher ballot takes over.
             let refused = TraceKind::BallotRefused { transaction: txn, ballot, promised };
             effects.push(Effect::Record(refused, decided!("keep_promise")));
             return;
@@ -234,7 +234,7 @@ impl Acceptor {
         let happened =
             TraceKind::VotesAccepted { transaction: txn.clone(), ballot, votes: votes.clone() };
         effects.push(Effect::Record(happened, decided!("keep_promise")));
-        // An account's own vote is for the coordinator to count.
+        // Ballot 0 carries a participant's own vote, which the coordinator counts.
         let coordinator = || NodeId::Object(ObjectKind::Transaction, txn.clone());
         let to = if ballot == 0 { coordinator() } else { from };
         let message = Message::Accepted { transaction: txn, ballot, votes };

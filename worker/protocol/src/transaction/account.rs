@@ -1,14 +1,14 @@
-//! The account: a participant that promises money and then waits to be told.
+//! The account: a participant that reserves funds, votes, and waits for the decision.
 //!
-//! Invariant (repaired): no promise exceeds what is there, a transaction ends here in one
-//! way only, and after a Yes the account decides nothing alone: it asks its coordinator, or
-//! a person decides for it and both facts are kept.
+//! Invariant (all rules on): reservations never exceed the balance, and each transaction has one
+//! outcome here. After voting yes, the participant never decides unilaterally. It asks the
+//! coordinator, or an operator makes a heuristic decision and any mismatch is recorded.
 //!
-//! By three-phase commit or Paxos Commit it can end a transaction without its coordinator, see
+//! With three-phase commit or Paxos Commit, a participant can finish without the coordinator: see
 //! [`alone`].
 //!
-//! What it does not do: it does not isolate. Between the commits of two legs a reader sees
-//! money missing (N11); [`crate::invariant`] counts what is under way.
+//! Reads are not isolated. Between the commits of two legs, a reader can see money missing (N11).
+//! [`crate::invariant`] accounts for money in flight.
 
 use std::collections::BTreeMap;
 
@@ -32,45 +32,45 @@ use alone::Watch;
 pub use record::{AccountRecord, Heuristic, Hold, HoldState};
 pub use request::{AccountInput, AccountReply, OpenAccount, ResolveHold};
 
-/// How many transactions an account may be in doubt about at once; one more is voted down. Those that
-/// a person has ended count, too.
+/// The maximum number of in-doubt or heuristically resolved holds per account. At the limit, the
+/// participant votes no on new transactions.
 pub const HOLDS_MAX: usize = 64;
 
-/// So many of those that are over stay in the record. The account knows of the others, too, and can
-/// look them up, at the price of a row for each.
+/// How many completed holds the record keeps. Older ones are archived, at the cost of one row each,
+/// and loaded on demand.
 const OVER_MAX: usize = 64;
 
-/// How long a finished transaction is remembered after it may be forgotten, in ms. Longer
-/// than a message is delayed; one that a person holds longer finds nothing here (P9).
+/// How long a completed hold is kept after FORGET, in ms. This outlasts message delays, but a
+/// message that is held manually for longer finds no record (P9).
 pub const RETENTION_MS: u64 = 60_000;
 
 impl AccountRecord {
-    /// What was promised away and not yet taken.
+    /// The total of prepared debits, which are reserved but not yet applied.
     pub fn reserved(&self) -> i64 {
         let prepared = self.holds.values().filter(|hold| hold.state == HoldState::Prepared);
         prepared.map(|hold| hold.delta.min(0)).sum::<i64>().saturating_neg()
     }
 
-    /// What can be promised: the balance less what is reserved. Promised credits do not
-    /// count, since they may never come (P1).
+    /// The balance minus reserved funds. Prepared credits do not count, because their transactions
+    /// may still abort (P1).
     pub fn available(&self) -> i64 {
         self.balance.unwrap_or(0).saturating_sub(self.reserved())
     }
 
-    /// The transactions that the account waits for.
+    /// The prepared transactions that await a decision.
     pub fn in_doubt(&self) -> impl Iterator<Item = (&Name, &Hold)> {
         self.holds.iter().filter(|(_, hold)| hold.state == HoldState::Prepared)
     }
 }
 
-/// The machine.
+/// The participant's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Account {
     record: AccountRecord,
     rules: TwoPhaseRules,
-    /// The transactions that it has watched since it said yes. A crash ends that.
+    /// Termination protocol state, by transaction. Lost in a crash.
     watches: BTreeMap<Name, Watch>,
-    /// Those that are over and have left the record.
+    /// Archived holds of completed transactions.
     over: Shelf<Hold>,
 }
 
@@ -78,9 +78,9 @@ pub struct Account {
 struct Out {
     reply: Option<AccountReply>,
     happened: Vec<(TraceKind, Option<DecidedBy>)>,
-    /// To the coordinator of that name.
+    /// Messages to coordinators, by transaction name.
     sends: Vec<(Name, Message)>,
-    /// To other accounts and to acceptors.
+    /// Messages to other participants and to acceptors.
     to_others: Vec<(NodeId, Message)>,
 }
 
@@ -136,7 +136,7 @@ impl Machine for Account {
 
     fn asks_for(&self, input: &AccountInput) -> Option<String> {
         let transaction = match input {
-            // What is not in the record needs not be forgotten.
+            // FORGET does not apply to archived holds, so skip the lookup.
             AccountInput::Received(_, Message::Forget) => return None,
             AccountInput::Received(transaction, _) => transaction.clone(),
             AccountInput::Heard(from, message) => message.transaction(from)?,
@@ -237,7 +237,7 @@ impl Account {
                 let had_voted = self.record.holds.contains_key(&txn);
                 let is_paxos = termination.as_ref().is_some_and(Termination::is_paxos);
                 if is_paxos && !had_voted && self.record.n_losses > 0 {
-                    // It may have voted, and must not do so twice. Silence counts as No.
+                    // A vote may have been lost with storage. Never vote twice; silence means no.
                     self.be_silent("prepare", out);
                     return;
                 }
@@ -285,7 +285,7 @@ impl Account {
                     hold.forget_at_ms.get_or_insert(now_ms + RETENTION_MS);
                 }
             }
-            // What only a coordinator is told, or comes from others: see `hear`.
+            // The other messages are meant for other roles, or are handled by `hear`.
             _ => {}
         }
     }
@@ -330,7 +330,7 @@ impl Account {
         vote
     }
 
-    /// What it would promise now: with nothing reserved, all that is in it.
+    /// The funds that a PREPARE can use. With `reserve_holds` off, this is the whole balance.
     fn available(&self) -> i64 {
         match self.rules.reserve_holds {
             true => self.record.available(),
@@ -378,8 +378,8 @@ impl Account {
             return (Vote::No(NoReason::Full), decided!("safe_range"));
         }
         let available = self.available();
-        // Rules may be switched on over an overdraft that they would have prevented: what comes
-        // in makes it smaller.
+        // The account may have been overdrawn before the rule was turned on. Accept credits anyway,
+        // because they reduce the overdraft.
         let is_enough = available + delta >= 0 || (self.rules.reserve_holds && delta >= 0);
         let state = if is_enough { HoldState::Prepared } else { HoldState::Aborted };
         let hold = Hold {
@@ -410,7 +410,7 @@ impl Account {
         self.record.holds.values().filter(|hold| !hold.is_over()).count() >= HOLDS_MAX
     }
 
-    /// Whether the balance stays in the safe range even if every promised credit comes.
+    /// Whether the balance stays a safe integer even if every prepared credit commits.
     fn fits(&self, delta: i64) -> bool {
         let credits: i128 =
             self.record.in_doubt().map(|(_, hold)| i128::from(hold.delta.max(0))).sum();
@@ -490,8 +490,8 @@ impl Account {
         answer
     }
 
-    /// Without it a prepare that is still on its way would be held for a transaction that
-    /// is over (N7).
+    /// Records an ABORT for an unknown transaction. Without this tombstone, a delayed PREPARE would
+    /// reserve funds for a transaction that has already aborted (N7).
     fn leave_tombstone(&mut self, txn: &Name, fence: u64, out: &mut Out) {
         if !self.rules.abort_tombstone {
             return;
@@ -501,7 +501,7 @@ impl Account {
         out.happened.push((kind, decided!("abort_tombstone")));
     }
 
-    /// A prepared hold ends, in one way and for good.
+    /// Commits or aborts a prepared hold. The outcome is final.
     fn end_hold(&mut self, txn: &Name, decision: Decision, out: &mut Out) {
         self.watches.remove(txn);
         let Some(hold) = self.record.holds.get_mut(txn) else { return };
@@ -544,8 +544,8 @@ impl Account {
         for txn in due {
             let Some(hold) = self.record.holds.get_mut(&txn) else { continue };
             hold.n_inquiries += 1;
-            // Four times as long each time: a coordinator that comes back tells by itself, and on a
-            // free account each inquiry counts.
+            // Exponential backoff (4x). A restarted coordinator resends its decision anyway, and
+            // each inquiry counts against the free plan's quota.
             hold.inquire_at_ms = Some(now_ms + pause_ms(2 * hold.n_inquiries + 2));
             let fence = hold.fence;
             let in_doubt_ms = now_ms.saturating_sub(hold.since_ms);
@@ -561,7 +561,7 @@ impl Account {
     }
 }
 
-/// The delta of a prepare as a checked number; what crosses the network is not trusted.
+/// Checks that a PREPARE's numbers are safe integers, because network input is untrusted.
 pub(crate) fn is_safe(message: &Message) -> bool {
     match message {
         Message::Prepare { leg, delta, fence, attempt, .. } => {
@@ -572,7 +572,7 @@ pub(crate) fn is_safe(message: &Message) -> bool {
     }
 }
 
-/// The check behind an answer that refuses a decision.
+/// The rule that caused a decision to be rejected.
 fn refused_by(answer: Answer) -> Option<DecidedBy> {
     if answer == Answer::Stale { decided!("fence") } else { decided!("ended") }
 }

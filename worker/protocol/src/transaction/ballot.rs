@@ -1,13 +1,14 @@
-//! A ballot of Paxos Commit: how a transaction ends whose coordinator is silent.
+//! A Paxos Commit ballot: how a leader determines the outcome when the coordinator stops
+//! responding.
 //!
-//! Source: Gray and Lamport, *Consensus on Transaction Commit* (C cites it). Each account's vote is
-//! a value of its own on which a majority of the acceptors agrees; one ballot is about all of them.
-//! Ballot 0 is that of the accounts, each of which proposes its own vote. Whoever leads a later one
-//! may only propose what may have been accepted already, and No where nothing was.
+//! Source: Gray and Lamport, *Consensus on Transaction Commit*, cited by the 2PC paper. Each
+//! participant's vote is a separate consensus instance, and one ballot covers all of them. In
+//! ballot 0, each participant proposes its own vote. The leader of a later ballot must propose any
+//! vote that may already have been chosen, and proposes no where there is none.
 //!
-//! Invariant: when a majority has accepted a vote, no ballot ever proposes another one for that
-//! account. So whoever finishes a ballot learns the same outcome, and two leaders at once cost
-//! time and nothing else.
+//! Invariant: once a majority has accepted a vote, no later ballot proposes a different vote for
+//! that participant. Every leader therefore learns the same outcome. Concurrent leaders can delay
+//! progress but cannot violate safety.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,30 +18,30 @@ use super::message::{Accepted, Message, NoReason, Vote, Votes};
 use super::{Decision, LEGS_MAX, Termination};
 use crate::ids::Name;
 
-/// Ballots between two of one leader: each leg has its own, and the coordinator.
+/// The stride between one leader's ballot numbers: one slot per leg, plus one for the coordinator.
 const LEADERS: u64 = LEGS_MAX as u64 + 1;
 
-/// The next ballot of a leader that has seen this one. `place` is 0 for the coordinator, and one
-/// more than its leg for an account: no two ever lead the same ballot.
+/// The leader's next ballot number above `seen`. `place` is 0 for the coordinator and the leg index
+/// plus 1 for a participant, so leaders never share a number.
 pub(super) fn next_number(seen: u64, place: u64) -> u64 {
     (seen / LEADERS + 1) * LEADERS + place
 }
 
-/// More than half of so many.
+/// The size of a majority of `n`.
 pub(super) const fn majority(n: usize) -> usize {
     n / 2 + 1
 }
 
-/// A ballot as its leader sees it.
+/// The leader's state for one ballot.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Ballot {
     number: u64,
     /// What each acceptor had accepted when it promised.
     promises: BTreeMap<Name, BTreeMap<Name, Accepted>>,
-    /// What the leader has proposed, once a majority had promised.
+    /// The votes proposed after a majority promised.
     proposed: Option<Votes>,
     accepted_by: BTreeSet<Name>,
-    /// It follows one that was outvoted.
+    /// Whether this ballot retries one that was preempted.
     is_retry: bool,
 }
 
@@ -55,25 +56,25 @@ impl Ballot {
         }
     }
 
-    /// The ballot to lead next, when this one meets a higher promise. Once: two leaders who go on
-    /// and on would keep each other from ever finishing, so the rest is for their alarms.
+    /// The ballot to retry with after being preempted by a higher one. Retries immediately only
+    /// once, because dueling leaders could livelock. Further retries wait for the alarm.
     pub(super) fn after(&self, promised: u64, place: u64) -> Option<Self> {
         let is_outvoted = promised > self.number && !self.is_retry;
         let next = || Self { is_retry: true, ..Self::new(next_number(promised, place)) };
         is_outvoted.then(next)
     }
 
-    /// Its number.
+    /// The ballot number.
     pub(super) const fn number(&self) -> u64 {
         self.number
     }
 
-    /// What every acceptor is asked first.
+    /// The phase 1a message to send to every acceptor.
     pub(super) fn question(&self, transaction: Option<Name>) -> Message {
         Message::Ballot { transaction, ballot: self.number }
     }
 
-    /// Takes a promise; once a majority has promised, what every acceptor is to accept.
+    /// Records a promise. Returns the votes to propose once a majority has promised.
     pub(super) fn promised(
         &mut self,
         termination: &Termination,
@@ -93,14 +94,14 @@ impl Ballot {
             votes.max_by_key(|accepted| accepted.ballot).map(|accepted| accepted.vote)
         };
         let votes = termination.accounts.iter().map(|account| {
-            // Nobody can have counted a vote that a majority does not have: it is too late for it.
+            // If no acceptor in this majority has the vote, it was not chosen, so no is safe.
             (account.clone(), latest(account).unwrap_or(Vote::No(NoReason::VoteDeadline)))
         });
         self.proposed = Some(votes.collect());
         self.proposed.clone()
     }
 
-    /// Takes an acceptance; the votes that count for good once a majority has accepted.
+    /// Records an acceptance. Returns the chosen votes when a majority has accepted.
     pub(super) fn accepted(
         &mut self,
         termination: &Termination,
@@ -116,7 +117,7 @@ impl Ballot {
     }
 }
 
-/// What follows from the votes: one No is enough to abort.
+/// Commits if every vote is yes, and aborts otherwise.
 pub(super) fn outcome(votes: &Votes) -> Decision {
     if votes.values().all(|vote| *vote == Vote::Yes) { Decision::Commit } else { Decision::Abort }
 }

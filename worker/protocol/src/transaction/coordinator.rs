@@ -1,17 +1,17 @@
-//! The coordinator of one transaction: it asks, decides once, and tells everybody.
+//! The coordinator of one transaction: collects votes, logs one decision and broadcasts it.
 //!
-//! Invariant (repaired): NONE → PREPARING → COMMIT or ABORT → DONE, never backwards, each
-//! durable before anybody is told of it, and none of them without an alarm that goes on
-//! from there.
+//! Invariant (all rules on): the phase only advances, NONE → PREPARING → COMMIT or ABORT → DONE.
+//! Each phase is durable before any message reveals it, and each phase in progress has an alarm set
+//! for recovery.
 //!
-//! What it does not do: votes are not durable. A crash before the decision loses them, and
-//! the transaction is aborted when its alarm rings, or asked for again by whoever runs it
-//! again. With the rules off the coordinator is the paper's, in which an answer dies with
-//! the call that waits for it: a vote or an acknowledgement counts only for the flight that
-//! asked for it, and a crash ends every flight.
+//! Votes are not durable. A crash before the decision loses them: the transaction aborts when
+//! the alarm fires, unless a client retries first and triggers a new vote. With the rules off,
+//! this is the paper's coordinator, where a response is tied to the call that awaits it. A vote
+//! or ACK then counts only for the attempt (`Flight`) that requested it, and a crash ends every
+//! attempt.
 //!
-//! Three-phase commit ([`precommit`]) and Paxos Commit ([`acceptors`]) take another way from the
-//! votes to the decision; from there on all is the same.
+//! Three-phase commit ([`precommit`]) and Paxos Commit ([`acceptors`]) differ in how they get from
+//! the votes to the decision. After the decision, all three protocols share the same code.
 
 use std::collections::BTreeMap;
 
@@ -35,12 +35,12 @@ use flight::{Finishing, Flight};
 pub use record::{Phase, TxnLeg, TxnRecord};
 pub use request::{ForgetTxn, Recover, ResolveLeg, Run, TxnInput, TxnReply, WriteOff};
 
-/// The machine.
+/// The coordinator's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TxnCoordinator {
     record: TxnRecord,
     rules: TwoPhaseRules,
-    /// What is under way in memory, by the attempt that began it. A crash ends it.
+    /// In-flight attempts, by attempt number. Lost in a crash.
     flights: BTreeMap<u64, Flight>,
 }
 
@@ -50,11 +50,11 @@ struct Out {
     waits_for: Option<u64>,
     answers: Vec<(u64, TxnReply)>,
     happened: Vec<(TraceKind, Option<DecidedBy>)>,
-    /// Nothing that was sent before may still leave.
+    /// Whether to discard the messages still waiting in the outbox.
     withdraws: bool,
-    /// To the account of that name.
+    /// Messages to participants, by account name.
     sends: Vec<(Name, Message)>,
-    /// To the acceptor of that name.
+    /// Messages to acceptors, by name.
     to_acceptors: Vec<(Name, Message)>,
     deferred: Option<TxnInput>,
 }
@@ -207,7 +207,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// The votes that a person has kept back are on their way now: they have the usual time.
+    /// Restarts the vote timeout when manual delivery ends, so held votes have time to arrive.
     fn wait_anew(&mut self, now_ms: u64) {
         let until_ms = now_ms + VOTE_WITHIN_MS;
         if self.waits_for_messages() {
@@ -216,8 +216,8 @@ impl TxnCoordinator {
         }
     }
 
-    /// The second of two writes that belong together. With the rule off it comes after
-    /// other I/O, or never.
+    /// Performs the second of two writes that should be atomic. With `atomic_phase_and_alarm` off,
+    /// it runs after other I/O, so a crash can lose it.
     fn then(&mut self, now_ms: u64, input: TxnInput, out: &mut Out) {
         if self.rules.atomic_phase_and_alarm {
             self.take(now_ms, input, out);
@@ -226,8 +226,8 @@ impl TxnCoordinator {
         }
     }
 
-    /// What binds whoever comes later: the recorded phase. With the rule off, nothing does, unless
-    /// the accounts may have ended it by themselves.
+    /// The logged phase that later attempts must respect. `None` with `write_once_decision` off,
+    /// except in 3PC and Paxos Commit, where the participants may have decided on their own.
     fn binding(&self) -> Option<Phase> {
         let is_bound = self.rules.write_once_decision || self.record.termination.is_some();
         is_bound.then_some(self.record.phase)
@@ -277,7 +277,7 @@ impl TxnCoordinator {
         Some(TxnReply::Conflict { difference })
     }
 
-    /// Whoever asks again may do so under a newer grant, or without one.
+    /// Rejects a run after log loss, or under a different lease. A retry may omit the lease.
     fn refuse_lease(&self, run: &Run, out: &mut Out) -> Option<TxnReply> {
         if self.record.is_lost {
             let reason = "the coordinator's log is lost, so the transaction may have run: check \
@@ -300,7 +300,7 @@ impl TxnCoordinator {
         Some(TxnReply::Conflict { difference })
     }
 
-    /// Whoever asks again need not say by which protocol.
+    /// Rejects a retry that asks for a different commit protocol. A retry may omit the protocol.
     fn refuse_termination(&self, run: &Run, out: &mut Out) -> Option<TxnReply> {
         let given = run.termination()?;
         let known = self.record.termination.as_ref();
@@ -329,14 +329,14 @@ impl TxnCoordinator {
         let Some(reply) = self.outcome() else { return };
         let why = match self.binding() {
             Some(_) => decided!("write_once_decision"),
-            // What is over is over under any rule.
+            // A completed transaction is final under any rules.
             None => decided!("decision"),
         };
         out.record(told(&reply), why);
         out.reply = Some(reply);
     }
 
-    /// What was decided; `None` before that.
+    /// The response for the logged decision; `None` if undecided.
     fn outcome(&self) -> Option<TxnReply> {
         self.record.phase.decision().map(|decision| self.outcome_of(decision))
     }
@@ -374,7 +374,7 @@ impl TxnCoordinator {
         self.ask(out);
     }
 
-    /// Another caller of a round that is under way, or of one that a crash has ended.
+    /// Handles a retry: joins the attempt in progress, or starts a new one after a crash.
     fn join(&mut self, now_ms: u64, out: &mut Out) {
         let under_way = self.flights.iter().find(|(_, flight)| flight.is_voting());
         if let Some((attempt, _)) = under_way {
@@ -382,7 +382,7 @@ impl TxnCoordinator {
             return;
         }
         if self.record.phase == Phase::Precommit {
-            // There is nothing to ask for any more, only to find out how it has ended.
+            // Voting is over, so run recovery to learn the outcome.
             self.activate(now_ms, out);
             out.waits_for = Some(self.record.attempts);
             return;
@@ -426,7 +426,7 @@ impl TxnCoordinator {
         let flight = self.flights.get_mut(&attempt).filter(|flight| flight.counts_votes());
         let Some(flight) = flight.filter(|flight| is_known && !flight.votes.contains_key(&leg))
         else {
-            // Nobody waits for it: it comes twice, or after the decision, or after a crash.
+            // Ignore a duplicate vote, or one that arrives after the decision or a crash.
             let kind = TraceKind::VoteIgnored { account: account.clone(), vote };
             out.record(kind, None);
             return;
@@ -447,7 +447,7 @@ impl TxnCoordinator {
 
     fn decide(&mut self, now_ms: u64, attempt: u64, out: &mut Out) {
         if self.binding().is_some_and(|phase| phase != Phase::Preparing) {
-            // Decided already, by the alarm: the votes are late.
+            // The votes arrived too late: the alarm has already decided.
             self.flights.remove(&attempt);
             if let Some(reply) = self.outcome() {
                 out.record(told(&reply), decided!("write_once_decision"));
@@ -491,7 +491,7 @@ impl TxnCoordinator {
         self.then(now_ms, TxnInput::Announce { attempt, decision }, out);
     }
 
-    /// The decision is durable: now it may be told.
+    /// Sends the decision to waiting clients and the participants, now that it is logged.
     fn announce(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Out) {
         self.record.n_retries = 0;
         self.record.next_attempt_at_ms = Some(now_ms + pause_ms(2));

@@ -1,8 +1,8 @@
-//! What coordinator and participants say to each other.
+//! The messages exchanged by coordinators, participants and acceptors.
 //!
-//! Every message is one way. A peer's answer is a message too, thus another input of the
-//! machine, so that losing, holding or repeating it needs no case of its own. The name of
-//! the transaction is the name of its coordinator: the envelope says who speaks.
+//! Every message is one-way. A response is just another message, so dropping, holding or
+//! duplicating one needs no special case. A transaction has the same name as its coordinator, so
+//! most messages identify it by their sender or recipient.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -14,97 +14,98 @@ use super::three_phase::Standing;
 use super::{Decision, Grant, Reason, Termination};
 use crate::ids::{Name, NodeId, ObjectKind};
 
-/// Why a participant votes No.
+/// Why a participant votes no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum NoReason {
-    /// Less is available than the leg takes.
+    /// The debit exceeds the available balance.
     InsufficientFunds,
     /// The account was never opened (P7).
     NotOpened,
-    /// The transaction was aborted here before.
+    /// The participant has already aborted this transaction.
     AlreadyAborted,
-    /// It was committed here before.
+    /// The participant has already committed this transaction.
     AlreadyCommitted,
-    /// It was prepared here with another leg (P5).
+    /// The participant has already prepared this transaction with a different leg (P5).
     OtherLeg,
-    /// A later round of the coordinator has been here.
+    /// The participant has seen a higher coordinator epoch.
     StaleCoordinator,
-    /// A newer grant of the lease has been here.
+    /// The participant has seen a higher fencing token for the lease.
     Fenced,
-    /// Which grants of the lease have been here is lost.
+    /// The participant lost its storage, including the lease's high-water mark.
     StorageLost,
-    /// The balance would leave the safe range, or the account has as many holds as it may.
+    /// The balance would exceed the safe integer range, or the account has reached its limit of
+    /// holds or leases.
     Full,
-    /// No answer: the participant could not be reached.
+    /// The participant could not be reached.
     Unreachable,
-    /// No answer in time.
+    /// The vote timed out.
     VoteDeadline,
 }
 
 impl NoReason {
-    /// The word used in replies: `insufficient_funds`.
+    /// The code used in responses, such as `insufficient_funds`.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 }
 
-/// A participant's vote. After Yes it decides nothing alone.
+/// A participant's vote. After voting yes, a participant cannot decide unilaterally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Vote {
-    /// It can commit, and will if told to.
+    /// The participant can commit, and will if told to.
     Yes,
-    /// It cannot.
+    /// The participant cannot commit.
     No(NoReason),
 }
 
-/// How accounts have voted, by name.
+/// Votes by account name.
 pub type Votes = BTreeMap<Name, Vote>;
 
-/// What an acceptor has accepted for an account.
+/// A participant's vote, as accepted by an acceptor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Accepted {
-    /// In which ballot; 0 is the account's own.
+    /// The ballot in which the vote was accepted. Ballot 0 is the participant's own proposal.
     pub ballot: u64,
-    /// What.
+    /// The vote.
     pub vote: Vote,
 }
 
-/// What a participant says about a decision it was told.
+/// A participant's response to COMMIT or ABORT.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Answer {
-    /// Done now.
+    /// The decision was applied.
     Applied,
-    /// Done before.
+    /// The decision had already been applied.
     Already,
-    /// Nothing is known of the transaction here.
+    /// The participant has no record of the transaction.
     Unknown,
-    /// It was aborted here, so it cannot be committed.
+    /// The participant has already aborted, so it cannot commit.
     Aborted,
-    /// It was committed here, so it cannot be aborted (FC-18).
+    /// The participant has already committed, so it cannot abort (FC-18).
     Committed,
-    /// A later round of the coordinator has been here.
+    /// The participant has seen a higher coordinator epoch.
     Stale,
 }
 
 impl Answer {
-    /// The word in the log.
+    /// The name used in the event log.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 
-    /// Whether it says that the decision is in force there. Only a positive record does
-    /// (FC-10); having nothing to abort is as good as having aborted.
+    /// Whether this response acknowledges `decision`. COMMIT needs positive confirmation (FC-10).
+    /// For ABORT, having no record of the transaction is enough.
     pub(crate) fn acknowledges(self, decision: Decision) -> bool {
         match decision {
             Decision::Commit => matches!(self, Self::Applied | Self::Already),
@@ -112,7 +113,7 @@ impl Answer {
         }
     }
 
-    /// What is in force there, for good, if this answers such a decision.
+    /// The participant's final outcome, if this response to `decision` reveals it.
     pub(crate) fn in_force(self, decision: Decision) -> Option<Decision> {
         match self {
             Self::Applied | Self::Already => Some(decision),
@@ -122,13 +123,13 @@ impl Answer {
         }
     }
 
-    /// Whether it says that the opposite is in force there, for good.
+    /// Whether the participant's final outcome is the opposite of `decision`.
     pub(crate) fn contradicts(self, decision: Decision) -> bool {
         self.in_force(decision) == Some(decision.opposite())
     }
 }
 
-/// One message between those who take part in a transaction.
+/// A message of the commit protocol.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(tag = "message", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
@@ -136,66 +137,67 @@ impl Answer {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[allow(missing_docs, reason = "fields are named after the records' own")]
 pub enum Message {
-    // ---- to an account ---------------------------------------------------------------
-    /// Can you do your leg? `attempt` names the activation that waits for the vote.
+    // ---- to a participant ------------------------------------------------------------
+    /// Requests a vote on one leg. `attempt` identifies the attempt that awaits the vote.
     Prepare {
         leg: u64,
         delta: i64,
         fence: u64,
         attempt: u64,
-        /// The lease that the caller says it holds.
+        /// The lease grant that the client presented.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         under: Option<Grant>,
-        /// What you can do when nobody tells you the outcome.
+        /// How to finish if the coordinator stops responding.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         termination: Option<Termination>,
     },
-    /// Everybody has said yes. The third phase, between the two.
+    /// Three-phase commit: all participants voted yes. Sent between PREPARE and COMMIT.
     Precommit { fence: u64, attempt: u64 },
-    /// Do it.
+    /// Tells the participant to commit.
     Commit { fence: u64, attempt: u64 },
-    /// Drop it.
+    /// Tells the participant to abort.
     Abort { fence: u64, attempt: u64 },
-    /// A person decided for you.
+    /// Carries an operator's heuristic decision.
     Resolve { decision: Decision, reason: Reason },
-    /// It is over everywhere: you need not remember it much longer.
+    /// The transaction is complete. The participant may discard it after the retention period.
     Forget,
-    /// The answer to an inquiry; `None`: not decided yet, or the log is lost.
+    /// The response to `inquire`. Has no decision if the coordinator is undecided or lost its log.
     Status {
         decision: Option<Decision>,
         fence: u64,
-        /// Nobody can say any more what was decided.
+        /// Whether the coordinator lost its log, so that the decision is unknown.
         #[serde(default, skip_serializing_if = "is_false")]
         is_lost: bool,
     },
     // ---- to a coordinator ------------------------------------------------------------
-    /// The answer to `prepare`.
+    /// The response to `prepare`.
     Vote { leg: u64, fence: u64, attempt: u64, vote: Vote },
-    /// The answer to `commit`, `abort`, or to a status that says either.
+    /// The response to `commit`, `abort`, or a `status` that carries a decision.
     Ack { decision: Decision, attempt: u64, answer: Answer },
-    /// The answer to `resolve`.
+    /// The response to `resolve`.
     Resolved { decision: Decision, answer: Answer },
-    /// I am in doubt: what was decided? `fence` is what counts there.
+    /// An in-doubt participant asks for the decision. `fence` is the epoch it has stored.
     Inquire { fence: u64 },
-    /// The answer to `precommit`.
+    /// The response to `precommit`.
     Precommitted { attempt: u64 },
     // ---- three-phase commit, when the coordinator is silent ----------------------------
-    /// How far are you with this transaction? Without a name: with mine.
+    /// Asks for a participant's state. A coordinator omits `transaction` to mean its own.
     StateRequest {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transaction: Option<Name>,
     },
-    /// The answer.
+    /// The response to `state_request`.
     StateReport { transaction: Name, standing: Standing },
     // ---- Paxos Commit: to an acceptor ---------------------------------------------------
-    /// I lead this ballot: promise to accept nothing of a lower one, and say what you have.
-    /// Without a name it is about the transaction of the coordinator that asks.
+    /// Paxos phase 1a: asks the acceptor to reject lower ballots and report its accepted votes. A
+    /// coordinator omits `transaction` to mean its own.
     Ballot {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transaction: Option<Name>,
         ballot: u64,
     },
-    /// Accept these votes, unless you have promised a higher ballot.
+    /// Paxos phase 2a: asks the acceptor to accept these votes, unless it has promised a higher
+    /// ballot.
     Accept {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transaction: Option<Name>,
@@ -203,21 +205,21 @@ pub enum Message {
         votes: Votes,
     },
     // ---- Paxos Commit: from an acceptor -------------------------------------------------
-    /// The answer to `ballot`: the promise, with what was accepted before.
+    /// Paxos phase 1b: promises the ballot and reports the votes accepted earlier.
     Promise { transaction: Name, ballot: u64, votes: BTreeMap<Name, Accepted> },
-    /// The answer to `ballot` when this higher one was promised.
+    /// Rejects a ballot because the acceptor has promised this higher one.
     Outvoted { transaction: Name, ballot: u64 },
-    /// These votes are accepted. Of an account's own vote its coordinator is told.
+    /// Paxos phase 2b: the votes were accepted. For ballot 0, this goes to the coordinator.
     Accepted { transaction: Name, ballot: u64, votes: Votes },
 }
 
 impl Message {
-    /// Its word in faults and in the log.
+    /// The operation name used in faults and in the event log.
     pub fn operation(&self) -> &'static str {
         self.into()
     }
 
-    /// The word of what it answers; `None` for what is asked.
+    /// The operation that this message responds to; `None` if it is not a response.
     pub fn answers(&self) -> Option<&'static str> {
         match self {
             Self::Vote { .. } => Some("prepare"),
@@ -227,14 +229,13 @@ impl Message {
             Self::Precommitted { .. } => Some("precommit"),
             Self::StateReport { .. } => Some("state_request"),
             Self::Promise { .. } | Self::Outvoted { .. } => Some("ballot"),
-            // An account's own vote is accepted for its coordinator to know, not for the account.
+            // For ballot 0, ACCEPTED goes to the coordinator, not back to the sender.
             Self::Accepted { ballot: 1.., .. } => Some("accept"),
             _ => None,
         }
     }
 
-    /// The transaction that it is about: the one that it names, else that of the coordinator who
-    /// says it.
+    /// The transaction named in the message, or else that of the coordinator that sent it.
     pub(crate) fn transaction(&self, from: &NodeId) -> Option<Name> {
         match (self, from) {
             (
@@ -252,8 +253,8 @@ impl Message {
         }
     }
 
-    /// What objects of a kind send to others. Those that take part in a transaction talk to each
-    /// other; nobody else does.
+    /// The operations that this kind of object sends. Only coordinators, participants and acceptors
+    /// send messages.
     pub const fn sent_by(kind: ObjectKind) -> &'static [&'static str] {
         match kind {
             ObjectKind::Transaction => &[
@@ -284,7 +285,7 @@ impl Message {
         }
     }
 
-    /// What objects of a kind are sent and answer.
+    /// The operations that this kind of object responds to.
     pub const fn answered_by(kind: ObjectKind) -> &'static [&'static str] {
         match kind {
             ObjectKind::Transaction => &["inquire"],
@@ -296,7 +297,7 @@ impl Message {
         }
     }
 
-    /// What objects of a kind are sent.
+    /// The operations that this kind of object receives.
     pub const fn sent_to(kind: ObjectKind) -> &'static [&'static str] {
         match kind {
             ObjectKind::Transaction => &[
@@ -329,7 +330,7 @@ impl Message {
         }
     }
 
-    /// The words on its arrow, with its round from the second on: `commit · round 2`.
+    /// The diagram label, with the epoch if it is above 1: `COMMIT · epoch 2`.
     pub fn summary_of_round(&self) -> String {
         let words = self.summary();
         match self {
@@ -344,7 +345,8 @@ impl Message {
         }
     }
 
-    /// What it says: `prepare -30`, `yes`, `commit`.
+    /// A short description: `PREPARE -$30`, `YES`, `COMMIT`. The first word must make sense alone,
+    /// because diagrams shorten labels.
     pub fn summary(&self) -> String {
         match self {
             Self::Prepare { delta, under: Some(Grant { token, .. }), .. } => {

@@ -1,39 +1,39 @@
-//! Three-phase commit: what those who are left conclude when the coordinator is silent.
+//! The termination rule of three-phase commit: how participants decide without the coordinator.
 //!
-//! Source: Skeen, *Nonblocking Commit Protocols* (C cites it). Between the votes and the commit
-//! everybody is told that everybody has said yes. Nobody commits before all have been told, so
-//! whoever has not been told can conclude that nobody has committed.
+//! Source: Skeen, *Nonblocking Commit Protocols*, cited by the 2PC paper. After a unanimous yes
+//! vote, the coordinator sends PRECOMMIT. No participant commits until all live participants have
+//! received it, so one that has not received it can conclude that none has committed.
 //!
-//! Invariant: if machines only crash, and a message that has not arrived by the next ring never
-//! will, all who are up end it alike. A line that is cut breaks it: both sides conclude, and not
-//! the same.
+//! Invariant: all live participants reach the same decision, provided that nodes fail only by
+//! crashing and message delay is bounded by the alarm interval. In a network partition, the two
+//! sides can reach different decisions.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use super::Decision;
 
-/// How far an account is, to another one that wants to end a transaction without its coordinator.
+/// A participant's state, as reported during the termination protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Standing {
-    /// It has promised nothing.
+    /// The participant has no record of the transaction.
     Unknown,
-    /// It has said yes, and knows of no other vote.
+    /// The participant voted yes and does not know the other votes.
     Prepared,
-    /// It knows that everybody has said yes.
+    /// The participant knows that all votes were yes.
     Precommitted,
-    /// It is done.
+    /// The participant has committed.
     Committed,
-    /// It has dropped it.
+    /// The participant has aborted.
     Aborted,
 }
 
 impl Standing {
-    /// How it ended there, if it did.
+    /// The participant's outcome, if it has one.
     pub(crate) const fn decision(self) -> Option<Decision> {
         match self {
             Self::Committed => Some(Decision::Commit),
@@ -43,8 +43,8 @@ impl Standing {
     }
 }
 
-/// How it ends for whoever knows this much: as it has ended anywhere, else with a commit if anybody
-/// knows that everybody has said yes.
+/// Adopts the outcome of any participant that has one. Otherwise commits if any participant is
+/// precommitted, and aborts if none is.
 pub(super) fn outcome(known: impl IntoIterator<Item = Standing>) -> Decision {
     let mut outcome = Decision::Abort;
     for standing in known {

@@ -1,4 +1,4 @@
-//! What an acceptor has on disk: what it has promised, and the votes that it keeps.
+//! An acceptor's durable state: promised ballots and accepted votes.
 
 use std::collections::BTreeMap;
 
@@ -12,23 +12,23 @@ use crate::table::{
 };
 use crate::transaction::message::{Accepted, NoReason, Vote};
 
-/// What is kept of one transaction.
+/// An acceptor's state for one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Kept {
-    /// The highest ballot that was promised; 0 when only accounts have spoken.
+    /// The highest ballot promised; 0 if only the participants' own votes have arrived.
     pub ballot: u64,
     /// The vote of each account.
     pub votes: BTreeMap<Name, Accepted>,
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AcceptorRecord {
-    /// By transaction.
+    /// The state of each transaction, by name.
     pub transactions: BTreeMap<Name, Kept>,
-    /// What it kept before is gone: it cannot tell what it has promised.
+    /// Whether the acceptor lost its storage, including its promises.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_lost: bool,
 }
@@ -52,7 +52,7 @@ impl Tabled for AcceptorRecord {
                     Vote::Yes => "yes",
                     Vote::No(reason) => reason.as_str(),
                 };
-                // No name has a slash in it.
+                // Names cannot contain a slash, so this key is unambiguous.
                 let leg = format!("{txn}/{account}");
                 vec![leg.as_str().into(), word.into(), accepted.ballot.into()]
             })

@@ -1,12 +1,12 @@
-//! How an account ends a transaction whose coordinator is silent.
+//! Termination protocols: how a participant finishes when the coordinator stops responding.
 //!
-//! It asks the coordinator first. If nothing has come back by the next ring, it goes by what the
-//! transaction was run with: three-phase commit has it decide by what it and the other accounts
-//! know, Paxos Commit has it lead a [`Ballot`] at the acceptors. In two-phase commit it can only
-//! go on asking.
+//! The participant first asks the coordinator. If there is no response by the next alarm, the next
+//! step depends on the protocol. In three-phase commit, it decides from its own state and that of
+//! the other participants. In Paxos Commit, it leads a [`Ballot`]. In two-phase commit, it is
+//! blocked and can only keep asking.
 //!
-//! Invariant: in Paxos Commit an account votes once, and its vote is on its own disk before any
-//! acceptor has it.
+//! Invariant: in Paxos Commit, a participant votes once, and persists its vote before sending it to
+//! any acceptor.
 
 use std::collections::BTreeMap;
 
@@ -19,14 +19,14 @@ use crate::transaction::ballot::{self, Ballot};
 use crate::transaction::message::{Accepted, Votes};
 use crate::transaction::three_phase::{self, Standing};
 
-/// What an account has seen of a transaction since it said yes.
+/// A participant's in-memory view of a transaction since it voted yes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Watch {
-    /// It has asked the coordinator, which has not answered since.
+    /// Whether an inquiry to the coordinator is still unanswered.
     has_asked: bool,
-    /// Three-phase commit: how far the other accounts are.
+    /// Three-phase commit: the states reported by the other participants.
     others: BTreeMap<Name, Standing>,
-    /// Paxos Commit: the ballot that it leads.
+    /// Paxos Commit: the ballot that this participant is leading.
     ballot: Option<Ballot>,
 }
 
@@ -42,7 +42,7 @@ impl Hold {
 }
 
 impl Account {
-    /// From here on it has seen everything that there was to see.
+    /// Starts tracking a newly prepared transaction for the termination protocol.
     pub(super) fn watch(&mut self, txn: &Name, termination: Option<Termination>) {
         let Some(hold) = self.record.holds.get_mut(txn) else { return };
         if termination.is_none() || hold.state != HoldState::Prepared || hold.termination.is_some()
@@ -51,14 +51,14 @@ impl Account {
         }
         hold.termination = termination;
         if self.record.n_losses > 0 {
-            // It may have seen more than it knows.
+            // After storage loss, the participant may have forgotten earlier messages.
             return;
         }
         self.watches.insert(txn.clone(), Watch::default());
     }
 
-    /// Of a transaction of which it may have known before its storage was lost it says nothing: "I know
-    /// nothing of it" would be taken for a No.
+    /// Logs that a message was ignored after storage loss. The participant may have voted on the
+    /// transaction before the loss, and reporting "unknown" would be treated as a no vote.
     pub(super) fn be_silent(&self, operation: &str, out: &mut Out) {
         let n_losses = self.record.n_losses;
         let kind =
@@ -66,7 +66,7 @@ impl Account {
         out.happened.push((kind, decided!("notice_lost_storage")));
     }
 
-    /// Has the acceptors keep its vote.
+    /// Sends the participant's vote to the acceptors as ballot 0.
     pub(super) fn cast(
         &mut self,
         txn: Name,
@@ -77,7 +77,7 @@ impl Account {
     ) {
         let own = usize::try_from(leg).ok().and_then(|leg| termination.accounts.get(leg)).cloned();
         let Some(own) = own else { return };
-        // It must not say Yes the next time.
+        // Persist a no vote as a tombstone, so that a retry cannot turn it into a yes.
         self.record.holds.entry(txn.clone()).or_insert_with(|| Hold::tombstone(0));
         let has_said_yes =
             self.record.holds.get(&txn).is_some_and(|hold| hold.state == HoldState::Prepared);
@@ -94,18 +94,18 @@ impl Account {
         self.watch(&txn, Some(termination));
     }
 
-    /// The coordinator is there, and has not decided.
+    /// Notes that the coordinator is alive but undecided, which postpones termination.
     pub(super) fn hear_coordinator(&mut self, txn: &Name) {
         if let Some(watch) = self.watches.get_mut(txn) {
             watch.has_asked = false;
         }
     }
 
-    /// Three-phase commit: everybody has said yes.
+    /// Handles PRECOMMIT in three-phase commit: all participants voted yes.
     pub(super) fn precommit(&mut self, now_ms: u64, txn: Name, attempt: u64, out: &mut Out) {
         let Some(hold) = self.record.holds.get_mut(&txn) else { return };
         if hold.state != HoldState::Prepared {
-            // It has ended it by itself: the coordinator should know how.
+            // The participant has already decided, so report its outcome to the coordinator.
             let report =
                 Message::StateReport { transaction: txn.clone(), standing: hold.standing() };
             out.sends.push((txn, report));
@@ -120,20 +120,20 @@ impl Account {
         out.sends.push((txn, Message::Precommitted { attempt }));
     }
 
-    // ---- when its time is up -----------------------------------------------------------
+    // ---- timeouts ----------------------------------------------------------------------
 
-    /// Whether it has asked in vain, and may go on without the coordinator. In three-phase commit
-    /// whoever has crashed since its vote may not: the others may have decided meanwhile.
+    /// Whether an inquiry went unanswered, so that termination may begin. In 3PC, this is false
+    /// after a crash, because the others may have decided while this participant was down.
     pub(super) fn is_left_alone(&self, txn: &Name) -> bool {
         self.watches.get(txn).is_some_and(|watch| watch.has_asked)
     }
 
-    /// Asks the other accounts, too, where they can tell anything.
+    /// Marks an inquiry as pending. In 3PC, also asks the other participants for their state.
     pub(super) fn ask_others(&mut self, txn: &Name, out: &mut Out) {
         let Some(hold) = self.record.holds.get(txn) else { return };
         let Some(termination) = &hold.termination else { return };
         if termination.is_paxos() {
-            // What a crash has lost here is at the acceptors.
+            // Paxos Commit can continue after a crash, because the acceptors have the votes.
             self.watches.entry(txn.clone()).or_default().has_asked = true;
             return;
         }
@@ -149,7 +149,7 @@ impl Account {
         }
     }
 
-    /// Goes on without the coordinator.
+    /// Runs the termination protocol to finish without the coordinator.
     pub(super) fn end_alone(&mut self, txn: &Name, out: &mut Out) {
         let Some(hold) = self.record.holds.get(txn) else { return };
         let (Some(termination), Some(watch)) = (&hold.termination, self.watches.get(txn)) else {
@@ -179,7 +179,7 @@ impl Account {
         watch.ballot = Some(next);
     }
 
-    // ---- what others say ---------------------------------------------------------------
+    // ---- incoming messages -------------------------------------------------------------
 
     pub(super) fn hear(&mut self, from: NodeId, message: Message, out: &mut Out) {
         let Some(transaction) = message.transaction(&from) else { return };
@@ -230,7 +230,7 @@ impl Account {
         }
     }
 
-    /// The ballot that it leads for a transaction in doubt, and the acceptor that speaks.
+    /// The sending acceptor, and the ballot this participant leads for an in-doubt transaction.
     fn led<'a>(
         &'a mut self,
         from: &NodeId,

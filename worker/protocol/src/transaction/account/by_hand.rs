@@ -1,7 +1,7 @@
-//! What a person decides for an account in doubt.
+//! Heuristic decisions: an operator resolves an in-doubt participant.
 //!
-//! Invariant: a hold still ends in one way only. What the coordinator decides later moves
-//! no money; if it differs, the outcome is mixed and says so.
+//! Invariant: a hold still has exactly one outcome. A later decision from the coordinator moves no
+//! money. If it differs, the outcome is reported as mixed.
 
 use super::{
     Account, AccountReply, Answer, Decision, Heuristic, HoldState, Name, Out, Reason, ResolveHold,
@@ -26,7 +26,7 @@ impl Account {
         }
     }
 
-    /// A person ends a hold. That it was a person, and why, is kept.
+    /// Applies a heuristic decision to a hold, and records it with the operator's reason.
     pub(super) fn resolve(
         &mut self,
         txn: &Name,
@@ -51,7 +51,7 @@ impl Account {
         Answer::Applied
     }
 
-    /// The coordinator's decision comes after a person's.
+    /// Flags a mixed outcome if the coordinator contradicts an earlier heuristic decision.
     pub(super) fn meet_heuristic(&mut self, txn: &Name, decision: Decision, out: &mut Out) {
         let Some(hold) = self.record.holds.get_mut(txn) else { return };
         let Some(heuristic) = &mut hold.heuristic else { return };

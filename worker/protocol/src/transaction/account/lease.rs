@@ -1,7 +1,7 @@
-//! The fence of a lease stands at every account that its holder moves money at.
+//! Fencing at the participant: each account keeps a high-water mark per lease.
 //!
-//! Invariant: once a grant has claimed the account, or moved money here, nothing is promised under an
-//! older one. What was promised before stays promised: its coordinator decides.
+//! Invariant: once a grant has claimed the account or sent it a PREPARE, older grants get a no
+//! vote. Transactions that are already prepared stay prepared until their coordinator decides.
 
 use super::{
     Account, AccountRecord, AccountReply, DecidedBy, Grant, Name, NoReason, Out, SCOPES_MAX,
@@ -10,17 +10,17 @@ use super::{
 use crate::fence::Claim;
 use crate::ids::{FencingToken, Label};
 
-/// Why a grant does not count here.
+/// Why a grant was rejected.
 enum Refusal {
-    /// A newer one has been here.
+    /// The token is below this high-water mark.
     Fenced(u64),
-    /// Nobody knows which ones have been here.
+    /// The high-water mark was lost.
     StorageLost,
     Full,
 }
 
 impl Account {
-    /// Why nothing is promised under this grant, if so.
+    /// Checks a PREPARE's fencing token. Returns the reason to vote no, if any.
     pub(super) fn refuse_grant(&mut self, grant: Grant) -> Option<(NoReason, Option<DecidedBy>)> {
         if !self.rules.fence_leases {
             return None;
@@ -33,8 +33,8 @@ impl Account {
         })
     }
 
-    /// Whoever holds the lease closes the account to older grants before it looks: else money may yet
-    /// move that it did not see (FC-31).
+    /// Fences off older grants. A holder must claim before it reads the account, or a stale holder
+    /// could still start a transfer after that read (FC-31).
     pub(super) fn claim(&mut self, claim: &Claim, out: &mut Out) -> AccountReply {
         let Claim { lease, token, after_loss } = claim;
         let (name, token) = (Label::from(lease), *token);

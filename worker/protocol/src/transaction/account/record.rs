@@ -1,7 +1,7 @@
-//! What an account has on disk: its balance, and what it knows of each transaction.
+//! An account's durable state: its balance and a hold for each transaction.
 //!
-//! Invariant: what is written as rows is read back the same. What can still be promised is
-//! worked out beside the machine, which decides by it.
+//! Invariant: the record round-trips through its SQL rows unchanged. The parent module derives the
+//! available balance from it.
 
 use std::collections::BTreeMap;
 
@@ -16,75 +16,75 @@ use crate::table::{
 };
 use crate::transaction::{Decision, Termination};
 
-/// How far a hold is.
+/// The state of a hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum HoldState {
-    /// In doubt: voted Yes, not told yet.
+    /// In doubt: the participant voted yes and awaits the decision.
     Prepared,
-    /// Done.
+    /// The balance change was applied.
     Committed,
-    /// Dropped, or never taken.
+    /// The reservation was released, or never made.
     Aborted,
 }
 
-/// What a person decided for a hold.
+/// A heuristic decision: an operator's manual resolution of an in-doubt hold.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Heuristic {
-    /// What was decided.
+    /// The operator's decision.
     pub decision: Decision,
-    /// Why.
+    /// The operator's reason.
     pub reason: String,
-    /// The coordinator has decided otherwise.
+    /// Whether the coordinator made the opposite decision.
     pub mixed: bool,
 }
 
-/// What an account knows of one transaction.
+/// A participant's record of one transaction. A prepared debit reserves the funds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Hold {
-    /// How far it is.
+    /// The hold's state.
     pub state: HoldState,
-    /// Which leg of the transaction it is.
+    /// The index of this participant's leg.
     pub leg: u64,
-    /// What it adds to the balance.
+    /// The change to the balance.
     pub delta: i64,
-    /// The highest fence of the coordinator that counts here.
+    /// The coordinator epoch. Messages from lower epochs are rejected.
     pub fence: u64,
-    /// Since when, by the account's clock, in ms.
+    /// When the hold was created, by the account's clock, in ms.
     pub since_ms: u64,
-    /// How often the coordinator was asked.
+    /// The number of inquiries so far.
     pub n_inquiries: u64,
-    /// When it is asked next.
+    /// When the next inquiry is due.
     pub inquire_at_ms: Option<u64>,
     /// Why the last inquiry failed.
     pub last_error: Option<String>,
-    /// What a person decided.
+    /// An operator's heuristic decision, if any.
     pub heuristic: Option<Heuristic>,
-    /// When a finished hold is dropped.
+    /// When the completed hold will be discarded.
     pub forget_at_ms: Option<u64>,
-    /// What can be done without the coordinator; nothing in two-phase commit.
+    /// The termination protocol's configuration. Absent in two-phase commit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub termination: Option<Termination>,
-    /// Three-phase commit: it is known that everybody has said yes.
+    /// Three-phase commit: whether PRECOMMIT has arrived.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_precommitted: bool,
-    /// Paxos Commit: the highest ballot that the account has led or heard of.
+    /// Paxos Commit: the highest ballot that the participant has led or seen.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub ballot: u64,
 }
 
 impl Hold {
-    /// Whether nothing will change here any more, and no person has had a hand in it.
+    /// Whether the hold committed or aborted without a heuristic decision.
     pub(super) fn is_over(&self) -> bool {
         self.state != HoldState::Prepared && self.heuristic.is_none()
     }
 
-    /// What is left of a transaction that is over before it has come.
+    /// A marker for a transaction that aborted before it was prepared here.
     pub(super) fn tombstone(fence: u64) -> Self {
         Self {
             state: HoldState::Aborted,
@@ -104,24 +104,24 @@ impl Hold {
     }
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AccountRecord {
-    /// What is in it; `None` before it is opened.
+    /// The balance, if the account has been opened.
     pub balance: Option<i64>,
-    /// What it knows of each transaction.
+    /// The holds, by transaction name.
     pub holds: BTreeMap<Name, Hold>,
-    /// The highest token of each lease under which money was to be moved here.
+    /// The high-water mark of each lease.
     #[serde(default)]
     pub marks: BTreeMap<Name, u64>,
-    /// How often all of this was lost, as far as that was noticed.
+    /// The number of storage losses detected.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub n_losses: u64,
 }
 
 impl HoldState {
-    /// The word in the table.
+    /// The name stored in the table.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
@@ -167,7 +167,7 @@ impl Tabled for AccountRecord {
     ];
 
     fn to_rows(&self) -> Vec<Rows> {
-        // `available` is there to be looked at; it is not read back.
+        // `available` is derived, for display only. It is not read back.
         let account = vec![vec![
             0_u64.into(),
             Cell::from(self.balance),

@@ -1,7 +1,6 @@
-//! What is asked of an account, by callers and by coordinators, and what callers are told.
+//! Requests and responses of an account.
 //!
-//! What it leaves out: the messages of coordinators and the answers to them, which are in
-//! [`crate::transaction::message`].
+//! Messages between the coordinator and participants are in [`crate::transaction::message`].
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -11,100 +10,100 @@ use crate::ids::{FencingToken, Name, NodeId};
 use crate::transaction::message::Message;
 use crate::transaction::{Decision, Reason};
 
-/// The first balance of an account: 0 to 2^53 − 1.
+/// Opens an account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct OpenAccount {
-    /// What is in it.
+    /// The opening balance: 0 to 2^53 − 1.
     pub balance: crate::ids::Count,
 }
 
-/// Decides for an account that is in doubt.
+/// Makes a heuristic decision for an in-doubt transaction at this account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ResolveHold {
     /// The transaction.
     pub transaction: Name,
-    /// What to do with its hold.
+    /// Whether to commit or abort the hold.
     pub decision: Decision,
-    /// Why, for the log.
+    /// The reason to record in the event log.
     pub reason: Reason,
 }
 
-/// What can be asked of the account.
+/// An input to the account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum AccountInput {
-    /// Opens it.
+    /// Opens the account.
     Open(OpenAccount),
-    /// Shuts out older grants of a lease.
+    /// Fences off older grants of a lease.
     Claim(Claim),
-    /// A person decides.
+    /// Applies an operator's heuristic decision.
     Resolve(ResolveHold),
-    /// A message of this transaction's coordinator.
+    /// A message from the named transaction's coordinator.
     Received(Name, Message),
-    /// A message of another account, of an acceptor, or of a coordinator that asks as they do.
+    /// A termination protocol message from a participant, an acceptor or a recovering coordinator.
     Heard(NodeId, Message),
     /// An inquiry did not reach this transaction's coordinator.
     Undelivered(Name),
-    /// Time has passed.
+    /// The alarm fired.
     Tick,
-    /// A person rings: every hold in doubt is asked about, due or not.
+    /// The alarm was fired manually: inquire about every in-doubt hold, due or not.
     InquireNow,
 }
 
-/// What the account answers.
+/// A response from the account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum AccountReply {
-    /// It is open now.
+    /// The account was opened.
     Opened {
-        /// With this in it.
+        /// The opening balance.
         balance: i64,
     },
-    /// It was open, or the hold had ended that way.
+    /// The account was already open, or the hold already had this outcome.
     Already {
-        /// What is in it.
+        /// The current balance.
         balance: i64,
     },
-    /// The hold has ended as the person said. If the coordinator decides otherwise, the log
-    /// says `mixed`.
+    /// The heuristic decision was applied. If the coordinator decides differently, the event log
+    /// reports `mixed`.
     Resolved {
-        /// What is in the account now.
+        /// The resulting balance.
         balance: i64,
     },
-    /// The hold had ended in the other way.
+    /// The hold already has the opposite outcome.
     Conflict {
-        /// How it had ended.
+        /// The hold's outcome.
         decision: Decision,
     },
-    /// There is no such hold.
+    /// The account has no hold for this transaction.
     Unknown,
-    /// No money moves here under an older grant of the lease from now on. What was promised under one
-    /// stays promised: GET the account, and wait until nothing is `in_doubt`.
+    /// New transfers under older grants are now rejected. Transfers that are already prepared can
+    /// still commit: GET the account and wait until nothing is `in_doubt`.
     Claimed {
-        /// The token of the grant that counts now.
+        /// The fencing token of the claim.
         token: FencingToken,
     },
-    /// A newer grant has been here. Nothing was changed.
+    /// The fencing token is stale. Nothing was changed.
     Fenced {
-        /// The token that was sent.
+        /// The fencing token in the request.
         presented: FencingToken,
-        /// The highest one that has been here.
+        /// The highest fencing token accepted.
         high_water_mark: FencingToken,
     },
-    /// What was stored here is lost, and with it which grants have been here. Nothing was changed.
+    /// The account lost its storage, including its high-water marks. Nothing was changed.
     StorageLost {
-        /// For the how-many-eth time: show it as `after_loss`.
+        /// The number of storage losses. Reacquire the lease, then claim with this as `after_loss`.
         n_losses: u64,
     },
-    /// The account knows as many leases as it may.
+    /// The account has reached its limit of leases.
     Full {
-        /// How many.
+        /// The maximum number of leases.
         leases_max: u64,
     },
 }

@@ -1,8 +1,8 @@
-//! Paxos Commit: the votes are with the acceptors, and a majority of them decides.
+//! The coordinator's side of Paxos Commit: a vote counts once a majority of acceptors has it.
 //!
-//! Invariant: COMMIT or ABORT is recorded here only when a majority keeps the votes that it follows
-//! from, so an account that asks them by itself comes to the same. A coordinator that is asked for
-//! its vote count after a crash leads a ballot as any account would.
+//! Invariant: the coordinator logs a decision only after a majority has accepted the votes behind
+//! it, so a participant that queries the acceptors reaches the same decision. After a crash, the
+//! coordinator recovers the votes by leading a ballot, just as a participant would.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ impl TxnCoordinator {
         out.to_acceptors.extend(acceptors.map(|name| (name.clone(), message.clone())));
     }
 
-    /// Begins a ballot. It is another attempt of the flight that leads one already.
+    /// Starts a new ballot. If an attempt is already leading one, the new ballot replaces it.
     pub(super) fn lead(&mut self, out: &mut Out) {
         self.begin_ballot(Ballot::new(ballot::next_number(self.record.ballot, 0)), out);
     }
@@ -45,7 +45,7 @@ impl TxnCoordinator {
         flight.stage = Stage::Ballot(begun);
     }
 
-    /// The same for a call that failed: one ballot at a time.
+    /// Starts a ballot after a failed call, unless one is already in progress.
     pub(super) fn lead_unless_leading(&mut self, out: &mut Out) {
         let leads = |flight: &Flight| matches!(flight.stage, Stage::Ballot(_));
         if self.record.phase == Phase::Preparing && !self.flights.values().any(leads) {
@@ -53,7 +53,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// What an acceptor says.
+    /// Handles a message from an acceptor.
     pub(super) fn hear(&mut self, now_ms: u64, acceptor: Name, message: Message, out: &mut Out) {
         if self.record.phase != Phase::Preparing {
             return;
@@ -85,7 +85,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// An account's vote is in when a majority keeps it.
+    /// Counts a participant's vote once a majority of the acceptors has accepted it.
     fn count(&mut self, now_ms: u64, acceptor: &Name, account: &Name, vote: Vote, out: &mut Out) {
         let n_acceptors = self.record.termination.as_ref().map_or(0, |one| one.acceptors.len());
         let leg = (0..).zip(&self.record.legs).find(|(_, leg)| leg.account == *account);
@@ -117,7 +117,7 @@ impl TxnCoordinator {
     }
 }
 
-/// The ballot that the coordinator leads, with the flight that waits for it.
+/// The ballot that the coordinator is leading, and the attempt that awaits it.
 fn led<'a>(
     flights: &'a mut BTreeMap<u64, Flight>,
     record: &'a TxnRecord,

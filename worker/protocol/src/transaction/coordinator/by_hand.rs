@@ -1,4 +1,4 @@
-//! What a person does: recover, resolve, forget.
+//! Operator commands: recover, resolve, write off and forget.
 
 use super::{
     Answer, Decision, Message, Name, Out, Phase, ResolveLeg, TraceKind, TxnCoordinator, TxnReply,
@@ -6,7 +6,7 @@ use super::{
 };
 
 impl TxnCoordinator {
-    /// The alarm's own path, so that it can decide nothing that the alarm could not.
+    /// Runs recovery through the alarm's code path, so it can decide only what the alarm could.
     pub(super) fn recover(&mut self, now_ms: u64, out: &mut Out) {
         let phase = self.record.phase;
         out.reply = Some(match phase {
@@ -25,8 +25,8 @@ impl TxnCoordinator {
         self.outcome().unwrap_or_else(|| refused("no decision yet"))
     }
 
-    /// Passes a person's decision on to one participant. The coordinator's own decision
-    /// stays what it is; if it differs, the outcome is mixed and says so.
+    /// Forwards an operator's heuristic decision to one participant. The coordinator's decision
+    /// does not change. If the two differ, the outcome is reported as mixed.
     pub(super) fn resolve(&mut self, resolve: ResolveLeg, out: &mut Out) {
         let ResolveLeg { account, decision, reason } = resolve;
         if !self.record.legs.iter().any(|leg| leg.account == account) {
@@ -43,8 +43,8 @@ impl TxnCoordinator {
         out.reply = Some(TxnReply::Resolving { account });
     }
 
-    /// Waits no longer for a participant that is gone for good. One that is there is told, and asked,
-    /// until it has acknowledged.
+    /// Stops waiting for a permanently lost participant. A participant that can still acknowledge
+    /// cannot be written off: the coordinator keeps retrying.
     pub(super) fn write_off(&mut self, now_ms: u64, write_off: WriteOff, out: &mut Out) {
         let WriteOff { account, reason } = write_off;
         let (decision, has_acked) =
@@ -73,7 +73,7 @@ impl TxnCoordinator {
         out.reply = Some(TxnReply::Refused { reason: refusal });
     }
 
-    /// What came of it.
+    /// Handles a participant's response to a heuristic decision.
     pub(super) fn take_resolved(
         &mut self,
         account: &Name,
@@ -93,8 +93,8 @@ impl TxnCoordinator {
         self.meet_by_hand(account, answer.in_force(decision), out);
     }
 
-    /// A person's decision meets the coordinator's, whichever came first. If they differ, the
-    /// account is told once what was decided, for its own table: it has nothing to acknowledge.
+    /// Compares a heuristic decision with the coordinator's, whichever came first. If they differ,
+    /// sends the participant one STATUS so that it records the mismatch too. No ACK is needed.
     pub(super) fn meet_by_hand(
         &mut self,
         account: &Name,
@@ -114,8 +114,8 @@ impl TxnCoordinator {
         let n_pending = self.record.n_pending();
         let is_over = match self.record.phase {
             Phase::DoneCommit | Phase::DoneAbort => true,
-            // Everybody has answered and somebody's answer is mixed: forgetting is how the
-            // person who has looked at it says so.
+            // All participants have responded, but the outcome is mixed. By calling `forget`, the
+            // operator confirms that it has been reviewed.
             Phase::Commit | Phase::Abort => n_pending == 0,
             Phase::None | Phase::Preparing | Phase::Precommit => false,
         };
@@ -131,8 +131,8 @@ impl TxnCoordinator {
             out.reply = Some(TxnReply::Refused { reason });
             return;
         }
-        // A copy of a letter that still waits would find an account that knows of nothing, and
-        // the transfer would begin anew (P9).
+        // Discard waiting messages. A duplicate PREPARE that arrives after the participant has
+        // forgotten the transaction would start it again (P9).
         out.withdraws = true;
         if !self.record.forgotten {
             self.record.forgotten = true;

@@ -1,6 +1,7 @@
-//! What a coordinator has in memory: a call of `run`, or of the alarm, that waits for answers.
+//! The coordinator's in-memory state for an attempt: a `run` call or an alarm that awaits
+//! responses.
 //!
-//! Invariant: a crash ends it and a sleep does not, so it can be written and read.
+//! This state is lost in a crash but must survive idle eviction, so it is serializable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,30 +13,30 @@ use crate::transaction::ballot::Ballot;
 use crate::transaction::message::Vote;
 use crate::transaction::three_phase::Standing;
 
-/// One activation: it asked the participants and waits.
+/// One attempt that has sent messages to the participants and awaits their responses.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Flight {
-    /// What its messages carry.
+    /// The epoch carried by this attempt's messages.
     pub(super) fence: u64,
     /// The votes so far, by leg.
     pub(super) votes: BTreeMap<u64, Vote>,
-    /// What it waits for before there is a decision.
+    /// What the attempt is waiting for before the decision.
     #[serde(default)]
     pub(super) stage: Stage,
-    /// Phase two; `None` while nothing is decided.
+    /// The state of phase two; `None` until the decision.
     pub(super) finishing: Option<Finishing>,
 }
 
-/// What a flight waits for that has not decided.
+/// What an undecided attempt is waiting for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Stage {
-    /// For votes; in Paxos Commit with the acceptors that keep each of them, by account.
+    /// Votes. In Paxos Commit, tracks which acceptors have accepted each participant's vote.
     Votes(BTreeMap<Name, BTreeSet<Name>>),
-    /// Three-phase commit: for these accounts to note that everybody has said yes.
+    /// Three-phase commit: PRECOMMIT acknowledgments from these participants.
     Precommits(BTreeSet<Name>),
-    /// Three-phase commit, after a crash: for the accounts to say how far they are.
+    /// Three-phase commit, after a crash: state reports from the participants.
     Reports(BTreeMap<Name, Standing>),
-    /// Paxos Commit: for a majority of the acceptors.
+    /// Paxos Commit: responses from a majority of the acceptors.
     Ballot(Ballot),
 }
 
@@ -45,15 +46,16 @@ impl Default for Stage {
     }
 }
 
-/// Phase two of a flight.
+/// Phase two of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Finishing {
     pub(super) decision: Decision,
-    /// Who has not answered; an account twice if it has two legs.
+    /// The participants that have not responded, with one entry per leg.
     pub(super) outstanding: Vec<Name>,
-    /// Who has, as the paper keeps it: read at the start, written at the end.
+    /// The participants that have responded. As in the paper, read at the start and written back at
+    /// the end.
     pub(super) acked: BTreeSet<Name>,
-    /// An alarm began it.
+    /// Whether an alarm started this attempt.
     pub(super) by_alarm: bool,
 }
 

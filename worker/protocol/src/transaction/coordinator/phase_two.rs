@@ -1,4 +1,4 @@
-//! Phase two: everybody is told, and answers; the alarm goes on until everybody has.
+//! Phase two: broadcasts the decision, and retries with backoff until all participants ACK.
 
 use super::{
     Answer, Decision, Finishing, Flight, Message, Name, NoReason, Out, Phase, TraceKind,
@@ -24,12 +24,12 @@ impl TxnCoordinator {
             Message::StateReport { standing, .. } => {
                 self.take_report(now_ms, &account, standing, out);
             }
-            // What only an account or an acceptor is told.
+            // The other messages are meant for participants or acceptors.
             _ => {}
         }
     }
 
-    /// A call that failed. A failed prepare counts as No, since its abort follows (N6).
+    /// Handles a failed call. A failed PREPARE counts as a no vote; ABORT will clean up (N6).
     pub(super) fn undelivered_to(
         &mut self,
         now_ms: u64,
@@ -39,7 +39,7 @@ impl TxnCoordinator {
     ) {
         match message {
             Message::Prepare { .. } if self.has_acceptors() => {
-                // Its vote may be with the acceptors all the same: they decide what it was.
+                // The acceptors may have this participant's vote anyway, so ask them.
                 self.lead_unless_leading(out);
             }
             Message::Precommit { attempt, .. } => {
@@ -63,11 +63,11 @@ impl TxnCoordinator {
         }
     }
 
-    /// What was decided, for a participant in doubt. It is read and never decided here, or
-    /// a participant could decide by asking (FC-20). Of what nothing is known, nothing was
-    /// asked: PREPARING is durable before any prepare leaves, so it is presumed aborted. And
-    /// what is forgotten was acknowledged by all, so whoever still asks was prepared by a
-    /// message that came too late. A log that is lost is no such knowledge.
+    /// Answers an in-doubt participant from the log. An inquiry never triggers a decision (FC-20).
+    /// An empty log means ABORT (presumed abort), because PREPARING is durable before any PREPARE
+    /// is sent. A forgotten transaction also means ABORT: every participant acknowledged it, so one
+    /// that still asks must have received a late PREPARE. If the log was lost, the coordinator can
+    /// presume nothing.
     fn answer_inquiry(&mut self, account: Name, fence: u64, out: &mut Out) {
         let decision = match self.record.phase {
             _ if self.record.is_lost => None,
@@ -90,12 +90,12 @@ impl TxnCoordinator {
         }
     }
 
-    /// What is mixed is for a person, once there is nobody left to tell.
+    /// Whether only an operator can proceed: the outcome is mixed and no ACKs are outstanding.
     pub(super) fn is_for_a_person(&self) -> bool {
         self.record.is_mixed() && self.record.n_pending() == 0
     }
 
-    /// What the alarm does, whoever asks for it.
+    /// Runs recovery. Triggered by the alarm, a client's retry or an operator.
     pub(super) fn activate(&mut self, now_ms: u64, out: &mut Out) {
         let phase = self.record.phase;
         let is_under_way = phase != Phase::None && !phase.is_over();
@@ -103,7 +103,7 @@ impl TxnCoordinator {
             self.record.next_attempt_at_ms = None;
             return;
         }
-        // An alarm that still waits for answers is given up: the next one asks again.
+        // Abandon attempts started by earlier alarms. This attempt resends their messages.
         self.flights.retain(|_, flight| {
             flight.finishing.as_ref().is_none_or(|finishing| !finishing.by_alarm)
         });
@@ -129,7 +129,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// Tells everybody who has not acknowledged.
+    /// Sends the decision to every participant that has not acknowledged it.
     pub(super) fn finish(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Out) {
         let by_alarm = !self.flights.contains_key(&attempt);
         let fence = self.flights.get(&attempt).map_or(self.record.fence, |flight| flight.fence);
@@ -155,9 +155,9 @@ impl TxnCoordinator {
         }
     }
 
-    // ---- acknowledgements --------------------------------------------------------------
+    // ---- acknowledgments ---------------------------------------------------------------
 
-    /// Any answer will do, if a flight waits for it (P3, P4).
+    /// Whether any awaited response counts as an ACK, even a rejection (P3, P4).
     pub(super) fn any_answer_counts(&self) -> bool {
         !self.rules.typed_acks
     }
@@ -185,7 +185,7 @@ impl TxnCoordinator {
         if answer.acknowledges(decision) {
             self.record.acked.insert(account.clone());
             self.record_ack(account, decision, answer, out);
-            // Unless it was written off, and has come back.
+            // The transaction may already be complete if a written-off participant has returned.
             if !self.record.phase.is_over() {
                 self.complete_if_all(now_ms, decision, out);
             }
@@ -194,7 +194,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// Whether it was there, and knew of the transaction.
+    /// Records whether the participant was unreachable or had no record of the transaction.
     fn note_contact(&mut self, account: &Name, is_missing: bool) {
         if let Some(leg) = self.record.legs.iter_mut().find(|leg| leg.account == *account) {
             leg.is_missing = is_missing;
@@ -212,7 +212,7 @@ impl TxnCoordinator {
         out.record(kind, decided!("typed_acks"));
     }
 
-    /// A participant that says the opposite is an incident that no retry ends (FC-10).
+    /// Records a rejection. Retries cannot fix a participant with the opposite outcome (FC-10).
     fn note_refusal(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Out) {
         let error = format!("{account} responded to {decision} with {}", answer.as_str());
         self.record.note_error(account, error);
@@ -221,8 +221,8 @@ impl TxnCoordinator {
         }
     }
 
-    /// The account has done the opposite of what was decided. It is noted once, whoever says
-    /// so first; whether it was.
+    /// Records a mixed outcome: the participant applied the opposite of the decision. Returns true
+    /// only the first time that this is reported for the leg.
     pub(super) fn note_mixed(&mut self, account: &Name, decision: Decision, out: &mut Out) -> bool {
         let mut legs = self.record.legs.iter_mut();
         let Some(leg) = legs.find(|leg| leg.account == *account && !leg.mixed) else {
@@ -234,7 +234,7 @@ impl TxnCoordinator {
         let kind = TraceKind::MixedFound { transaction, account, decision, by_hand };
         out.record(kind, decided!("typed_acks"));
         if self.record.n_pending() == 0 {
-            // Nothing is left to try: a person has to look at it.
+            // Nothing is left to retry. An operator must reconcile the outcome.
             self.record.next_attempt_at_ms = None;
         }
         true
@@ -249,8 +249,8 @@ impl TxnCoordinator {
         }
     }
 
-    /// An answer, or that there will be none, as the paper takes it: all are awaited, then
-    /// the set of those who answered is written over what another call may have written.
+    /// Handles a response or a failure as the paper does: awaits all participants, then overwrites
+    /// the stored set of ACKs, losing any that a concurrent attempt wrote.
     fn settle(
         &mut self,
         now_ms: u64,
@@ -286,7 +286,7 @@ impl TxnCoordinator {
     }
 
     pub(super) fn complete_if_all(&mut self, now_ms: u64, decision: Decision, out: &mut Out) {
-        // One name too few for ever, if an account has two legs (K9).
+        // If an account has two legs, the set of ACKs is always one short (K9).
         if self.record.acked.len() + self.record.written_off().len() != self.record.legs.len() {
             return;
         }

@@ -1,8 +1,8 @@
-//! Three-phase commit: between the votes and the decision, everybody is told that all said yes.
+//! The coordinator's side of three-phase commit: PRECOMMIT announces that all votes were yes.
 //!
-//! Invariant: COMMIT is recorded only when each account has noted it or counts as crashed, which in
-//! this protocol is what silence means. A coordinator that has itself crashed in this phase decides
-//! nothing by its own record, since the accounts may have ended it: it asks them.
+//! Invariant: COMMIT is logged only after every participant has acknowledged PRECOMMIT or timed
+//! out, which 3PC treats as a crash. A coordinator that restarts in this phase asks the
+//! participants instead of deciding from its log, because they may have decided without it.
 
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// It has noted it, or could not be reached and counts as crashed.
+    /// Handles an ACK of PRECOMMIT, or an unreachable participant, which is presumed crashed.
     pub(super) fn take_precommitted(
         &mut self,
         now_ms: u64,
@@ -48,7 +48,7 @@ impl TxnCoordinator {
         }
     }
 
-    /// The alarm rings in the third phase.
+    /// On a PRECOMMIT timeout, commits. After a restart, asks the participants for their state.
     pub(super) fn go_on_from_precommit(&mut self, now_ms: u64, out: &mut Out) {
         let is_waiting = |flight: &Flight| matches!(flight.stage, Stage::Precommits(_));
         let waiting = self.flights.iter().find(|(_, flight)| is_waiting(flight));
@@ -64,7 +64,7 @@ impl TxnCoordinator {
         out.sends.extend(accounts.map(|account| (account, question.clone())));
     }
 
-    /// An account says how far it is. How it has ended anywhere is how it ends.
+    /// Handles a state report. If any participant has decided, adopts that decision.
     pub(super) fn take_report(
         &mut self,
         now_ms: u64,

@@ -1,4 +1,4 @@
-//! What a coordinator has on disk.
+//! The coordinator's durable state: its transaction log.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use crate::table::{
 };
 use crate::transaction::{Decision, Grant, Leg, Termination};
 
-/// How far the transaction is. Repaired, it only moves down this list.
+/// The transaction's phase. With all rules on, it never moves backward.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -22,35 +22,35 @@ use crate::transaction::{Decision, Grant, Leg, Termination};
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Phase {
-    /// Never run: presumed aborted, should anybody ask.
+    /// Never run. Inquiries are answered with ABORT (presumed abort).
     #[default]
     None,
-    /// The participants are being asked.
+    /// The coordinator is collecting votes.
     Preparing,
-    /// Three-phase commit: everybody has said yes, and is being told so.
+    /// Three-phase commit: all participants voted yes, and PRECOMMIT is being sent.
     Precommit,
-    /// Decided; not everybody has acknowledged.
+    /// COMMIT is logged. Some participants have not acknowledged it.
     Commit,
-    /// Decided; not everybody has acknowledged.
+    /// ABORT is logged. Some participants have not acknowledged it.
     Abort,
-    /// Over.
+    /// Committed and complete.
     DoneCommit,
-    /// Over.
+    /// Aborted and complete.
     DoneAbort,
 }
 
 impl Phase {
-    /// The word in the table.
+    /// The name stored in the table.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 
-    /// Whether everybody has acknowledged the decision.
+    /// Whether the transaction is complete, with no ACKs outstanding.
     pub const fn is_over(self) -> bool {
         matches!(self, Self::DoneCommit | Self::DoneAbort)
     }
 
-    /// What is decided; `None` before that.
+    /// The decision; `None` if undecided.
     pub const fn decision(self) -> Option<Decision> {
         match self {
             Self::None | Self::Preparing | Self::Precommit => None,
@@ -60,73 +60,74 @@ impl Phase {
     }
 }
 
-/// One leg, and what became of it.
+/// One participant's part of the transaction, and its status.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TxnLeg {
     /// The account.
     pub account: Name,
-    /// What is added to it.
+    /// The change to the account's balance.
     pub delta: i64,
-    /// What a person decided for it.
+    /// An operator's heuristic decision for this participant.
     pub by_hand: Option<Decision>,
-    /// It ended otherwise than the transaction.
+    /// Whether the participant's outcome differs from the coordinator's decision.
     pub mixed: bool,
-    /// Why its last message or answer was no good.
+    /// The last delivery failure or rejection.
     pub last_error: Option<String>,
-    /// It could not be reached when it was last told what was decided, or knew nothing of it.
+    /// Whether the participant was unreachable, or had no record of the transaction, when the
+    /// decision was last sent.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_missing: bool,
-    /// Why a person has ended the wait for it.
+    /// The operator's reason for writing off this participant.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub written_off: Option<String>,
 }
 
-/// What survives a crash.
+/// The durable state, which survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TxnRecord {
-    /// How far it is.
+    /// The current phase.
     pub phase: Phase,
-    /// In the order of the request.
+    /// The legs, in request order.
     pub legs: Vec<TxnLeg>,
-    /// The round, raised at each recovery; participants refuse a lower one.
+    /// The coordinator's epoch, incremented on each recovery. Participants reject a lower one.
     pub fence: u64,
-    /// Who has acknowledged the decision.
+    /// The participants that have acknowledged the decision.
     pub acked: BTreeSet<Name>,
-    /// How often the coordinator has set to work.
+    /// The number of attempts, including recoveries.
     pub attempts: u64,
-    /// How often of these after the decision.
+    /// The number of retries since the decision.
     pub n_retries: u64,
-    /// When it does so next, by its own clock.
+    /// When the next attempt is due, by the coordinator's clock.
     pub next_attempt_at_ms: Option<u64>,
-    /// When it was first run.
+    /// When the transaction was first run.
     pub since_ms: u64,
-    /// Why it was aborted.
+    /// Why the transaction aborted.
     pub reason: Option<String>,
-    /// The participants have been told to forget it.
+    /// Whether FORGET has been sent to the participants.
     pub forgotten: bool,
-    /// The lease under which it runs.
+    /// The lease grant under which the transaction runs.
     #[serde(default)]
     pub under: Option<Grant>,
-    /// What was here before is gone: this is no log in which nothing was ever run.
+    /// Whether the log was lost. Distinguishes a lost log from a transaction that never ran.
     #[serde(default)]
     pub is_lost: bool,
-    /// What the accounts can do without this coordinator; nothing in two-phase commit.
+    /// The termination protocol's configuration. Absent in two-phase commit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub termination: Option<Termination>,
-    /// Paxos Commit: the highest ballot that the coordinator has led or heard of.
+    /// Paxos Commit: the highest ballot that the coordinator has led or seen.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub ballot: u64,
 }
 
 impl TxnRecord {
-    /// How many legs have not acknowledged the decision and still may.
+    /// The number of legs with an ACK outstanding.
     pub fn n_pending(&self) -> u64 {
         self.pending().count() as u64
     }
 
-    /// The legs that have not acknowledged the decision and still may.
+    /// The legs with an ACK outstanding, excluding mixed and written-off legs.
     pub fn pending(&self) -> impl Iterator<Item = &TxnLeg> {
         let is_open = |leg: &&TxnLeg| {
             !leg.mixed && leg.written_off.is_none() && !self.acked.contains(&leg.account)
@@ -134,25 +135,25 @@ impl TxnRecord {
         self.legs.iter().filter(is_open)
     }
 
-    /// The accounts that are gone for good, and have not come back all the same.
+    /// The participants that were written off and have not acknowledged since.
     pub fn written_off(&self) -> Vec<Name> {
         let is_gone =
             |leg: &&TxnLeg| leg.written_off.is_some() && !self.acked.contains(&leg.account);
         self.legs.iter().filter(is_gone).map(|leg| leg.account.clone()).collect()
     }
 
-    /// The legs that ended otherwise than the transaction, as far as is known here.
+    /// The legs whose outcome is known to differ from the coordinator's decision.
     pub fn mixed(&self) -> impl Iterator<Item = &TxnLeg> {
         self.legs.iter().filter(|leg| leg.mixed)
     }
 
-    /// Whether the outcome is not the same everywhere, as far as is known here.
+    /// Whether any leg's outcome is known to differ from the coordinator's decision.
     pub fn is_mixed(&self) -> bool {
         self.mixed().next().is_some()
     }
 
-    /// The legs that wait for an acknowledgement, or for a person until that person has had it
-    /// forgotten.
+    /// The legs awaiting an ACK or an operator. A mixed leg is listed until the operator calls
+    /// `forget`.
     pub fn in_doubt(&self) -> impl Iterator<Item = &TxnLeg> {
         let is_open = self.next_attempt_at_ms.is_some() || self.is_mixed();
         let waits = |leg: &&TxnLeg| {
@@ -161,7 +162,7 @@ impl TxnRecord {
         self.legs.iter().filter(waits).filter(move |_| is_open && !self.forgotten)
     }
 
-    /// A new round. Who acknowledged an earlier one stays in the record, as the paper has it.
+    /// Starts a new epoch. ACKs from earlier epochs stay in the record, as in the paper.
     pub(super) fn begin(&mut self, legs: &[Leg], now_ms: u64) {
         if self.phase == Phase::None {
             self.since_ms = now_ms;
@@ -175,7 +176,7 @@ impl TxnRecord {
             is_missing: false,
             written_off: None,
         };
-        // A participant knows its leg by the number: the same legs keep theirs.
+        // Participants identify a leg by its index, so keep the order when the legs are the same.
         self.legs = if self.difference(legs).is_none() {
             self.legs.iter().map(|leg| begun(&leg.account, leg.delta)).collect()
         } else {
@@ -186,8 +187,7 @@ impl TxnRecord {
         self.reason = None;
     }
 
-    /// How other legs differ from the recorded ones, in words. Their order says nothing: a
-    /// transaction is a set of legs.
+    /// Describes how `legs` differ from the logged legs, ignoring order.
     pub(super) fn difference(&self, legs: &[Leg]) -> Option<String> {
         let mut given: Vec<&Leg> = legs.iter().collect();
         let mut missing = None;

@@ -1,7 +1,6 @@
-//! What is asked of a coordinator, by callers and by accounts, and what callers are told.
+//! Requests and responses of the coordinator.
 //!
-//! What it leaves out: the messages of accounts and the answers to them, which are in
-//! [`crate::transaction::message`].
+//! Messages between the coordinator and participants are in [`crate::transaction::message`].
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -10,36 +9,36 @@ use crate::ids::{FencingToken, Name, VoteWithinMs};
 use crate::transaction::message::Message;
 use crate::transaction::{Acceptors, Decision, Legs, Reason, Termination};
 
-/// Runs the transaction, or asks what became of it.
+/// Runs the transaction. A retry returns its outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Run {
-    /// Who gets what.
+    /// The balance change for each account.
     pub legs: Legs,
-    /// How long to wait for the votes; 5 s without it.
+    /// The vote timeout, in ms. Defaults to 5 s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vote_within_ms: Option<VoteWithinMs>,
-    /// The lease whose holder moves the money. Needs `token`, which needs it. An account where a
-    /// newer grant has been says no.
+    /// The lease under which the transfer runs. Send `lease` and `token` together, or neither. A
+    /// participant that has seen a higher fencing token votes no.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lease: Option<Name>,
-    /// Its token, from 1.
+    /// The grant's fencing token, at least 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<FencingToken>,
-    /// Three-phase commit: the accounts are told that everybody has said yes before they are told to
-    /// commit, and end it by themselves when the coordinator is silent. Where a message can be lost
-    /// without a word, they can end it differently.
+    /// Use three-phase commit. Participants receive PRECOMMIT before COMMIT, and decide on their
+    /// own if the coordinator stops responding. If messages can be lost silently, they can reach
+    /// different decisions.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub three_phase: bool,
-    /// Paxos Commit: these three or five keep the votes. The accounts end it without the
-    /// coordinator as long as a majority of them answers.
+    /// Use Paxos Commit, with these three or five acceptors storing the votes. Participants can
+    /// finish without the coordinator as long as a majority of the acceptors responds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acceptors: Option<Acceptors>,
 }
 
 impl Run {
-    /// By two-phase commit, under no lease, with the usual time for votes.
+    /// A two-phase commit with no lease and the default vote timeout.
     pub const fn new(legs: Legs) -> Self {
         Self {
             legs,
@@ -51,7 +50,7 @@ impl Run {
         }
     }
 
-    /// What the accounts can do without the coordinator.
+    /// The termination protocol's configuration; `None` for two-phase commit.
     pub(super) fn termination(&self) -> Option<Termination> {
         if !self.three_phase && self.acceptors.is_none() {
             return None;
@@ -62,139 +61,140 @@ impl Run {
     }
 }
 
-/// Tells a participant in doubt what to do, without waiting for the decision.
+/// Makes a heuristic decision for an in-doubt participant, without waiting for the coordinator's
+/// decision.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ResolveLeg {
     /// The participant.
     pub account: Name,
-    /// What to do.
+    /// Whether to commit or abort.
     pub decision: Decision,
-    /// Why, for the log.
+    /// The reason to record in the event log.
     pub reason: Reason,
 }
 
-/// Ends the wait for a participant that is gone for good: it lost all it had stored, or will never be
-/// back. Whatever stood there is lost.
+/// Stops waiting for a participant that has lost its storage or will never return. Its part of the
+/// transaction is lost.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WriteOff {
     /// The participant.
     pub account: Name,
-    /// Why, for the log.
+    /// The reason to record in the event log.
     pub reason: Reason,
 }
 
-/// Goes on now, as the alarm would. It has no members.
+/// Runs recovery now instead of waiting for the alarm. Takes no fields.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Recover {}
 
-/// Lets the participants forget a transaction that is over. It has no members.
+/// Lets the participants discard their records of a completed transaction. Takes no fields.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ForgetTxn {}
 
-/// What can be asked of the coordinator.
+/// An input to the coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum TxnInput {
     /// Runs the transaction.
     Run(Run),
-    /// Does now what the alarm would do.
+    /// Runs recovery now instead of waiting for the alarm.
     Recover,
-    /// Decides for one participant.
+    /// Makes a heuristic decision for one participant.
     Resolve(ResolveLeg),
-    /// Waits for a participant no longer.
+    /// Stops waiting for a participant.
     WriteOff(WriteOff),
-    /// Lets everybody forget a transaction that is over.
+    /// Lets participants and acceptors discard a completed transaction.
     Forget,
-    /// A message of this account.
+    /// A message from the named participant.
     Received(Name, Message),
-    /// A message of this acceptor.
+    /// A message from the named acceptor.
     Heard(Name, Message),
-    /// A message did not reach this account.
+    /// A message could not be delivered to the named participant.
     Undelivered(Name, Message),
-    /// After a decision: set the alarm and tell everybody. Apart from the decision only with
+    /// Sets the alarm and broadcasts the decision. A separate step only with
     /// `atomic_phase_and_alarm` off.
     Announce {
-        /// The flight that decided.
+        /// The attempt that made the decision.
         attempt: u64,
-        /// What it decided.
+        /// The decision.
         decision: Decision,
     },
-    /// After the alarm is off: it is done. Apart only with `atomic_phase_and_alarm` off.
+    /// Logs DONE after the alarm is cleared. A separate step only with `atomic_phase_and_alarm`
+    /// off.
     MarkDone {
-        /// What is done.
+        /// The decision that was carried out.
         decision: Decision,
     },
-    /// Messages leave by themselves again, after a person has delivered them.
+    /// Message delivery switched from manual back to automatic.
     DeliveryResumed,
-    /// Time has passed.
+    /// The alarm fired.
     Tick,
 }
 
-/// What the coordinator answers.
+/// A response from the coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum TxnReply {
-    /// It is decided: every leg happens. So many have not said yet that they have (FC-12b).
+    /// The transaction committed. Some participants may not have applied it yet (FC-12b).
     Committed {
-        /// How many.
+        /// The number of participants that have not yet acknowledged.
         n_pending: u64,
-        /// The accounts where it did not happen all the same, because a person decided
-        /// otherwise. None: left out.
+        /// The participants that aborted because of a heuristic decision. Omitted if empty.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         mixed: Vec<Name>,
-        /// The accounts that a person has written off. None: left out.
+        /// The participants that an operator wrote off. Omitted if empty.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         written_off: Vec<Name>,
     },
-    /// It is decided: no leg happens.
+    /// The transaction aborted.
     Aborted {
-        /// Why, in one word and the account: `insufficient_funds: a`.
+        /// The reason code and the account, such as `insufficient_funds: a`.
         reason: String,
-        /// The accounts where it happened all the same, because a person decided otherwise.
-        /// None: left out.
+        /// The participants that committed because of a heuristic decision. Omitted if empty.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         mixed: Vec<Name>,
     },
-    /// Nothing is decided yet. Ask again.
+    /// There is no decision yet. Retry the request.
     InDoubt {
-        /// How long it has been under way, in ms.
+        /// The time since the transaction started, in ms.
         age_ms: u64,
     },
-    /// This transaction has other legs.
+    /// This transaction was already run with different legs, a different lease or a different
+    /// protocol.
     Conflict {
-        /// What differs.
+        /// How the request differs from the logged transaction.
         difference: String,
     },
-    /// The request makes no sense here; nothing was changed.
+    /// The request was rejected. Nothing was changed.
     Refused {
-        /// Why, and what to do.
+        /// The cause and the next step.
         reason: String,
     },
-    /// The alarm's work was done now.
+    /// Recovery has started.
     Recovering {
-        /// How often the coordinator has set to work, this time included.
+        /// The number of attempts, including this one.
         attempt: u64,
     },
-    /// The participant has been told; its answer will be in the log.
+    /// The heuristic decision was sent. The participant's response will appear in the event log.
     Resolving {
         /// The participant.
         account: Name,
     },
-    /// Nobody waits for this participant any more.
+    /// The coordinator has stopped waiting for this participant.
     WrittenOff {
         /// The participant.
         account: Name,
     },
-    /// The participants may forget it. The coordinator still knows what was decided.
+    /// The participants may discard the transaction. The coordinator keeps its decision.
     Forgotten,
 }
