@@ -3,6 +3,7 @@
 //! [`lanes`] is the space-time diagram, [`stage`] and [`motion`] are the stage. All of them
 //! give pixels; the components turn pixels into SVG.
 
+mod curve;
 mod detour;
 pub mod fence;
 pub mod frame;

@@ -1,7 +1,7 @@
 //! A way around the cards that stand between two others.
 
+use super::curve::Curve;
 use super::frame::{Frame, Point};
-use super::motion::Curve;
 
 /// How far a way swings out from either end, as shares of the distance between them.
 const REACHES: [f64; 4] = [0.1, 0.3, 0.55, 0.9];

@@ -6,6 +6,7 @@
 use protocol::ids::{Label, ObjectKind};
 use protocol::trace::MessageId;
 
+use super::curve::Curve;
 use super::detour::{self, Door};
 use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
@@ -24,41 +25,6 @@ pub const ARRIVED: f64 = 0.68;
 const PASSING: f64 = 3.0;
 /// How many finished messages are shown, the latest ones.
 const PAST_SHOWN: usize = 3;
-
-/// A cubic curve.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Curve(pub [Point; 4]);
-
-impl Curve {
-    /// The point at this share of the way.
-    pub fn at(&self, t: f64) -> Point {
-        let [a, b, c, d] = self.0;
-        let s = 1.0 - t;
-        let mix = |a: f64, b: f64, c: f64, d: f64| {
-            s * s * s * a + 3.0 * s * s * t * b + 3.0 * s * t * t * c + t * t * t * d
-        };
-        Point::new(mix(a.x, b.x, c.x, d.x), mix(a.y, b.y, c.y, d.y))
-    }
-
-    /// The part of the way up to this share, as an SVG path.
-    pub fn path_until(&self, t: f64) -> String {
-        let [a, b, c, d] = self.0;
-        let mix = |p: Point, q: Point| Point::new(p.x + (q.x - p.x) * t, p.y + (q.y - p.y) * t);
-        let (ab, bc, cd) = (mix(a, b), mix(b, c), mix(c, d));
-        let (abc, bcd) = (mix(ab, bc), mix(bc, cd));
-        let end = mix(abc, bcd);
-        format!(
-            "M{:.1} {:.1}C{:.1} {:.1} {:.1} {:.1} {:.1} {:.1}",
-            a.x, a.y, ab.x, ab.y, abc.x, abc.y, end.x, end.y
-        )
-    }
-
-    /// Direction at this share of the way, in degrees.
-    pub fn angle(&self, t: f64) -> f64 {
-        let (p, q) = (self.at((t - 0.02).max(0.0)), self.at((t + 0.02).min(1.0)));
-        (q.y - p.y).atan2(q.x - p.x).to_degrees()
-    }
-}
 
 /// One message as it is drawn.
 #[derive(Clone, Debug, PartialEq)]
