@@ -49,7 +49,7 @@ async function play(page, slug) {
     found.push(...(await look(page, `${slug}, ${half}`)));
     if (!goesOn) break;
     await page.getByTestId("chapters").getByRole("button").last().evaluate((chapter) => chapter.click());
-    await lesson.secondHalf.getByRole("button", { name: "Go on" }).click();
+    await lesson.secondHalf.getByRole("button", { name: "Continue" }).click();
     await lesson.secondHalf.waitFor({ state: "detached" });
     await lesson.ready();
   }

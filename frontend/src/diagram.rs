@@ -11,5 +11,6 @@ pub mod lanes;
 pub mod layout;
 pub mod labels;
 pub mod measure;
+mod message_label;
 pub mod motion;
 pub mod stage;

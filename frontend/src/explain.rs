@@ -116,7 +116,7 @@ fn without(event: &TraceEvent, before: &Scene, object: &Object, rule: &str) -> O
     let sentence = match kinds::consequence(object, last) {
         Some(sentence) => sentence,
         None if still_refused => {
-            format!("The result is the same. {}", narration::marked(&again))
+            format!("The request would still fail. {}", narration::marked(&again))
         }
         None => narration::marked(&again),
     };

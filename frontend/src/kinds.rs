@@ -8,7 +8,6 @@
 //! page has no more of a kind than it calls.
 
 use leptos::prelude::*;
-use lessons::script::Cast;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -21,6 +20,7 @@ use context::Context;
 use fact::Fact;
 use meaning::Meaning;
 use rerun::Rerun;
+use scenario::Scenario;
 use verdict::Verdict;
 
 pub(crate) mod acceptor;
@@ -38,6 +38,7 @@ pub(crate) mod context;
 mod fact;
 pub(crate) mod meaning;
 pub(crate) mod rerun;
+pub(crate) mod scenario;
 mod two_phase;
 pub(crate) mod verdict;
 
@@ -87,12 +88,13 @@ pub(crate) fn state(object: &Object, at_ms: u64) -> String {
 }
 
 /// What a client can ask of an object by hand.
-pub(crate) fn by_hand(kind: ObjectKind, client: &str, object: &str, cast: &Cast) -> Vec<ByHand> {
-    let mut acts = ask!(kind, by_hand(client, object));
-    if kind == ObjectKind::Transaction {
-        acts.extend(transaction::run_by_hand(client, object, cast));
-    }
-    acts
+pub(crate) fn by_hand(
+    kind: ObjectKind,
+    client: &str,
+    object: &str,
+    scenario: &Scenario,
+) -> Vec<ByHand> {
+    ask!(kind, by_hand(client, object, scenario))
 }
 
 /// `once`, `3 times`

@@ -27,6 +27,7 @@ mod object;
 mod point;
 pub mod refusal;
 pub mod scene;
+mod status;
 pub mod tracks;
 
 pub use client::{Activity, Client};
@@ -35,6 +36,7 @@ pub use message::{Message, Phase};
 pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
 pub use scene::Scene;
+pub use status::Status;
 
 use entry::Entry;
 use refusal::refusal;

@@ -45,10 +45,11 @@ pub(crate) fn signed_dollars(delta: i64) -> String {
 /// The display name of a message between objects, given its `operation` field.
 pub(crate) fn message_name(operation: &str) -> String {
     match operation {
-        "prepare" | "precommit" | "commit" | "abort" | "ack" => operation.to_ascii_uppercase(),
-        "precommitted" | "resolved" => "ACK".to_owned(),
-        "inquire" => "inquiry".to_owned(),
-        _ => operation.replace('_', " "),
+        "precommitted" => "ACK".to_owned(),
+        "outvoted" => "NACK".to_owned(),
+        "state_request" => "STATE?".to_owned(),
+        "state_report" => "STATE".to_owned(),
+        _ => operation.to_ascii_uppercase(),
     }
 }
 

@@ -2,7 +2,6 @@
 //! any time. Each button is one command of the script language and says so.
 
 use leptos::prelude::*;
-use lessons::script::Cast;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::has_alarm;
 use protocol::transaction::message::Message;
@@ -10,6 +9,7 @@ use protocol::transaction::message::Message;
 use super::icon::Icon;
 use crate::kinds;
 use crate::kinds::by_hand::ByHand;
+use crate::kinds::scenario::Scenario;
 use crate::playback::{Client, Object, Scene};
 use crate::session::{Mode, Session};
 use crate::wording::{self, span};
@@ -24,9 +24,9 @@ pub(crate) fn FaultTray(
     /// Whether it is open.
     open: RwSignal<bool>,
 ) -> impl IntoView {
-    let cast = Memo::new(move |_| {
+    let scenario = Memo::new(move |_| {
         session.rewritten.track();
-        session.cast()
+        scenario(session)
     });
     let act = Callback::new(move |text: String| session.perform_line(&text));
     let close = move || {
@@ -73,21 +73,34 @@ pub(crate) fn FaultTray(
                 </button>
             </header>
             <div class="tray-body">
-                {move || rows(&cast.read(), session.stays_in_page(), scene, act)}
+                {move || rows(&scenario.read(), session.stays_in_page(), scene, act)}
             </div>
         </section>
     }
 }
 
+/// The scenario of the session's current variant. Empty once the session is disposed.
+pub(crate) fn scenario(session: Session) -> Scenario {
+    let variant = session.variant.try_get();
+    variant.map(|variant| Scenario::new(&session.script(), &variant)).unwrap_or_default()
+}
+
 fn rows(
-    cast: &Cast,
+    scenario: &Scenario,
     skips_time: bool,
     scene: Memo<Scene>,
     act: Callback<String>,
 ) -> impl IntoView + use<> {
-    let has_messages = cast.objects.iter().any(|node| node.object_kind().is_some_and(talks));
-    let nodes = cast.clients.iter().cloned().map(NodeId::Client).chain(cast.objects.clone());
-    let rows = nodes.map(|node| row(node, cast, skips_time, scene, act)).collect_view();
+    let has_messages =
+        scenario.cast.objects.iter().any(|node| node.object_kind().is_some_and(talks));
+    let nodes = scenario
+        .cast
+        .clients
+        .iter()
+        .cloned()
+        .map(NodeId::Client)
+        .chain(scenario.cast.objects.clone());
+    let rows = nodes.map(|node| row(node, scenario, skips_time, scene, act)).collect_view();
     (has_messages.then(|| delivery_row(act)), rows)
 }
 
@@ -178,26 +191,31 @@ fn group(label: &'static str, buttons: Vec<AnyView>) -> AnyView {
 /// What can be done to one of them.
 pub(crate) fn row(
     node: NodeId,
-    cast: &Cast,
+    scenario: &Scenario,
     // Here a lease of an hour runs out without an hour's wait.
     skips_time: bool,
     scene: Memo<Scene>,
     act: Callback<String>,
 ) -> AnyView {
     match node {
-        NodeId::Client(_) => client_row(node, cast, scene, act),
-        NodeId::Object(..) | NodeId::Lab => object_row(node, cast, skips_time, scene, act),
+        NodeId::Client(_) => client_row(node, scenario, scene, act),
+        NodeId::Object(..) | NodeId::Lab => object_row(node, scenario, skips_time, scene, act),
     }
 }
 
-fn client_row(node: NodeId, cast: &Cast, scene: Memo<Scene>, act: Callback<String>) -> AnyView {
+fn client_row(
+    node: NodeId,
+    scenario: &Scenario,
+    scene: Memo<Scene>,
+    act: Callback<String>,
+) -> AnyView {
     let name = node.name().to_owned();
     let title = name.clone();
     let testid = format!("pause-{name}");
     let is_paused =
         Memo::new(move |_| scene.with(|scene| scene.client(&node).is_some_and(Client::is_paused)));
     // Each writes something else, so that one sees whose value stands.
-    let nth = cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
+    let nth = scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
     let value = RwSignal::new((50 + 10 * nth).to_string());
     let pause = {
         let name = name.clone();
@@ -216,8 +234,9 @@ fn client_row(node: NodeId, cast: &Cast, scene: Memo<Scene>, act: Callback<Strin
         button(act, "Drop", word("drop reply to")),
         button(act, "Delay 2 s", format!("delay reply to {name} 2s")),
     ];
-    let objects = cast.objects.iter().filter_map(|node| Some((node.object_kind()?, node.name())));
-    let acts = objects.flat_map(|(kind, object)| kinds::by_hand(kind, &name, object, cast));
+    let objects =
+        scenario.cast.objects.iter().filter_map(|node| Some((node.object_kind()?, node.name())));
+    let acts = objects.flat_map(|(kind, object)| kinds::by_hand(kind, &name, object, scenario));
     let acts = acts.map(|one| by_hand(one, value, act)).collect();
     view! {
         <fieldset class="tray-row">
@@ -282,7 +301,7 @@ fn number_form(
 
 fn object_row(
     node: NodeId,
-    cast: &Cast,
+    scenario: &Scenario,
     skips_time: bool,
     scene: Memo<Scene>,
     act: Callback<String>,
@@ -332,9 +351,10 @@ fn object_row(
         groups.push(group("time", vec![run_out]));
     }
     // What somebody can ask of it that is about others as well.
-    let asked = kind.filter(|kind| *kind == ObjectKind::Transaction).zip(cast.clients.first());
+    let asked =
+        kind.filter(|kind| *kind == ObjectKind::Transaction).zip(scenario.cast.clients.first());
     if let Some((kind, client)) = asked {
-        let acts = kinds::by_hand(kind, client.as_str(), &name, cast);
+        let acts = kinds::by_hand(kind, client.as_str(), &name, scenario);
         let value = RwSignal::new(String::new());
         let acts = acts.into_iter().map(|one| by_hand(one, value, act)).collect();
         groups.push(group("send request", acts));

@@ -1,19 +1,21 @@
-//! What must hold: green from the first event, red from the very event that broke it.
+//! The status of each invariant at the cursor.
 
 use leptos::prelude::*;
 use protocol::invariant::Invariant;
 
-use crate::playback::Playback;
+use crate::components::with_code::with_code;
+use crate::playback::{Playback, Status};
 
 /// One chip of the strip.
 #[derive(Clone, Debug, PartialEq)]
 struct Chip {
     invariant: Invariant,
+    status: Status,
     /// Position of the event that broke it, and what happened.
     broken: Option<(usize, String)>,
 }
 
-/// What must hold: green from the first event, red from the one that broke it.
+/// One chip per invariant: green if it holds, red if it is violated, amber while it is blocked.
 #[component]
 pub fn InvariantStrip(
     /// The log.
@@ -31,15 +33,19 @@ pub fn InvariantStrip(
         let cursor = cursor.get();
         playback.with(|log| {
             let all = log.concerned().into_iter();
-            all.map(|(invariant, _)| Chip { invariant, broken: broken(log, invariant, cursor) })
-                .collect::<Vec<_>>()
+            all.map(|(invariant, _)| Chip {
+                invariant,
+                status: log.status(invariant, cursor),
+                broken: broken(log, invariant, cursor),
+            })
+            .collect::<Vec<_>>()
         })
     });
     let keys = Memo::new(move |_| {
         chips.with(|chips| chips.iter().map(|chip| chip.invariant).collect::<Vec<_>>())
     });
     view! {
-        <ul class="invariants" aria-label="What must hold">
+        <ul class="invariants" aria-label="Invariants">
             <For each=move || keys.get() key=|invariant| *invariant let:invariant>
                 {
                     let chip = Memo::new(move |_| {
@@ -53,9 +59,29 @@ pub fn InvariantStrip(
 }
 
 fn broken(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
-    let violation = log.violations().iter().find(|broken| broken.invariant == invariant)?;
-    let index = log.index_of_seq(violation.seq)?;
-    (index < cursor).then(|| (index, violation.sentence.clone()))
+    let (index, violation) = log.violations_before(invariant, cursor).next()?;
+    Some((index, violation.sentence.clone()))
+}
+
+/// A chip's icon, the visible suffix of its label, and the suffix for screen readers.
+fn chip_text(invariant: Invariant, status: Status) -> (&'static str, &'static str, &'static str) {
+    match status {
+        Status::Holds => ("✓", "", ": holds"),
+        Status::Blocked => ("…", ": blocked", ""),
+        Status::Resolved => ("✓", ": resolved", ""),
+        Status::Violated if invariant == Invariant::NobodyStuck => ("✕", ": blocked", ", violated"),
+        Status::Violated => ("✕", "", ": violated"),
+    }
+}
+
+fn status_note(status: Status) -> Option<impl IntoView> {
+    let (class, text) = match status {
+        Status::Holds => ("invariant-holds", "This invariant holds so far."),
+        Status::Blocked => ("invariant-blocked", "Blocked: at least one participant is in doubt."),
+        Status::Resolved => ("invariant-holds", "Resolved: no participant is in doubt now."),
+        Status::Violated => return None,
+    };
+    Some(view! { <p class=class>{text}</p> })
 }
 
 #[component]
@@ -66,7 +92,8 @@ fn ChipView(
     on_seek: Callback<usize>,
 ) -> impl IntoView {
     let broken = move || chip.get().and_then(|chip| chip.broken);
-    let is_broken = Memo::new(move |_| broken().is_some());
+    let status = Memo::new(move |_| chip.get().map_or(Status::Holds, |chip| chip.status));
+    let text = move || chip_text(invariant, status.get());
     let is_open = move || open.get() == Some(invariant);
     let on_click = move |_| {
         open.update(|open| *open = if *open == Some(invariant) { None } else { Some(invariant) });
@@ -82,26 +109,25 @@ fn ChipView(
             <button
                 type="button"
                 class="invariant"
-                class:broken=move || is_broken.get()
+                class:broken=move || status.get() == Status::Violated
+                class:blocked=move || status.get() == Status::Blocked
                 aria-expanded=move || is_open().to_string()
                 on:click=on_click
             >
-                <span aria-hidden="true">{move || if is_broken.get() { "✕" } else { "✓" }}</span>
-                {invariant.label()}
-                <span class="sr-only">{move || if is_broken.get() { ": broken" } else { ": holds" }}</span>
+                <span aria-hidden="true">{move || text().0}</span>
+                {move || format!("{}{}", invariant.label(), text().1)}
+                <span class="sr-only">{move || text().2}</span>
             </button>
             <Show when=is_open>
                 <div class="invariant-card" role="note">
                     <p>{invariant.explanation()}</p>
                     {move || broken().map(|(index, sentence)| view! {
-                        <p class="invariant-broken">{sentence}</p>
+                        <p class="invariant-broken">{with_code(&sentence)}</p>
                         <button type="button" class="invariant-go" on:click=move |_| on_seek.run(index + 1)>
                             {format!("Go to event {}", index + 1)}
                         </button>
                     })}
-                    {move || (!is_broken.get()).then(|| view! {
-                        <p class="invariant-holds">"It holds up to here."</p>
-                    })}
+                    {move || status_note(status.get())}
                 </div>
             </Show>
         </li>

@@ -13,7 +13,7 @@ use crate::browser::screen::watch_size;
 use crate::diagram::lanes::{self as geometry, Axis, Picture, Scale, View};
 use crate::narration;
 use crate::playback::Playback;
-use crate::wording::{names_itself, title};
+use crate::wording::{names_itself, role, title};
 
 mod drawing;
 
@@ -194,7 +194,7 @@ fn Names(playback: Signal<Playback>, picture: Memo<Picture>) -> impl IntoView {
                     return (None, title(node));
                 }
                 let kind = kind.filter(|kind| !names_itself(*kind, node.name()));
-                let kind = kind.map(|kind| kind.as_str());
+                let kind = kind.map(role);
                 (kind, node.name().to_owned())
             });
             titles.zip(rows).collect::<Vec<_>>()

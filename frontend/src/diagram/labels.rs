@@ -10,6 +10,8 @@ use super::motion::Drawn;
 /// Size of the words.
 pub const SIZE: f64 = 11.5;
 const HEIGHT: f64 = 21.0;
+/// On a phone, a longer label would cover the neighboring arrows.
+const NARROW_CHARS_MAX: usize = 24;
 /// A way that is shorter has room for words only in its middle.
 const SHORT_WAY: f64 = 220.0;
 /// At so many points a line is looked at: closer together than words are high.
@@ -74,12 +76,8 @@ fn around(node: &Placed) -> Frame {
 
 fn find(drawn: &Drawn, layout: &Layout, taken: &[Frame], lines: &[&[Point]]) -> Option<PlacedText> {
     const SHARES: [f64; 7] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.28, 0.74];
-    let gist = gist(&drawn.short);
-    let texts: &[&str] = match layout.is_narrow {
-        true => &[&drawn.short, gist],
-        false => &[&drawn.text, &drawn.short, gist],
-    };
-    for text in texts {
+    let texts = [&drawn.text].into_iter().chain(&drawn.fallbacks);
+    for text in texts.filter(|text| !layout.is_narrow || text.chars().count() <= NARROW_CHARS_MAX) {
         let width = measure::mono(text, SIZE) + 16.0;
         // A message under way has its words behind its head, if its way is long enough for both.
         let (start, end) = (drawn.curve.at(0.0), drawn.curve.at(1.0));
@@ -97,30 +95,12 @@ fn find(drawn: &Drawn, layout: &Layout, taken: &[Frame], lines: &[&[Point]]) -> 
                 let is_free = || !taken.iter().any(|other| other.overlaps(&frame));
                 let is_crossed = || lines.iter().any(|line| line.iter().any(|at| frame.has(*at)));
                 if is_inside && is_free() && !is_crossed() {
-                    return Some(PlacedText { frame, text: (*text).to_owned() });
+                    return Some(PlacedText { frame, text: text.clone() });
                 }
             }
         }
     }
     None
-}
-
-/// As few words as still say it. Of a request and of a reply the first word does, of what one
-/// object says to another it may be `my`.
-fn gist(text: &str) -> &str {
-    match text {
-        "what was decided?" => "decided?",
-        "how far are you?" => "how far?",
-        "my log is lost" => "log lost",
-        "all said yes" => "all yes",
-        "not decided" | "not sent" => text,
-        "I know nothing of it" => "unknown",
-        _ if text.ends_with("what do you have?") => text.split(':').next().unwrap_or(text),
-        _ => {
-            let text = text.strip_prefix("it is ").unwrap_or(text);
-            text.split([' ', '·', '(', ':']).next().unwrap_or(text)
-        }
-    }
 }
 
 fn offsets(is_narrow: bool, width: f64) -> Vec<(f64, f64)> {

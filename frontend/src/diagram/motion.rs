@@ -11,6 +11,7 @@ use super::detour::{self, Door};
 use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
 use super::layout::{Layout, Placed, ring_radius};
+use super::message_label;
 use crate::playback::{Fence, Message, Phase, Resource, Scene, State};
 use crate::wording::span;
 
@@ -51,8 +52,8 @@ pub struct Drawn {
     pub is_spotlit: bool,
     /// What it says.
     pub text: String,
-    /// A shorter way to say it.
-    pub short: String,
+    /// Shorter labels for when `text` does not fit, longest first.
+    pub fallbacks: Vec<String>,
 }
 
 impl Drawn {
@@ -135,8 +136,8 @@ fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> 
         (false, _) => message.request.clone(),
     };
     let text = match &message.phase {
-        Phase::Delayed(ms) => format!("{text} · held {}", span(*ms)),
-        Phase::Requesting if message.n_duplicates > 0 => format!("{text} · twice"),
+        Phase::Delayed(ms) => format!("{text} · delayed {}", span(*ms)),
+        Phase::Requesting if message.n_duplicates > 0 => format!("{text} · duplicated"),
         Phase::Failed(reason) => format!("{text} · {reason}"),
         _ => text,
     };
@@ -151,7 +152,7 @@ fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> 
         is_held,
         is_past,
         is_spotlit,
-        short: shorten(&text),
+        fallbacks: message_label::fallbacks(message, is_reply),
         text,
     })
 }
@@ -160,17 +161,6 @@ fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> 
 fn is_arrival(scene: &Scene, message: &Message) -> bool {
     let event = scene.spotlight.as_ref();
     event.is_some_and(|event| event.node == message.to) && scene.is_arrival_of(message)
-}
-
-fn shorten(text: &str) -> String {
-    let text = text.replace("token ", "");
-    match text.split_once(" = ") {
-        Some((before, after)) => {
-            let verb = before.split(' ').next().unwrap_or(before);
-            format!("{verb} {after}")
-        }
-        None => text.replace("acquire for ", "acquire "),
-    }
 }
 
 /// The way of a letter from one box to another; to and fro keep to their own side.

@@ -5,7 +5,7 @@ use protocol::rules::Preset;
 
 use super::*;
 use crate::test_logs::{
-    Rehearsal, acquire, all_lessons, claim, label, lesson, paused_holder, token, write,
+    Rehearsal, acquire, all_lessons, claim, label, lesson, paused_holder, play, token, write,
 };
 
 fn last_rejection(lab: &Rehearsal) -> Rejection {
@@ -36,7 +36,7 @@ fn a_stale_claim_is_refused_with_or_without_the_guard() {
     lab.ask("A", "resource/ledger", claim(1));
     let without = last_rejection(&lab).without.expect("it can be run without");
     assert!(without.still_refused, "{without:?}");
-    assert!(without.sentence.starts_with("The result is the same. "), "{without:?}");
+    assert!(without.sentence.starts_with("The request would still fail. "), "{without:?}");
 }
 
 #[test]
@@ -110,4 +110,47 @@ fn every_refusal_of_the_lessons_is_explained() {
             }
         }
     }
+}
+
+#[test]
+fn a_lost_log_card_says_what_the_rule_prevents() {
+    let all = rejections(&lesson("the-coordinator-dies", "decided"));
+    let card = all.iter().find(|card| card.rule == "notice_lost_log").expect("a rejection");
+    let without = card.without.as_ref().expect("a rerun");
+    assert!(without.sentence.contains("as if it were new"), "{without:?}");
+}
+
+#[test]
+fn a_participant_without_loss_detection_would_vote_yes() {
+    let script = r#"clients A
+lease payday
+account alice bob
+transaction rent
+A open alice balance=100
+A open bob balance=100
+step lost "Lost"
+  A acquire payday ttl=1min
+  crash alice and lose storage
+  A open alice balance=100
+  A run rent alice-30 bob+30 lease=payday
+"#;
+    let all = rejections(&play(lessons::script::parse(script).expect("a script"), ""));
+    let card = all.iter().find(|card| card.rule == "notice_lost_storage").expect("a rejection");
+    let without = card.without.as_ref().expect("a rerun");
+    assert!(without.sentence.contains("votes yes"), "{without:?}");
+}
+
+#[test]
+fn turning_a_rule_off_never_repeats_its_own_rejection() {
+    let mut repeated = Vec::new();
+    for (name, log) in all_lessons() {
+        // Claims are checked under every guard setting.
+        for card in rejections(&log).into_iter().filter(|card| card.rule != "guard") {
+            let original = narration::marked(log.event(card.index).expect("an event"));
+            if card.without.is_some_and(|without| without.sentence.ends_with(&original)) {
+                repeated.push(format!("{name}, {}: {original}", card.rule));
+            }
+        }
+    }
+    assert!(repeated.is_empty(), "{repeated:#?}");
 }

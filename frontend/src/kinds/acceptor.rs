@@ -5,6 +5,7 @@ use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::message::{Vote, Votes};
 
 use super::by_hand::ByHand;
+use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::capital;
@@ -91,6 +92,6 @@ fn kept(object: &Object) -> impl Iterator<Item = (String, String)> + '_ {
 }
 
 /// A client has nothing to ask of it: accounts and coordinators do.
-pub(super) fn by_hand(_: &str, _: &str) -> Vec<ByHand> {
+pub(super) fn by_hand(_: &str, _: &str, _: &Scenario) -> Vec<ByHand> {
     Vec::new()
 }

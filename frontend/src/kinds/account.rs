@@ -1,9 +1,12 @@
 //! An account that takes part in transactions: what the page says of it.
 
+use lessons::script::Act;
+use protocol::object::Request;
 use protocol::trace::TraceKind;
 use protocol::transaction::account::Account;
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::two_phase::answer_words;
 use super::verdict::Verdict;
 use crate::playback::Object;
@@ -184,7 +187,17 @@ pub(super) fn state(object: &Object, _: u64) -> String {
     format!("balance {}{available}{doubt}", dollars(balance))
 }
 
-/// A client has nothing to ask of it: its transactions do.
-pub(super) fn by_hand(client: &str, account: &str) -> Vec<ByHand> {
-    vec![button(format!("Open {account} with 100"), format!("{client} open {account} balance=100"))]
+/// Opens the account with the script's balance, or with $100.
+pub(super) fn by_hand(client: &str, account: &str, scenario: &Scenario) -> Vec<ByHand> {
+    let scripted = scenario.acts.iter().find_map(|act| match act {
+        Act::Ask { object, request: Request::OpenAccount(open) } if object.name() == account => {
+            Some(open.balance.to_string())
+        }
+        _ => None,
+    });
+    let balance = scripted.as_deref().unwrap_or("100");
+    vec![button(
+        format!("Open {account} with ${balance}"),
+        format!("{client} open {account} balance={balance}"),
+    )]
 }

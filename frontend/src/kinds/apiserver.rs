@@ -4,6 +4,7 @@ use protocol::apiserver::ApiServer;
 use protocol::trace::TraceKind;
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{span, who, whose};
@@ -103,9 +104,9 @@ pub(super) fn state(object: &Object, _: u64) -> String {
 }
 
 /// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, server: &str) -> Vec<ByHand> {
+pub(super) fn by_hand(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
     vec![
-        button("Run for leader", format!("{client} elect {server} ttl=3s")),
+        button("Run for leader", format!("{client} elect {server} ttl=1min")),
         button("Delete Lease", format!("{client} delete {server} name={server}")),
     ]
 }

@@ -1,13 +1,13 @@
 //! An object as a card: its name, one word about how things stand, and what its kind draws below.
 
 use leptos::prelude::*;
-use protocol::ids::NodeId;
+use protocol::ids::{NodeId, ObjectKind};
 
 use super::context::Context;
 use crate::diagram::frame::Frame;
 use crate::diagram::measure;
 use crate::playback::Object;
-use crate::wording::title;
+use crate::wording::{capital, role, title};
 
 /// Between the edge of a card and its words.
 pub(super) const PAD: f64 = 13.0;
@@ -30,7 +30,7 @@ pub(super) fn draw_card(
     face: impl Fn(&Object, Frame) -> Face + Send + 'static,
 ) -> AnyView {
     let scene = context.scene;
-    let heading = title(&node);
+
     let object = Memo::new(move |_| scene.with(|scene| scene.object(&node).cloned()));
     let drawing = move || {
         let (object, frame) = (object.get()?, frame.get()?);
@@ -41,7 +41,7 @@ pub(super) fn draw_card(
             <g class=class class:down=object.condition.is_down()>
                 <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
                 <rect class="box" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" />
-                {card_head(&heading, badge, frame)}
+                {card_head(&object, badge, frame)}
                 {inside}
             </g>
         })
@@ -50,14 +50,24 @@ pub(super) fn draw_card(
 }
 
 /// The name of a card, and at its right one word about how it stands.
-fn card_head(heading: &str, badge: Option<(&'static str, &'static str)>, frame: Frame) -> AnyView {
+fn card_head(
+    object: &Object,
+    badge: Option<(&'static str, &'static str)>,
+    frame: Frame,
+) -> AnyView {
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let badge_w = badge.map_or(0.0, |(word, _)| measure::sans(word, 11.0) + 14.0);
     let room = frame.width - 2.0 * PAD - badge_w - 4.0;
-    // The kind of object goes before its name does.
-    let name = heading.rsplit(" · ").next().unwrap_or(heading);
-    let fits = measure::sans(heading, 13.0) <= room;
-    let title = if fits { heading.to_owned() } else { measure::fit(name, 13.0, room) };
+    let (x, heading) = (-half_w + PAD, title(&object.node));
+    // A role in atomic commit gets its own line, so that a badge never displaces it.
+    let has_role = matches!(object.kind, ObjectKind::Transaction | ObjectKind::Account);
+    let role = has_role.then(
+        || view! { <text class="small" x=x y=-half_h + 15.0>{capital(role(object.kind))}</text> },
+    );
+    let fits = !has_role && measure::sans(&heading, 13.0) <= room;
+    let name = heading.rsplit(" · ").next().unwrap_or(&heading);
+    let title = if fits { heading } else { measure::fit(name, 13.0, room) };
+    let y = -half_h + if has_role { 29.0 } else { 21.5 };
     let badge = badge.map(|(word, class)| {
         let x = half_w - 8.0 - badge_w;
         view! {
@@ -68,7 +78,8 @@ fn card_head(heading: &str, badge: Option<(&'static str, &'static str)>, frame: 
         }
     });
     view! {
-        <text class="title" x=-half_w + PAD y=-half_h + 21.5>{title}</text>
+        {role}
+        <text class="title" x=x y=y>{title}</text>
         {badge}
     }
     .into_any()

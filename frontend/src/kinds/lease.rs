@@ -3,6 +3,7 @@
 use protocol::trace::{GrantedBy, TraceKind};
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capital, span, whose};
@@ -162,11 +163,11 @@ pub(super) fn state(object: &Object, at_ms: u64) -> String {
 }
 
 /// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, lease: &str) -> Vec<ByHand> {
+pub(super) fn by_hand(client: &str, lease: &str, _: &Scenario) -> Vec<ByHand> {
     vec![
-        button("Acquire 3 s", format!("{client} acquire {lease} ttl=3s")),
-        button("1 min", format!("{client} acquire {lease} ttl=1min")),
-        button("Renew", format!("{client} renew {lease} ttl=3s")),
+        button("Acquire 1 min", format!("{client} acquire {lease} ttl=1min")),
+        button("3 s", format!("{client} acquire {lease} ttl=3s")),
+        button("Renew", format!("{client} renew {lease} ttl=1min")),
         button("Release", format!("{client} release {lease}")),
     ]
 }

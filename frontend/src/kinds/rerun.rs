@@ -3,7 +3,7 @@
 use protocol::machine::{Effect, Effects};
 use protocol::object::Addressed;
 use protocol::rules::{RuleValue, Rules};
-use protocol::trace::TraceKind;
+use protocol::trace::{ObjectRecord, TraceKind};
 
 use crate::playback::Object;
 
@@ -20,6 +20,18 @@ pub(crate) struct Rerun<'a> {
 }
 
 impl Rerun<'_> {
+    /// The record that the object would have without the rule. Loss detection leaves a marker in
+    /// the record at crash time, and the marker rejects requests even after the rule is turned off.
+    fn record(&self) -> Option<ObjectRecord> {
+        let mut record = self.object.record()?.clone();
+        match (self.rule, &mut record) {
+            ("notice_lost_log", ObjectRecord::Transaction(record)) => record.is_lost = false,
+            ("notice_lost_storage", ObjectRecord::Account(record)) => record.n_losses = 0,
+            _ => {}
+        }
+        Some(record)
+    }
+
     /// What the machine records when it is given this input.
     pub(crate) fn events<M: Addressed>(&self, input: M::Input) -> Option<Vec<TraceKind>> {
         let mut rules = M::Rules::repaired();
@@ -27,7 +39,7 @@ impl Rerun<'_> {
             rules.set(rule, value).ok()?;
         }
         rules.set(self.rule, &self.off).ok()?;
-        let record = self.object.record_of::<M>().cloned();
+        let record = self.record().as_ref().and_then(M::record_of).cloned();
         let mut machine = M::restore(record, rules);
         let mut happened = Vec::new();
         let mut inputs = vec![input];

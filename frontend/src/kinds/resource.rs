@@ -5,6 +5,7 @@ use protocol::ids::FencingToken;
 use protocol::trace::TraceKind;
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{who, whose};
@@ -149,7 +150,7 @@ pub(super) fn state(object: &Object, _: u64) -> String {
 }
 
 /// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, resource: &str) -> Vec<ByHand> {
+pub(super) fn by_hand(client: &str, resource: &str, _: &Scenario) -> Vec<ByHand> {
     vec![
         button("Claim", format!("{client} claim {resource}")),
         button("Read", format!("{client} read {resource} balance")),

@@ -4,6 +4,7 @@ use protocol::server::LockServer;
 use protocol::trace::TraceKind;
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{capital, span, whose};
@@ -69,7 +70,7 @@ pub(super) fn state(object: &Object, at_ms: u64) -> String {
 }
 
 /// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, server: &str) -> Vec<ByHand> {
+pub(super) fn by_hand(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
     let value = format!("value={client}-1");
     vec![
         button(format!("Lock {server}"), format!("{client} lock {server} {value} ttl_ms=10000")),

@@ -3,6 +3,7 @@
 use protocol::trace::TraceKind;
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capital, whose};
@@ -138,6 +139,6 @@ pub(super) fn state(object: &Object, _: u64) -> String {
 }
 
 /// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, shard: &str) -> Vec<ByHand> {
+pub(super) fn by_hand(client: &str, shard: &str, _: &Scenario) -> Vec<ByHand> {
     vec![button(format!("+1 on {shard}"), format!("{client} apply {shard} apples+=1 epoch=1"))]
 }

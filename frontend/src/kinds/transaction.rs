@@ -1,16 +1,17 @@
 //! The coordinator of a transaction: what the page says of it.
 
-use lessons::script::Cast;
+use lessons::script::Act;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::message::Vote;
 
 use super::by_hand::{ByHand, button};
+use super::scenario::Scenario;
 use super::two_phase::answer_words;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::capital;
+use crate::wording::{capital, signed_dollars};
 
 pub(crate) mod drawing;
 pub(super) mod refusal;
@@ -159,15 +160,29 @@ pub(super) fn state(object: &Object, _: u64) -> String {
 }
 
 /// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, transaction: &str) -> Vec<ByHand> {
-    vec![button(format!("Recover {transaction}"), format!("{client} recover {transaction}"))]
+pub(super) fn by_hand(client: &str, transaction: &str, scenario: &Scenario) -> Vec<ByHand> {
+    let recover =
+        button(format!("Recover {transaction}"), format!("{client} recover {transaction}"));
+    [recover].into_iter().chain(run_button(client, transaction, scenario)).collect()
 }
 
-/// The same for a transfer between the first two accounts. Its answer may be long in coming, so
-/// nobody waits for it.
-pub(super) fn run_by_hand(client: &str, transaction: &str, cast: &Cast) -> Option<ByHand> {
-    let mut accounts = cast.of_kind(ObjectKind::Account);
+/// Starts the script's transfer, or $30 between the first two accounts if the script has none.
+/// The command does not wait for the response, because the transaction may block.
+fn run_button(client: &str, transaction: &str, scenario: &Scenario) -> Option<ByHand> {
+    for act in &scenario.acts {
+        if let Act::Run { transaction: name, legs, .. } = act
+            && name.as_str() == transaction
+        {
+            let legs = legs.as_slice().iter();
+            let legs: Vec<_> = legs
+                .map(|leg| format!("{} {}", leg.account, signed_dollars(leg.delta.get())))
+                .collect();
+            let label = format!("Run {transaction}: {}", legs.join(", "));
+            return Some(button(label, format!("start {client} {act}")));
+        }
+    }
+    let mut accounts = scenario.cast.of_kind(ObjectKind::Account);
     let (from, to) = (accounts.next()?, accounts.next()?);
     let command = format!("start {client} run {transaction} {from}-30 {to}+30");
-    Some(button(format!("Run {transaction}: 30 from {from} to {to}"), command))
+    Some(button(format!("Run {transaction}: {from} -$30, {to} +$30"), command))
 }

@@ -39,7 +39,14 @@ pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
             format!("{here} cannot deliver its message to {}, which {reason}.", named(to))
         }
         TraceKind::MessageDelivered { from, operation } => {
-            format!("{here} receives the {} message from {}.", message_name(operation), named(from))
+            let message = match operation.as_str() {
+                "vote" => "a vote".to_owned(),
+                // The event does not say whether this is an ACK or a NACK.
+                "ack" => "a response".to_owned(),
+                "state_request" => "a state request".to_owned(),
+                other => message_name(other),
+            };
+            format!("{here} receives {message} from {}.", named(from))
         }
         TraceKind::DeliverySet { mode: DeliveryMode::Auto } => {
             format!("Messages from {place} are delivered automatically.")

@@ -23,7 +23,13 @@ pub(super) fn ClientControls(
         seat.send(&Said::Act(format!("{verb} {name}")));
     });
     on_cleanup(move || handle.remove());
-    let row = fault_tray::row(NodeId::Client(client.clone()), &session.cast(), false, newest, act);
+    let row = fault_tray::row(
+        NodeId::Client(client.clone()),
+        &fault_tray::scenario(session),
+        false,
+        newest,
+        act,
+    );
     view! {
         <section class="part-of-seat" aria-label=format!("You control client {client}") data-testid="part">
             <p class="eyebrow">{format!("You control client {client}. Lock your phone to pause it.")}</p>

@@ -16,7 +16,10 @@ use crate::wording::dollars;
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let (scene, account) = (context.scene, node.clone());
     let round = Memo::new(move |_| scene.with(|scene| known_round(scene, &account)));
-    draw_card(node, context, frame, move |account, frame| face(account, round.get(), frame))
+    let scale = Memo::new(move |_| scene.with(bar_scale));
+    draw_card(node, context, frame, move |account, frame| {
+        face(account, round.get(), scale.get(), frame)
+    })
 }
 
 /// The round that the account knows of its latest transfer, once there has been more than one.
@@ -29,7 +32,7 @@ fn known_round(scene: &Scene, account: &NodeId) -> Option<u64> {
     (n_rounds > 1).then_some(hold.fence)
 }
 
-fn face(account: &Object, round: Option<u64>, frame: Frame) -> Face {
+fn face(account: &Object, round: Option<u64>, scale: i64, frame: Frame) -> Face {
     let record = account.record_of::<Account>();
     let is_in_doubt = record.is_some_and(|record| record.in_doubt().next().is_some());
     let badge = match (account.condition.is_down(), is_in_doubt) {
@@ -38,9 +41,9 @@ fn face(account: &Object, round: Option<u64>, frame: Frame) -> Face {
         (false, false) => None,
     };
     let inside = match record.filter(|record| record.balance.is_some()) {
-        Some(record) => draw_money(account, record, round, frame).into_any(),
+        Some(record) => draw_money(account, record, round, scale, frame).into_any(),
         None => {
-            let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0 + 46.0);
+            let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0 + 50.0);
             view! { <text class="mono foot" x=x y=y>"not opened yet"</text> }.into_any()
         }
     };
@@ -54,20 +57,14 @@ fn draw_money(
     account: &Object,
     record: &AccountRecord,
     round: Option<u64>,
+    scale: i64,
     frame: Frame,
 ) -> impl IntoView + use<> {
     let (left, top) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
     let width = frame.width - 2.0 * PAD;
     let reserves = account.is_on("reserve_holds");
-    let (available, reserved, expected) = match reserves {
-        true => {
-            let expected = record.in_doubt().map(|(_, hold)| hold.delta.max(0)).sum();
-            (record.available(), record.reserved(), expected)
-        }
-        // Its promises change nothing of what it would promise.
-        false => (record.balance.unwrap_or(0), 0, 0),
-    };
-    let [free, held, to_come] = shares(available, reserved, expected).map(|share| share * width);
+    let amounts @ [available, reserved, expected] = amounts(account, record);
+    let [free, held, to_come] = shares(amounts, scale).map(|share| share * width);
     let promised = match (reserved, expected) {
         (0, 0) => String::new(),
         (0, _) => format!("+${expected} pending"),
@@ -81,7 +78,7 @@ fn draw_money(
     };
     let is_tight = measure::mono(&words, NUMBERS) + measure::mono(&promised, NUMBERS) + 8.0 > width;
     let words = if is_tight && !promised.is_empty() { dollars(available) } else { words };
-    let y = top + 32.0;
+    let y = top + 36.0;
     let round = round.map_or(String::new(), |round| format!("epoch {round}"));
     let foot_room = width - if round.is_empty() { 0.0 } else { measure::sans(&round, 11.0) + 8.0 };
     let foot = match account.unsent.first() {
@@ -95,19 +92,35 @@ fn draw_money(
         <rect class="expected" x=left + free + held y=y width=to_come height="13" rx="2" />
         <text class="mono money-free" class:overdrawn=available < 0 x=left y=y + 28.0>{words}</text>
         <text class="mono doubt" x=left + width y=y + 28.0 text-anchor="end">{promised}</text>
-        <text class="foot" x=left y=y + 46.0>{foot}</text>
-        <text class="foot" x=left + width y=y + 46.0 text-anchor="end">{round}</text>
+        <text class="foot" x=left y=y + 44.0>{foot}</text>
+        <text class="foot" x=left + width y=y + 44.0 text-anchor="end">{round}</text>
     }
 }
 
 /// Size of the numbers below the bar.
 const NUMBERS: f64 = 11.5;
 
-/// How much of the bar is free, reserved and expected; none of all in an empty account.
-fn shares(available: i64, reserved: i64, expected: i64) -> [f64; 3] {
-    let parts = [available, reserved, expected].map(|part| part.max(0) as f64);
-    let all: f64 = parts.iter().sum();
-    if all > 0.0 { parts.map(|part| part / all) } else { [0.0; 3] }
+/// The available, reserved and incoming funds. Without reservations, the whole balance is available.
+fn amounts(account: &Object, record: &AccountRecord) -> [i64; 3] {
+    if !account.is_on("reserve_holds") {
+        return [record.balance.unwrap_or(0), 0, 0];
+    }
+    let incoming = record.in_doubt().map(|(_, hold)| hold.delta.max(0)).sum();
+    [record.available(), record.reserved(), incoming]
+}
+
+/// The amount that fills a bar. All accounts share it, so their bars are comparable.
+fn bar_scale(scene: &Scene) -> i64 {
+    let totals = scene.objects.iter().filter_map(|object| {
+        let amounts = amounts(object, object.record_of::<Account>()?);
+        Some(amounts.into_iter().map(|amount| amount.max(0)).sum())
+    });
+    totals.max().unwrap_or(0)
+}
+
+/// Each amount as a fraction of the bar's width.
+fn shares(amounts: [i64; 3], scale: i64) -> [f64; 3] {
+    amounts.map(|amount| amount.max(0) as f64 / scale.max(1) as f64)
 }
 
 /// `blocked on rent · asked twice`, or the longest shorter label that fits.
@@ -151,10 +164,14 @@ mod tests {
     }
 
     #[test]
-    fn the_bar_is_whole_unless_the_account_is_empty() {
-        assert_eq!(shares(70, 30, 0), [0.7, 0.3, 0.0]);
-        assert_eq!(shares(60, 0, 20), [0.75, 0.0, 0.25]);
-        assert_eq!(shares(0, 0, 0), [0.0; 3]);
-        assert_eq!(shares(-20, 80, 0), [0.0, 1.0, 0.0]);
+    fn bars_share_the_scale_of_the_largest_account() {
+        let log = lesson("the-coordinator-dies", "decided");
+        let scale = bar_scale(&log.scene_at(log.len()));
+        assert_eq!(shares([140, 0, 0], scale), [1.0, 0.0, 0.0]);
+        assert_eq!(shares([60, 0, 0], scale), [60.0 / 140.0, 0.0, 0.0]);
+        assert_eq!(shares([70, 30, 0], 100), [0.7, 0.3, 0.0]);
+        assert_eq!(shares([60, 0, 20], 80), [0.75, 0.0, 0.25]);
+        assert_eq!(shares([0, 0, 0], 0), [0.0; 3]);
+        assert_eq!(shares([-20, 80, 0], 80), [0.0, 1.0, 0.0]);
     }
 }

@@ -51,12 +51,12 @@ fn draw_decision(phase: Phase, frame: Frame) -> impl IntoView + use<> {
         Phase::Abort => ("ABORT · logged", "stamp abort"),
         Phase::DoneAbort => ("ABORT · done", "stamp abort"),
     };
-    let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0 + 31.0);
+    let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0 + 35.0);
     let width = frame.width - 2.0 * PAD;
     view! {
         <g class=class>
-            <rect x=x y=y width=width height="22" rx="4" />
-            <text class="mono" x=x + width / 2.0 y=y + 15.0 text-anchor="middle">{words}</text>
+            <rect x=x y=y width=width height="20" rx="4" />
+            <text class="mono" x=x + width / 2.0 y=y + 14.0 text-anchor="middle">{words}</text>
         </g>
     }
 }
@@ -76,7 +76,7 @@ fn draw_legs(transaction: &Object, record: &Transaction, frame: Frame) -> Vec<An
             true => ("not sent", "waits"),
             false => progress(record, leg, is_typed),
         };
-        let y = top + 67.0 + 14.0 * nth as f64;
+        let y = top + 68.0 + 14.0 * nth as f64;
         let room = width - measure::mono(mark, LINE) - 6.0;
         let delta = format!(" {}", signed_dollars(leg.delta));
         let name = measure::fit(leg.account.as_str(), LINE, room - measure::mono(&delta, LINE));

@@ -11,10 +11,13 @@ pub(crate) use crate::kinds::two_phase::meaning;
 use crate::playback::{Object, Scene, State};
 
 /// What came, and what the coordinator knew.
-pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
+pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     match event {
-        TraceKind::RunRefused { outcome, reason } => {
-            Some((fact("asked", outcome), fact("known", reason)))
+        TraceKind::RunRefused { .. } if has_lost_log(object) => {
+            Some((fact("request", "run"), fact("log", "lost")))
+        }
+        TraceKind::RunRefused { reason, .. } => {
+            Some((fact("request", "run"), fact("problem", reason)))
         }
         _ => None,
     }
@@ -43,7 +46,17 @@ fn input(event: &TraceEvent, before: &Scene, object: &Object) -> Option<TxnInput
     Some(TxnInput::Run(Run::new(sent.asked.legs.clone()?)))
 }
 
-/// Its sentence says it all.
-pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
-    None
+/// What running the transaction would risk, if the coordinator has lost its log.
+pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
+    (has_lost_log(object) && matches!(event, TraceKind::PreparingRecorded { .. })).then(|| {
+        format!(
+            "Coordinator `{}` would start the transaction as if it were new. It could then \
+             contradict a decision that a participant has already applied.",
+            object.node.name()
+        )
+    })
+}
+
+fn has_lost_log(object: &Object) -> bool {
+    object.record_of::<TxnCoordinator>().is_some_and(|record| record.is_lost)
 }

@@ -30,9 +30,13 @@ pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Wait
         session.perform_line(&text);
     });
     let acts = Callback::new(move |thing: Thing| match thing {
-        Thing::Node(node) => {
-            fault_tray::row(node, &session.cast(), session.stays_in_page(), newest, act)
-        }
+        Thing::Node(node) => fault_tray::row(
+            node,
+            &fault_tray::scenario(session),
+            session.stays_in_page(),
+            newest,
+            act,
+        ),
         Thing::Letter(letter) => {
             let found =
                 waiting.with_untracked(|all| all.iter().find(|one| one.message == letter).cloned());

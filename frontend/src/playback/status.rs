@@ -1,0 +1,95 @@
+//! The status of an invariant at a point in the log.
+//!
+//! A safety violation is permanent. Termination is a liveness property, so its status follows the
+//! participants: blocked while any is in doubt, then resolved.
+
+use protocol::invariant::{Invariant, Violation};
+
+use super::Playback;
+use super::tracks::BarKind;
+
+/// What the page shows for an invariant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Status {
+    /// No violation so far.
+    Holds,
+    /// Violated. For termination: a participant is in doubt after its coordinator crashed with no
+    /// alarm set.
+    Violated,
+    /// Termination only: a participant is in doubt.
+    Blocked,
+    /// Termination only: participants were in doubt, and none is now.
+    Resolved,
+}
+
+impl Playback {
+    /// The violations of `invariant` in the first `cursor` events, each with its event's index.
+    pub fn violations_before(
+        &self,
+        invariant: Invariant,
+        cursor: usize,
+    ) -> impl Iterator<Item = (usize, &Violation)> {
+        self.violations()
+            .iter()
+            .filter(move |violation| violation.invariant == invariant)
+            .filter_map(|violation| Some((self.index_of_seq(violation.seq)?, violation)))
+            .filter(move |(index, _)| *index < cursor)
+    }
+
+    /// The status of `invariant` after the first `cursor` events.
+    pub fn status(&self, invariant: Invariant, cursor: usize) -> Status {
+        let mut violations = self.violations_before(invariant, cursor);
+        if invariant != Invariant::NobodyStuck {
+            return if violations.next().is_some() { Status::Violated } else { Status::Holds };
+        }
+        let stalled: Vec<_> =
+            violations.filter_map(|(index, _)| Some(self.event(index)?.node.name())).collect();
+        let mut status = Status::Holds;
+        for bar in self.tracks().bars.iter().filter(|bar| bar.from.known_from() < cursor) {
+            let BarKind::InDoubt { transaction, .. } = &bar.kind else { continue };
+            let is_in_doubt = bar.to.is_none_or(|end| end.known_from() >= cursor);
+            if is_in_doubt && stalled.contains(&transaction.as_str()) {
+                return Status::Violated;
+            }
+            status = if is_in_doubt || status == Status::Blocked {
+                Status::Blocked
+            } else {
+                Status::Resolved
+            };
+        }
+        status
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Status::{Blocked, Holds, Resolved, Violated};
+    use super::*;
+    use crate::test_logs::{all_lessons, lesson};
+
+    #[test]
+    fn termination_resolves_even_after_a_violation() {
+        let log = lesson("the-coordinator-dies", "decided");
+        let mut history: Vec<_> =
+            (0..=log.len()).map(|cursor| log.status(Invariant::NobodyStuck, cursor)).collect();
+        history.dedup();
+        assert_eq!(history, [Holds, Blocked, Resolved, Blocked, Violated, Resolved]);
+    }
+
+    #[test]
+    fn only_termination_follows_the_participants() {
+        for (name, log) in all_lessons() {
+            for cursor in 0..=log.len() {
+                let is_in_doubt =
+                    log.scene_at(cursor).money().is_some_and(|money| money.is_in_doubt);
+                let status = log.status(Invariant::NobodyStuck, cursor);
+                assert_eq!(matches!(status, Blocked | Violated), is_in_doubt, "{name} at {cursor}");
+            }
+            for violation in log.violations() {
+                if violation.invariant != Invariant::NobodyStuck {
+                    assert_eq!(log.status(violation.invariant, log.len()), Violated, "{name}");
+                }
+            }
+        }
+    }
+}
