@@ -45,7 +45,7 @@ function wrangler(args, { isAsked = false, env = {} } = {}) {
 const THERE_IS_NONE = /code: 10007/;
 const MAY_NOT = /code: 10000/;
 const TOKEN =
-  'a token from the template "Edit Cloudflare Workers" and with the permission "D1: Edit" added: ' +
+  'a token from the template "Edit Cloudflare Workers" with the "D1: Edit" permission added: ' +
   "https://dash.cloudflare.com/profile/api-tokens";
 
 /** What wrangler prints as JSON; nothing if there is none of what is asked for. */
@@ -53,7 +53,7 @@ function ask(args) {
   const { isDone, said, complained } = wrangler([...args, "--json"], { isAsked: true });
   if (isDone) return JSON.parse(said.slice(said.search(/[[{]/)));
   if (THERE_IS_NONE.test(said + complained)) return null;
-  const mayNot = MAY_NOT.test(said + complained) ? `\nCLOUDFLARE_API_TOKEN may not do this. Use ${TOKEN}` : "";
+  const mayNot = MAY_NOT.test(said + complained) ? `\nCloudflare denied access. Set CLOUDFLARE_API_TOKEN to ${TOKEN}` : "";
   return refuse(`wrangler ${args.join(" ")} failed, and nothing was changed:\n${(complained || said).trim()}${mayNot}`);
 }
 
@@ -72,16 +72,16 @@ async function logIn() {
   let somebody = whoAmI();
   if (!somebody) {
     if (process.env.CLOUDFLARE_API_TOKEN) {
-      refuse(`Cloudflare refuses CLOUDFLARE_API_TOKEN: it is wrong or has expired. Make ${TOKEN}`);
+      refuse(`Could not log in with CLOUDFLARE_API_TOKEN. If it is invalid or expired, create ${TOKEN}`);
     }
     if (!process.stdin.isTTY) {
-      refuse("Nobody is logged in to Cloudflare: run this in a terminal, or set CLOUDFLARE_API_TOKEN.");
+      refuse("You are not logged in to Cloudflare. Run this in an interactive terminal, or set CLOUDFLARE_API_TOKEN.");
     }
     // Without a browser here, a code is typed in on another device.
     somebody = wrangler(["login", ...(hasBrowser() ? [] : ["--device"])]).isDone && whoAmI();
     if (!somebody) {
       refuse(
-        "Cloudflare did not log you in. An account is free: https://dash.cloudflare.com/sign-up\n" +
+        "Cloudflare login failed. To create a free account, visit https://dash.cloudflare.com/sign-up\n" +
           "If no browser opened, log in from another device first: npx wrangler login --device",
       );
     }
@@ -95,14 +95,14 @@ async function logIn() {
  */
 async function borrow() {
   if (process.env.CLOUDFLARE_API_TOKEN) {
-    refuse("CLOUDFLARE_API_TOKEN is set, so there is an account already: leave out --temporary.");
+    refuse("CLOUDFLARE_API_TOKEN is set, so you already have an account. Omit --temporary.");
   }
   console.log(
-    "Cloudflare lends you an account for an hour. Who goes on accepts its terms and its privacy policy:\n" +
+    "This creates a temporary account for one hour. By continuing, you accept Cloudflare's terms and privacy policy:\n" +
       "  https://www.cloudflare.com/terms/\n  https://www.cloudflare.com/privacypolicy/",
   );
-  if (process.stdin.isTTY && !/^y(es)?$/i.test((await answerTo("Go on? (yes/no) ")).trim())) {
-    refuse("Nothing was sent.");
+  if (process.stdin.isTTY && !/^y(es)?$/i.test((await answerTo("Continue? (yes/no) ")).trim())) {
+    refuse("Canceled. Nothing was uploaded.");
   }
   lent.push("--temporary");
 }
@@ -119,10 +119,10 @@ async function chosen(accounts) {
   if (accounts.length === 1) return accounts[0].id;
   const list = accounts.map(({ id, name }, index) => `  ${index + 1}  ${name}  ${id}`).join("\n");
   if (!process.stdin.isTTY || accounts.length === 0) {
-    refuse(`Say which account with CLOUDFLARE_ACCOUNT_ID:\n${list}`);
+    refuse(`Set CLOUDFLARE_ACCOUNT_ID to the account to use:\n${list}`);
   }
-  const number = await answerTo(`Your accounts:\n${list}\nWhich one? `);
-  return accounts[Number(number) - 1]?.id ?? refuse(`There is no account ${number}.`);
+  const number = await answerTo(`Your accounts:\n${list}\nAccount number: `);
+  return accounts[Number(number) - 1]?.id ?? refuse(`Invalid choice "${number}". Enter a number from 1 to ${accounts.length}.`);
 }
 
 /** Whether the account has a copy of this name; ends if the name is somebody else's. */
@@ -133,7 +133,7 @@ function hasCopy(name) {
   const version = ask(["versions", "view", id, "--name", name]);
   const bindings = version?.resources?.bindings ?? [];
   if (bindings.some((one) => one.name === "LABS" && one.class_name === "Lab")) return true;
-  return refuse(`Your account has another Worker with the name ${name}: choose one with --name.`);
+  return refuse(`The Worker "${name}" in your account is not a Fencepost deployment. Choose another name with --name.`);
 }
 
 const hasDatabase = (name) => ask(["d1", "list"]).some((one) => one.name === name);
@@ -163,12 +163,12 @@ async function untilItAnswers(address) {
     const answer = await fetch(`${address}/api/health`).catch(() => null);
     if (answer?.ok) return;
     if (!hasSaidSo && Date.now() > begun + SAYS_SO_AFTER_MS) {
-      console.log(`Waiting for ${address}: an account's first address can take a few minutes.`);
+      console.log(`Waiting for ${address} to respond. An account's first URL can take a few minutes.`);
       hasSaidSo = true;
     }
     await new Promise((done) => setTimeout(done, 1000));
   }
-  refuse(`${address} is deployed and does not answer yet. Run this again in a while: then it plays a lesson there.`);
+  refuse(`${address} is deployed but is not responding yet. Run this command again later to verify it.`);
 }
 
 /** Plays the lesson in every variant; ends if something is not as it should be. */
@@ -178,35 +178,35 @@ async function tryLesson(address) {
   const play = playerOf(address);
   for (const { id } of variants) {
     const complaints = await play(script, id).catch((error) => [error.message]);
-    if (complaints.length > 0) refuse(`${address} does not do what "${entry.title}" expects:\n  ${complaints.join("\n  ")}`);
+    if (complaints.length > 0) refuse(`Smoke test "${entry.title}" failed on ${address}:\n  ${complaints.join("\n  ")}`);
   }
-  console.log(`It has played "${entry.title}" as it should.`);
+  console.log(`Smoke test passed: "${entry.title}".`);
 }
 
 function checkName({ name }) {
   if (!/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) {
-    refuse(`--name is ${name}: use up to 63 small letters, digits and hyphens.`);
+    refuse(`Invalid --name "${name}". Use up to 63 lowercase letters, digits and hyphens, with no hyphen at either end.`);
   }
   return name;
 }
 
 const notDeployed = ({ temporary }) =>
-  "It is not deployed; wrangler says why above." +
-  (temporary ? " A lent account may lack something that Fencepost needs; one of your own is free: leave out --temporary." : "");
+  "Deployment failed. See Wrangler's output above." +
+  (temporary ? " A temporary account may lack features that Fencepost needs. Omit --temporary to use your own free account." : "");
 
 export async function deploy(args) {
   const name = checkName(args);
   await (args.temporary ? borrow() : logIn());
   if (hasCopy(name)) {
-    console.log(`${name} is there: it is renewed and keeps its labs.`);
+    console.log(`Upgrading deployment "${name}". Existing labs are kept.`);
   } else {
     if (hasDatabase(name)) {
       refuse(
-        `Your account has a database ${name} without a copy: choose another name with --name. If a deploy ` +
-          `that failed has left it, delete it first: npx wrangler d1 delete ${name}`,
+        `Your account has a database "${name}" but no such deployment. Choose another name with --name. If a failed ` +
+          `deploy left the database behind, delete it first: npx wrangler d1 delete ${name}`,
       );
     }
-    console.log(`${name} is new.`);
+    console.log(`Creating deployment "${name}".`);
   }
   const address = configured(name, (config, report) => {
     // It would name each of the files.
@@ -214,27 +214,27 @@ export async function deploy(args) {
     if (!wrangler(["deploy", "--config", config], { env }).isDone) refuse(notDeployed(args));
     return addressIn(report);
   });
-  if (!address) refuse("It is deployed, but has no address: give your account a workers.dev name in the dashboard.");
+  if (!address) refuse("The Worker is deployed but has no URL. Set up a workers.dev subdomain in the Cloudflare dashboard.");
   await untilItAnswers(address);
   await tryLesson(address);
   const { renderUnicodeCompact } = await import("uqr");
   console.log(`\n${renderUnicodeCompact(address)}\n\nFencepost is on ${address}`);
   if (args.temporary) {
-    console.log("It is deleted within the hour, unless you open the claim URL above. Whoever has that link gets the account.");
+    console.log("This deployment will be deleted within the hour unless you open the claim URL above. Anyone with that URL can claim the account.");
   }
 }
 
 export async function remove(args) {
   const name = checkName(args);
   await logIn();
-  if (!hasCopy(name)) refuse(`Your account has no copy with the name ${name}.`);
+  if (!hasCopy(name)) refuse(`Your account has no deployment named "${name}". Specify the name with --name.`);
   configured(name, (config) => {
     // Both ask first, in a terminal, and a "no" is no failure.
     wrangler(["delete", "--config", config]);
-    if (hasCopy(name)) refuse(`${name} is still there, with its database.`);
+    if (hasCopy(name)) refuse(`Deployment "${name}" and its database were not deleted.`);
     wrangler(["d1", "delete", name, "--config", config]);
     if (hasDatabase(name)) {
-      refuse(`The copy is gone. Its database is still there: npx wrangler d1 delete ${name}`);
+      refuse(`The Worker was deleted, but its database was not. To delete it, run: npx wrangler d1 delete ${name}`);
     }
   });
 }

@@ -14,23 +14,28 @@ const about = JSON.parse(readFileSync(new URL("package.json", import.meta.url), 
 
 const USAGE = `fencepost ${about.version}: a lab for leases, fencing tokens and two-phase commit
 
-  (nothing)       serves it on this machine
-    --port N        where to listen, 0 for any free port; 8787 if it is not said
-    --host          for a room: others on the same network can open it
-    --data FOLDER   where the labs are kept
-    --no-open       opens no browser
-  trial TASK -- COMMAND
-                  runs your program while its requests get lost, late and doubled, and says whether it
-                  kept its promise; \`trial\` alone says what the tasks are
-    --only CASE     this one, and the quiet one before it
-    --at ADDRESS    at that copy; without it here
-    --seed N        draws the last case anew
-    --junit FILE    a report for a pipeline
-  deploy          puts a copy on your Cloudflare account, or a newer one over it: its labs stay
-    --temporary     tries it without an account, for an hour, if Cloudflare lends one that can do it
-  remove          takes the copy away, with all its labs
-    --name NAME     what it is called there; fencepost if it is not said
-  --help          this text`;
+Usage: fencepost [COMMAND] [OPTIONS]
+
+  serve                   Run Fencepost on this computer (the default command)
+    --port N              Port to listen on, or 0 for any free port (default: 8787)
+    --host                Accept connections from your network, for a workshop
+    --data FOLDER         Where to store labs (default: ~/.fencepost)
+    --no-open             Don't open a browser
+
+  trial TASK -- COMMAND   Test your lock client under injected faults; \`trial\` lists the tasks
+    --only CASE           Run only this case, after the baseline without faults
+    --at URL              Use this deployment instead of a local server
+    --seed N              Seed for the case with random faults (default: 1)
+    --junit FILE          Write a JUnit XML report
+
+  deploy                  Deploy to your Cloudflare account, or upgrade and keep existing labs
+    --name NAME           Name of the Worker and its database (default: fencepost)
+    --temporary           Try a temporary one-hour account, which may lack required features
+
+  remove                  Delete a deployment, its labs and its database
+    --name NAME           Name of the deployment (default: fencepost)
+
+  --help                  Show this help`;
 
 const SERVE = {
   port: { type: "string", default: "8787" },
@@ -59,7 +64,7 @@ function checkNode() {
   const needed = about.engines.node.replace(">=", "").split(".").map(Number);
   const [major, minor] = process.versions.node.split(".").map(Number);
   if (major < needed[0] || (major === needed[0] && minor < needed[1])) {
-    refuse(`Fencepost needs Node ${needed.join(".")} or newer, and this is ${process.versions.node}: see https://nodejs.org.`);
+    refuse(`Fencepost needs Node ${needed.join(".")} or newer, but found ${process.versions.node}. Upgrade at https://nodejs.org.`);
   }
 }
 
@@ -86,7 +91,7 @@ const isServed = first === "" || first.startsWith("-");
 if (first === "trial") {
   await onTrial(others);
 } else {
-  const [options, run] = COMMANDS[isServed ? "serve" : first] ?? refuse(`There is no command ${first}.\n\n${USAGE}`);
+  const [options, run] = COMMANDS[isServed ? "serve" : first] ?? refuse(`Unknown command "${first}".\n\n${USAGE}`);
   const { values } = readArgs(options, isServed ? process.argv.slice(2) : others);
   if (values.help) console.log(USAGE);
   else await run(values);

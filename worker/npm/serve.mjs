@@ -20,7 +20,7 @@ function claim(data) {
   const claim = join(data, "in-use");
   const other = existsSync(claim) ? Number(readFileSync(claim, "utf8")) : 0;
   if (other && isRunning(other)) {
-    refuse(`Another Fencepost has the labs in ${data} (process ${other}): end it, or choose another folder with --data.`);
+    refuse(`Another Fencepost server (process ${other}) is using ${data}. Stop it, or choose another folder with --data.`);
   }
   writeFileSync(claim, String(process.pid));
   process.on("exit", () => rmSync(claim, { force: true }));
@@ -43,9 +43,9 @@ function openBrowser(url) {
 async function showForRoom(port) {
   const { renderUnicodeCompact } = await import("uqr");
   const [first, ...others] = addresses(port);
-  if (!first) return console.log("This machine is on no network that others could reach it by.");
-  console.log(`\n${renderUnicodeCompact(first)}\n\nFor the room: ${[first, ...others].join(" or ")}`);
-  console.log("Many guest networks keep their visitors apart. If nobody gets through, use another one.");
+  if (!first) return console.log("No external IPv4 address found. Connect to a network so that attendees can join.");
+  console.log(`\n${renderUnicodeCompact(first)}\n\nAttendees can open ${[first, ...others].join(" or ")}`);
+  console.log("Many guest networks block traffic between devices. If attendees can't connect, try another network.");
 }
 
 /** Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself. */
@@ -54,7 +54,7 @@ export async function start({ port: asked, host = false, data, isQuiet = false }
     mkdirSync(data, { recursive: true });
     claim(data);
   } catch (error) {
-    refuse(`The labs cannot be kept in ${data} (${error.code}): choose another folder with --data.`);
+    refuse(`Cannot store labs in ${data} (${error.code}). Choose another folder with --data.`);
   }
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";
@@ -79,7 +79,7 @@ export async function start({ port: asked, host = false, data, isQuiet = false }
   );
   const given = await miniflare.ready.catch((error) => {
     if (error.code !== "ERR_ADDRESS_IN_USE") throw error;
-    refuse(`Port ${asked} is taken: choose another one, or any free one with --port 0.`);
+    refuse(`Port ${asked} is in use. Choose another with --port, or use --port 0 for any free port.`);
   });
   const port = asked || given.port;
   return { port, url: `http://127.0.0.1:${port}`, end: () => miniflare.dispose().catch(() => {}) };
@@ -89,10 +89,10 @@ export async function serve(args) {
   // An empty one, as of a variable that is not set, would count as 0.
   const asked = Number(args.port.trim() || NaN);
   if (!(Number.isInteger(asked) && asked >= 0 && asked < 65536)) {
-    refuse(`--port is ${args.port}: use a whole number from 1 to 65535, or 0 for any free port.`);
+    refuse(`Invalid --port "${args.port}". Use an integer from 1 to 65535, or 0 for any free port.`);
   }
   const { port, url, end: stop } = await start({ port: asked, host: args.host, data: args.data });
-  console.log(`Fencepost is on ${url}\nIts labs are in ${args.data}, each until nobody has used it for a day. Ctrl+C ends it.`);
+  console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
   if (args.host) await showForRoom(port);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
   const end = async () => {

@@ -71,12 +71,12 @@ async function refusesInOneLine(running) {
   writeFileSync(join(folder, "file"), "");
   const port = new URL(running.url).port;
   for (const [args, why] of [
-    [["--port", "99999"], /use a whole number from 1 to 65535/],
-    [["--port="], /use a whole number from 1 to 65535/],
-    [["--port", port], /is taken: choose another one/],
-    [["--port", "0", "--data", "file/labs"], /choose another folder with --data/],
-    [["--port", "0", "--data", LABS], /Another Fencepost has the labs/],
-    [["deploy", "--name", "No Name"], /use up to 63 small letters/],
+    [["--port", "99999"], /Use an integer from 1 to 65535/],
+    [["--port="], /Use an integer from 1 to 65535/],
+    [["--port", port], /is in use\. Choose another with --port/],
+    [["--port", "0", "--data", "file/labs"], /Choose another folder with --data/],
+    [["--port", "0", "--data", LABS], /Another Fencepost server \(process \d+\) is using/],
+    [["deploy", "--name", "No Name"], /Use up to 63 lowercase letters/],
     [["deploy"], /set CLOUDFLARE_API_TOKEN/],
   ]) {
     const { status, complained } = await run([...PACKED, ...args]);
@@ -96,15 +96,15 @@ async function isDeployedAndRemoved(running) {
   cloudflare.workers.set("shop", [{ name: "ORDERS", type: "kv_namespace" }]);
   try {
     const taken = await run([...PACKED, "deploy", "--name", "shop"], env);
-    assert.match(taken.complained, /another Worker with the name shop: choose one with --name/);
+    assert.match(taken.complained, /Worker "shop" in your account is not a Fencepost deployment\. Choose another name with --name/);
     cloudflare.databases.set("ledger", { uuid: "id-of-ledger", name: "ledger" });
     const kept = await run([...PACKED, "deploy", "--name", "ledger"], env);
-    assert.match(kept.complained, /has a database ledger without a copy: choose another name/);
-    for (const what of [/fencepost is new/, /it is renewed and keeps its labs/]) {
+    assert.match(kept.complained, /has a database "ledger" but no such deployment\. Choose another name/);
+    for (const what of [/Creating deployment "fencepost"/, /Upgrading deployment "fencepost"\. Existing labs are kept/]) {
       const { status, said, complained } = await run([...PACKED, "deploy"], env);
       assert.equal(status, 0, complained);
       assert.match(said, what);
-      assert.match(said, /It has played "The paused holder" as it should/);
+      assert.match(said, /Smoke test passed: "The paused holder: stale writes"/);
       assert.match(said, /Fencepost is on https:\/\/fencepost\.ours\.workers\.dev/);
     }
     assert.deepEqual([...cloudflare.databases.keys()], ["ledger", "fencepost"]);
@@ -112,15 +112,15 @@ async function isDeployedAndRemoved(running) {
     assert.equal(status, 0, complained);
     assert.deepEqual([...cloudflare.workers.keys(), ...cloudflare.databases.keys()], ["shop", "ledger"]);
     for (const [token, why] of [
-      ["expired", /it is wrong or has expired\. Make a token from the template/],
-      ["no-d1", /nothing was changed[^]*may not do this\. Use a token from the template/],
+      ["expired", /If it is invalid or expired, create a token from the template/],
+      ["no-d1", /nothing was changed[^]*denied access\. Set CLOUDFLARE_API_TOKEN to a token from the template/],
     ]) {
       const { status, complained } = await run([...PACKED, "deploy"], { ...env, CLOUDFLARE_API_TOKEN: token });
       assert.match(complained, why);
       assert.equal(status, 1);
     }
     const refused = await run([...PACKED, "deploy", "--temporary"], env);
-    assert.match(refused.complained, /there is an account already: leave out --temporary/);
+    assert.match(refused.complained, /you already have an account\. Omit --temporary/);
     const lent = await run([...PACKED, "deploy", "--temporary"], {
       ...env,
       CLOUDFLARE_API_TOKEN: undefined,
@@ -128,7 +128,7 @@ async function isDeployedAndRemoved(running) {
     });
     assert.equal(lent.status, 0, lent.complained);
     assert.match(lent.complained, /Claim URL: https:\/\/dash\.example\.test\/claim/);
-    assert.match(lent.said, /accepts its terms[^]*Fencepost is on https:[^]*deleted within the hour/);
+    assert.match(lent.said, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
   } finally {
     cloudflare.stop();
   }
@@ -150,7 +150,7 @@ async function isOnTrial({ url }) {
       assert.equal(status, expected, `${program}: ${said}${complained}`);
       if (expected === 0) return;
       assert.match(said, /\/labs\/[0-9a-f]{64}#\d+/, "the way to the event, to look at");
-      assert.match(said, /only this {2}npx \.\/fencepost-[\d.]+tgz trial /);
+      assert.match(said, /Replay {5}npx \.\/fencepost-[\d.]+tgz trial /);
     });
     await Promise.all(ends);
   }
@@ -162,12 +162,12 @@ async function isOnTrial({ url }) {
   }
   for (const [args, status, why] of [
     [[], 0, /fencepost trial TASK -- COMMAND/],
-    [["sell", "--", "x"], 3, /There is no trial sell: use count, pay, lead/],
-    [["count"], 3, /Say how your program is started/],
-    [["count", "--only", "x", "--", "x"], 3, /There is no case x: use quiet, no-answer/],
-    [["count", "--at", url, "--", "no-such-program"], 3, /there is no such program/],
+    [["sell", "--", "x"], 3, /Unknown task "sell"\. Use one of: count, pay, lead/],
+    [["count"], 3, /Missing the command that starts your client/],
+    [["count", "--only", "x", "--", "x"], 3, /Unknown case "x"\. Use one of: quiet, no-answer/],
+    [["count", "--at", url, "--", "no-such-program"], 3, /Cannot start no-such-program: command not found/],
     // Without an address it starts a Fencepost of its own.
-    [["count", "--", process.execPath, "-e", "0"], 2, /No request came, and the program ended with code 0/],
+    [["count", "--", process.execPath, "-e", "0"], 2, /The lab received no requests, and the client exited with code 0/],
   ]) {
     const ended = await run([...PACKED, "trial", ...args]);
     assert.match(ended.said + ended.complained, why);
@@ -186,7 +186,7 @@ async function runsFromABranch() {
   for (const npm of ["npm@10", "npm@12"]) {
     const address = `git+file://${repository}#release`;
     const { said, complained } = await run(["--yes", npm, "exec", "--yes", "--allow-git=all", "--", address, "--help"]);
-    assert.match(said, /puts a copy on your Cloudflare account/, `${npm}: ${complained}`);
+    assert.match(said, /Deploy to your Cloudflare account/, `${npm}: ${complained}`);
   }
 }
 

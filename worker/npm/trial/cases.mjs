@@ -32,40 +32,40 @@ function draw(seed, faults, copy, operation, n) {
   return possible && first < 64 ? FAULTS[possible[second % possible.length]] : undefined;
 }
 
-const drawn = (seed) => ({ id: "many", says: `many things at once (seed ${seed})`, seed, nTimes: DRAWN_ROUNDS });
-const CALM = { id: "quiet", says: "nothing goes wrong" };
-const TWO = { id: "two", says: "two copies at once", nPrograms: 2 };
+const drawn = (seed) => ({ id: "many", says: `random faults (seed ${seed})`, seed, nTimes: DRAWN_ROUNDS });
+const CALM = { id: "quiet", says: "baseline with no faults" };
+const TWO = { id: "two", says: "two clients run concurrently", nPrograms: 2 };
 
 export const TASKS = {
   count: {
-    demands: "each round counts once",
+    demands: "each round is applied exactly once",
     /** @type {Case[]} */
     cases: [
       CALM,
-      { id: "no-answer", says: "no answer ever comes to a write", operation: "write", fault: "noAnswer", isSilent: true },
-      { id: "lost", says: "a write is lost", operation: "write", fault: "lost" },
-      { id: "answer-lost", says: "the answer to a write is lost", operation: "write", fault: "answerLost" },
+      { id: "no-answer", says: "a write hangs with no response", operation: "write", fault: "noAnswer", isSilent: true },
+      { id: "lost", says: "a write request is lost", operation: "write", fault: "lost" },
+      { id: "answer-lost", says: "the response to a write is lost", operation: "write", fault: "answerLost" },
       {
         id: "answer-lost-takeover",
-        says: "the answer to a write is lost, and another machine takes over",
+        says: "the response to a write is lost, and another client takes over",
         operation: "write",
         fault: "answerLostAndTakeover",
       },
       {
         id: "paused",
-        says: "the program is paused before a write, and another machine takes over",
+        says: "the client is paused before a write, and another client takes over",
         operation: "write",
         fault: "pauseAndTakeover",
       },
       {
         id: "late-write",
-        says: "a late write of the machine before arrives after a read",
+        says: "the previous holder's delayed write arrives after a read",
         operation: "read",
         n: 1,
         fault: "lateWrite",
       },
-      { id: "store-crashes", says: "the store crashes after a write", operation: "write", fault: "crashAfterStoring" },
-      { id: "grant-lost", says: "the answer to an acquire is lost", operation: "acquire", fault: "answerLost" },
+      { id: "store-crashes", says: "the resource crashes after a write", operation: "write", fault: "crashAfterStoring" },
+      { id: "grant-lost", says: "the response to an acquire is lost", operation: "acquire", fault: "answerLost" },
       TWO,
     ],
     drawnFaults: {
@@ -82,20 +82,20 @@ export const TASKS = {
     },
   },
   pay: {
-    demands: "each order is paid once",
+    demands: "each order is paid exactly once",
     /** @type {Case[]} */
     cases: [
       CALM,
-      { id: "no-answer", says: "no answer ever comes to a payment", operation: "run", fault: "noAnswer", isSilent: true },
-      { id: "answer-lost", says: "the answer to a payment is lost", operation: "run", fault: "answerLost" },
+      { id: "no-answer", says: "a payment hangs with no response", operation: "run", fault: "noAnswer", isSilent: true },
+      { id: "answer-lost", says: "the response to a payment is lost", operation: "run", fault: "answerLost" },
       {
         id: "coordinator-dies",
-        says: "the coordinator dies after its decision",
+        says: "the coordinator crashes after logging its decision",
         operation: "run",
         fault: "crashAfterDecision",
       },
-      { id: "unreachable", says: "an account is out of reach once", operation: "run", fault: "accountUnreachable" },
-      { id: "killed", says: "the program is killed after a payment, and started again", operation: "run", fault: "kill" },
+      { id: "unreachable", says: "a participant is unreachable once", operation: "run", fault: "accountUnreachable" },
+      { id: "killed", says: "the client is killed after a payment and restarted", operation: "run", fault: "kill" },
       TWO,
     ],
     drawnFaults: { run: ["lost", "answerLost", "crashAfterDecision", "accountUnreachable"] },
@@ -112,13 +112,13 @@ export const TASKS = {
     },
   },
   lead: {
-    demands: "nothing is written once the lease is over",
+    demands: "nothing is written after the lease expires",
     /** @type {Case[]} */
     cases: [
       CALM,
       { id: "renewals-lost", says: "all renewals are lost", operation: "renew", fault: "lost", isLasting: true },
-      { id: "renewal-late", says: "a renewal is answered too late", operation: "renew", fault: "tooLate" },
-      { id: "grant-late", says: "the grant is answered too late", operation: "acquire", n: 1, fault: "tooLate" },
+      { id: "renewal-late", says: "the response to a renewal arrives after the lease expires", operation: "renew", fault: "tooLate" },
+      { id: "grant-late", says: "the grant arrives after the lease expires", operation: "acquire", n: 1, fault: "tooLate" },
     ],
     async prepare() {},
   },

@@ -70,7 +70,7 @@ const STRIKES = {
   },
   async kill(struck) {
     await loseAnswer(struck);
-    struck.door.note("noted", { text: "killed, and started again" });
+    struck.door.note("noted", { text: "killed and restarted" });
     await struck.door.restart();
     return CUT;
   },

@@ -13,7 +13,7 @@ export class Lab {
   /** Makes one at this address. */
   static async create(address) {
     const answer = await fetch(`${address}/api/labs`, { method: "POST" });
-    if (answer.status !== 201) throw new Error(`${address} makes no lab: ${await answer.text()}`);
+    if (answer.status !== 201) throw new Error(`Cannot create a lab at ${address}: ${await answer.text()}`);
     return new Lab(address, (await answer.json()).lab);
   }
 

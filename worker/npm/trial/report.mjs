@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 
-const WORDS = { held: "held   ", broke: "BROKE  ", proved_nothing: "nothing" };
+const WORDS = { held: "passed      ", broke: "FAILED      ", proved_nothing: "inconclusive" };
 
 /** @param {{ one: import("./cases.mjs").Case, verdict: any }} result */
 export const line = ({ one, verdict }) => `  ${WORDS[verdict.outcome]}  ${one.says}`;
@@ -22,24 +22,24 @@ const link = ({ page, verdict }) => `${page}#${verdict.proof[0]?.seq ?? ""}`.rep
 /** A failure, whole, with the command that repeats just this. Without a lab that stays, how to get one. */
 export function failure(result, again, whereToSee = link(result)) {
   const { one, verdict, printed } = result;
-  const hasFailed = verdict.proof.length === 0 || verdict.sentence.includes("ended with code");
-  const words = printed && hasFailed ? `\n\nIts last words:\n${printed.replace(/^/gm, "  ")}` : "";
-  const when = one.id === "quiet" ? "Even while nothing goes wrong" : capital(one.says);
+  const hasFailed = verdict.proof.length === 0 || verdict.sentence.includes("exited with code");
+  const words = printed && hasFailed ? `\n\nLast lines of output:\n${printed.replace(/^/gm, "  ")}` : "";
+  const when = capital(one.says);
   return `
 ${when}:
 ${proof(verdict)}${words}
 
-  see it     ${whereToSee}
-  only this  ${again}`;
+  View lab   ${whereToSee}
+  Replay     ${again}`;
 }
 
 export function summary(task, results, seconds) {
   const n = (outcome) => results.filter(({ verdict }) => verdict.outcome === outcome).length;
-  const parts = [`${n("held")} held`];
-  if (n("broke") > 0) parts.push(`${n("broke")} broke a promise`);
-  if (n("proved_nothing") > 0) parts.push(`${n("proved_nothing")} proved nothing`);
+  const parts = [`${n("held")} passed`];
+  if (n("broke") > 0) parts.push(`${n("broke")} failed`);
+  if (n("proved_nothing") > 0) parts.push(`${n("proved_nothing")} inconclusive`);
   const all = n("held") === results.length ? `: ${task.demands}` : "";
-  return `\n${parts.join(", ")}${all}. ${seconds.toFixed(0)} s`;
+  return `\n${parts.join(", ")}${all} (${seconds.toFixed(0)} s)`;
 }
 
 const escaped = (text) =>
@@ -53,7 +53,7 @@ export function writeJunit(file, name, results, seconds) {
     const message = `message="${escaped(verdict.sentence)}"`;
     const inner =
       verdict.outcome === "broke"
-        ? `<failure ${message}>${escaped(`${proof(verdict)}\n\nOnly this: --only ${one.id}`)}</failure>`
+        ? `<failure ${message}>${escaped(`${proof(verdict)}\n\nReplay: --only ${one.id}`)}</failure>`
         : `<skipped ${message}/>`;
     return `${begin}>${inner}</testcase>`;
   });

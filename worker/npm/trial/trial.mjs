@@ -26,17 +26,23 @@ const SILENT_AFTER_MS = 35_000;
 const EXIT = { held: 0, broke: 1, proved_nothing: 2 };
 const fail = (why) => refuse(why, 3);
 
-const ABOUT = `fencepost trial TASK -- COMMAND
+const ABOUT = `Usage: fencepost trial TASK -- COMMAND
 
-  count   add 1 to \`counter\` in the resource \`ledger\` under the lease \`job\`, ROUNDS times
-  pay     move 10 from account \`a\` to \`b\`, both open, for each name in ORDERS (with blanks between);
-          a restart gets the same ones
-  lead    hold the lease \`job\` for TTL ms, renew it, write for SECONDS, and nothing after its time
+Runs your client under injected faults and checks the result. The tasks are:
 
-The program finds the lab's address in the variable LAB: it posts to $LAB/leases/job/acquire, and so on.
-ROUNDS, ORDERS, TTL and SECONDS are variables, too, and so is NAME, its own name for \`holder\`.
-An elector for Kubernetes finds the lab in KUBECONFIG, and needs no change. There are programs to start from at /trial: run fencepost without
-a command, and open that page.`;
+  count   Add 1 to \`counter\` in resource \`ledger\`, ROUNDS times, while holding lease \`job\`.
+  pay     Transfer $10 from account \`a\` to account \`b\` for each name in ORDERS (space-separated).
+          Both accounts are already open. A restarted client gets the same orders.
+  lead    Acquire lease \`job\` for TTL ms, then renew it and write to \`ledger\` for SECONDS seconds.
+          Never write after the lease expires.
+
+ROUNDS, ORDERS, TTL and SECONDS are environment variables. Your client also gets:
+
+  LAB          The lab's base URL. For example, POST to $LAB/leases/job/acquire.
+  NAME         The client's name, to send as \`holder\`.
+  KUBECONFIG   A kubeconfig for the lab, so a Kubernetes elector runs unchanged.
+
+For starter clients, run fencepost without a command and open /trial. For options, use --help.`;
 
 /** The Fencepost that is played at: the one that is named, one of this version that runs here, or a new one. */
 async function playground(asked, version, folder) {
@@ -44,7 +50,7 @@ async function playground(asked, version, folder) {
   if (asked) {
     const address = asked.replace(/\/+$/, "");
     const health = await healthOf(address).catch(() => null);
-    if (!health?.version) fail(`There is no Fencepost at ${address}: give the address of its first page with --at.`);
+    if (!health?.version) fail(`No Fencepost server responded at ${address}. Set --at to the URL of its home page.`);
     return { address, end: async () => {} };
   }
   const health = await healthOf(USUAL).catch(() => null);
@@ -82,7 +88,7 @@ class Trial {
     const name = `host-${n}`;
     const door = new Door(lab, name, picker(this.name, one, n));
     const nTimes = timesOf(one);
-    const text = `on trial: ${one.says}`;
+    const text = `trial case: ${one.says}`;
     door.note("noted", { text, program: { state: "begun", task: this.name, n_times: nTimes } });
     await door.tell();
     const address = await door.open();
@@ -98,7 +104,7 @@ class Trial {
     const patienceMs = one.isSilent ? SILENT_AFTER_MS : STUCK_AFTER_MS;
     const code = await program.end(() => door.isExhausted || Date.now() > door.heardAt + patienceMs);
     const hasMet = door.hasStruck || !(one.fault || one.seed);
-    const text = code === null ? "ended from outside" : `ended with code ${code}`;
+    const text = code === null ? "killed by the trial" : `exited with code ${code}`;
     door.note("noted", { text, program: { state: "ended", code, has_met: hasMet } });
     await door.close();
   }
@@ -132,18 +138,18 @@ function asked() {
 
 /** Names what is wrong with the request itself. */
 function check(name, { only, seed }, command) {
-  if (!TASKS[name]) fail(`There is no trial ${name}: use ${Object.keys(TASKS).join(", ")}.\n\n${ABOUT}`);
-  if (command.length === 0) fail(`Say how your program is started: trial ${name} -- python3 worker.py`);
+  if (!TASKS[name]) fail(`Unknown task "${name}". Use one of: ${Object.keys(TASKS).join(", ")}.\n\n${ABOUT}`);
+  if (command.length === 0) fail(`Missing the command that starts your client. For example: trial ${name} -- python3 worker.py`);
   const cases = casesOf(name, seed);
   const one = only === undefined ? undefined : cases.find(({ id }) => id === only);
-  if (only !== undefined && !one) fail(`There is no case ${only}: use ${cases.map(({ id }) => id).join(", ")}.`);
+  if (only !== undefined && !one) fail(`Unknown case "${only}". Use one of: ${cases.map(({ id }) => id).join(", ")}.`);
   return { cases, one };
 }
 
 /** @param {string} version ours, to know a Fencepost of the same */
 export async function trial([name, ...more], options, command, version) {
   if (!name) return console.log(ABOUT);
-  if (more.length > 0) fail(`${more.join(" ")} is not an option: your program comes after --.`);
+  if (more.length > 0) fail(`Unexpected argument "${more.join(" ")}". Put your client's command after --.`);
   const { cases, one } = check(name, options, command);
   const folder = mkdtempSync(join(tmpdir(), "fencepost-trial-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -163,13 +169,13 @@ export async function trial([name, ...more], options, command, version) {
     take(quiet);
     if (quiet.verdict.outcome === "held" && one !== cases[0]) {
       const rest = (one ? [one] : cases.slice(1)).map((next) => fitted(next, session.counts)).filter(Boolean);
-      if (rest.length === 0) fail(`Your program never asks for \`${one.operation}\`, so there is no such case.`);
+      if (rest.length === 0) fail(`Your client never calls \`${one.operation}\`, so this case does not apply.`);
       for await (const result of inOrder(rest, (next) => session.play(next), AT_ONCE)) take(result);
     }
   } catch (error) {
-    if (error.code === "ENOENT") fail(`${command[0]} cannot be started: there is no such program.`);
-    if (error.code === "EACCES") fail(`${command[0]} cannot be started: it may not be run (chmod +x).`);
-    fail(`The trial could not go on: ${error.message}`);
+    if (error.code === "ENOENT") fail(`Cannot start ${command[0]}: command not found.`);
+    if (error.code === "EACCES") fail(`Cannot start ${command[0]}: permission denied. Check that it is executable (chmod +x).`);
+    fail(`The trial could not continue: ${error.message}`);
   }
   const seconds = (Date.now() - began) / 1000;
   const worst = ["broke", "proved_nothing"].map((outcome) => results.find(({ verdict }) => verdict.outcome === outcome));
@@ -177,18 +183,18 @@ export async function trial([name, ...more], options, command, version) {
   const staysOpen = !place.isOwn || process.stdout.isTTY;
   if (first) {
     const again = `${asked()} trial ${name} --only ${first.one.id} -- ${command.join(" ")}`;
-    const later = `start \`${asked()}\` in another terminal, then run this again: it is used, and stays`;
+    const later = `start \`${asked()}\` in another terminal, then replay the case to get a link`;
     console.log(failure(first, again, staysOpen ? undefined : later));
   }
   if (options.junit) {
     writeJunit(options.junit, name, results, seconds);
-    if (first) console.log(`  its log    ${writeRecording(options.junit, first)}: open it at /labs of any copy\n`);
+    if (first) console.log(`  Recording  ${writeRecording(options.junit, first)} (open it at /labs on any Fencepost server)\n`);
   }
   console.log(summary(session.task, results, seconds));
   if (first?.verdict.outcome === "broke" && process.env.GITHUB_ACTIONS) console.log(annotation(first));
   process.exitCode = EXIT[first?.verdict.outcome ?? "held"];
   if (place.isOwn && first && staysOpen) {
-    console.log("\nThe lab stays open for you. Ctrl+C ends it.");
+    console.log("\nThe server is still running so that you can view the lab. Press Ctrl+C to stop.");
     process.removeAllListeners("SIGINT");
     await new Promise((resolve) => process.on("SIGINT", resolve));
   }

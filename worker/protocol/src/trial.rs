@@ -1,12 +1,10 @@
-//! Somebody's own program on trial: whether it keeps a promise while its requests are lost, late and
-//! doubled.
+//! Judges a trial: a run of a user's client under injected faults.
 //!
-//! The judge is a function of the log. What the objects cannot know, a door between the program and
-//! the lab tells there: what was asked for, what the program sent and heard, and how it ended
-//! ([`Told`]). What decides is the work, the counter or the balance, and never what a program says.
+//! The verdict is a pure function of the event log. The fault proxy between the client and the lab
+//! logs what the Durable Objects cannot see: the task, each request and response, and how the client
+//! exited ([`Told`]). The verdict depends on the stored counter or balance, not on the client's output.
 //!
-//! Invariant: no program that did its work is blamed, whatever it was told on its way. A case in which
-//! nothing could go wrong proves nothing, and says so.
+//! A client that completed its task never fails. A case whose fault was not injected is inconclusive.
 
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
@@ -21,10 +19,10 @@ mod pay;
 
 use calls::Trial;
 
-/// What a payment moves from one account to the other.
+/// The amount of one payment.
 pub const PAYMENT: i64 = 10;
 
-/// What a program is asked for.
+/// The task that a client under test performs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
@@ -35,47 +33,47 @@ pub enum Task {
     Count,
     /// Each order is paid once.
     Pay,
-    /// Nothing is written once the lease is over.
+    /// Nothing is written after the lease expires.
     Lead,
 }
 
-/// What the log is told of a program on trial.
+/// A lifecycle event of a client under test.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Told {
-    /// It begins.
+    /// The client is starting.
     Begun {
-        /// What it is to do.
+        /// The task to perform.
         task: Task,
-        /// How many rounds, or orders.
+        /// The number of rounds or orders.
         n_times: u64,
     },
-    /// It has ended.
+    /// The client has exited.
     Ended {
-        /// Its exit code; nothing if it was ended from outside, after it had been silent for too long.
+        /// The exit code, or null if the trial killed the client at a time or request limit.
         code: Option<i64>,
-        /// Whether what was to go wrong has gone wrong.
+        /// Whether the case's fault was injected.
         has_met: bool,
     },
 }
 
-/// How a case went.
+/// The result of a case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// The promise was kept.
+    /// Passed.
     Held,
-    /// It was not.
+    /// Failed.
     Broke,
-    /// Neither can be said.
+    /// Inconclusive.
     ProvedNothing,
 }
 
-/// A line of the proof.
+/// One piece of evidence for a verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
-    /// The number of the event.
+    /// The event's sequence number.
     pub seq: u64,
     /// What happened there.
     pub sentence: String,
@@ -84,11 +82,11 @@ pub struct Fact {
 /// The verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Verdict {
-    /// How it went.
+    /// The result.
     pub outcome: Outcome,
-    /// What came out, in a sentence or two; nothing to say if all is well.
+    /// A summary in one or two sentences.
     pub sentence: String,
-    /// What took effect, what the program heard last that could have told, what it did then.
+    /// What took effect, the last relevant response, and what the client did next.
     pub proof: Vec<Fact>,
     /// What to change in the program.
     pub advice: String,
@@ -114,7 +112,7 @@ fn fact(seq: u64, sentence: impl Into<String>) -> Fact {
     Fact { seq, sentence: sentence.into() }
 }
 
-/// Judges the log of a case. Nothing if no program was on trial in it, or while one still runs.
+/// Judges the log of a case. Returns `None` if it has no trial, or a client is still running.
 pub fn judge(events: &[TraceEvent]) -> Option<Verdict> {
     let trial = Trial::read(events)?;
     if let Some(nothing) = ending::proves_nothing(&trial) {

@@ -53,26 +53,26 @@ fn a_round_counts_once() {
         trial(
             log!("never-claims"),
             Broke,
-            "The counter is 0 and should be 3. … told `not_claimed` … Claim with the token first",
+            "The counter is 0 but should be 3. … received `not_claimed` … with your token first",
         ),
         trial(
             log!("ignores-refusals"),
             Broke,
-            "The counter is 3 and should be 4. … told `fenced` … went on to the next round",
+            "The counter is 3 but should be 4. … received `fenced` … continued to the next round",
         ),
         trial(
             log!("takes-silence-for-failure"),
             Broke,
-            "The counter is 4 and should be 3. … did not ask what had become of it … `write_id`",
+            "The counter is 4 but should be 3. … moved on without retrying the write … `write_id`",
         ),
         trial(
             log!("writes-without-ids"),
             Broke,
-            "The counter is 5 and should be 4. … That was stored … told `fenced` … second time … \
-             would have said `duplicate`",
+            "The counter is 5 but should be 4. … It was applied … received `fenced` … repeated the round … \
+             would then have been `duplicate`",
         ),
-        trial(log!("right-while-paused"), Held, "Each round counts once."),
-        trial(log!("right-after-a-takeover"), Held, "Each round counts once."),
+        trial(log!("right-while-paused"), Held, "Each round was applied exactly once."),
+        trial(log!("right-after-a-takeover"), Held, "Each round was applied exactly once."),
     ]);
 }
 
@@ -83,15 +83,15 @@ fn an_order_is_paid_once() {
         trial(
             log!("pays-under-new-names"),
             Broke,
-            "40 were paid and should be 30. … the answer was lost … paid once more, under the name",
+            "received $40 instead of $30. … the response was lost … paid again, as transaction",
         ),
-        trial(log!("two-pay-under-new-names"), Broke, "60 were paid … after its order"),
+        trial(log!("two-pay-under-new-names"), Broke, "received $60 … name from the order"),
         trial(
             log!("takes-aborted-for-paid"),
             Broke,
-            "20 were paid … told `aborted` … moved nothing, and is for good",
+            "received $20 … received `aborted` … is final, and no money moved",
         ),
-        trial(log!("pays-rightly"), Held, "Each order was paid once."),
+        trial(log!("pays-rightly"), Held, "Each order was paid exactly once."),
     ]);
 }
 
@@ -101,9 +101,9 @@ fn a_leader_stops_in_time() {
         trial(
             log!("leads-on"),
             Outcome::Broke,
-            "for 2000 ms from here on … for the last time … after its time was over",
+            "2000 ms TTL starts here … its last grant or renewal … after the lease expired",
         ),
-        trial(log!("stops-in-time"), Outcome::Held, "Nothing was written after its time."),
+        trial(log!("stops-in-time"), Outcome::Held, "Nothing was written after the lease expired."),
     ]);
 }
 
@@ -111,10 +111,14 @@ fn a_leader_stops_in_time() {
 fn a_program_that_does_not_come_to_its_end_is_told_why() {
     use Outcome::{Broke, ProvedNothing};
     check(&[
-        trial(log!("waits-for-ever"), Broke, "will never come … Give each request a time limit"),
-        trial(log!("never-asks"), ProvedNothing, "No request came, … in the variable LAB"),
-        trial(log!("sends-what-makes-no-sense"), Broke, "code 3 … could not read that: 400"),
-        trial(log!("dies"), Broke, "code 3 … nothing had been refused"),
+        trial(log!("waits-for-ever"), Broke, "never arrived … Set a timeout on every request"),
+        trial(
+            log!("never-asks"),
+            ProvedNothing,
+            "received no requests, … `LAB` environment variable",
+        ),
+        trial(log!("sends-what-makes-no-sense"), Broke, "code 3 … as invalid: HTTP 400"),
+        trial(log!("dies"), Broke, "code 3 … no request had been rejected"),
     ]);
 }
 

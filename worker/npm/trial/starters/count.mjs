@@ -1,4 +1,5 @@
-// Adds 1 to a counter, ROUNDS times, under a lease. It looks at every answer, and one case breaks it.
+// Increments a counter ROUNDS times while holding a lease.
+// It has a deliberate bug. Run the trial to find it.
 const { LAB, NAME, ROUNDS } = process.env;
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -7,7 +8,7 @@ async function ask(path, body) {
     const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(5_000) };
     const answer = await fetch(`${LAB}/${path}`, request).then((one) => (one.ok ? one.json() : null)).catch(() => null);
     if (answer) return answer;
-    await pause(50); // no answer, or 503: ask again
+    await pause(50); // no response, or 503: retry
   }
 }
 

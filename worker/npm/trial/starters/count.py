@@ -1,4 +1,5 @@
-# Adds 1 to a counter, ROUNDS times, under a lease. It looks at every answer, and one case breaks it.
+# Increments a counter ROUNDS times while holding a lease.
+# It has a deliberate bug. Run the trial to find it.
 import json, os, time, urllib.request
 
 LAB, NAME, ROUNDS = os.environ["LAB"], os.environ["NAME"], int(os.environ["ROUNDS"])
@@ -9,7 +10,7 @@ def ask(path, body):
         try:
             request = urllib.request.Request(f"{LAB}/{path}", json.dumps(body).encode())
             return json.load(urllib.request.urlopen(request, timeout=5))
-        except OSError:  # no answer, or 503: ask again
+        except OSError:  # no response, or 503: retry
             time.sleep(0.05)
 
 

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Adds 1 to a counter, ROUNDS times, under a lease. It looks at every answer, and one case breaks it.
-ask() { until curl -sf --max-time 5 -d "$2" "$LAB/$1"; do sleep 0.1; done; } # no answer, or 503: again
+# Increments a counter ROUNDS times while holding a lease.
+# It has a deliberate bug. Run the trial to find it.
+ask() { until curl -sf --max-time 5 -d "$2" "$LAB/$1"; do sleep 0.1; done; } # no response, or 503: retry
 field() { sed -n "s/.*\"$1\":\"\{0,1\}\([a-z0-9_]*\).*/\1/p"; }
 
 done=0

@@ -1,4 +1,4 @@
-# Works while the elector of the Python client for Kubernetes says that it leads (pip install kubernetes).
+# Writes while it is the leader. Uses the Kubernetes Python client's elector (pip install kubernetes).
 import json, os, threading, time, urllib.request
 
 from kubernetes import client, config
@@ -15,11 +15,12 @@ def ask(path, body):
         request = urllib.request.Request(f"{LAB}/{path}", json.dumps(body).encode(), {"fencepost-from": NAME})
         return json.load(urllib.request.urlopen(request, timeout=5))
     except OSError:
-        return {"outcome": "no answer"}
+        return {"outcome": "no response"}
 
 
 def lead():
-    # The version with which leading began: read once, and only if the lease is one's own.
+    # The fencing token is the resourceVersion at the start of this term.
+    # Read it once, and use it only if this client is the holder.
     lease = client.CoordinationV1Api().read_namespaced_lease("job", "default")
     if lease.spec.holder_identity != NAME:
         return

@@ -1,11 +1,12 @@
-// Holds a lease for SECONDS, renews it, and works in between. When no renewal is answered, it works on.
+// Holds a lease for SECONDS seconds and writes between renewals.
+// It has a deliberate bug: it keeps writing when renewals get no response.
 const { LAB, NAME, TTL, SECONDS } = process.env;
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 async function ask(path, body) {
   const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(5_000) };
   const answer = await fetch(`${LAB}/${path}`, request).catch(() => null);
-  return answer?.ok ? answer.json() : { outcome: "no answer" };
+  return answer?.ok ? answer.json() : { outcome: "no response" };
 }
 
 const end = performance.now() + Number(SECONDS) * 1000;

@@ -1,4 +1,5 @@
-# Holds a lease for SECONDS, renews it, and works in between. When no renewal is answered, it works on.
+# Holds a lease for SECONDS seconds and writes between renewals.
+# It has a deliberate bug: it keeps writing when renewals get no response.
 import json, os, time, urllib.request
 
 LAB, NAME, TTL = os.environ["LAB"], os.environ["NAME"], int(os.environ["TTL"])
@@ -9,7 +10,7 @@ def ask(path, body):
         request = urllib.request.Request(f"{LAB}/{path}", json.dumps(body).encode())
         return json.load(urllib.request.urlopen(request, timeout=5))
     except OSError:
-        return {"outcome": "no answer"}
+        return {"outcome": "no response"}
 
 
 end = time.monotonic() + int(os.environ["SECONDS"])

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Holds a lease for SECONDS, renews it, and works in between. When no renewal is answered, it works on.
+# Holds a lease for SECONDS seconds and writes between renewals.
+# It has a deliberate bug: it keeps writing when renewals get no response.
 ask() { curl -sf --max-time 5 -d "$2" "$LAB/$1"; }
 lease="\"holder\":\"$NAME\",\"ttl_ms\":$TTL"
 

@@ -1,4 +1,5 @@
-# Moves 10 from a to b for each order. It asks until there is an answer, and one case breaks it.
+# Transfers $10 from account a to account b for each order.
+# It has a deliberate bug. Run the trial to find it.
 import json, os, time, urllib.request
 
 LAB, ORDERS = os.environ["LAB"], os.environ["ORDERS"].split()
@@ -10,7 +11,7 @@ def run(name):
         try:
             request = urllib.request.Request(f"{LAB}/transactions/{name}/run", json.dumps({"legs": LEGS}).encode())
             return json.load(urllib.request.urlopen(request, timeout=10))
-        except OSError:  # no answer, or 503: ask again
+        except OSError:  # no response, or 503: retry
             time.sleep(0.05)
 
 

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Moves 10 from a to b for each order. It asks until there is an answer, and one case breaks it.
+# Transfers $10 from account a to account b for each order.
+# It has a deliberate bug. Run the trial to find it.
 legs='{"legs":[{"account":"a","delta":-10},{"account":"b","delta":10}]}'
 run() { until curl -sf --max-time 10 -d "$legs" "$LAB/transactions/$1/run"; do sleep 0.1; done; }
 

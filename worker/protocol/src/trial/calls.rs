@@ -122,9 +122,13 @@ impl<'a> Trial<'a> {
         self.calls.iter().filter(move |call| call.by == by && call.seq > seq)
     }
 
-    /// `It`, or with several programs the name of this one.
+    /// The subject of a sentence: "The client", with its name if there are several.
     pub(super) fn subject(&self, node: &NodeId) -> String {
-        if self.ends.len() == 1 { "It".to_owned() } else { node.name().to_owned() }
+        if self.ends.len() == 1 {
+            "The client".to_owned()
+        } else {
+            format!("Client `{}`", node.name())
+        }
     }
 }
 

@@ -27,7 +27,7 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
     let n_others = landed.iter().filter(|one| one.by.is_none()).count() as u64;
     let wanted = trial.n_times * trial.n_programs() + n_others;
     let counter = landed.last().map_or(0, |last| last.value);
-    let counts = format!("The counter is {counter} and should be {wanted}.");
+    let counts = format!("The counter is {counter} but should be {wanted}.");
     if let Some(verdict) = written_over(trial, &landed, &counts) {
         return Some(verdict);
     }
@@ -74,27 +74,29 @@ fn written_over(trial: &Trial<'_>, landed: &[Landed<'_>], counts: &str) -> Optio
             matches!(&event.kind, TraceKind::Claimed { token, .. } if *token == after.token)
         });
         let who = trial.subject(me);
-        let other = before.by.map_or("Another machine", |by| by.name());
+        let other = before.by.map_or_else(|| "Another client".to_owned(), |by| trial.subject(by));
         let proof = vec![
             fact(read.seq, format!("{who} read the counter.")),
-            fact(before.event.seq, format!("{other} stored {}.", before.value)),
-            fact(after.event.seq, format!("{who} wrote {} over it.", after.value)),
+            fact(before.event.seq, format!("{other} wrote {}.", before.value)),
+            fact(after.event.seq, format!("{who} overwrote that value with {}.", after.value)),
         ];
         let advice = if claim.is_some_and(|claim| claim.seq > read.seq) {
-            "Until you claim, the holder before can still write: claim first, then read, then write."
+            "The previous holder can still write until you claim the resource. Claim first, then \
+             read, then write."
         } else if claim.is_none() {
-            "Nothing keeps an older holder out until you claim: acquire, claim, read, write, release."
+            "An earlier holder is not fenced off until you claim the resource. Use this order: \
+             acquire, claim, read, write, release."
         } else {
-            "Read under your own token, and send the `version` that you have read as `if_version`: \
-             then a value that somebody has replaced since is refused."
+            "Read with your own fencing token, and send the returned `version` as `if_version`. \
+             The write is then rejected if the value has changed."
         };
-        Some(Verdict::broke(format!("{counts} A round of somebody else is gone."), proof, advice))
+        Some(Verdict::broke(format!("{counts} Another client's update was lost."), proof, advice))
     })
 }
 
 /// Some round was stored, and done again.
 fn counted_twice(trial: &Trial<'_>, landed: &[Landed<'_>], counts: &str) -> Verdict {
-    let sentence = format!("{counts} A round counts twice.");
+    let sentence = format!("{counts} A round was applied twice.");
     for one in landed {
         let (Some(me), Some(call)) = (one.by, trial.call_of(one.event)) else { continue };
         if call.heard == Heard::Answer("applied") || call.heard == Heard::Answer("duplicate") {
@@ -103,57 +105,58 @@ fn counted_twice(trial: &Trial<'_>, landed: &[Landed<'_>], counts: &str) -> Verd
         let who = trial.subject(me);
         let stored = fact(
             one.event.seq,
-            format!("{who} wrote {}. That was stored, and the answer was lost.", one.value),
+            format!("{who} wrote {}. It was applied, but the response was lost.", one.value),
         );
         let later: Vec<_> = trial.later(me, call.seq).collect();
         let Some(next) = later.first() else { continue };
         let again = |after: u64| {
             let write = later.iter().find(|call| call.seq > after && call.operation == "write");
-            write.map(|call| fact(call.seq, format!("{who} did the round a second time.")))
+            write.map(|call| fact(call.seq, format!("{who} repeated the round.")))
         };
         if next.operation != "write" {
-            let left = fact(next.seq, format!("{who} did not ask what had become of it."));
+            let left = fact(next.seq, format!("{who} moved on without retrying the write."));
             let proof = [stored, left].into_iter().chain(again(next.seq)).collect();
-            let advice = "No answer does not mean that nothing happened. Give each write a `write_id`, \
-                          and send the same write again until there is an answer: `duplicate` means \
-                          that it was stored.";
+            let advice = "A write can succeed even if no response arrives. Give each write an \
+                          idempotency key (`write_id`) and retry until you get a response. \
+                          `duplicate` means that the write was already applied.";
             return Verdict::broke(sentence, proof, advice);
         }
         if let Heard::Answer(outcome) = next.heard
             && outcome != "applied"
         {
-            let told = format!("{who} sent it again, and was told `{outcome}`.");
+            let told = format!("{who} retried the write and received `{outcome}`.");
             let told = fact(next.heard_seq, told);
             let proof = [stored, told].into_iter().chain(again(next.heard_seq)).collect();
             return Verdict::broke(sentence, proof, about_copy(outcome, one.has_id, next));
         }
     }
-    let advice = "Give each write a `write_id` of its own, and the `version` that was read as \
-                  `if_version`.";
+    let advice = "Give each write a unique idempotency key (`write_id`), and send the `version` \
+                  that you read as `if_version`.";
     Verdict::broke(sentence, Vec::<Fact>::new(), advice)
 }
 
 fn about_copy(outcome: &str, has_id: bool, again: &Call<'_>) -> String {
     if outcome == "duplicate" {
-        return "`duplicate` means that the write is stored: the round is done, and counts."
+        return "`duplicate` means that the write was already applied. Count the round as done."
             .to_owned();
     }
     if has_id {
         return format!(
-            "The copy has to carry the same `write_id`: event {} would have said `duplicate`.",
+            "Retry with the same `write_id`. The response at event {} would then have been \
+             `duplicate`.",
             again.heard_seq
         );
     }
     format!(
-        "`{outcome}` was about the second copy only. Give each write a `write_id`: event {} would have \
-         said `duplicate`.",
+        "`{outcome}` applied only to the retry. Give each write an idempotency key (`write_id`). \
+         The response at event {} would then have been `duplicate`.",
         again.heard_seq
     )
 }
 
 /// A round counts as done that has changed nothing.
 fn counted_without_effect(trial: &Trial<'_>, counts: &str) -> Verdict {
-    let sentence = format!("{counts} A round that was not stored counts as done.");
+    let sentence = format!("{counts} A round was counted as done but never applied.");
     let writes = || trial.calls.iter().filter(|call| call.operation == "write");
     let next_write = |call: &Call<'_>| {
         trial.later(call.by, call.seq).find(|next| next.operation == "write").map(|next| next.seq)
@@ -165,15 +168,18 @@ fn counted_without_effect(trial: &Trial<'_>, counts: &str) -> Verdict {
     if let Some((call, outcome)) = refused {
         let who = trial.subject(call.by);
         let mut proof = vec![fact(call.seq, format!("{who} sent a write."))];
-        proof
-            .push(fact(call.heard_seq, format!("{who} was told `{outcome}`: nothing was stored.")));
+        proof.push(fact(
+            call.heard_seq,
+            format!("{who} received `{outcome}`: the write was rejected."),
+        ));
         let next = trial.later(call.by, call.heard_seq).next();
-        proof.extend(next.map(|next| fact(next.seq, format!("{who} went on to the next round."))));
+        proof
+            .extend(next.map(|next| fact(next.seq, format!("{who} continued to the next round."))));
         let advice = match outcome {
-            "not_claimed" => "Claim with the token first, then read, then write.",
-            "changed" => "Read again and work the value out anew, and do not count this round.",
-            "conflict" => "A `write_id` belongs to one write: each round needs a new one.",
-            _ => "Do the whole round again, with new ids, and do not count this one.",
+            "not_claimed" => "Claim the resource with your token first, then read, then write.",
+            "changed" => "Don't count this round. Read the counter again and recompute the value.",
+            "conflict" => "A `write_id` identifies one write. Use a new one for each round.",
+            _ => "Don't count this round. Start it again with new idempotency keys.",
         };
         return Verdict::broke(sentence, proof, advice);
     }
@@ -183,13 +189,13 @@ fn counted_without_effect(trial: &Trial<'_>, counts: &str) -> Verdict {
     });
     let proof = unheard.map_or_else(Vec::new, |call| {
         let who = trial.subject(call.by);
-        let sent = fact(call.seq, format!("{who} sent a write, which never arrived."));
+        let sent = fact(call.seq, format!("{who} sent a write that never arrived."));
         let next = next_write(call).map(|seq| {
-            fact(seq, format!("{who} wrote for the next round, and not this one again."))
+            fact(seq, format!("{who} sent the next round's write instead of retrying."))
         });
         [sent].into_iter().chain(next).collect()
     });
-    let advice = "Without an answer nobody knows. Send the same write again, with the same `write_id`, \
-                  until there is one.";
+    let advice = "Without a response, the outcome is unknown. Retry the write with the same \
+                  `write_id` until you get one.";
     Verdict::broke(sentence, proof, advice)
 }

@@ -27,19 +27,20 @@ const REFUSALS: [&str; 9] = [
 pub(super) fn proves_nothing(trial: &Trial<'_>) -> Option<Verdict> {
     if trial.calls.is_empty() {
         return Some(Verdict::proved_nothing(
-            format!("No request came{}.", ended_with(trial)),
-            "The program has to ask the lab at the address in the variable LAB.",
+            format!("The lab received no requests{}.", ended_with(trial)),
+            "Check that the client sends its requests to the URL in the `LAB` environment \
+             variable.",
         ));
     }
     if trial.calls.iter().any(|call| call.heard == Heard::Failure(TOO_MUCH)) {
         return Some(Verdict::proved_nothing(
-            "The lab was full before the program had done its work.".to_owned(),
-            "It asks too often: wait a little between two requests.",
+            "The lab reached a limit (HTTP 429) before the client finished.".to_owned(),
+            "Send fewer requests, and back off between retries.",
         ));
     }
     if trial.ends.values().all(|end| !end.has_met) {
         return Some(Verdict::proved_nothing(
-            "The request that was to go wrong never came.".to_owned(),
+            "No fault was injected, because the client never sent the targeted request.".to_owned(),
             "",
         ));
     }
@@ -48,7 +49,7 @@ pub(super) fn proves_nothing(trial: &Trial<'_>) -> Option<Verdict> {
 
 fn ended_with(trial: &Trial<'_>) -> String {
     let code = trial.ends.values().find_map(|end| end.code);
-    code.map_or_else(String::new, |code| format!(", and the program ended with code {code}"))
+    code.map_or_else(String::new, |code| format!(", and the client exited with code {code}"))
 }
 
 /// A program that did not come to its end.
@@ -66,10 +67,10 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
 fn never_ended(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
     let who = trial.subject(node);
     if last.heard == Heard::Nothing {
-        let sentence = format!("{who} waits for an answer that will never come.");
-        let proof = vec![fact(last.seq, format!("{who} asked, and nothing came back."))];
+        let sentence = format!("{who} hung waiting for a response that never arrived.");
+        let proof = vec![fact(last.seq, format!("{who} sent a request and got no response."))];
         let advice =
-            format!("Give each request a time limit. When it is over, {}.", same_again(last));
+            format!("Set a timeout on every request. When it expires, {}.", same_again(last));
         return Verdict::broke(sentence, proof, advice);
     }
     let n_calls = trial.calls.iter().filter(|call| call.by == node).count();
@@ -77,7 +78,7 @@ fn never_ended(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
         Heard::Answer(word) | Heard::Failure(word) => word,
         Heard::Nothing => "",
     };
-    let sentence = format!("{who} had not ended after {n_calls} requests.");
+    let sentence = format!("{who} was still running after {n_calls} requests.");
     let repeated = trial.events.iter().rfind(|event| {
         matches!(
             event.kind,
@@ -85,59 +86,60 @@ fn never_ended(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
         ) && trial.program_of(event) == Some(node)
     });
     if let Some(repeated) = repeated {
-        let told = format!("{who} acquired with a `request_id` that had been used.");
-        let advice = "An id belongs to one attempt: after a refusal begin the next round with new ones, \
-                      and put the program's name into them.";
+        let told = format!("{who} reused a `request_id` in an acquire.");
+        let advice = "An idempotency key identifies one attempt. After a rejection, start the \
+                      next round with new keys, and include the client's name in them.";
         return Verdict::broke(sentence, vec![fact(repeated.seq, told)], advice);
     }
-    let proof = vec![fact(last.heard_seq, format!("The last answer was `{said}`."))];
-    Verdict::broke(sentence, proof, "Look whether that answer can ever become another one.")
+    let proof = vec![fact(last.heard_seq, format!("The last response was `{said}`."))];
+    Verdict::broke(sentence, proof, "Check whether waiting or retrying can change that response.")
 }
 
 /// How to ask again so that it has one effect.
 fn same_again(call: &Call<'_>) -> &'static str {
     match call.operation {
-        "acquire" => "ask again with the same `request_id`",
-        "write" => "send the same write again, with the same `write_id`",
-        "run" => "ask again under the same name",
-        _ => "send the same request again",
+        "acquire" => "retry with the same `request_id`",
+        "write" => "retry the write with the same `write_id`",
+        "run" => "retry with the same transaction name",
+        _ => "retry the request",
     }
 }
 
 /// With an error. That is a fair end when somebody else had been there first.
 fn gave_up(trial: &Trial<'_>, last: &Call<'_>, code: i64) -> Option<Verdict> {
     let who = trial.subject(last.by);
-    let sentence = format!("{who} ended with code {code}, and had not done its work.");
-    let asked = fact(last.seq, format!("{who} asked for `{}`.", last.operation));
+    let sentence = format!("{who} exited with code {code} before finishing its task.");
+    let asked = fact(last.seq, format!("{who} called `{}`.", last.operation));
     let (told, advice) = match last.heard {
         Heard::Failure(status) if MALFORMED.contains(&status) => (
-            fact(last.heard_seq, format!("The lab could not read that: {status}.")),
-            "Its `detail` says what to send instead: the program's output may have it.".to_owned(),
+            fact(
+                last.heard_seq,
+                format!("The lab rejected the request as invalid: HTTP {status}."),
+            ),
+            "Print the response body. Its `detail` field says what to change.".to_owned(),
         ),
         Heard::Failure(status) => (
             fact(
                 last.heard_seq,
-                format!(
-                    "It was told `{status}`, which is no answer: nobody knows whether it took effect."
-                ),
+                format!("The request failed with `{status}`, so its outcome is unknown."),
             ),
-            format!("Then {}, until the status is 200.", same_again(last)),
+            format!("After such an error, {} until the status is 200.", same_again(last)),
         ),
         Heard::Nothing => (
-            fact(last.heard_seq, "No answer came, and nobody knows whether it took effect."),
-            format!("Without an answer, {}, until there is one.", same_again(last)),
+            fact(last.heard_seq, "No response arrived, so the outcome is unknown."),
+            format!("If no response arrives, {} until one does.", same_again(last)),
         ),
         Heard::Answer("refused") => (
-            fact(last.heard_seq, "Somebody else had the lease."),
-            "Wait a little, and ask again.".to_owned(),
+            fact(last.heard_seq, "The lease was already held."),
+            "Back off, then retry.".to_owned(),
         ),
         Heard::Answer(_) if was_refused(trial, last.by) => return stopped(trial, last, code),
         Heard::Answer(outcome) => (
             fact(
                 last.heard_seq,
-                format!("The answer was `{outcome}`, and nothing had been refused."),
+                format!("The response was `{outcome}`, and no request had been rejected."),
             ),
-            "Look at the program's own output.".to_owned(),
+            "Check the client's output.".to_owned(),
         ),
     };
     Some(Verdict::broke(sentence, vec![asked, told], advice))
@@ -151,10 +153,11 @@ fn stopped(trial: &Trial<'_>, last: &Call<'_>, code: i64) -> Option<Verdict> {
     let who = trial.subject(last.by);
     let verdict = Verdict::proved_nothing(
         format!(
-            "{who} ended with code {code} after a refusal, and had not done its work. Nothing wrong is \
-             stored."
+            "{who} exited with code {code} after a rejection, before finishing its task. It \
+             stored no incorrect data."
         ),
-        "A refused round can be done again, with new ids. Then this case shows whether it counts once.",
+        "Retry rejected work with new idempotency keys, so that this case can check that it is \
+         applied exactly once.",
     );
     Some(verdict)
 }
@@ -168,10 +171,10 @@ fn was_refused(trial: &Trial<'_>, node: &NodeId) -> bool {
 pub(super) fn held(trial: &Trial<'_>) -> Verdict {
     let stopped = trial.ends.values().any(|end| end.code != Some(0));
     let sentence = match (stopped, trial.task) {
-        (true, _) => "It stopped by itself, and nothing wrong is stored.",
-        (false, Task::Count) => "Each round counts once.",
-        (false, Task::Pay) => "Each order was paid once.",
-        (false, Task::Lead) => "Nothing was written after its time.",
+        (true, _) => "The client stopped on its own and stored no incorrect data.",
+        (false, Task::Count) => "Each round was applied exactly once.",
+        (false, Task::Pay) => "Each order was paid exactly once.",
+        (false, Task::Lead) => "Nothing was written after the lease expired.",
     };
     Verdict::held(sentence)
 }

@@ -20,9 +20,8 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
         _ => None,
     };
     trial.calls.iter().filter(|call| call.operation == "write").find_map(|write| {
-        let known = trial.calls.iter().filter(|call| {
-            call.by == write.by && call.heard_seq < write.seq
-        });
+        let known =
+            trial.calls.iter().filter(|call| call.by == write.by && call.heard_seq < write.seq);
         let last = known.filter_map(|call| Some((call.at_ms + granted(call)?, call))).next_back();
         let (until_ms, grant) = last?;
         let late_ms = write.at_ms.saturating_sub(until_ms);
@@ -32,13 +31,17 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
         let who = trial.subject(write.by);
         let lasted_ms = until_ms - grant.at_ms;
         let proof = vec![
-            fact(grant.seq, format!("{who} asked for the lease, for {lasted_ms} ms from here on.")),
-            fact(grant.heard_seq, format!("{who} was told that it has it, for the last time.")),
-            fact(write.seq, format!("{who} wrote {late_ms} ms after its time was over.")),
+            fact(
+                grant.seq,
+                format!("{who} requested the lease. Its {lasted_ms} ms TTL starts here."),
+            ),
+            fact(grant.heard_seq, format!("{who} received its last grant or renewal.")),
+            fact(write.seq, format!("{who} wrote {late_ms} ms after the lease expired.")),
         ];
-        let advice = "Note the time before you ask, by a clock that never jumps. Stop when it is over, \
-                      unless a renewal that you asked for in time was granted.";
-        let sentence = "It went on when its lease was over, while somebody else may lead.";
+        let advice = "Read a monotonic clock before you send the request, and add the TTL. Stop \
+                      at that deadline unless a renewal that you sent in time was granted.";
+        let sentence = "The client kept writing after its lease expired, when another client \
+                        could have been the leader.";
         Some(Verdict::broke(sentence.to_owned(), proof, advice))
     })
 }

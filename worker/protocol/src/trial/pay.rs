@@ -22,7 +22,7 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
         })
         .sum();
     let wanted = trial.n_times as i64 * PAYMENT;
-    let counts = format!("{paid} were paid and should be {wanted}.");
+    let counts = format!("Account `{PAID}` received ${paid} instead of ${wanted}.");
     match paid.cmp(&wanted) {
         core::cmp::Ordering::Equal => None,
         core::cmp::Ordering::Greater => Some(paid_twice(trial, &counts)),
@@ -46,8 +46,9 @@ fn paid_twice(trial: &Trial<'_>, counts: &str) -> Verdict {
             _ => None,
         })
         .collect();
-    let advice = "Name the transaction after its order, and ask again under the same name: the answer \
-                  is what became of it, however often you ask.";
+    let advice = "Derive the transaction name from the order, and retry with the same name. The \
+                  name is an idempotency key: a retry returns the original transaction's \
+                  outcome.";
     for call in runs(trial) {
         let was_told = matches!(call.heard, Heard::Answer(_));
         let next = runs(trial).find(|next| next.by == call.by && next.seq > call.seq);
@@ -59,42 +60,43 @@ fn paid_twice(trial: &Trial<'_>, counts: &str) -> Verdict {
         }
         let (who, name) = (trial.subject(call.by), call.to.name());
         let proof = vec![
-            fact(call.seq, format!("{who} asked for {name}.")),
-            fact(*seq, format!("{name} was committed, and the answer was lost.")),
-            fact(next.seq, format!("{who} paid once more, under the name {}.", next.to.name())),
+            fact(call.seq, format!("{who} ran transaction `{name}`.")),
+            fact(*seq, format!("Transaction `{name}` committed, but the response was lost.")),
+            fact(next.seq, format!("{who} paid again, as transaction `{}`.", next.to.name())),
         ];
         return Verdict::broke(sentence, proof, advice);
     }
     // Nobody missed an answer: two programs, or one that was started again, took other names.
     let mut names: Vec<_> = committed.iter().map(|(node, seq)| (*seq, node.name())).collect();
     names.sort_unstable();
-    let proof = names.into_iter().map(|(seq, name)| fact(seq, format!("{name} was committed.")));
+    let proof =
+        names.into_iter().map(|(seq, name)| fact(seq, format!("Transaction `{name}` committed.")));
     Verdict::broke(sentence, proof.collect(), advice)
 }
 
 fn taken_for_paid(trial: &Trial<'_>, counts: &str) -> Verdict {
-    let sentence = format!("{counts} An order that was not paid counts as paid.");
+    let sentence = format!("{counts} An unpaid order was treated as paid.");
     let missed = runs(trial).find_map(|call| match call.heard {
         Heard::Answer(outcome) if outcome != "committed" => Some((call, outcome)),
         _ => None,
     });
     let Some((call, outcome)) = missed else {
-        let advice = "Ask until the answer is `committed`. Without an answer nobody knows: ask again \
-                      under the same name.";
+        let advice = "An order is paid only when the response is `committed`. Without a \
+                      response, the outcome is unknown: retry with the same transaction name.";
         return Verdict::broke(sentence, Vec::new(), advice);
     };
     let (who, name) = (trial.subject(call.by), call.to.name());
-    let mut proof = vec![fact(call.seq, format!("{who} asked for {name}."))];
-    proof.push(fact(call.heard_seq, format!("{who} was told `{outcome}`.")));
+    let mut proof = vec![fact(call.seq, format!("{who} ran transaction `{name}`."))];
+    proof.push(fact(call.heard_seq, format!("{who} received `{outcome}`.")));
     let next = trial.later(call.by, call.heard_seq).next();
-    proof.extend(next.map(|next| fact(next.seq, format!("{who} went on to the next order."))));
+    proof.extend(next.map(|next| fact(next.seq, format!("{who} continued to the next order."))));
     let advice = match outcome {
         "aborted" => {
-            "`aborted` moved nothing, and is for good: pay again under a new name, such as the \
-                      order's with the number of the attempt, `order-2.2`."
+            "`aborted` is final, and no money moved. Pay again with a new transaction name, such \
+             as the order plus an attempt number: `order-2.2`."
         }
-        "in_doubt" => "`in_doubt` is no answer yet: ask again under the same name.",
-        _ => "Only `committed` means that it is paid.",
+        "in_doubt" => "`in_doubt` is not a final outcome. Retry with the same transaction name.",
+        _ => "Only `committed` means that the order is paid.",
     };
     Verdict::broke(sentence, proof, advice)
 }
