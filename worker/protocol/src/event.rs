@@ -8,6 +8,7 @@ use crate::ids::Label;
 
 mod asked;
 mod kind;
+pub(crate) mod program;
 mod words;
 
 pub use asked::Asked;

@@ -6,13 +6,13 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::program::Told;
 use super::{Asked, CrashPoint, DeliveryMode, GrantedBy, MessageId, Storage};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use crate::rules::RuleValue;
 use crate::transaction::message::{Answer, Vote, Votes};
 use crate::transaction::{Decision, Grant, Leg};
-use crate::trial::Told;
 
 /// What happened: a closed list, in the past tense.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,0 +1,24 @@
+//! Generates anonymous names for attendees.
+
+use super::Seat;
+
+const MANNERS: [&str; 32] = [
+    "calm", "quick", "bright", "quiet", "bold", "kind", "wise", "merry", "brave", "gentle", "keen",
+    "lucky", "sunny", "swift", "tidy", "warm", "witty", "clever", "eager", "fair", "happy",
+    "jolly", "lively", "noble", "patient", "proud", "ready", "steady", "sure", "tall", "young",
+    "early",
+];
+const ANIMALS: [&str; 32] = [
+    "heron", "otter", "finch", "badger", "crane", "hare", "owl", "seal", "robin", "lynx", "swan",
+    "beaver", "falcon", "marten", "plover", "stork", "tern", "viper", "wren", "bison", "dolphin",
+    "eagle", "ferret", "goose", "ibis", "jay", "kestrel", "lark", "moose", "newt", "panda",
+    "quail",
+];
+
+/// What a seat is called: `calm heron`. No two of a room have the same name.
+pub fn name_of(seat: Seat) -> String {
+    let number = seat.saturating_sub(1) as usize;
+    let manner = number % MANNERS.len();
+    let animal = (number / MANNERS.len() + number) % ANIMALS.len();
+    format!("{} {}", MANNERS[manner], ANIMALS[animal])
+}
