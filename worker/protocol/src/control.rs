@@ -1,5 +1,5 @@
-//! What a person can do to an object: change its rules, crash it, move its clock, cut it
-//! off, hold its alarm. Every one of these is recorded in the log.
+//! Fault injection and other operator controls: rules, crashes, clock skew, network faults and
+//! alarms. Each control is recorded in the event log.
 
 use std::collections::BTreeMap;
 
@@ -19,79 +19,81 @@ mod tests;
 
 pub use call::{ControlCall, ControlWord};
 
-/// How many faults one object can have at once.
+/// The maximum number of active faults per object.
 pub const FAULTS_MAX: usize = 16;
 
-/// Crashes the object, now or at a point of its next step.
+/// Crashes the object, immediately or at a crash point.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Crash {
-    /// Where.
+    /// The crash point.
     pub at: CrashPoint,
-    /// Stay down until told to restart. Otherwise the next call or alarm starts it again.
+    /// Stay down until restarted. By default, the next request or alarm restarts the object.
     #[serde(default)]
     pub stay_down: bool,
-    /// For `after_nth_vote` and `after_nth_ack`: which one, from 1. Without it, the first.
+    /// For `after_nth_vote` and `after_nth_ack`: which vote or ACK. Defaults to 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub n: Option<u64>,
-    /// What becomes of what it has stored. Without it, nothing.
+    /// Set to `lost` to erase the object's storage.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<Storage>,
-    /// For `before_persist`, `after_persist` and `after_send`: only when this is asked.
+    /// For `before_persist`, `after_persist` and `after_send`: crash only on this operation or
+    /// message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<Label>,
-    /// And only by this client or object.
+    /// For the same three crash points: crash only on a request from this client or object.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<Label>,
 }
 
 impl Crash {
-    /// A crash here, for whatever comes next.
+    /// A crash at this point, for any request.
     pub const fn new(at: CrashPoint, stay_down: bool) -> Self {
         Self { at, stay_down, n: None, storage: None, message: None, from: None }
     }
 
-    /// Whether it waits for this.
+    /// Whether this request triggers the crash.
     pub(crate) fn matches(&self, operation: &str, from: Option<&Label>) -> bool {
         let is_message = self.message.as_ref().is_none_or(|word| word.as_str() == operation);
         is_message && (self.from.is_none() || self.from.as_ref() == from)
     }
 
-    /// Why the crash makes no sense, if it does not.
+    /// Returns an error message if the crash is invalid for this kind of object.
     pub fn problem(&self, kind: ObjectKind) -> Option<&'static str> {
         let is_chosen = self.message.is_some() || self.from.is_some();
         if is_chosen && (self.at.is_of_transaction() || self.at == CrashPoint::Now) {
             return Some(
-                "`message` and `from` belong to `before_persist`, `after_persist` and `after_send`",
+                "`message` and `from` apply only to `before_persist`, `after_persist` and \
+                 `after_send`",
             );
         }
         let word = self.message.as_ref().map_or("", Label::as_str);
         let is_asked =
             Operation::find(kind, word).is_some() || Message::sent_to(kind).contains(&word);
         if !word.is_empty() && !is_asked {
-            return Some("`message` is nothing that this object is asked");
+            return Some("`message` must be an operation or message that this object receives");
         }
         if self.at.is_of_transaction() && kind != ObjectKind::Transaction {
-            return Some("only a transaction passes this point");
+            return Some("only a transaction has this crash point");
         }
         match self.n {
             None => None,
             Some(_) if !self.at.is_counted() => {
-                Some("`n` belongs to `after_nth_vote` and `after_nth_ack` only")
+                Some("`n` applies only to `after_nth_vote` and `after_nth_ack`")
             }
-            Some(n) if n == 0 || n > LEGS_MAX as u64 => Some("`n` goes from 1 to 16"),
+            Some(n) if n == 0 || n > LEGS_MAX as u64 => Some("`n` must be from 1 to 16"),
             Some(_) => None,
         }
     }
 }
 
-/// Moves the object's clock.
+/// Skews the object's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Clock {
-    /// What is added to the real time, in ms. 0 puts it right.
+    /// The offset from real time, in ms. 0 removes the skew.
     pub offset_ms: OffsetMs,
 }
 
@@ -102,21 +104,21 @@ pub struct Clock {
 pub enum FaultAction {
     /// The object cannot be reached: the request never arrives.
     Unreachable,
-    /// With an `atomic_…` rule off: the second half of the step takes `delay_ms`, or until all
-    /// faults are taken away.
+    /// With an `atomic_…` rule off, delays the second half of a step for `delay_ms` or until the
+    /// faults are cleared.
     SlowStore,
-    /// The message that this object sends waits until a person delivers it.
+    /// Holds an outgoing message for manual delivery.
     Hold,
-    /// The message is thrown away. No object is told; a program that called is.
+    /// Drops the message. Objects are not notified; an HTTP client gets a 503.
     Drop,
-    /// The message leaves after `delay_ms`.
+    /// Delays the message by `delay_ms`.
     Delay,
-    /// The message leaves twice. Not with `reply`: a call has one answer.
+    /// Delivers the message twice. An HTTP response cannot be duplicated.
     Duplicate,
 }
 
 impl FaultAction {
-    /// Whether it is about a message that the object sends to another one.
+    /// Whether the action applies to a message in transit.
     pub const fn is_of_network(self) -> bool {
         matches!(self, Self::Hold | Self::Drop | Self::Delay | Self::Duplicate)
     }
@@ -133,64 +135,62 @@ impl FaultAction {
     }
 }
 
-/// What follows once a fault has hit a call.
+/// What happens after a fault drops a request or its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(Display, EnumString)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Then {
-    /// The lease that the call named is taken from its holder, so that somebody else gets it.
+    /// The lease named in the request is revoked, so another client can acquire it.
     Takeover,
-    /// The same, and somebody else acquires it, claims the resource and releases it, before the caller
-    /// hears anything.
+    /// The lease is revoked. Another client then acquires it, claims the resource and releases the
+    /// lease, all before the caller gets a response.
     AnotherHolder,
 }
 
-/// A fault that waits for matching messages.
+/// A fault that applies to matching messages.
 ///
-/// `unreachable` and `slow_store` are about what comes to the object; `hold`, `drop`, `delay`
-/// and `duplicate` about what it sends to other objects, and about the calls of programs:
-/// `drop` a `write`, or with `reply` the answer to it. A fault on an answer is one of the object
-/// that answers: with `reply`, `message` names what is answered. Whoever called is told in both
-/// cases that the network lost it, and cannot tell which it was.
+/// `unreachable` and `slow_store` apply to incoming requests. `hold`, `drop`, `delay` and
+/// `duplicate` apply to messages that the object sends; the last three also apply to client
+/// requests. To affect a response, put the fault on the responding object, set `reply`, and name
+/// the request in `message`. A client cannot tell a dropped request from a dropped response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Fault {
-    /// The operation it matches, `acquire` or `write` for example, or the message that the
-    /// object is sent or, as the action may be, sends; `*` for every one.
+    /// The operation or message to match, such as `acquire` or `prepare`; `*` matches all.
     pub message: String,
-    /// Only messages of this client or object, by name.
+    /// Match only requests from this client or object.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<Label>,
-    /// Only messages to this object, by name.
+    /// Match only messages to this object.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<Label>,
-    /// The answer to such a message rather than the message itself.
+    /// Apply the fault to the response instead of the request.
     #[serde(default, skip_serializing_if = "is_false")]
     pub reply: bool,
-    /// What it does.
+    /// The fault's effect.
     pub action: FaultAction,
-    /// For `slow_store` and `delay`: how long, in ms, at most 60,000.
+    /// The delay in ms. Required for `slow_store` and `delay`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(range(max = Fault::DELAY_MAX_MS)))]
     pub delay_ms: Option<u64>,
-    /// How many messages it hits; without it, every one until the faults are set anew.
+    /// How many messages to affect. By default, the fault lasts until the faults are replaced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub times: Option<u32>,
-    /// With a call that is dropped, or its answer: what happens next.
+    /// What happens after a resource's `claim`, `read` or `write`, or its response, is dropped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub then: Option<Then>,
 }
 
-/// What can be asked of an object of this kind.
+/// The operations of this kind of object.
 fn operations(kind: ObjectKind) -> Vec<&'static str> {
     let operations = Operation::ALL.iter().filter(|one| one.kind() == kind);
     operations.map(|one| one.as_str()).collect()
 }
 
-/// Whether an object of this kind has a rule without which a step is stored in two parts.
+/// Whether this kind of object has a rule that, when off, splits a step into two writes.
 fn stores_in_parts(kind: ObjectKind) -> bool {
     let rules = object::rules(kind, Preset::Repaired);
     rules.iter().any(|(rule, _)| rule.starts_with("atomic_"))
@@ -200,19 +200,19 @@ impl Fault {
     /// The longest delay, in ms.
     pub const DELAY_MAX_MS: u64 = 60_000;
 
-    /// One that hits every such message, whoever sends it, until the faults are set anew.
+    /// A permanent fault that matches this message from any sender.
     pub fn new(action: FaultAction, message: &str) -> Self {
         let message = message.to_owned();
         let (from, to, delay_ms, times, then) = (None, None, None, None, None);
         Self { message, from, to, reply: false, action, delay_ms, times, then }
     }
 
-    /// Why the fault makes no sense at an object of this kind, if it does not.
+    /// Returns an error message if the fault is invalid for this kind of object.
     pub fn problem(&self, kind: ObjectKind) -> Option<String> {
         self.problem_at("", kind)
     }
 
-    /// The same for a fault in a list, where `[0].` is the place of the first.
+    /// Like `problem`, with a prefix for the field's path, such as `[0].`.
     fn problem_at(&self, place: &str, kind: ObjectKind) -> Option<String> {
         let problem = self.problem_of_members(kind).map(str::to_owned);
         problem.or_else(|| {
@@ -224,8 +224,8 @@ impl Fault {
         })
     }
 
-    /// Whether it is about what programs ask of an object of this kind. A word that the object
-    /// also says to others means that message, and so does `*` where there is one.
+    /// Whether the fault applies to client requests. If the name or `*` also matches a message that
+    /// the object sends, that message takes precedence.
     pub fn is_of_calls(&self, kind: ObjectKind) -> bool {
         let said = if self.reply { Message::answered_by(kind) } else { Message::sent_by(kind) };
         let message = self.message.as_str();
@@ -241,12 +241,12 @@ impl Fault {
         let has_grant =
             kind == ObjectKind::Resource && ["claim", "read", "write"].contains(&&*self.message);
         match self.action {
-            _ if self.to.is_some() => Some("`to` belongs to messages: a call comes to this object"),
+            _ if self.to.is_some() => Some("`to` does not apply to client requests: remove it"),
             FaultAction::Duplicate if self.reply => {
-                Some("a call has one answer: leave out `reply`")
+                Some("an HTTP response cannot be duplicated: remove `reply`")
             }
             action if self.then.is_some() && !(has_grant && action == FaultAction::Drop) => {
-                Some("`then` belongs to `drop` of a `claim`, `read` or `write`")
+                Some("`then` applies only to `drop` of a `claim`, `read` or `write`")
             }
             _ => None,
         }
@@ -262,13 +262,13 @@ impl Fault {
         match self.action {
             _ if self.times == Some(0) => Some("`times` must be at least 1"),
             _ if !is_network && (self.reply || self.to.is_some()) => {
-                Some("`to` and `reply` belong to `hold`, `drop`, `delay` and `duplicate`")
+                Some("`to` and `reply` apply only to `hold`, `drop`, `delay` and `duplicate`")
             }
             _ if self.then.is_some() && !is_of_calls => {
-                Some("`then` belongs to `drop` of a `claim`, `read` or `write`")
+                Some("`then` applies only to `drop` of a `claim`, `read` or `write`")
             }
             _ if is_network && !is_of_calls && self.from.is_some() => {
-                Some("`from` belongs to `unreachable` and `slow_store`: say `to`")
+                Some("`from` does not apply to outgoing messages: use `to`")
             }
             FaultAction::SlowStore if has_long_delay => {
                 Some("`slow_store` needs `delay_ms` from 0 to 60000")
@@ -277,21 +277,20 @@ impl Fault {
                 Some("`delay` needs `delay_ms` from 0 to 60000")
             }
             FaultAction::SlowStore if !stores_in_parts(kind) => Some(
-                "this object always stores in one step: `slow_store` belongs to those with an \
-                 `atomic_…` rule",
+                "this object always writes atomically: `slow_store` requires an `atomic_…` rule",
             ),
             FaultAction::SlowStore | FaultAction::Delay => None,
             _ if self.delay_ms.is_some() => {
-                Some("`delay_ms` belongs to `slow_store` and `delay` only")
+                Some("`delay_ms` applies only to `slow_store` and `delay`")
             }
             _ => None,
         }
     }
 
-    /// What comes to an object is an operation of it, or a message that it is sent.
+    /// Checks that the object can receive this operation or message.
     fn problem_of_received(&self, place: &str, kind: ObjectKind) -> Option<String> {
         let mut words = operations(kind);
-        // A store is slow for those who ask and wait, not for other objects.
+        // `slow_store` applies only to client requests.
         if self.action == FaultAction::Unreachable {
             let is_new = |word: &&&str| !words.contains(*word);
             let messages: Vec<_> = Message::sent_to(kind).iter().filter(is_new).copied().collect();
@@ -305,7 +304,8 @@ impl Fault {
         Some(format!("`{place}message` is {message:?}: use `{words}` or `*` for all"))
     }
 
-    /// A message that the object never sends, or never answers, would be waited for in vain.
+    /// Checks that the object sends or responds to this message. Otherwise, the fault would never
+    /// trigger.
     fn problem_of_sent(&self, place: &str, kind: ObjectKind) -> Option<String> {
         let message = self.message.as_str();
         let (verb, words): (_, fn(ObjectKind) -> &'static [&'static str]) = if self.reply {
@@ -318,13 +318,13 @@ impl Fault {
             return None;
         }
         if words(kind).is_empty() && self.action == FaultAction::Hold {
-            let advice = "use `drop`, `delay` or `duplicate` on what it is asked";
-            return Some(format!("a {} sends nothing to other objects: {advice}", kind.as_str()));
+            let advice = "use `drop`, `delay` or `duplicate` on its requests";
+            return Some(format!("this {} sends no messages to hold: {advice}", kind.as_str()));
         }
         if words(kind).is_empty() {
             let (words, kind) = (operations(kind).join("`, `"), kind.as_str());
             return Some(format!(
-                "`{place}message` is {message:?}: a {kind} is asked to `{words}`, or use `*` for all"
+                "`{place}message` is {message:?}: this {kind} accepts `{words}`, or `*` for all"
             ));
         }
         let whose = match ObjectKind::ALL.into_iter().find(|one| words(*one).contains(&message)) {
@@ -349,7 +349,7 @@ impl Fault {
         self.action == action && is_message && is_sender
     }
 
-    /// Whether it is about this message on its way out.
+    /// Whether the fault matches this outgoing message.
     pub(crate) fn matches_outgoing(&self, message: &Message, to: &NodeId) -> bool {
         let word = if self.reply { message.answers() } else { Some(message.operation()) };
         let is_message = word.is_some_and(|word| self.message == "*" || self.message == word);
@@ -376,9 +376,9 @@ impl Fault {
             Some(times) => text += &format!(", {times} times"),
         }
         if self.then == Some(Then::AnotherHolder) {
-            text += ", then somebody else has been there";
+            text += ", then another holder claims the resource";
         } else if self.then == Some(Then::Takeover) {
-            text += ", then somebody else gets the lease";
+            text += ", then the lease is revoked";
         }
         text
     }
@@ -396,29 +396,29 @@ fn is_false(value: &bool) -> bool {
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum AlarmAction {
-    /// Ring it now.
+    /// Fires the alarm now.
     Fire,
-    /// Let it pass unheard until resumed.
+    /// Suspends the alarm until it is resumed.
     Suppress,
-    /// Let it ring again; an overdue one rings at once.
+    /// Resumes the alarm. An overdue alarm fires immediately.
     Resume,
 }
 
-/// The body of a request about the alarm.
+/// Controls the object's alarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Alarm {
-    /// What to do.
+    /// Whether to fire, suspend or resume the alarm.
     pub action: AlarmAction,
 }
 
-/// The body of a request about delivery.
+/// Sets how messages between objects are delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Delivery {
-    /// How messages leave from now on. `auto` lets go of those that wait.
+    /// The delivery mode. Switching to `auto` releases waiting messages.
     pub mode: DeliveryMode,
 }
 
@@ -429,15 +429,15 @@ pub struct Delivery {
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum OutboxAction {
-    /// It leaves.
+    /// Delivers the message.
     Deliver,
-    /// It is thrown away.
+    /// Drops the message.
     Drop,
-    /// A second one like it waits too.
+    /// Adds a duplicate to the outbox.
     Duplicate,
 }
 
-/// One act of a person on an object.
+/// An operator's command to an object.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "control", content = "body", rename_all = "snake_case")]
 pub enum Control {
@@ -451,7 +451,7 @@ pub enum Control {
     Clock(Clock),
     /// `PUT …/faults`: replaces all of them.
     Faults(Vec<Fault>),
-    /// `POST …/fault`: one more, beside those that are not used up.
+    /// `POST …/fault`: adds to the active faults.
     AddFault(Fault),
     /// `POST …/alarm`
     Alarm(Alarm),
@@ -467,8 +467,8 @@ pub enum Control {
 }
 
 impl Control {
-    /// Why it makes no sense at an object of this kind, if it does not. The simulator and a server
-    /// refuse it in these words, before they make an object for it.
+    /// Returns an error message if the control is invalid for this kind of object. The simulator
+    /// and the Worker check this before they create the object.
     pub fn problem(&self, kind: ObjectKind) -> Option<String> {
         match self {
             Self::Rules(update) => {
@@ -489,7 +489,7 @@ impl Control {
         }
     }
 
-    /// Whether it takes every fault away. A store that was slow answers then.
+    /// Whether the control clears all faults, which also ends a `slow_store` delay.
     pub fn heals(&self) -> bool {
         matches!(self, Self::Faults(faults) if faults.is_empty())
     }
@@ -504,79 +504,79 @@ impl Control {
     }
 }
 
-/// What is said of more than [`FAULTS_MAX`].
+/// The error message for exceeding [`FAULTS_MAX`].
 pub(crate) fn too_many_faults() -> String {
     format!("at most {FAULTS_MAX} faults at once")
 }
 
-/// What came of it.
+/// The result of a control.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ControlReply {
-    /// The rules now in force.
+    /// The rules were updated.
     RulesSet {
-        /// By name.
+        /// The current rules, by name.
         rules: BTreeMap<String, RuleValue>,
     },
-    /// The next step crashes at this point.
+    /// The object will crash when it reaches the crash point.
     CrashArmed {
-        /// Where.
+        /// The crash point.
         at: CrashPoint,
     },
-    /// It is down, or on its way down.
+    /// The object has crashed or is about to.
     Crashed,
-    /// It runs again.
+    /// The object restarted.
     Restarted {
-        /// How often it has started after a crash, from 1.
+        /// Starts at 1 and increases with each restart after a crash.
         incarnation: u64,
     },
-    /// It was running.
+    /// The object was already running.
     AlreadyRunning,
-    /// The clock is moved.
+    /// The clock offset was set.
     ClockSet {
-        /// By this much.
+        /// The offset, in ms.
         offset_ms: i64,
     },
-    /// The faults are in place.
+    /// The faults were updated.
     FaultsSet {
-        /// How many.
+        /// The number of active faults.
         n_faults: u64,
     },
-    /// The alarm rang.
+    /// The alarm fired.
     AlarmFired,
-    /// The alarm is held.
+    /// The alarm is suspended.
     AlarmSuppressed,
-    /// The alarm rings again.
+    /// The alarm was resumed.
     AlarmResumed,
-    /// Messages leave this way from now on.
+    /// The delivery mode was set.
     DeliverySet {
-        /// How.
+        /// The new mode.
         mode: DeliveryMode,
     },
-    /// The object is as it was.
+    /// The control was rejected. Nothing was changed.
     Refused {
-        /// Why, and what to do.
+        /// The cause and the next step.
         reason: String,
     },
-    /// The message is on its way.
+    /// The message was released for delivery.
     MessageReleased {
-        /// Its number.
+        /// The message's ID.
         id: u64,
     },
-    /// The message is gone.
+    /// The message was dropped.
     MessageDropped {
-        /// Its number.
+        /// The message's ID.
         id: u64,
     },
-    /// There are two of it now.
+    /// The message was duplicated.
     MessageDuplicated {
-        /// The number of the second one.
+        /// The duplicate's ID.
         id: u64,
     },
-    /// No message with this number waits: it has left, or never was.
+    /// The outbox has no waiting message with this ID.
     NoSuchMessage {
-        /// The number.
+        /// The requested ID.
         id: u64,
     },
 }

@@ -1,5 +1,4 @@
-//! What can happen at a node, and what decided it: the words that machines, hosts and the log
-//! share.
+//! The event types shared by the state machines, their host and the event log.
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
@@ -15,30 +14,29 @@ pub use asked::Asked;
 pub use kind::TraceKind;
 pub use words::Remark;
 
-/// Names one request of one client: `A.1732999.3`. Its reply has the same id.
+/// The ID of a request and its response, such as `A.1732999.3`.
 pub type MessageId = Label;
 
-/// The client that a request's name begins with: `A` of `A.1732999.3`.
+/// The client name in a request ID: `A` in `A.1732999.3`. A long name may be shortened.
 pub fn sender_of(request: &MessageId) -> Option<Label> {
     let mut parts = request.as_str().rsplitn(3, '.');
     let (_, _) = (parts.next()?, parts.next()?);
     Label::try_from(parts.next()?).ok()
 }
 
-/// The rule and the line that decided an event.
+/// The rule and source line that caused an event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DecidedBy {
-    /// The rule, as in the rules of the object: `guard`, `renew_proves_grant`, …
+    /// The rule's name, such as `guard` or `renew_proves_grant`.
     pub rule: String,
-    /// The source file, from the root of the repository.
+    /// The source file, relative to the repository root.
     pub file: String,
-    /// The line in it, from 1.
+    /// The line number, starting at 1.
     pub line: u32,
 }
 
-/// Makes a [`DecidedBy`] of a rule's name and the line where it is written, which
-/// therefore cannot drift from the source.
+/// Builds a [`DecidedBy`] from the call site, so that it cannot drift from the source.
 macro_rules! decided {
     ($rule:literal) => {
         Some($crate::event::DecidedBy {
@@ -50,92 +48,90 @@ macro_rules! decided {
 }
 pub(crate) use decided;
 
-/// How a new grant came about.
+/// How a lease was granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum GrantedBy {
     /// The lease was free.
     Acquire,
-    /// The candidate has the holder's name, and names were enough (case B2).
+    /// The client has the holder's name, and the authority compares only names.
     ReEntry,
-    /// A renewal, where renewing is acquiring (case B1).
+    /// A renewal was treated as an acquisition.
     Renewal,
-    /// The candidate was first in the queue.
+    /// The client was first in the queue.
     Queue,
 }
 
-/// What a crash does to what an object has stored.
+/// The effect of a crash on storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Storage {
-    /// All of it is gone: the object comes back empty. Its rules, its clock and its faults stay,
-    /// since they are the lab's.
+    /// The object restarts with empty storage. Its rules, clock offset and faults are kept.
     Lost,
 }
 
-/// Where a crash is injected.
+/// The point at which an injected crash happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum CrashPoint {
-    /// At once.
+    /// Immediately.
     Now,
-    /// The step is done in memory and its writes are issued, but nothing is durable.
+    /// After the step runs in memory, before its writes are durable.
     BeforePersist,
-    /// The step is durable, nobody has been told.
+    /// After the step is durable, before anything is sent.
     AfterPersist,
-    /// The step is durable and the reply is on its way.
+    /// After the step is durable and the response is sent.
     AfterSend,
-    /// PREPARING is durable, no prepare has left.
+    /// After PREPARING is logged, before any PREPARE is sent.
     AfterPreparing,
-    /// The n-th vote is in, and whatever it led to is durable.
+    /// After the nth vote arrives and its effects are durable.
     AfterNthVote,
-    /// The last vote is in, the decision is not durable.
+    /// After the last vote arrives, before the decision is logged.
     BeforeDecision,
-    /// The decision is durable, nobody has been told.
+    /// After the decision is logged, before it is sent.
     AfterDecision,
-    /// The n-th acknowledgement is in.
+    /// After the nth ACK arrives.
     AfterNthAck,
-    /// Everybody has acknowledged, that it is done is not durable.
+    /// After the last ACK arrives, before DONE is logged.
     BeforeDone,
 }
 
 impl CrashPoint {
-    /// Every point: first those that every step passes, in their order, then those of a
-    /// transaction, in theirs.
+    /// All crash points in execution order: the general ones, then the coordinator's.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The word in bodies and scripts: `after_nth_vote`.
+    /// The name in requests and scripts, such as `after_nth_vote`.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 
-    /// Whether it counts: the first vote, or the second.
+    /// Whether the crash point takes an `n`.
     pub const fn is_counted(self) -> bool {
         matches!(self, Self::AfterNthVote | Self::AfterNthAck)
     }
 
-    /// Whether only the coordinator of a transaction passes it.
+    /// Whether only a coordinator has this crash point.
     pub const fn is_of_transaction(self) -> bool {
         !matches!(self, Self::Now | Self::BeforePersist | Self::AfterPersist | Self::AfterSend)
     }
 }
 
-/// How messages between objects leave.
+/// How messages between objects are delivered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(Display)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum DeliveryMode {
-    /// At once.
+    /// Deliver messages immediately.
     #[default]
     Auto,
-    /// When a person delivers them.
+    /// Hold messages for manual delivery.
     Manual,
 }
 

@@ -25,28 +25,28 @@ pub const MAX_SAFE_INTEGER: u64 = (1 << 53) - 1;
 /// Length limit of every name and label, in characters.
 pub const NAME_LENGTH_MAX: usize = 64;
 
-/// The kinds of object that a lab can hold.
+/// The kind of Durable Object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ObjectKind {
-    /// Grants one lease and issues its fencing tokens.
+    /// A lease authority, which grants one lease and issues its fencing tokens.
     Lease,
-    /// Stores values behind a fence.
+    /// A key-value store that checks fencing tokens.
     Resource,
     /// The single writer of one shard.
     Shard,
-    /// Holds money, and reserves it while a transaction is in doubt.
+    /// A participant that holds a balance and reserves funds while in doubt.
     Account,
-    /// Coordinates one transaction.
+    /// The coordinator of one transaction.
     Transaction,
-    /// Gives out a lock by itself, as one of several.
+    /// One of the independent lock servers in a quorum lock.
     Server,
-    /// Keeps the votes of transactions, as one of several.
+    /// A Paxos Commit acceptor, which stores votes.
     Acceptor,
-    /// Keeps the leases of a cluster, from which candidates elect a leader.
+    /// A Kubernetes API server, which stores Leases for leader election.
     Apiserver,
 }
 
@@ -88,7 +88,7 @@ impl ObjectKind {
     }
 }
 
-/// Who an event happened at: `lab`, `client/A`, `lease/orders`, `resource/ledger`.
+/// A node's ID, such as `lab`, `client/A` or `lease/orders`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "String"))]

@@ -132,7 +132,7 @@ macro_rules! objects {
             }
         }
 
-        /// The durable record of an object.
+        /// The persisted state of a Durable Object.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(rename_all = "snake_case")]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -312,8 +312,8 @@ impl Request {
         self.operation().kind()
     }
 
-    /// Why the request makes no sense, if it does not: each member is valid, but not with the
-    /// others. What would be passed over in silence is refused instead.
+    /// Returns an error message if the fields are invalid in combination. A field that would be
+    /// silently ignored is an error.
     pub fn problem(&self) -> Option<String> {
         if let Some(problem) = self.names().into_iter().find_map(Name::problem) {
             return Some(problem);
@@ -325,42 +325,40 @@ impl Request {
                 return [namespace, name].into_iter().find_map(|name| name_problem(name));
             }
             Self::Acquire(Acquire { wait_ms: Some(_), request_id: None, .. }) => {
-                "`wait_ms` needs `request_id`: only with it can you ask what came of the wait"
+                "`wait_ms` needs `request_id`: you poll for the outcome with that ID"
             }
             Self::ForceRelease(ForceRelease { reason, .. }) => {
                 let length = reason.chars().count();
                 return (!(1..=REASON_LENGTH_MAX).contains(&length)).then(|| {
-                    format!(
-                        "`reason` has {length} characters: use 1 to {REASON_LENGTH_MAX}, for the log"
-                    )
+                    format!("`reason` has {length} characters: use 1 to {REASON_LENGTH_MAX}")
                 });
             }
             Self::Claim(claim) | Self::ClaimAccount(claim) if claim.token.get() == 0 => {
                 "`token` is 0, which is never granted: use the token of your grant"
             }
             Self::Apply(Apply { client: None, seq: Some(_), .. }) => {
-                "`seq` needs `client`: each client counts its own operations"
+                "`seq` needs `client`: sequence numbers are per client"
             }
             Self::Apply(Apply { client: Some(_), seq: None, .. }) => {
-                "`client` needs `seq`: without it the shard cannot tell which came first"
+                "`client` needs `seq`: add the operation's sequence number"
             }
             Self::Run(Run { lease: Some(_), token: None, .. }) => {
-                "`lease` needs `token`: without it no account can tell whether you still hold it"
+                "`lease` needs `token`: add the fencing token of your grant"
             }
             Self::Run(Run { token: Some(_), lease: None, .. }) => {
-                "`token` needs `lease`: say which lease it was granted for"
+                "`token` needs `lease`: name the lease that issued the token"
             }
             Self::Run(Run { token: Some(token), .. }) if token.get() == 0 => {
                 "`token` is 0, which is never granted: use the token of your grant"
             }
             Self::Run(Run { three_phase: true, acceptors: Some(_), .. }) => {
-                "`three_phase` and `acceptors` are two ways of one thing: leave one of them out"
+                "`three_phase` and `acceptors` select different protocols: remove one of them"
             }
             Self::Read(Read { token: Some(_), lease: None, .. }) => {
-                "`token` needs `lease`: say which lease it was granted for"
+                "`token` needs `lease`: name the lease that issued the token"
             }
             Self::Read(Read { lease: Some(_), token: None, .. }) => {
-                "`lease` needs `token`: without it nobody can tell whether you still hold it"
+                "`lease` needs `token`: add the fencing token of your grant"
             }
             _ => return None,
         };
@@ -423,7 +421,7 @@ impl Request {
         }
     }
 
-    /// What the arrow on the stage says: `write balance = 95 · token 33`.
+    /// The label in the diagram: `write balance = 95 · token 33`.
     pub fn summary(&self) -> String {
         match self {
             Self::Acquire(acquire) => format!("acquire for {}", acquire.ttl_ms.in_words()),
@@ -443,11 +441,11 @@ impl Request {
             },
             Self::Apply(apply) => apply.op.summary(),
             Self::Work(work) => format!("{} operations of {} ms", work.n, work.each_ms),
-            Self::Seal(seal) => format!("seal for map {}", seal.map_epoch),
-            Self::Open(open) => format!("open for map {}", open.map_epoch),
-            Self::OpenAccount(open) => format!("open with {}", open.balance),
+            Self::Seal(seal) => format!("seal for epoch {}", seal.map_epoch),
+            Self::Open(open) => format!("open for epoch {}", open.map_epoch),
+            Self::OpenAccount(open) => format!("open with ${}", open.balance),
             Self::ResolveHold(resolve) => {
-                format!("{} {} by hand", resolve.decision, resolve.transaction)
+                format!("{} {} manually", resolve.decision, resolve.transaction)
             }
             Self::Run(run) => {
                 let legs = run.legs.as_slice().iter();
@@ -458,7 +456,7 @@ impl Request {
             Self::WriteOff(write_off) => format!("write off {}", write_off.account),
             Self::Recover(_) => "recover".to_owned(),
             Self::ResolveLeg(resolve) => {
-                format!("{} {} by hand", resolve.decision, resolve.account)
+                format!("{} {} manually", resolve.decision, resolve.account)
             }
             Self::Forget(_) => "forget".to_owned(),
             Self::Lock(lock) => format!("lock as {} for {}", lock.value, lock.ttl_ms.in_words()),
@@ -484,7 +482,7 @@ impl Reply {
         with_machine!(kind, M => serde_json::from_str(text).map(M::reply))
     }
 
-    /// What the arrow back says: `granted · token 34`.
+    /// The label in the diagram: `granted · token 34`.
     pub fn summary(&self) -> String {
         match self {
             Self::Lease(LeaseReply::Granted { token, .. }) => format!("granted · token {token}"),
@@ -502,24 +500,24 @@ impl Reply {
             | Self::Account(AccountReply::Claimed { token }) => format!("claimed · token {token}"),
             Self::Resource(FenceReply::Fenced { presented, high_water_mark })
             | Self::Account(AccountReply::Fenced { presented, high_water_mark }) => {
-                format!("fenced · {presented} against {high_water_mark}")
+                format!("fenced · token {presented}, mark {high_water_mark}")
             }
             Self::Resource(FenceReply::Value { value, .. }) => {
                 value.map_or("no value yet".to_owned(), |value| format!("value {value}"))
             }
             Self::Shard(ShardReply::Applied { seq, .. } | ShardReply::Duplicate { seq, .. }) => {
-                format!("{} · number {seq}", self.outcome())
+                format!("{} · seq {seq}", self.outcome())
             }
             Self::Apiserver(
                 ApiserverReply::Found { lease } | ApiserverReply::Stored { lease, .. },
             ) => {
-                let holder = lease.holder().unwrap_or("nobody");
+                let holder = lease.holder().unwrap_or("no leader");
                 format!("{} · {holder}, version {}", self.outcome(), lease.version)
             }
             Self::Apiserver(ApiserverReply::Conflict { current }) => {
                 format!("conflict · version is {current}")
             }
-            Self::Shard(ShardReply::Queued { n_before }) => format!("queued · after {n_before}"),
+            Self::Shard(ShardReply::Queued { n_before }) => format!("queued · {n_before} ahead"),
             Self::Shard(ShardReply::OutOfRange { value, .. }) => {
                 format!("out of range · value stays {value}")
             }
@@ -527,18 +525,22 @@ impl Reply {
                 AccountReply::Opened { balance }
                 | AccountReply::Already { balance }
                 | AccountReply::Resolved { balance },
-            ) => format!("{} · balance {balance}", self.outcome()),
+            ) => {
+                let sign = if *balance < 0 { "-" } else { "" };
+                format!("{} · balance {sign}${}", self.outcome(), balance.unsigned_abs())
+            }
             Self::Transaction(
                 TxnReply::Committed { mixed, .. } | TxnReply::Aborted { mixed, .. },
             ) if !mixed.is_empty() => {
                 let names: Vec<_> = mixed.iter().map(Name::as_str).collect();
-                format!("{} · but not at {}", self.outcome(), names.join(", "))
+                format!("{} · except at {}", self.outcome(), names.join(", "))
             }
             Self::Transaction(TxnReply::Aborted { reason, .. }) => {
                 format!("aborted · {}", reason.replace('_', " "))
             }
             Self::Transaction(TxnReply::Committed { n_pending, .. }) if *n_pending > 0 => {
-                format!("committed · {n_pending} had yet to confirm")
+                let plural = if *n_pending == 1 { "" } else { "s" };
+                format!("committed · {n_pending} ACK{plural} pending")
             }
             _ => self.outcome().replace('_', " "),
         }

@@ -1,14 +1,13 @@
-//! A room: people who take a lesson together. What each of them may say, and what all are told.
+//! A workshop room, in which attendees follow a presenter through a lesson.
 //!
-//! One seat drives, and everybody sees its lesson, its step, and where its picture is heading. What
-//! all are told is the whole of it, numbered, so that whoever comes late or comes back needs
-//! nothing else.
+//! Each update is a complete, numbered snapshot, so joining late or reconnecting needs no history.
+//! The presenter (`driver` on the wire) controls the lesson. An attendee with the room's key is a
+//! host (`leads`), and can manage the room without presenting.
 //!
-//! Invariants: nobody is told how votes are split before they are closed. Each connection of a seat
-//! has a higher number than the one before, and what comes over an older one is not heard: a phone
-//! that slept throws nobody out when its old connection closes at last.
+//! Invariants: poll results stay hidden until the poll closes. Each connection has a fencing token,
+//! so a stale connection cannot affect an attendee who has reconnected.
 //!
-//! It knows no lesson. The driver's page says how many answers a question has.
+//! The room knows nothing about lesson content. The presenter's page describes each question.
 
 mod machine;
 mod message;
@@ -26,8 +25,8 @@ pub use peer_instruction::{Advice, advice};
 pub use refusal::Refusal;
 pub use state::{Apart, OwnPlace, Poll, Question, RoomState, Shown};
 
-/// How many seats a room may have: a lecture hall, and as many as there are names.
+/// The maximum number of attendees, which equals the number of distinct nicknames.
 pub const SEATS_MAX: usize = 1_024;
 
-/// A seat, counted from 1.
+/// An attendee's ID, starting at 1.
 pub type Seat = u32;

@@ -159,7 +159,7 @@ impl World {
         self.add_object(node);
         let now_ms = self.now_ms;
         let Some(object) = self.objects.get_mut(node) else {
-            return Err(ControlRefused(format!("{node} is not an object of the lab")));
+            return Err(ControlRefused(format!("{node} is not an object in this lab")));
         };
         let ticket = Ticket(self.n_tickets + 1);
         let heals = control.heals();

@@ -26,42 +26,41 @@ use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
 pub use records::{RecordChanges, Records, TableChanges, Told};
 
-/// One thing that happened at one node.
+/// An event at one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TraceEvent {
-    /// The position in the lab's log, from 1; 0 until the lab has sequenced it.
+    /// The position in the lab's log, starting at 1; 0 until the lab assigns it.
     #[serde(default, deserialize_with = "number_or_null")]
     #[cfg_attr(feature = "schema", schemars(!default))]
     pub seq: u64,
-    /// When, in ms since 1970, by the real clock of the node's machine. An injected clock
-    /// offset is not in it (see `clock_set`).
+    /// The time by the node's clock, in Unix ms. Excludes any injected offset (see `clock_set`).
     pub at_ms: u64,
-    /// Where.
+    /// The node at which the event happened.
     pub node: NodeId,
-    /// Lamport clock of the node at this event.
+    /// The node's Lamport timestamp.
     pub lamport: u64,
-    /// The node's own count of events, strictly rising, not always by one.
+    /// The node's own sequence number. Strictly increasing, but may have gaps.
     pub local_seq: u64,
-    /// The message that this event belongs to: its sending, handling or answering.
+    /// The ID of the request or message that the event belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<MessageId>,
     /// What happened.
     #[serde(flatten)]
     pub kind: TraceKind,
-    /// The line of source that decided it, for refusals, grants and admissions.
+    /// The rule and source line that caused the event.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decided_by: Option<DecidedBy>,
-    /// The object's durable record after the step, on the last event of the step.
+    /// The object's persisted state. Present on the last event of a step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<ObjectRecord>,
-    /// What is new in the record, in place of all of it. Only for whoever asks for changes.
+    /// The changes to the persisted state. Replaces `record` if you request `changes=1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub changes: Option<RecordChanges>,
 }
 
 impl TraceEvent {
-    /// The same event, which says nothing of its object's record.
+    /// A copy of the event without `record` and `changes`.
     fn without_record(&self) -> Self {
         Self {
             seq: self.seq,
@@ -78,7 +77,7 @@ impl TraceEvent {
     }
 }
 
-/// Whoever reports an event need not number it.
+/// Clients may send `null` for `seq`, because the lab assigns it.
 fn number_or_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
     Option::deserialize(deserializer).map(Option::unwrap_or_default)
 }

@@ -41,7 +41,7 @@ pub struct ControlCall {
     pub body: String,
 }
 
-/// A body without members.
+/// An empty object.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

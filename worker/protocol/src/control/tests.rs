@@ -28,7 +28,7 @@ fn faults_say_what_they_do_and_whether_they_can() {
         (
             r#"{"message":"*","action":"unreachable","delay_ms":1}"#,
             "unreachable: *",
-            Some("`delay_ms` belongs to `slow_store` and `delay` only"),
+            Some("`delay_ms` applies only to `slow_store` and `delay`"),
         ),
         (
             r#"{"message":"prepare","to":"b","action":"drop","times":1}"#,
@@ -48,12 +48,12 @@ fn faults_say_what_they_do_and_whether_they_can() {
         (
             r#"{"message":"prepare","from":"t","action":"hold"}"#,
             "hold: prepare from t",
-            Some("`from` belongs to `unreachable` and `slow_store`: say `to`"),
+            Some("`from` does not apply to outgoing messages: use `to`"),
         ),
         (
             r#"{"message":"*","reply":true,"action":"unreachable"}"#,
             "unreachable: reply to *",
-            Some("`to` and `reply` belong to `hold`, `drop`, `delay` and `duplicate`"),
+            Some("`to` and `reply` apply only to `hold`, `drop`, `delay` and `duplicate`"),
         ),
         (
             r#"{"message":"*","action":"unreachable","times":0}"#,
@@ -102,8 +102,8 @@ fn a_fault_that_could_never_fire_is_refused() {
             r#""inquire","reply":true"#,
             "which a transaction answers: use `prepare`",
         ),
-        (ObjectKind::Lease, r#""acquire""#, "a lease sends nothing to other objects"),
-        (ObjectKind::Shard, r#""*""#, "a shard sends nothing to other objects"),
+        (ObjectKind::Lease, r#""acquire""#, "this lease sends no messages to hold"),
+        (ObjectKind::Shard, r#""*""#, "this shard sends no messages to hold"),
     ];
     for (kind, message, problem) in cases {
         let fault = fault(&format!(r#"{{"message":{message},"action":"hold"}}"#));

@@ -1,4 +1,4 @@
-//! What a request is about, as data. Its one line says the same to people.
+//! The parameters of a logged request, as structured data.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,20 +6,20 @@ use crate::ids::{FencingToken, Label};
 use crate::shard::Op;
 use crate::transaction::Legs;
 
-/// The particulars of a request that pictures and explanations go by.
+/// The request parameters that diagrams and explanations use.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Asked {
-    /// The token that it shows.
+    /// The fencing token.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<FencingToken>,
-    /// The key that it writes or reads.
+    /// The key to read or write.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Label>,
-    /// What a shard is to do.
+    /// The shard operation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub op: Option<Op>,
-    /// What a transaction is to move.
+    /// The transaction's legs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub legs: Option<Legs>,
 }

@@ -1,7 +1,7 @@
-//! Everything that can happen, by who tells it.
+//! The event types, grouped by the node that emits them.
 //!
-//! Invariant: no field of a kind is named like one of [`crate::trace::TraceEvent`], since both are
-//! written into one JSON object. Where and when it happened is said there.
+//! Invariant: no field shares its name with a field of [`crate::trace::TraceEvent`], because both
+//! are flattened into one JSON object.
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -14,7 +14,7 @@ use crate::rules::RuleValue;
 use crate::transaction::message::{Answer, Vote, Votes};
 use crate::transaction::{Decision, Grant, Leg};
 
-/// What happened: a closed list, in the past tense.
+/// An event's type and its type-specific fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
@@ -23,77 +23,78 @@ use crate::transaction::{Decision, Grant, Leg};
 #[allow(missing_docs, reason = "fields are named after the terms of `ids` and of the records")]
 pub enum TraceKind {
     // ---- clients -------------------------------------------------------------------
-    /// A client sent a request. `summary` is one line: `acquire orders ttl_ms=2000`.
+    /// A client sent a request. `summary` is a one-line description for display.
     RequestSent {
         to: NodeId,
         operation: String,
         summary: String,
-        /// The same as data. Read it by [`TraceKind::asked`].
+        /// The request's main parameters. Absent in logs from earlier releases.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         asked: Option<Asked>,
     },
-    /// The request was thrown away on its way: it never arrives.
+    /// The network dropped the request.
     RequestDropped {
         to: NodeId,
     },
-    /// The request waits on its way for this long.
+    /// The network delayed the request.
     RequestDelayed {
         to: NodeId,
         delay_ms: u64,
     },
-    /// The same request is sent once more by the network.
+    /// The network duplicated the request.
     RequestDuplicated {
         to: NodeId,
     },
-    /// The reply reached the client. `outcome` is the tag of the reply.
+    /// The client received the response.
     ReplyReceived {
         from: NodeId,
         outcome: String,
         summary: String,
     },
-    /// The reply arrived and was thrown away: the client never saw it.
+    /// The network dropped the response.
     ReplyDropped {
         from: NodeId,
     },
-    /// No reply will come: the object crashed, is down or cannot be reached.
+    /// The request failed because the object crashed, is down or is unreachable.
     ReplyFailed {
         from: NodeId,
         reason: String,
     },
-    /// The client stopped: a long garbage collection, a suspended laptop.
+    /// The client paused, as in a long garbage collection.
     ClientPaused,
-    /// The client goes on as if no time had passed.
+    /// The client resumed, unaware that time had passed.
     ClientResumed {
         paused_ms: u64,
     },
-    /// The client now believes that it holds a lease until its own deadline.
+    /// The client believes that it holds the lease until `until_ms`, by its own clock.
     BeliefGained {
         lease: NodeId,
         token: FencingToken,
         until_ms: u64,
     },
-    /// The client gave up its belief. `reason`: `released`, `lost`, `deadline`.
+    /// The client no longer believes that it holds the lease. `reason` is `released`, `lost` or
+    /// `deadline`.
     BeliefLost {
         lease: NodeId,
         token: FencingToken,
         reason: String,
     },
-    /// Most of the lock servers gave the client their lock: it now believes that it holds all.
+    /// The client locked a majority of the lock servers and believes that it holds the lock.
     MajorityGained {
-        /// What it made up for these locks.
+        /// The unique value that the client chose for this attempt.
         value: Label,
         n_locked: u64,
         n_servers: u64,
-        /// Until its own deadline.
+        /// The deadline by the client's clock.
         until_ms: u64,
     },
-    /// Too few lock servers gave the client their lock, and it gives back what it got.
+    /// The client did not reach a majority and releases the locks that it acquired.
     MajorityMissed {
         value: Label,
         n_locked: u64,
         n_servers: u64,
     },
-    /// The client refused to act, by its own deadline (case FC-03).
+    /// The client skipped a request because its lease had expired by its own clock.
     ClientRefrained {
         summary: String,
     },
@@ -105,9 +106,9 @@ pub enum TraceKind {
         nonce: Option<Label>,
         token: FencingToken,
         ttl_ms: u64,
-        /// By the authority's own clock.
+        /// The expiry time by the authority's clock.
         expires_at_ms: u64,
-        /// The authority's own clock at the grant.
+        /// The time of the grant by the authority's clock.
         clock_ms: u64,
         by: GrantedBy,
     },
@@ -121,7 +122,7 @@ pub enum TraceKind {
         candidate: Label,
         holder: Label,
         remaining_ms: u64,
-        /// That holder's grant has lapsed, and its lock delay keeps others out.
+        /// Whether the lease has expired and its lock delay is in progress.
         #[serde(default, skip_serializing_if = "core::ops::Not::not")]
         has_lapsed: bool,
     },
@@ -133,7 +134,7 @@ pub enum TraceKind {
     LeaseReleased {
         holder: Label,
         token: FencingToken,
-        /// The reason given, when somebody else forced it.
+        /// The operator's reason, if the release was forced.
         #[serde(skip_serializing_if = "Option::is_none")]
         forced: Option<String>,
     },
@@ -141,14 +142,14 @@ pub enum TraceKind {
         presented: FencingToken,
         current: FencingToken,
     },
-    /// A release came again: the first one had worked.
+    /// The authority received a duplicate of a successful release.
     ReleaseRepeated {
         token: FencingToken,
     },
-    /// A grant has lapsed whose holder asked for a pause: nobody is granted before then.
+    /// A lease with a lock delay expired. New grants are blocked until `until_ms`.
     LockDelayBegun {
         holder: Label,
-        /// By the authority's own clock.
+        /// The end of the delay by the authority's clock.
         until_ms: u64,
     },
     RenewalRefused {
@@ -163,35 +164,35 @@ pub enum TraceKind {
     WaiterTimedOut {
         holder: Label,
     },
-    /// Somebody has given up waiting, or does not want what it asked for.
+    /// A client canceled its request for the lease.
     WaiterLeft {
         holder: Label,
     },
-    /// A request id came again and got its first reply.
+    /// A duplicate request received the original response.
     RequestRepeated {
         request_id: Label,
     },
-    /// A request arrived after its own `not_after_ms`.
+    /// A request arrived after its `not_after_ms` deadline.
     RequestExpired {
         holder: Label,
-        /// How long the lease was to last.
+        /// The requested TTL.
         ttl_ms: u64,
         not_after_ms: u64,
         clock_ms: u64,
     },
-    /// A request id came again with other contents.
+    /// A `request_id` was reused for a different request.
     RequestConflicted {
         request_id: Label,
     },
-    /// No further token can be issued (case B9).
+    /// The range of fencing tokens is exhausted.
     TokensExhausted,
 
     // ---- fenced resource -----------------------------------------------------------
     Claimed {
         lease: Label,
         token: FencingToken,
-        /// No lease of this lab has granted such a token. A fence asks no authority, so it counts
-        /// all the same.
+        /// True if no lease in this lab has a record of the token. The claim still succeeds,
+        /// because the fencing check does not consult the lease authority.
         #[serde(default, skip_serializing_if = "core::ops::Not::not")]
         is_unknown: bool,
     },
@@ -200,7 +201,7 @@ pub enum TraceKind {
         presented: FencingToken,
         high_water_mark: FencingToken,
     },
-    /// The guard let the write in, the payload is not stored yet (`atomic_write` off).
+    /// The write passed the fencing check, but its value is not stored yet (`atomic_write` off).
     WriteAdmitted {
         lease: Label,
         token: FencingToken,
@@ -212,17 +213,17 @@ pub enum TraceKind {
         token: FencingToken,
         key: Label,
         value: i64,
-        /// How often this key has been written.
+        /// The key's new version.
         version: u64,
         #[serde(skip_serializing_if = "Option::is_none")]
         write_id: Option<Label>,
     },
-    /// The write id came again: the first result was given once more.
+    /// A duplicate write received the original result.
     WriteRepeated {
         write_id: Label,
         key: Label,
     },
-    /// The write id came again with another payload.
+    /// A `write_id` was reused for a different write.
     WriteConflicted {
         write_id: Label,
         key: Label,
@@ -235,7 +236,7 @@ pub enum TraceKind {
         high_water_mark: FencingToken,
         /// `fenced`, `not_claimed`, `gap` or `changed`.
         outcome: String,
-        /// What the key keeps, since the write was refused.
+        /// The key's unchanged value.
         #[serde(skip_serializing_if = "Option::is_none")]
         kept: Option<i64>,
     },
@@ -256,20 +257,20 @@ pub enum TraceKind {
         high_water_mark: FencingToken,
     },
 
-    /// A store that is not the object's own could not be asked.
+    /// A request to an external store failed.
     StoreFailed {
         reason: String,
     },
 
     // ---- shard coordinator ---------------------------------------------------------
-    /// A sequence number was given out, its effect is not stored yet (`atomic_apply` off).
+    /// The operation has a sequence number but is not applied yet (`atomic_apply` off).
     OperationNumbered {
         number: u64,
         summary: String,
     },
     OperationApplied {
         number: u64,
-        /// The key that it changed.
+        /// The key that changed.
         key: Label,
         summary: String,
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -282,21 +283,21 @@ pub enum TraceKind {
     OperationConflicted {
         op_id: Label,
     },
-    /// One client's operations came in another order than it sent them, or one came twice.
+    /// A client's operation arrived out of order or twice.
     OperationMisplaced {
         client: Label,
         summary: String,
-        /// What it was given, and what would have been next.
+        /// The operation's `seq`.
         position: u64,
         expected: u64,
     },
-    /// `wrong_epoch` or `sealed`.
+    /// The shard rejected an operation with `wrong_epoch` or `sealed`.
     OperationRefused {
         outcome: String,
         presented_epoch: u64,
         current_epoch: u64,
     },
-    /// Work that keeps the shard busy: so many operations of so many ms.
+    /// The shard started a job of `n` operations that take `each_ms` each.
     WorkBegun {
         key: Label,
         n: i64,
@@ -319,32 +320,32 @@ pub enum TraceKind {
     AccountOpened {
         balance: i64,
     },
-    /// The account voted Yes and holds its leg until it is told what was decided.
+    /// The participant voted yes and is in doubt until it learns the decision.
     Prepared {
         transaction: Name,
         leg: u64,
         delta: i64,
-        /// What can still be promised.
+        /// The balance that is not reserved.
         available: i64,
-        /// The lease under which the money is moved.
+        /// The grant under which the transfer runs.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         under: Option<Grant>,
     },
-    /// The account voted No.
+    /// The participant voted no.
     PrepareRefused {
         transaction: Name,
         leg: u64,
         delta: i64,
         reason: String,
         available: i64,
-        /// The lease under which the money was to be moved.
+        /// The grant under which the transfer runs.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         under: Option<Grant>,
     },
     HoldCommitted {
         transaction: Name,
         delta: i64,
-        /// What is in the account now.
+        /// The resulting balance.
         balance: i64,
     },
     HoldAborted {
@@ -352,59 +353,59 @@ pub enum TraceKind {
         delta: i64,
         available: i64,
     },
-    /// An abort of something unknown was remembered (N7).
+    /// The participant stored a tombstone for an ABORT of an unknown transaction.
     TombstoneLeft {
         transaction: Name,
     },
-    /// A decision was not carried out: the hold is unknown, over, or of a later round.
+    /// The participant rejected a decision: the hold is unknown, finished or from a later epoch.
     DecisionRefused {
         transaction: Name,
         decision: Decision,
         answer: Answer,
     },
-    /// An account in doubt asked its coordinator.
+    /// An in-doubt participant asked the coordinator for the decision.
     DecisionInquired {
         transaction: Name,
         in_doubt_ms: u64,
     },
-    /// Three-phase commit: the account has been told that everybody has said yes.
+    /// Three-phase commit: the participant received PRECOMMIT.
     Precommitted {
         transaction: Name,
     },
-    /// Three-phase commit: the coordinator was silent, and the account has ended it by itself.
+    /// Three-phase commit: the participant timed out and decided without the coordinator.
     DecidedAlone {
         transaction: Name,
         decision: Decision,
-        /// It knew that everybody had said yes, or another account did.
+        /// Whether this or another participant had received PRECOMMIT.
         was_precommitted: bool,
     },
-    /// Paxos Commit: an account, or a coordinator after a crash, asks the acceptors.
+    /// Paxos Commit: a participant or a recovering coordinator started a ballot.
     BallotBegun {
-        /// At an account: which one.
+        /// The transaction. Present only at a participant.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transaction: Option<Name>,
         ballot: u64,
     },
-    /// A majority of the acceptors has the votes of this ballot.
+    /// A majority of the acceptors accepted this ballot's votes.
     OutcomeLearned {
-        /// At an account: of which one.
+        /// The transaction. Present only at a participant.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transaction: Option<Name>,
         ballot: u64,
         decision: Decision,
     },
-    /// A person ended a hold.
+    /// An operator made a heuristic decision.
     HoldResolved {
         transaction: Name,
         decision: Decision,
         reason: String,
     },
-    /// What a person decided for a leg and what the coordinator decided are not the same.
+    /// A heuristic decision (`by_hand`) contradicts the coordinator's decision.
     MixedFound {
-        /// At the account: which transaction.
+        /// The transaction. Present only at a participant.
         #[serde(skip_serializing_if = "Option::is_none")]
         transaction: Option<Name>,
-        /// At the coordinator: which account.
+        /// The participant. Present only at the coordinator.
         #[serde(skip_serializing_if = "Option::is_none")]
         account: Option<Name>,
         decision: Decision,
@@ -415,7 +416,7 @@ pub enum TraceKind {
     PreparingRecorded {
         legs: Vec<Leg>,
         fence: u64,
-        /// When the votes must be in; absent when no alarm is set.
+        /// The vote deadline. Absent if no alarm is set.
         #[serde(skip_serializing_if = "Option::is_none")]
         alarm_at_ms: Option<u64>,
     },
@@ -425,23 +426,23 @@ pub enum TraceKind {
         n_votes: u64,
         n_legs: u64,
     },
-    /// Three-phase commit: everybody has said yes, and is told so next.
+    /// Three-phase commit: all participants voted yes, and the coordinator logged PRECOMMIT.
     PrecommitRecorded {
         fence: u64,
     },
-    /// A vote that nobody waits for.
+    /// The coordinator ignored a vote that it was not waiting for.
     VoteIgnored {
         account: Name,
         vote: Vote,
     },
-    /// From here on it can be told.
+    /// The coordinator logged its decision. This is the commit point.
     DecisionRecorded {
         decision: Decision,
         #[serde(skip_serializing_if = "Option::is_none")]
         reason: Option<String>,
         fence: u64,
     },
-    /// A caller was told `committed` or `aborted`.
+    /// The coordinator responded to a client with `committed` or `aborted`.
     OutcomeTold {
         outcome: String,
     },
@@ -452,23 +453,23 @@ pub enum TraceKind {
         n_acked: u64,
         n_legs: u64,
     },
-    /// Everybody has acknowledged.
+    /// All participants have acknowledged the decision.
     TransactionDone {
         decision: Decision,
     },
-    /// The alarm, a person or another caller went on from what is recorded.
+    /// An alarm, an operator or a retry started recovery from the log.
     RecoveryStarted {
         phase: String,
         attempt: u64,
         fence: u64,
     },
-    /// A participant asked; `decision` is absent when nothing is decided.
+    /// The coordinator answered an inquiry. `decision` is absent if there is none.
     InquiryAnswered {
         account: Name,
         #[serde(skip_serializing_if = "Option::is_none")]
         decision: Option<Decision>,
     },
-    /// `conflict` or `refused`.
+    /// The coordinator rejected `run` with `conflict` or `refused`.
     RunRefused {
         outcome: String,
         reason: String,
@@ -478,7 +479,7 @@ pub enum TraceKind {
         decision: Decision,
         reason: String,
     },
-    /// A person has ended the wait for a participant that is gone for good.
+    /// An operator wrote off a permanently failed participant.
     WrittenOff {
         account: Name,
         decision: Decision,
@@ -490,18 +491,18 @@ pub enum TraceKind {
     TransactionForgotten,
 
     // ---- acceptor ------------------------------------------------------------------
-    /// It accepts nothing of a lower ballot from now on.
+    /// The acceptor promised to reject lower ballots.
     BallotPromised {
         transaction: Name,
         ballot: u64,
     },
-    /// A ballot came after a higher one was promised.
+    /// The acceptor rejected a ballot because it had promised a higher one.
     BallotRefused {
         transaction: Name,
         ballot: u64,
         promised: u64,
     },
-    /// It keeps these votes.
+    /// The acceptor persisted these votes.
     VotesAccepted {
         transaction: Name,
         ballot: u64,
@@ -512,7 +513,7 @@ pub enum TraceKind {
     Locked {
         value: Label,
         ttl_ms: u64,
-        /// By the server's own clock.
+        /// The expiry time by the server's clock.
         expires_at_ms: u64,
     },
     LockRefused {
@@ -520,9 +521,9 @@ pub enum TraceKind {
         remaining_ms: u64,
     },
     Unlocked {
-        /// Of the lock that has ended.
+        /// The value of the released lock.
         value: Label,
-        /// What the caller had.
+        /// The value in the request.
         presented: Label,
     },
     UnlockRefused {
@@ -530,22 +531,22 @@ pub enum TraceKind {
     },
 
     // ---- API server ----------------------------------------------------------------
-    /// A candidate's word was stored: it leads, or goes on, or has given it back.
+    /// A candidate acquired, renewed or released a Kubernetes Lease.
     ElectionStored {
-        /// By its whole name: `jobs`, `kube-system/jobs`.
+        /// The Lease's qualified name, such as `jobs` or `kube-system/jobs`.
         lease: String,
-        /// The identity of whoever leads, however long it is.
+        /// The leader's full identity.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         holder: Option<String>,
         version: u64,
-        /// The version with which it began to lead.
+        /// The resource version at which this leader's term began.
         since: u64,
-        /// For how long it may lead from now on, by its own clock.
+        /// The lease duration, which the leader measures on its own clock.
         lasts_ms: u64,
-        /// As the candidates count it.
+        /// The number of leader changes, as reported by the candidates.
         transitions: u64,
     },
-    /// An update was not made from what is stored.
+    /// An update was rejected because it was not based on the stored version.
     ElectionRefused {
         lease: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -562,46 +563,46 @@ pub enum TraceKind {
     },
 
     // ---- messages between objects --------------------------------------------------
-    /// The message is in the sender's outbox, durable with the step that sent it.
+    /// The sender added a message to its outbox, atomically with its state change.
     MessageSent {
         to: NodeId,
         operation: String,
         summary: String,
-        /// The message that it answers.
+        /// The message that this one responds to.
         #[serde(skip_serializing_if = "Option::is_none")]
         reply_to: Option<MessageId>,
     },
-    /// It waits to be delivered by hand, under this number in the sender's outbox.
+    /// The message is held for manual delivery. `number` is its ID in the sender's outbox.
     MessageHeld {
         to: NodeId,
         number: u64,
     },
-    /// It waits this long.
+    /// The network delayed the message.
     MessageDelayed {
         to: NodeId,
         delay_ms: u64,
     },
-    /// It was thrown away.
+    /// The network dropped the message.
     MessageDropped {
         to: NodeId,
         number: u64,
     },
-    /// It is sent once more. `number` is that of the second one.
+    /// The network duplicated the message. `number` is the duplicate's ID.
     MessageDuplicated {
         to: NodeId,
         number: u64,
     },
-    /// A person let a held message go.
+    /// An operator released a held message.
     MessageReleased {
         to: NodeId,
         number: u64,
     },
-    /// It could not be delivered, and the sender knows: `down`, `unreachable`, `crashed`.
+    /// Delivery failed and the sender was notified: `down`, `unreachable` or `crashed`.
     MessageFailed {
         to: NodeId,
         reason: String,
     },
-    /// It arrived, at this node.
+    /// The message arrived at this node.
     MessageDelivered {
         from: NodeId,
         operation: String,
@@ -610,7 +611,7 @@ pub enum TraceKind {
         mode: DeliveryMode,
     },
 
-    /// Something happened to a program's call on its way to this object, or to the answer.
+    /// An injected fault affected a client's request to this object, or its response.
     CallDisturbed {
         operation: String,
         is_reply: bool,
@@ -619,16 +620,16 @@ pub enum TraceKind {
     },
 
     // ---- any object ----------------------------------------------------------------
-    /// It has lost what it had stored, and cannot judge this any more.
+    /// The object cannot handle the request safely because it lost its storage.
     LossNoticed {
         n_losses: u64,
-        /// What it was asked: `claim`, `apply`.
+        /// The requested operation, such as `claim` or `apply`.
         operation: String,
-        /// Under which lease.
+        /// The lease named in the request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         lease: Option<Label>,
     },
-    /// It will crash when it gets to this point; not before.
+    /// The object will crash when it reaches this crash point.
     CrashArmed {
         at: CrashPoint,
         stays_down: bool,
@@ -637,7 +638,7 @@ pub enum TraceKind {
         at: CrashPoint,
         stays_down: bool,
         incarnation: u64,
-        /// What became of what it had stored, if anything.
+        /// Present if the crash also erased the object's storage.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         storage: Option<Storage>,
     },
@@ -645,9 +646,9 @@ pub enum TraceKind {
         incarnation: u64,
     },
     RulesChanged {
-        /// All of them, as they are from now on.
+        /// All rules, with their new values.
         rules: Vec<(String, RuleValue)>,
-        /// Those that are not as they were before.
+        /// The names of the rules that changed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         changed: Option<Vec<String>>,
     },
@@ -656,13 +657,13 @@ pub enum TraceKind {
     },
     FaultsSet {
         faults: Vec<String>,
-        /// The same as data. Read it by [`TraceKind::faults_in_force`].
+        /// The active faults as structured data. Absent in logs from earlier releases.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         in_force: Option<Vec<Fault>>,
     },
     AlarmSuppressed,
     AlarmResumed,
-    /// The alarm rang. `forced` when a person fired it.
+    /// The alarm fired. `forced` is true if it was fired manually.
     AlarmFired {
         forced: bool,
     },
@@ -673,26 +674,26 @@ pub enum TraceKind {
         object_kind: ObjectKind,
         name: String,
     },
-    /// A person's remark or a lesson's step, kept so that a recording explains itself.
+    /// An annotation, such as a comment or the start of a lesson step.
     Noted {
         text: String,
-        /// The step of a script that begins here. Read it by [`TraceKind::remark`], as `variant`.
+        /// The ID of the script step that starts here.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         step: Option<String>,
-        /// The variant in which a script is played.
+        /// The ID of the script variant being run.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         variant: Option<String>,
-        /// What a client has found out by itself. Read it by [`TraceKind::conclusion`].
+        /// The result of a client's local check, such as `valid` or `no_route`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         outcome: Option<String>,
-        /// How it goes with a program on trial, at its own node.
+        /// The start or exit of a program under test.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         program: Option<Told>,
     },
 }
 
 impl TraceKind {
-    /// Its word in the log: `lease_granted`.
+    /// The value of `kind` in the log, such as `lease_granted`.
     pub fn tag(&self) -> &'static str {
         self.into()
     }

@@ -3,38 +3,38 @@
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
-/// The task that a client under test performs.
+/// The task that a program under test performs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Task {
-    /// Each round adds one to a counter, under a lease.
+    /// Increment a counter once per round, under a lease.
     Count,
-    /// Each order is paid once.
+    /// Pay each order exactly once.
     Pay,
-    /// Nothing is written after the lease expires.
+    /// Stop writing when the lease expires.
     Lead,
 }
 
-/// A lifecycle event of a client under test.
+/// A lifecycle event of a program under test.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Told {
-    /// The client is starting.
+    /// The program started.
     Begun {
-        /// The task to perform.
+        /// The program's task.
         task: Task,
         /// The number of rounds or orders.
         n_times: u64,
     },
-    /// The client has exited.
+    /// The program exited.
     Ended {
-        /// The exit code, or null if the trial killed the client at a time or request limit.
+        /// The exit code; `null` if the program was killed.
         code: Option<i64>,
-        /// Whether the case's fault was injected.
+        /// Whether the test case's fault was triggered.
         has_met: bool,
     },
 }

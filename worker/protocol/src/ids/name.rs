@@ -77,15 +77,17 @@ macro_rules! checked_name {
 }
 
 checked_name!(
-    /// The name of an object in a lab. One spelling only, since uniqueness is a
-    /// property of the exact string. `.` and `..` are none: in a URL they are directions.
+    /// The name of a Durable Object in a lab.
+    ///
+    /// Names are lowercase, so that each object has one spelling. `.` and `..` are reserved in
+    /// URLs.
     Name,
     "a-z 0-9 - _ . (not . or .. alone)",
     |byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_.".contains(&byte),
     &[".", ".."]
 );
 checked_name!(
-    /// A caller's own word: a holder, a nonce, a key, a request, write or operation id.
+    /// An identifier that the client chooses: a holder, nonce, key or idempotency key.
     Label,
     "A-Z a-z 0-9 - _ . :",
     |byte| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte),
@@ -93,15 +95,14 @@ checked_name!(
 );
 
 impl Name {
-    /// What stands in a path or a body whose program had nothing to put there.
+    /// The strings that an unset variable typically turns into.
     const OF_NOTHING: [&str; 2] = ["null", "undefined"];
 
-    /// Why no new object gets this name, if it does not. One that is stored under it stays.
+    /// Returns an error message if the name is reserved. Existing objects keep such names.
     pub fn problem(&self) -> Option<String> {
         Self::OF_NOTHING.contains(&self.as_str()).then(|| {
             format!(
-                "`{self}` is what becomes of an empty variable: look where the name comes from, \
-                 or choose another one"
+                "`{self}` is a reserved name: check for an empty variable, or choose another name"
             )
         })
     }

@@ -101,24 +101,24 @@ macro_rules! bounded_integer {
 }
 
 bounded_integer!(
-    /// The number that grows with each grant of one lease. 0 is never granted; a
-    /// resource that has admitted nothing has the high-water mark 0.
+    /// A fencing token, which increases with each grant of a lease. Token 0 is never granted: it is
+    /// the initial high-water mark.
     FencingToken, u64, "u64", 0, MAX_SAFE_INTEGER
 );
 bounded_integer!(
-    /// How long a lease is to last, in milliseconds: 100 ms to 1 h.
+    /// A lease's time to live, in milliseconds: 100 ms to 1 h.
     TtlMs, u64, "u64", 100, 3_600_000
 );
 bounded_integer!(
-    /// How long a candidate is ready to wait in the queue, in milliseconds: 0 to 10 min.
+    /// A waiting time, in milliseconds: 0 to 10 min.
     WaitMs, u64, "u64", 0, 600_000
 );
 bounded_integer!(
-    /// A point in time, in milliseconds since 1970, by the clock of whoever reads it.
+    /// A Unix timestamp in milliseconds, compared with the receiver's clock.
     TimestampMs, u64, "u64", 0, MAX_SAFE_INTEGER
 );
 bounded_integer!(
-    /// A count or position that starts at 0: a sequence number, a map epoch.
+    /// A nonnegative integer, such as a sequence number or an epoch.
     Count, u64, "u64", 0, MAX_SAFE_INTEGER
 );
 bounded_integer!(
@@ -126,12 +126,12 @@ bounded_integer!(
     Value, i64, "i64", -(MAX_SAFE_INTEGER as i64), MAX_SAFE_INTEGER as i64
 );
 bounded_integer!(
-    /// How far an object's clock is moved, in milliseconds: one year either way.
+    /// A clock offset, in milliseconds: up to one year in either direction.
     OffsetMs, i64, "i64", -31_536_000_000, 31_536_000_000
 );
 
 bounded_integer!(
-    /// How many operations a shard is to do one after the other: 1 to 20.
+    /// The number of operations in a job: 1 to 20.
     OperationCount, i64, "i64", 1, 20
 );
 bounded_integer!(

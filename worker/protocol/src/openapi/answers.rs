@@ -1,4 +1,4 @@
-//! Bodies that the Worker writes by hand, for the description of the API only.
+//! Schemas for the bodies that the Worker builds without a shared wire type.
 
 #![expect(dead_code, reason = "the fields are read by the derived schemas alone")]
 
@@ -13,221 +13,237 @@ use crate::ids::{Name, NodeId, ObjectKind};
 use crate::rules::{Preset, RuleValue};
 use crate::trace::{DeliveryMode, ObjectRecord, TraceEvent};
 
-/// How a new lab is to be. Every member may be left out.
+/// Options for a new lab. All fields are optional.
 #[derive(JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub(super) struct CreateLab {
-    /// Whether events are recorded; true without it.
+    /// Whether to record events. Defaults to true.
     tracing: Option<bool>,
-    /// The rules with which new objects start; `repaired` without it.
+    /// The initial rules of new objects. Defaults to `repaired`.
     preset: Option<Preset>,
 }
 
 /// A new lab.
 #[derive(JsonSchema)]
 pub(super) struct Created {
-    /// Its name; keep it, there is no list of labs.
+    /// The lab's secret ID. Save it, because labs cannot be listed.
     lab: String,
-    /// When it is deleted if nobody uses it, in ms since 1970.
+    /// When the lab will be deleted if it stays idle, in Unix ms.
     expires_at_ms: u64,
-    /// The server's time.
+    /// The server's time, in Unix ms.
     now_ms: u64,
 }
 
-/// A new room.
+/// A new workshop room.
 #[derive(JsonSchema)]
 pub(super) struct Opened {
-    /// Whoever knows it comes in: `/room/{code}`.
+    /// The join code. Attendees open `/room/{code}`.
     code: String,
-    /// Whoever knows it leads: `/room/{code}#{key}`.
+    /// The presenter's secret. The presenter opens `/room/{code}#{key}`.
     key: String,
 }
 
 /// A lab.
 #[derive(JsonSchema)]
 pub(super) struct About {
+    /// The lab ID.
     lab: String,
-    /// Its other name, for those who may look on and not act: it stands in the place of the first in
-    /// the addresses of the page, the log, the socket and this answer.
+    /// The lab's read-only ID. It works for the lab's page, log, WebSocket and this call.
     view: String,
+    /// The server's time, in Unix ms.
     now_ms: u64,
+    /// When the lab was created, in Unix ms.
     created_at_ms: u64,
-    /// When it is deleted if nobody uses it from now on.
+    /// When the lab will be deleted if it stays idle, in Unix ms.
     expires_at_ms: u64,
+    /// Whether events are recorded.
     tracing: bool,
+    /// The initial rules of new objects.
     preset: Preset,
-    /// How messages between objects leave.
+    /// How messages between objects are delivered.
     delivery: DeliveryMode,
+    /// The lab's Durable Objects.
     objects: Vec<ObjectName>,
     usage: Usage,
-    /// The last number in the log.
+    /// The sequence number of the latest event.
     last_seq: u64,
 }
 
-/// An object of a lab.
+/// A Durable Object in a lab.
 #[derive(JsonSchema)]
 pub(super) struct ObjectName {
     kind: ObjectKind,
     name: Name,
 }
 
-/// What a lab has used so far.
+/// A lab's resource usage.
 #[derive(JsonSchema)]
 pub(super) struct Usage {
-    /// Of at most 20,000.
+    /// The number of events, out of a limit of 20,000.
     events: u64,
-    /// Requests to objects, calls between them included.
+    /// The number of requests to Durable Objects, including those between objects.
     requests: u64,
-    /// Rows that objects have written.
+    /// The number of rows written.
     rows_written: u64,
-    /// How long objects were awake, together.
+    /// The total active time of the Durable Objects, in ms.
     awake_ms: u64,
-    /// The largest of the three, as a share of what a free account may do in a day.
+    /// The largest fraction of a free plan daily quota used: requests, rows or active time.
     share_of_free_day: f64,
 }
 
-/// The lab is gone.
+/// The lab was deleted.
 #[derive(JsonSchema)]
 pub(super) struct Forgotten {
-    /// `forgotten`
+    /// Always `forgotten`.
     outcome: String,
 }
 
-/// A page of the log.
+/// A page of the event log.
 #[derive(JsonSchema)]
 pub(super) struct EventsPage {
+    /// The events, in log order.
     events: Vec<TraceEvent>,
-    /// Ask for the next page after this number.
+    /// The value of `after` for the next page.
     next_after: u64,
-    /// Whether there is one.
+    /// Whether there is another page.
     more: bool,
-    /// Only if `after` is a number that the log has not reached: what that may mean.
+    /// An explanation, present only if `after` is past the end of the log.
     detail: Option<String>,
 }
 
-/// A client's own events, in the order in which they happened.
+/// A client's events, in the order in which they happened.
 #[derive(JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub(super) struct Report {
-    /// At nodes `client/…`, or `noted` at node `lab`. `local_seq` rises with each event of a
-    /// node; start it at the client's own start time in ms, times 1000.
+    /// Events at `client/…` nodes, or `noted` events at node `lab`. `local_seq` must increase for
+    /// each node: start it at the client's start time in ms, multiplied by 1000.
     events: Vec<TraceEvent>,
 }
 
-/// The events are in the log.
+/// The result of reporting events.
 #[derive(JsonSchema)]
 pub(super) struct Recorded {
     /// `recorded`, or `not_recorded` in a lab without tracing.
     outcome: String,
-    /// How many of them are new. The others were there, or come too late: their `local_seq` is
-    /// not above the last one of their node.
+    /// The number of events appended. An event is skipped unless its `local_seq` is higher than its
+    /// node's latest.
     n_new: u64,
-    /// The last number in the log.
+    /// The sequence number of the latest event.
     last_seq: u64,
 }
 
-/// An object.
+/// The state of a Durable Object.
 #[derive(JsonSchema)]
 pub(super) struct Inspected {
     kind: ObjectKind,
     name: Name,
     record: ObjectRecord,
+    /// The current rules, by name.
     rules: BTreeMap<String, RuleValue>,
-    /// How often it has started after an injected crash, from 1.
+    /// Starts at 1 and increases with each restart after an injected crash.
     incarnation: u64,
-    /// Stays down until it is restarted.
+    /// Whether the object is down until it is restarted.
     down: bool,
+    /// The injected clock offset, in ms.
     clock_offset_ms: i64,
+    /// The active faults.
     faults: Vec<Fault>,
+    /// Whether the alarm is suspended.
     alarm_suppressed: bool,
-    /// When the alarm rings, by the real clock; `null` for no alarm.
+    /// When the alarm fires, in Unix ms without the clock offset; `null` if none is set.
     alarm_at_ms: Option<u64>,
-    /// How its messages to other objects leave.
+    /// How messages to other objects are delivered.
     delivery: DeliveryMode,
-    /// How many of them have not been delivered.
+    /// The number of undelivered messages.
     n_outbox: u64,
-    /// Who waits for whom: of an account its holds, of a transaction its open legs.
+    /// An account's in-doubt holds, or a transaction's unacknowledged legs.
     in_doubt: Vec<Doubt>,
-    /// Of an account: what it can still promise.
+    /// Accounts only: the balance that is not reserved.
     available: Option<i64>,
-    /// Of an account: what it has promised to transactions that are not decided.
+    /// Accounts only: the amount reserved for undecided transactions.
     reserved: Option<i64>,
 }
 
-/// One leg that waits.
+/// An unresolved leg of a transaction.
 #[derive(JsonSchema)]
 pub(super) struct Doubt {
-    /// Of an account: whom it waits for.
+    /// Accounts only: the coordinator that the account is waiting for.
     coordinator: Option<NodeId>,
-    /// Of a transaction: who has not acknowledged.
+    /// Transactions only: the participant that has not acknowledged.
     account: Option<Name>,
     delta: i64,
-    /// For how long, in ms.
+    /// The time spent waiting, in ms.
     age_ms: u64,
-    /// How often it was tried to end this.
+    /// The number of attempts to resolve the leg.
     attempts: u64,
     last_error: Option<String>,
-    /// Of a transaction: the leg has ended otherwise.
+    /// Transactions only: whether the leg's outcome contradicts the decision.
     mixed: Option<bool>,
 }
 
-/// Messages that have not been delivered.
+/// An object's undelivered messages.
 #[derive(JsonSchema)]
 pub(super) struct Waiting {
+    /// The undelivered messages.
     messages: Vec<Outgoing>,
 }
 
-/// An object's record as it is stored.
+/// An object's stored tables.
 #[derive(JsonSchema)]
 pub(super) struct Tables {
+    /// The tables, each with its name, columns and rows.
     tables: Vec<Table>,
 }
 
-/// One of them.
+/// A SQLite table.
 #[derive(JsonSchema)]
 pub(super) struct Table {
     name: String,
     columns: Vec<String>,
-    /// Integers, text or `null`, in the order of the columns.
+    /// Each row's cells in column order: integers, text or `null`.
     rows: Vec<Vec<Json>>,
 }
 
-/// What all labs of this copy have used since midnight, UTC; `null` without a database.
+/// The deployment's usage since 00:00 UTC. The figures are `null` without a database.
 #[derive(JsonSchema)]
 pub(super) struct Today {
+    /// The current day in UTC.
     day: String,
-    /// Requests to objects.
+    /// The number of requests to Durable Objects.
     requests: Option<u64>,
+    /// The number of rows written.
     rows_written: Option<u64>,
-    /// How long objects were awake, together.
+    /// The total active time of the Durable Objects, in ms.
     awake_ms: Option<u64>,
-    /// The largest of the three, as a share of what is free in a day.
+    /// The largest fraction of a free plan daily quota used: requests, rows or active time.
     share_of_free_day: Option<f64>,
 }
 
-/// Whether the server runs.
+/// The server's status.
 #[derive(JsonSchema)]
 pub(super) struct Health {
+    /// Always true.
     ok: bool,
+    /// The Fencepost version.
     version: String,
-    /// Whether this copy has a bucket, for resources with `store=bucket`.
+    /// Whether the deployment has a bucket, which `store=bucket` requires.
     has_bucket: bool,
-    /// By which others on the network reach it, if it runs on somebody's machine.
+    /// The local network addresses of a self-hosted server.
     addresses: Vec<String>,
 }
 
-/// Why a request was not carried out.
+/// An error response.
 #[derive(JsonSchema)]
 pub(super) struct Problem {
-    /// `urn:fencepost:problem:…`
+    /// A stable identifier that starts with `urn:fencepost:problem:`.
     #[schemars(rename = "type")]
     kind: String,
     title: String,
     status: u16,
-    /// What to do.
+    /// The cause and the next step. Do not parse it.
     detail: String,
-    /// Of an injected fault: `down`, `unreachable` or `crashed`.
+    /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`.
     reason: Option<String>,
-    /// Of a day that is used up: when it is over, in ms since 1970.
+    /// For an hourly or daily quota: when it resets, in Unix ms.
     until_ms: Option<u64>,
 }

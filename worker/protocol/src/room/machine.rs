@@ -7,25 +7,25 @@ use serde::{Deserialize, Serialize};
 use super::{Poll, Question, Refusal, RoomState, SEATS_MAX, Said, Seat, Shown, Told};
 use crate::ids::{Label, Name};
 
-/// More hands are not counted: nobody reads a longer list.
+/// The maximum number of raised hands. Further ones are ignored.
 const HANDS_MAX: usize = 20;
-/// No lesson has as many clients.
+/// The maximum number of client roles. No lesson has this many clients.
 const PARTS_MAX: usize = 8;
-/// How many answers a question may have.
+/// The maximum number of answers to a question.
 const ANSWERS_MAX: u8 = 9;
 
-/// Who has to hear of something.
+/// The recipients of an update.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Concerns {
-    /// Everybody.
+    /// All attendees.
     All,
-    /// Who drives and who leads: a vote more is no news to the others.
+    /// The presenter and the hosts.
     Leaders,
-    /// The page that drives, which is told this.
+    /// The presenter, who receives this message.
     Driver(Told),
 }
 
-/// What a room keeps in one piece.
+/// The room's persisted state. Attendees and votes are stored separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomRecord {
     seq: u64,
@@ -38,34 +38,34 @@ pub struct RoomRecord {
     parts: BTreeMap<Label, Seat>,
     n_calls: u32,
     n_fenced: u32,
-    /// Counts the votes that were opened.
+    /// The number of polls opened.
     n_polls: u32,
 }
 
 impl RoomRecord {
-    /// Which vote it is: what is kept of an earlier one does not count for it.
+    /// The current poll's number. Stored votes from earlier polls do not count.
     pub fn n_polls(&self) -> u32 {
         self.n_polls
     }
 
-    /// Who drives.
+    /// The presenter.
     pub fn driver(&self) -> Option<Seat> {
         self.driver
     }
 }
 
-/// A room's rules.
+/// The room's state machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Room {
     record: RoomRecord,
-    /// The number of each seat's newest connection.
+    /// The fencing token of each attendee's newest connection.
     seats: BTreeMap<Seat, u32>,
-    /// The votes on the question that is being asked.
+    /// The votes in the current poll.
     votes: BTreeMap<Seat, u8>,
 }
 
 impl Room {
-    /// A room as it was kept.
+    /// Restores a room from storage.
     pub fn restore(
         record: RoomRecord,
         seats: BTreeMap<Seat, u32>,
@@ -74,18 +74,18 @@ impl Room {
         Self { record, seats, votes }
     }
 
-    /// What is to be kept, apart from seats and votes.
+    /// The state to persist, excluding attendees and votes.
     pub fn record(&self) -> &RoomRecord {
         &self.record
     }
 
-    /// How a seat has voted.
+    /// An attendee's vote in the current poll.
     pub fn vote_of(&self, seat: Seat) -> Option<u8> {
         self.votes.get(&seat).copied()
     }
 
-    /// Somebody sits down, on a seat that they had or on a new one: the seat, and the number of its
-    /// connection. The first who leads drives.
+    /// Adds or reconnects an attendee. Returns their ID and the connection's fencing token. The
+    /// first host to join becomes the presenter.
     pub fn sit(&mut self, known: Option<Seat>, leads: bool) -> Result<(Seat, u32), Refusal> {
         let seat = match known.filter(|seat| self.seats.contains_key(seat)) {
             Some(seat) => seat,
@@ -102,7 +102,7 @@ impl Room {
         Ok((seat, connection))
     }
 
-    /// Whether this is the newest connection of its seat. What comes over any other is counted.
+    /// Whether this is the attendee's newest connection. Counts each rejection.
     pub fn admits(&mut self, seat: Seat, connection: u32) -> bool {
         let is_newest = self.seats.get(&seat) == Some(&connection);
         if !is_newest {
@@ -111,7 +111,7 @@ impl Room {
         is_newest
     }
 
-    /// A seat says something.
+    /// Handles an attendee's message and returns who to notify.
     pub fn hear(&mut self, seat: Seat, leads: bool, said: Said) -> Result<Concerns, Refusal> {
         let drives = self.record.driver == Some(seat);
         match said {
@@ -130,7 +130,7 @@ impl Room {
                 self.record.seq += 1;
                 return Ok(Concerns::Leaders);
             }
-            // It is kept with the connection: whoever comes back says it again.
+            // The position is stored with the connection, and resent after a reconnect.
             Said::StepOut(_) => return Ok(Concerns::Leaders),
             Said::Act(line) => {
                 let mut parts = self.record.parts.iter();
@@ -181,7 +181,7 @@ impl Room {
                 self.open(question.clone(), None);
             }
             Some(_) => {}
-            // The step runs, or has run: what was voted stays in sight.
+            // The step has started, so close the poll and keep its results visible.
             None if is_same_place => self.close(),
             None => self.record.poll = None,
         }
@@ -226,12 +226,13 @@ impl Room {
     fn vote_again(&mut self) -> Result<(), Refusal> {
         self.close();
         let poll = self.record.poll.take().ok_or(Refusal::NotAsked)?;
-        // The first vote is the one to compare with, however often it is repeated.
+        // Every revote is compared with the first poll.
         self.open(poll.question, poll.before.or(poll.split));
         Ok(())
     }
 
-    /// What everybody may know, with those who are there, each with whether it leads.
+    /// Builds the public snapshot. `present` yields each connected attendee and whether they are a
+    /// host.
     pub fn state(&self, present: impl Iterator<Item = (Seat, bool)>) -> RoomState {
         let (mut n_present, mut n_voters) = (0, 0);
         for (seat, leads) in present {

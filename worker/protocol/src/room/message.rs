@@ -5,104 +5,104 @@ use serde::{Deserialize, Serialize};
 use super::{OwnPlace, RoomState, Seat, Shown};
 use crate::ids::{Label, Name};
 
-/// The wish of somebody who leads from another page than the one that drives.
+/// A remote control command from a host to the presenter's page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Press {
-    /// As the button "Next".
+    /// Goes to the next step.
     Next,
-    /// As the button "Back".
+    /// Goes to the previous step.
     Back,
 }
 
-/// How one sits down; the first thing that is said over a connection.
+/// The join request, which is the first message on a connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sit {
-    /// The secret of a seat that this browser had.
+    /// The secret of an earlier session in this browser.
     #[serde(default)]
     pub secret: Option<String>,
-    /// It is this very page that had it: an older connection to it is dead, and makes way. Else a
-    /// seat on which somebody sits is left to them.
+    /// Whether this tab owned that session, and so replaces its connection. Otherwise, a session
+    /// that is still connected is left alone.
     #[serde(default)]
     pub is_mine: bool,
-    /// The leader's key.
+    /// The room's key, which makes the attendee a host.
     #[serde(default)]
     pub key: Option<String>,
 }
 
-/// What a seat says.
+/// A message from an attendee to the room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Said {
-    /// The driver is here now.
+    /// Updates the presenter's position.
     Show(Shown),
-    /// A vote; a later one replaces it.
+    /// Casts or changes a vote.
     Vote {
-        /// On which question.
+        /// The question's ID.
         question: Name,
-        /// Which answer, from 0 in the order of the lesson's file.
+        /// The answer's zero-based index in the lesson's source.
         answer: u8,
     },
-    /// No more votes.
+    /// Closes the poll.
     Close,
-    /// The same question once more.
+    /// Starts a revote on the same question.
     VoteAgain,
-    /// This seat would like to drive, or not any more.
+    /// Raises or lowers the attendee's hand.
     RaiseHand(bool),
-    /// This seat has stepped out, and is there now; or is back.
+    /// Reports the attendee's position in their own lab; `None` follows the presenter again.
     StepOut(Option<OwnPlace>),
-    /// This seat drives from now on.
+    /// Makes this attendee the presenter.
     Drive(Seat),
-    /// This seat acts as a client of the lesson from now on; nobody does without a seat.
+    /// Assigns a client role to an attendee.
     GivePart {
-        /// Which client.
+        /// The client in the lesson.
         client: Label,
-        /// Who.
+        /// The attendee; `None` unassigns the role.
         #[serde(default)]
         seat: Option<Seat>,
     },
-    /// A line of the script language, by whoever has a part. The page that drives does it, so that
-    /// nobody else knows the name of the lab.
+    /// A script command from an attendee with a client role. The presenter's page runs it, so the
+    /// lab ID stays secret.
     Act(String),
-    /// Everybody comes to where the driver is.
+    /// Brings all attendees to the presenter's position.
     CallAll,
-    /// Goes on to the page that drives.
+    /// Forwards a remote control command to the presenter's page.
     Press(Press),
 }
 
-/// What a seat is told.
+/// A message from the room to an attendee.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Told {
-    /// Which one it is.
+    /// The response to a join request.
     Seated(Seated),
-    /// How the room is.
+    /// A snapshot of the room.
     Room(Box<RoomState>),
-    /// Somebody leads from another page.
+    /// A remote control command from a host.
     Press(Press),
-    /// Somebody acts as a client; only the driver is told.
+    /// A command from an attendee with a client role. Sent only to the presenter.
     Act {
-        /// Which client.
+        /// The client in the lesson.
         client: Label,
-        /// What it does, as a line of the script language.
+        /// The script command.
         line: String,
     },
-    /// What it said had no effect; why, and what to do.
+    /// The attendee's message was rejected. Contains the cause and the next step.
     Refused(String),
 }
 
-/// What only the seat itself is told.
+/// An attendee's private session details.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seated {
-    /// Its number.
+    /// The attendee's ID.
     pub seat: Seat,
-    /// What to come back with.
+    /// The secret for resuming the session.
     pub secret: String,
-    /// What it is called.
+    /// The attendee's nickname.
     pub name: String,
-    /// It has the leader's key.
+    /// Whether the attendee has the room's key.
     pub leads: bool,
-    /// How it has voted on the question that is being asked.
+    /// The attendee's vote in the current poll.
     pub answer: Option<u8>,
 }

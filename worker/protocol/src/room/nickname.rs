@@ -2,7 +2,7 @@
 
 use super::Seat;
 
-const MANNERS: [&str; 32] = [
+const ADJECTIVES: [&str; 32] = [
     "calm", "quick", "bright", "quiet", "bold", "kind", "wise", "merry", "brave", "gentle", "keen",
     "lucky", "sunny", "swift", "tidy", "warm", "witty", "clever", "eager", "fair", "happy",
     "jolly", "lively", "noble", "patient", "proud", "ready", "steady", "sure", "tall", "young",
@@ -15,10 +15,10 @@ const ANIMALS: [&str; 32] = [
     "quail",
 ];
 
-/// What a seat is called: `calm heron`. No two of a room have the same name.
+/// An attendee's nickname, such as `calm heron`. Unique within a room.
 pub fn name_of(seat: Seat) -> String {
     let number = seat.saturating_sub(1) as usize;
-    let manner = number % MANNERS.len();
-    let animal = (number / MANNERS.len() + number) % ANIMALS.len();
-    format!("{} {}", MANNERS[manner], ANIMALS[animal])
+    let adjective = number % ADJECTIVES.len();
+    let animal = (number / ADJECTIVES.len() + number) % ANIMALS.len();
+    format!("{} {}", ADJECTIVES[adjective], ANIMALS[animal])
 }

@@ -1,17 +1,17 @@
 //! Suggests the presenter's next step after a poll.
 
-/// What to do with a vote, by the rule of peer instruction.
+/// The next step after a poll, following the peer instruction method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Advice {
-    /// Too few are right to teach the others.
+    /// Too few attendees are right to teach the others.
     ExplainAgain,
-    /// Neighbours talk, and the room votes again.
+    /// Attendees discuss with their neighbors, then vote again.
     TalkAndVoteAgain,
-    /// Most know it.
+    /// Most attendees are right.
     GoOn,
 }
 
-/// What to do when so many of those who voted are right.
+/// Chooses the next step from the share of correct votes; `None` if there are no votes.
 pub fn advice(n_right: u32, n_voted: u32) -> Option<Advice> {
     let share = f64::from(n_right) / f64::from(n_voted);
     match share {

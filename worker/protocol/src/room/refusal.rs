@@ -4,48 +4,50 @@ use core::fmt;
 
 use super::{SEATS_MAX, Seat, name_of};
 
-/// Why what a seat said had no effect.
+/// Why an attendee's message was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// Only the driver shows where the room is.
+    /// The sender is not the presenter. Contains the presenter's ID.
     NotDriving(Option<Seat>),
-    /// Only who drives, or has the leader's key.
+    /// The sender is neither the presenter nor a host.
     NotLeading,
-    /// Nothing is asked, or something else.
+    /// There is no poll on this question.
     NotAsked,
-    /// The vote is over.
+    /// The poll is closed.
     Closed,
-    /// The question has fewer answers.
+    /// The answer is out of range. Contains the number of answers.
     NoSuchAnswer(u8),
-    /// What the driver chooses is on the wall.
+    /// The presenter cannot vote, because everyone can see their screen.
     DriverVotes,
-    /// Who acts needs a part.
+    /// The sender has no client role.
     NoPart,
-    /// Nobody has this seat.
+    /// No attendee has this ID.
     NoSuchSeat(Seat),
-    /// All seats are taken.
+    /// The room is full.
     Full,
 }
 
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NotDriving(None) => f.write_str("Nobody drives yet: the leader begins."),
+            Self::NotDriving(None) => f.write_str("Wait for the presenter to join."),
             Self::NotDriving(Some(driver)) => {
-                write!(f, "{} drives. Whoever leads can hand over to you.", name_of(*driver))
+                write!(f, "The presenter is {}. Ask for the presenter role.", name_of(*driver))
             }
-            Self::NotLeading => f.write_str("Only whoever leads the room can do that."),
+            Self::NotLeading => f.write_str("Only the presenter can do that."),
             Self::NotAsked => {
-                f.write_str("That question is not open here. Vote on the one that is shown.")
+                f.write_str("That question is not open. Vote on the current question.")
             }
-            Self::Closed => f.write_str("The vote is closed. Your last vote before that counts."),
-            Self::NoSuchAnswer(n) => write!(f, "The question has {n} answers: choose one of them."),
-            Self::DriverVotes => f.write_str("Whoever drives does not vote: it is on the wall."),
+            Self::Closed => f.write_str("Voting is closed. Only earlier votes count."),
+            Self::NoSuchAnswer(n) => write!(f, "The question has {n} answers. Choose one of them."),
+            Self::DriverVotes => f.write_str("You can't vote while you are presenting."),
             Self::NoPart => {
-                f.write_str("You have no part in this lesson. Raise your hand for one.")
+                f.write_str("You have no role in this lesson. Raise your hand to ask for one.")
             }
-            Self::NoSuchSeat(seat) => write!(f, "There is no seat {seat}. Choose one of the list."),
-            Self::Full => write!(f, "The room is full: it has {SEATS_MAX} seats."),
+            Self::NoSuchSeat(seat) => {
+                write!(f, "There is no attendee {seat}. Choose one from the list.")
+            }
+            Self::Full => write!(f, "The room is full: the limit is {SEATS_MAX} attendees."),
         }
     }
 }

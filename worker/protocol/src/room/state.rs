@@ -7,112 +7,112 @@ use serde::{Deserialize, Serialize};
 use super::Seat;
 use crate::ids::{Label, Name};
 
-/// Nor a longer list of those who have stepped out.
+/// The maximum number of attendees listed as working on their own.
 const APART_MAX: usize = 20;
 
-/// Where the driver is.
+/// The presenter's position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Shown {
-    /// In which lesson.
+    /// The lesson's slug.
     pub lesson: Name,
-    /// Under which rules.
+    /// The variant's ID.
     pub variant: Name,
-    /// At which step; 0 is the introduction.
+    /// The step; 0 is the introduction.
     pub step: u32,
-    /// The picture walks to this many events of the log, and stays there. Nothing: to the newest.
+    /// The number of events to play in the diagram; `null` follows the newest event.
     #[serde(default)]
     pub until: Option<u32>,
-    /// The driver's lab, by its name for those who look on. Nothing: it is in the driver's page.
+    /// The read-only ID of the presenter's lab; `null` if it is simulated in the browser.
     #[serde(default)]
     pub view: Option<Name>,
-    /// What is asked before the step runs.
+    /// The question to ask before the step runs.
     #[serde(default)]
     pub question: Option<Question>,
 }
 
-/// Where somebody is who has stepped out into a lab of their own.
+/// The position of an attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct OwnPlace {
-    /// In which lesson.
+    /// The lesson's slug.
     pub lesson: Name,
-    /// At which step; 0 is the introduction.
+    /// The step; 0 is the introduction.
     pub step: u32,
 }
 
-/// Somebody who has stepped out.
+/// An attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Apart {
-    /// Who.
+    /// The attendee's ID.
     pub seat: Seat,
-    /// Where.
+    /// The attendee's position.
     pub place: OwnPlace,
-    /// For how long they have been at this step, in ms.
+    /// The time spent on this step, in ms.
     pub for_ms: u64,
 }
 
-/// A question of a lesson.
+/// A question in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Question {
-    /// Its name there.
+    /// The question's ID.
     pub id: Name,
-    /// How many answers there are to choose from.
+    /// The number of answers.
     pub n_answers: u8,
 }
 
-/// A vote on a question.
+/// A poll on a question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Poll {
-    /// On which.
+    /// The question.
     pub question: Question,
-    /// Votes are taken.
+    /// Whether the poll accepts votes.
     pub is_open: bool,
-    /// How many there are.
+    /// The number of votes.
     pub n_voted: u32,
-    /// How many are for each answer, once the vote is closed.
+    /// The votes for each answer; `null` until the poll closes.
     pub split: Option<Vec<u32>>,
-    /// The same of the vote before this one, where the room has voted again.
+    /// The results of the first poll, if this one is a revote.
     pub before: Option<Vec<u32>>,
 }
 
-/// What everybody is told.
+/// A snapshot of a workshop room.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RoomState {
-    /// Rises with each change, but not with each vote: those are kept one by one.
+    /// The snapshot's version. Individual votes do not increment it.
     pub seq: u64,
-    /// How many seats are connected.
+    /// The number of connected attendees.
     pub n_present: u32,
-    /// How many of them are there to vote: neither who drives nor who leads.
+    /// The number of connected attendees who neither present nor have the room's key.
     pub n_voters: u32,
-    /// Who drives.
+    /// The presenter's attendee ID.
     pub driver: Option<Seat>,
-    /// Where.
+    /// The presenter's position.
     pub shown: Option<Shown>,
-    /// The vote on the question there.
+    /// The poll for the current step.
     pub poll: Option<Poll>,
-    /// Who would like to drive, the first one first.
+    /// The attendees with a raised hand, earliest first.
     pub hands: Vec<Seat>,
-    /// Who acts as which client of the lesson.
+    /// The attendee assigned to each client role.
     pub parts: BTreeMap<Label, Seat>,
-    /// How often everybody has been called.
+    /// How many times all attendees were brought to the presenter's position.
     pub n_calls: u32,
-    /// How often something came over a connection that had been replaced.
+    /// The number of messages rejected from stale connections.
     pub n_fenced: u32,
-    /// Who has stepped out, and who has been at one step the longest first. Only whoever leads is told.
+    /// The attendees in their own labs, longest on one step first. Hidden from regular attendees.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub apart: Vec<Apart>,
 }
 
 impl RoomState {
-    /// The same for whoever leads: they can see who is stuck.
+    /// Adds the attendees who are in their own labs, so that a host can see who is stuck.
     pub fn with_apart(mut self, mut apart: Vec<Apart>) -> Self {
         apart.sort_by_key(|one| core::cmp::Reverse(one.for_ms));
         apart.truncate(APART_MAX);

@@ -17,7 +17,7 @@ fn vote(question: &str, answer: u8) -> Said {
     Said::Vote { question: name(question), answer }
 }
 
-/// A leader who drives, and two others.
+/// A room with a presenting host and two attendees.
 fn room() -> Room {
     let mut room = Room::default();
     assert_eq!(room.sit(None, true), Ok((1, 1)));
@@ -31,7 +31,7 @@ fn state_of(room: &Room) -> RoomState {
 }
 
 #[test]
-fn votes_are_told_once_they_are_closed() {
+fn results_are_hidden_until_the_poll_closes() {
     let mut room = room();
     room.hear(1, true, shown(4, Some("stale"))).unwrap();
     assert_eq!(room.hear(2, false, vote("stale", 0)), Ok(Concerns::Leaders));
@@ -57,7 +57,7 @@ fn votes_are_told_once_they_are_closed() {
 }
 
 #[test]
-fn what_nobody_may_say_has_no_effect() {
+fn rejected_messages_change_nothing() {
     let mut room = room();
     room.hear(1, true, shown(4, Some("stale"))).unwrap();
     let before = room.clone();
@@ -78,18 +78,18 @@ fn what_nobody_may_say_has_no_effect() {
 }
 
 #[test]
-fn a_seat_is_heard_over_its_newest_connection() {
+fn stale_connections_are_fenced() {
     let mut room = room();
     assert!(room.admits(2, 1));
     assert_eq!(room.sit(Some(2), false), Ok((2, 2)));
     assert!(!room.admits(2, 1));
     assert!(room.admits(2, 2));
     assert_eq!(state_of(&room).n_fenced, 1);
-    assert_eq!(room.sit(Some(77), false), Ok((4, 1)), "a seat that was never there is new");
+    assert_eq!(room.sit(Some(77), false), Ok((4, 1)), "an unknown ID joins as a newcomer");
 }
 
 #[test]
-fn driving_is_handed_over() {
+fn the_presenter_role_can_be_transferred() {
     let mut room = room();
     assert_eq!(room.hear(2, false, Said::RaiseHand(true)), Ok(Concerns::Leaders));
     room.hear(3, false, Said::RaiseHand(true)).unwrap();
@@ -106,7 +106,7 @@ fn driving_is_handed_over() {
 }
 
 #[test]
-fn whoever_has_a_part_acts_through_the_driver() {
+fn client_commands_are_forwarded_to_the_presenter() {
     let mut room = room();
     let client: Label = "A".try_into().unwrap();
     let act = || Said::Act("pause A".to_owned());
@@ -120,7 +120,7 @@ fn whoever_has_a_part_acts_through_the_driver() {
 }
 
 #[test]
-fn a_room_is_full_and_every_seat_has_a_name_of_its_own() {
+fn a_full_room_has_unique_nicknames_and_rejects_newcomers() {
     let mut room = Room::default();
     let mut names = BTreeSet::new();
     for _ in 0..SEATS_MAX {
@@ -128,11 +128,11 @@ fn a_room_is_full_and_every_seat_has_a_name_of_its_own() {
     }
     assert_eq!(names.len(), SEATS_MAX);
     assert_eq!(room.sit(None, false), Err(Refusal::Full));
-    assert!(room.sit(Some(5), false).is_ok(), "who had a seat comes back");
+    assert!(room.sit(Some(5), false).is_ok(), "an existing attendee can reconnect");
 }
 
 #[test]
-fn what_to_do_with_a_vote() {
+fn advice_follows_the_share_of_correct_votes() {
     assert_eq!(advice(0, 0), None);
     assert_eq!(advice(3, 10), Some(Advice::ExplainAgain));
     assert_eq!(advice(5, 10), Some(Advice::TalkAndVoteAgain));

@@ -15,19 +15,19 @@ use super::{ObjectRecord, TraceEvent};
 use crate::ids::NodeId;
 use crate::table::{Cell, Rows, TableSchema};
 
-/// What is new in a record, by the names of its tables.
+/// The changes to an object's persisted state, by table name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RecordChanges(BTreeMap<String, TableChanges>);
 
-/// What is new in one table. The first cell of a row is its key.
+/// The changes to one table. The first cell of a row is its key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TableChanges {
-    /// Rows that came, or have other cells than before.
+    /// The inserted and updated rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub set: Rows,
-    /// The keys of rows that went.
+    /// The keys of the deleted rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gone: Vec<Cell>,
 }
