@@ -45,9 +45,11 @@ use crate::yield_now;
 mod earlier;
 pub(crate) mod log;
 mod records;
+#[path = "lab/activity.rs"]
 mod rest;
 mod sockets;
 pub(crate) mod stored_lab;
+#[path = "runtime/settings.rs"]
 pub(crate) mod terms;
 
 use records::Reader;

@@ -14,31 +14,53 @@
 //! object in the process with it, so everything here answers with a `Result`, borrows
 //! nothing across an `await`, and indexes nothing.
 
+#[path = "http/response.rs"]
 mod answer;
+#[path = "runtime/awake.rs"]
 mod awake;
+#[path = "runtime/bindings.rs"]
 mod bindings;
+#[path = "http/body.rs"]
 mod body;
+#[path = "runtime/call_error.rs"]
 mod call_error;
+#[path = "rpc/transport.rs"]
 mod calls;
+#[path = "runtime/clock.rs"]
 mod clock;
+#[path = "runtime/crash.rs"]
 mod crash;
+#[path = "http/client_trace.rs"]
 mod envelope;
+#[path = "storage/external.rs"]
 mod external_stores;
+#[path = "gateway.rs"]
 mod front;
+#[path = "http/request.rs"]
 mod incoming;
 mod kubernetes;
 mod lab;
+#[path = "storage/migrate.rs"]
 mod migrate;
+#[path = "rpc/report.rs"]
 mod object_report;
+#[path = "classes.rs"]
 mod objects;
 mod problem;
+#[path = "runtime/random.rs"]
 mod random;
 mod room;
+#[path = "http/routes.rs"]
 mod routes;
+#[path = "object.rs"]
 mod shell;
+#[path = "storage/sql.rs"]
 mod store;
+#[path = "storage/usage.rs"]
 mod usage;
+#[path = "http/validation.rs"]
 mod wording;
+#[path = "runtime/fairness.rs"]
 mod yield_now;
 
 use worker::worker_sys::web_sys::{Request, Response};

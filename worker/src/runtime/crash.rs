@@ -3,7 +3,7 @@
 use wasm_bindgen::prelude::wasm_bindgen;
 use worker::worker_sys::DurableObjectState;
 
-#[wasm_bindgen(module = "/src/crash.js")]
+#[wasm_bindgen(module = "/src/runtime/crash.js")]
 extern "C" {
     /// Ends the object before anything that was written in this turn is durable.
     #[wasm_bindgen(js_name = abortSoon)]

@@ -47,13 +47,21 @@ use crate::shell::stored_object::StoredObject;
 use crate::store::ring_again;
 use crate::yield_now;
 
+#[path = "object/control.rs"]
 mod by_hand;
+#[path = "object/caller.rs"]
 mod caller;
+#[path = "object/messaging.rs"]
 mod carrier;
+#[path = "object/inspect.rs"]
 mod inspect;
+#[path = "object/reporting.rs"]
 mod lab_call;
+#[path = "storage/record_json.rs"]
 mod record_json;
+#[path = "object/stored_object.rs"]
 pub(crate) mod stored_object;
+#[path = "object/unsent_events.rs"]
 mod unsent_events;
 
 use caller::GrantKnown;

@@ -33,7 +33,7 @@ mod tests {
 
     #[test]
     fn every_kind_has_its_binding() {
-        let config = include_str!("../wrangler.toml");
+        let config = include_str!("../../wrangler.toml");
         for name in ObjectKind::ALL.map(binding).into_iter().chain([LABS, ROOMS]) {
             assert!(config.contains(&format!("name = \"{name}\"\nclass_name = ")), "{name}");
         }
