@@ -1,7 +1,7 @@
-//! The Durable Objects: a class for each kind.
+//! The exported Durable Object classes. Each one delegates to `object`, `lab` or `room`.
 //!
-//! Each is asked by a call, `ask`. A lab's sockets come by HTTP, and so does what the release before
-//! asks while this one spreads.
+//! Requests arrive through one RPC method. `fetch` handles WebSocket upgrades and, during a rolling
+//! deploy, requests from releases that predate RPC.
 
 use std::rc::Rc;
 
@@ -12,17 +12,20 @@ use worker::{
     WebSocketIncomingMessage, durable_object,
 };
 
-use crate::incoming::{Incoming, respond};
+use crate::http::request::ApiRequest;
+use crate::http::response::{ApiResponse, respond};
 use crate::lab::LabObject;
+use crate::object::MachineObject;
 use crate::room::RoomObject;
-use crate::shell::Shell;
+use crate::rpc::transport::encode_response;
 
-/// What others ask a class, by the name under which `calls.rs` knows it.
-macro_rules! asked {
+/// Gives a class the RPC method that `rpc/transport.rs` calls.
+macro_rules! rpc_method {
     ($name:ident, $object:ident) => {
         #[wasm_bindgen(js_sys = ::worker::js_sys)]
         impl $name {
-            /// Answers a request that the entry or another object has read.
+            /// Handles a request from the gateway or another object. The name `ask` is part of the
+            /// wire format.
             pub async fn ask(
                 &self,
                 method: String,
@@ -31,41 +34,42 @@ macro_rules! asked {
                 from: Option<String>,
                 body: String,
             ) -> JsValue {
-                let request = Incoming { method, path, trace, from, body };
-                let answer = self.$object.clone().answer(request).await;
-                answer.unwrap_or_else(|problem| problem.answer()).say()
+                let request = ApiRequest { method, path, trace, from, body };
+                let result = self.$object.clone().handle(request).await;
+                let response = result.unwrap_or_else(|problem| ApiResponse::from_problem(&problem));
+                encode_response(response)
             }
         }
     };
 }
 
-/// A class around a machine.
+/// Defines the class that hosts a state machine.
 macro_rules! object {
     ($(#[$doc:meta])* $name:ident, $machine:ty) => {
         $(#[$doc])*
         #[durable_object(alarm)]
         pub struct $name {
-            shell: Rc<Shell<$machine>>,
+            object: Rc<MachineObject<$machine>>,
         }
 
         impl DurableObject for $name {
             fn new(state: State, env: Env) -> Self {
-                Self { shell: Rc::new(Shell::new(state, env)) }
+                Self { object: Rc::new(MachineObject::new(state, env)) }
             }
 
             async fn fetch(&self, request: Request) -> Result<Response> {
-                respond(match Incoming::read_earlier(request).await {
-                    Ok(request) => Rc::clone(&self.shell).answer(request).await,
+                respond(match ApiRequest::from_legacy_fetch(request).await {
+                    Ok(request) => Rc::clone(&self.object).handle(request).await,
                     Err(problem) => Err(problem),
                 })
             }
 
             async fn alarm(&self) -> Result<Response> {
-                Rc::clone(&self.shell).alarm().await
+                Rc::clone(&self.object).alarm().await
             }
         }
 
-        asked!($name, shell);
+        rpc_method!($name, object);
     };
 }
 
@@ -74,7 +78,7 @@ object!(
     LeaseAuthority, protocol::lease::LeaseAuthority
 );
 object!(
-    /// Stores values behind a fence.
+    /// Stores values and checks the fencing token of each write.
     FencedResource, protocol::fence::FencedResource
 );
 object!(
@@ -82,7 +86,7 @@ object!(
     ShardCoordinator, protocol::shard::ShardCoordinator
 );
 object!(
-    /// Holds money, and reserves it while a transaction is in doubt.
+    /// A 2PC participant. Holds money, and reserves it while a transaction is in doubt.
     Account, protocol::transaction::account::Account
 );
 object!(
@@ -90,26 +94,25 @@ object!(
     TxnCoordinator, protocol::transaction::coordinator::TxnCoordinator
 );
 object!(
-    /// Gives out a lock by itself, as one of several.
+    /// One of the independent lock servers in a Redlock quorum.
     LockServer, protocol::server::LockServer
 );
 object!(
-    /// Keeps the votes of transactions, as one of several.
+    /// A Paxos Commit acceptor, which stores participants' votes.
     Acceptor, protocol::transaction::acceptor::Acceptor
 );
-
 object!(
-    /// Keeps the leases of a cluster, from which candidates elect a leader.
+    /// Stores the Kubernetes Leases that candidates use for leader election.
     ApiServer, protocol::apiserver::ApiServer
 );
 
-/// One learner's world: its log and its sockets.
+/// The event log and registry of one isolated set of objects.
 #[durable_object]
 pub struct Lab {
     lab: Rc<LabObject>,
 }
 
-asked!(Lab, lab);
+rpc_method!(Lab, lab);
 
 impl DurableObject for Lab {
     fn new(state: State, env: Env) -> Self {
@@ -150,13 +153,13 @@ impl DurableObject for Lab {
     }
 }
 
-/// People who take a lesson together.
+/// A workshop room.
 #[durable_object]
 pub struct Room {
     room: Rc<RoomObject>,
 }
 
-asked!(Room, room);
+rpc_method!(Room, room);
 
 impl DurableObject for Room {
     fn new(state: State, env: Env) -> Self {
@@ -180,7 +183,7 @@ impl DurableObject for Room {
             WebSocketIncomingMessage::String(text) => Some(text.as_str()),
             WebSocketIncomingMessage::Binary(_) => None,
         };
-        self.room.heard(&socket, text);
+        self.room.socket_message(&socket, text);
         Ok(())
     }
 
@@ -191,12 +194,12 @@ impl DurableObject for Room {
         _reason: String,
         _was_clean: bool,
     ) -> Result<()> {
-        self.room.left(&socket);
+        self.room.socket_closed(&socket);
         Ok(())
     }
 
     async fn websocket_error(&self, socket: WebSocket, _error: Error) -> Result<()> {
-        self.room.left(&socket);
+        self.room.socket_closed(&socket);
         Ok(())
     }
 }

@@ -81,7 +81,7 @@ for (const object of new Set(Object.values(program))) {
 
 /** What `Problem::Internal` says. */
 const FAILED =
-  '{"detail":"The request may or may not have taken effect. Ask again.","status":500,"title":"Something failed on our side","type":"urn:fencepost:problem:internal"}';
+  '{"detail":"The server failed. The request may or may not have taken effect. Retry it.","status":500,"title":"Internal server error","type":"urn:fencepost:problem:internal"}';
 
 const { fetch } = worker.prototype;
 worker.prototype.fetch = async function (request) {

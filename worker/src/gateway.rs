@@ -1,39 +1,40 @@
-//! HTTP from outside: finds the object that a request is for, and hands it over as it is.
+//! The stateless Worker: routes each public HTTP request and forwards it to a Durable Object.
 
 use protocol::control::{ControlReply, ControlWord};
-use protocol::host::Unavailable;
 use serde_json::json;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use worker::worker_sys::web_sys::{Request, Response};
 use worker::{Env, Headers, ResponseBuilder};
 
-use crate::answer::Answer;
-use crate::bindings;
-use crate::call_error::{CallError, may_go_through};
-use crate::calls::{TRIES, ask, object, pause};
-use crate::external_stores;
-use crate::incoming::{Incoming, respond};
+use crate::http::request::ApiRequest;
+use crate::http::response::{ApiResponse, respond};
+use crate::http::routes::{
+    GatewayAction, LabAction, ObjectAction, RoomAction, Route, is_read_only_id, path_and_query,
+    request_target, route,
+};
 use crate::kubernetes::{self, Call};
 use crate::problem::Problem;
-use crate::random;
-use crate::routes::{
-    EntryAction, LabAction, ObjectAction, RoomAction, Route, is_view, local_part, path_and_query,
-    route,
-};
-use crate::usage;
+use crate::rpc::lab::LabCall;
+use crate::rpc::room::{RoomCall, RoomReply};
+use crate::rpc::transport::{ATTEMPTS_MAX, back_off, send, send_with_retry, stub};
+use crate::runtime::bindings;
+use crate::runtime::call_error::{CallError, is_retryable};
+use crate::runtime::random;
+use crate::storage::external;
+use crate::storage::usage;
 
-/// The binding with the addresses of a copy that runs on somebody's machine (worker/npm/serve.mjs).
+/// The variable that lists a local server's URLs. Set by worker/npm/serve.mjs.
 const ADDRESSES: &str = "ADDRESSES";
 
-/// One code in 148 million is hardly ever taken twice.
-const ROOM_CODES_TRIED: usize = 5;
+/// There are 148 million room codes, so collisions are rare.
+const ROOM_CODE_ATTEMPTS: usize = 5;
 
-/// Answers a request.
+/// Handles one public HTTP request.
 pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Response> {
     let (method, url) = (request.method(), request.url());
-    let local = local_part(&url);
-    let (path, query) = path_and_query(local);
+    let target = request_target(&url);
+    let (path, query) = path_and_query(target);
     let route = route(&method, path);
     let socket = match route {
         Ok(Route::Lab { lab, action: LabAction::Socket }) => Some((bindings::LABS, lab)),
@@ -49,160 +50,149 @@ pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Respons
         let call = Call { request: &request, env, lab, method: &method, url: &url, path, query };
         return Ok(kubernetes::serve(&call).await?.into());
     }
-    let answer = match (route, Incoming::read(&request, &method, local).await) {
-        (Ok(Route::Entry(EntryAction::Preflight)), _) => return Ok(preflight()?.into()),
+    let response = match (route, ApiRequest::read(&request, &method, target).await) {
+        (Ok(Route::Gateway(GatewayAction::Preflight)), _) => return Ok(preflight()?.into()),
         (Err(problem), _) | (_, Err(problem)) => Err(problem),
         (Ok(Route::Lab { lab, .. }), Ok(incoming)) => {
-            hand_over(&incoming, env, (bindings::LABS, lab), false).await
+            forward(&incoming, env, (bindings::LABS, lab), false).await
         }
         (Ok(Route::Room { action: RoomAction::Socket, .. }), _) => Err(Problem::UpgradeRequired),
         (Ok(Route::Room { code, .. }), Ok(incoming)) => {
-            hand_over(&incoming, env, (bindings::ROOMS, code), false).await
+            forward(&incoming, env, (bindings::ROOMS, code), false).await
         }
         (Ok(Route::Object { lab, kind, name, action }), Ok(incoming)) => {
             let object =
                 (bindings::binding(kind), &*bindings::object_name(lab, kind, name.as_str()));
-            hand_over(&incoming, env, object, is_crash(action)).await
+            forward(&incoming, env, object, is_crash(action)).await
         }
         (Ok(Route::Kubernetes { .. }), Ok(_)) => Err(Problem::UnknownRoute),
-        (Ok(Route::Entry(EntryAction::CreateLab)), Ok(incoming)) => {
+        (Ok(Route::Gateway(GatewayAction::CreateLab)), Ok(incoming)) => {
             create_lab(&incoming, env).await
         }
-        (Ok(Route::Entry(EntryAction::OpenRoom)), Ok(_)) => open_room(env).await,
-        (Ok(Route::Entry(EntryAction::OpenApi)), _) => openapi(env).await,
-        (Ok(Route::Entry(EntryAction::Usage)), _) => usage::read(env).await,
-        (Ok(Route::Entry(EntryAction::Health)), _) => Ok(health(env)),
+        (Ok(Route::Gateway(GatewayAction::OpenRoom)), Ok(_)) => open_room(env).await,
+        (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => openapi(env).await,
+        (Ok(Route::Gateway(GatewayAction::Usage)), _) => {
+            Ok(ApiResponse::ok(usage::read_today(env).await.to_string()))
+        }
+        (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(health(env)),
     };
-    Ok(respond(answer)?.into())
+    Ok(respond(response)?.into())
 }
 
-fn health(env: &Env) -> Answer {
-    let (version, has_bucket) = (env!("CARGO_PKG_VERSION"), external_stores::has_bucket(env));
-    // Only who serves it on a laptop knows by which names that is reached.
+fn health(env: &Env) -> ApiResponse {
+    let (version, has_bucket) = (env!("CARGO_PKG_VERSION"), external::has_bucket(env));
+    // Only a local server knows the URLs at which it can be reached.
     let addresses = env.var(ADDRESSES).map(|text| text.to_string()).unwrap_or_default();
     let addresses: Vec<&str> = addresses.split_whitespace().collect();
     let health =
         json!({ "ok": true, "version": version, "has_bucket": has_bucket, "addresses": addresses });
-    Answer::ok(health.to_string())
+    ApiResponse::ok(health.to_string())
 }
 
-/// Whether somebody wants a socket.
+/// Whether the request is a WebSocket upgrade.
 fn is_upgrade(request: &Request) -> worker::Result<bool> {
     let to = request.headers().get("upgrade")?;
     Ok(to.is_some_and(|to| to.eq_ignore_ascii_case("websocket")))
 }
 
-/// Whether the object is asked to crash, and so may not get to answer.
+/// Whether the action injects a crash, in which case the object may abort before it responds.
 fn is_crash(action: ObjectAction) -> bool {
     action == ObjectAction::Control(ControlWord::Crash)
 }
 
-/// Whether somebody knows a lab by the name for those who look on, and there is none.
-fn is_unknown_view(env: &Env, lab: &str) -> worker::Result<bool> {
-    Ok(is_view(lab) && env.durable_object(bindings::LABS)?.id_from_string(lab).is_err())
+/// Whether `lab` has the form of a read-only lab ID but is not a valid ID in this deployment.
+fn is_invalid_read_only_id(env: &Env, lab: &str) -> worker::Result<bool> {
+    Ok(is_read_only_id(lab) && env.durable_object(bindings::LABS)?.id_from_string(lab).is_err())
 }
 
-/// A socket is between a lab or a room and the browser: it is handed through.
+/// Passes a WebSocket upgrade through to a lab or room, retrying on transient errors.
 async fn open_socket(
     request: &Request,
     env: &Env,
     (binding, name): (&str, &str),
 ) -> worker::Result<Response> {
-    if is_unknown_view(env, name)? {
+    if is_invalid_read_only_id(env, name)? {
         return Ok(respond(Err(Problem::UnknownLab))?.into());
     }
-    let mut n_tries = 0;
+    let mut n_attempts = 0;
     loop {
-        let object = object(env, binding, name)?;
+        let object = stub(env, binding, name)?;
         let opened = JsFuture::from(object.fetch_with_request(&request.clone()?)?).await;
-        n_tries += 1;
+        n_attempts += 1;
         match opened.map_err(worker::Error::from) {
             Ok(response) => return Ok(response.unchecked_into()),
-            Err(error) if n_tries < TRIES && may_go_through(&error) => pause(n_tries).await,
-            Err(error) => return Ok(respond(without_answer(&error, false))?.into()),
+            Err(error) if n_attempts < ATTEMPTS_MAX && is_retryable(&error) => {
+                back_off(n_attempts).await
+            }
+            Err(error) => return Ok(respond(Err(Problem::from_failed_call(&error)))?.into()),
         }
     }
 }
 
-/// Lets an object answer, by its binding and its name.
-async fn hand_over(
-    request: &Incoming,
+/// Forwards a request to a Durable Object. With `expects_crash`, an injected crash is a success.
+async fn forward(
+    request: &ApiRequest,
     env: &Env,
     (binding, name): (&str, &str),
-    crashes: bool,
-) -> Result<Answer, Problem> {
-    if is_unknown_view(env, name)? {
+    expects_crash: bool,
+) -> Result<ApiResponse, Problem> {
+    if is_invalid_read_only_id(env, name)? {
         return Err(Problem::UnknownLab);
     }
-    let answer = patiently(env, binding, name, request).await;
-    answer.or_else(|error| without_answer(&error, crashes))
-}
-
-/// Asks an object. Looking may be done again, where the platform has lost the way to it.
-async fn patiently(
-    env: &Env,
-    binding: &str,
-    name: &str,
-    request: &Incoming,
-) -> worker::Result<Answer> {
-    if request.method == "GET" {
-        for n_tries in 1..TRIES {
-            match ask(env, binding, name, request).await {
-                Err(error) if may_go_through(&error) => pause(n_tries).await,
-                other => return other,
-            }
+    // Only GETs are retried. Other methods may not be idempotent.
+    let response = if request.method == "GET" {
+        send_with_retry(env, binding, name, request).await
+    } else {
+        send(env, binding, name, request).await
+    };
+    response.or_else(|error| {
+        if expects_crash && CallError::from(&error) == CallError::Crashed {
+            Ok(ApiResponse::ok(json!(ControlReply::Crashed).to_string()))
+        } else {
+            Err(Problem::from_failed_call(&error))
         }
-    }
-    ask(env, binding, name, request).await
+    })
 }
 
-/// What is said for an object that did not answer. That it crashed may be what was asked for.
-pub(crate) fn without_answer(error: &worker::Error, crashes: bool) -> Result<Answer, Problem> {
-    match CallError::from(error) {
-        CallError::Crashed if crashes => Ok(Answer::ok(json!(ControlReply::Crashed).to_string())),
-        CallError::Crashed => Err(Problem::Unavailable(Unavailable::Crashed)),
-        CallError::Interrupted => Err(Problem::Interrupted),
-        CallError::UsedUp => Err(Problem::used_up()),
-        CallError::Failed => Err(Problem::Internal(format!("an object did not answer: {error}"))),
-    }
+/// Creates a lab with an unguessable ID. The ID is a capability: knowing it grants full access.
+async fn create_lab(incoming: &ApiRequest, env: &Env) -> Result<ApiResponse, Problem> {
+    let (options, lab) = (incoming.json()?.to_owned(), random::secret()?);
+    let create = LabCall::Create { lab: lab.clone(), options }.encode()?;
+    forward(&create, env, (bindings::LABS, &lab), false).await
 }
 
-/// Makes a lab, under a name that nobody can guess: knowing it is the permission to use it.
-async fn create_lab(incoming: &Incoming, env: &Env) -> Result<Answer, Problem> {
-    let (asked, lab) = (incoming.json()?, random::secret()?);
-    let create = Incoming::internal(&format!("create/{lab}"), asked);
-    hand_over(&create, env, (bindings::LABS, &lab), false).await
-}
-
-/// Opens a room. Whoever knows its code comes in, and whoever knows its key leads.
-async fn open_room(env: &Env) -> Result<Answer, Problem> {
+/// Opens a room. The code admits attendees, and the key identifies the room's hosts.
+async fn open_room(env: &Env) -> Result<ApiResponse, Problem> {
     let key = random::secret()?;
-    let open = Incoming::internal("open", &key);
-    for _ in 0..ROOM_CODES_TRIED {
+    let open = RoomCall::Open { key: key.clone() };
+    for _ in 0..ROOM_CODE_ATTEMPTS {
         let code = random::room_code()?;
-        let opened = hand_over(&open, env, (bindings::ROOMS, &code), false).await?;
-        if opened.status == 201 {
-            return Ok(Answer::with_status(201, json!({ "code": code, "key": key }).to_string()));
+        let response = forward(&open.encode(), env, (bindings::ROOMS, &code), false).await?;
+        if matches!(open.decode_reply(response), Ok(RoomReply::Opened)) {
+            return Ok(ApiResponse::with_status(
+                201,
+                json!({ "code": code, "key": key }).to_string(),
+            ));
         }
     }
-    Err(Problem::Internal("every code of a room was taken".to_owned()))
+    Err(Problem::Internal(format!("could not open a room in {ROOM_CODE_ATTEMPTS} attempts")))
 }
 
-/// The description of the API, which is built with the page.
-async fn openapi(env: &Env) -> Result<Answer, Problem> {
-    // A copy that serves no page has no files at all.
+/// Serves the OpenAPI document, which is built as a static asset.
+async fn openapi(env: &Env) -> Result<ApiResponse, Problem> {
+    // An API-only deployment has no assets binding.
     let Ok(files) = env.assets("ASSETS") else { return Err(Problem::UnknownRoute) };
     let mut file = files.fetch("https://assets/openapi.json", None).await?;
     let is_json = file.headers().get("content-type")?;
     let is_json = is_json.is_some_and(|kind| kind.starts_with("application/json"));
-    // A missing file is answered with a page.
+    // The assets binding returns an HTML page for a missing file.
     if file.status_code() != 200 || !is_json {
         return Err(Problem::UnknownRoute);
     }
-    Ok(Answer::ok(file.text().await?))
+    Ok(ApiResponse::ok(file.text().await?))
 }
 
-/// The answer to a browser that asks before it sends.
+/// The response to a CORS preflight request.
 fn preflight() -> worker::Result<worker::Response> {
     let headers = Headers::new();
     headers.set("access-control-allow-origin", "*")?;
@@ -236,22 +226,22 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_is_known_by_what_is_asked_and_not_by_the_end_of_its_path() {
+    fn a_crash_is_recognized_by_its_action_not_its_path_suffix() {
         for (method, path, expected) in [
             ("POST", "/objects/lease/a/crash", true),
             ("PUT", "/objects/lease/a/crash?x", true),
             ("GET", "/leases/crash", false),
             ("POST", "/leases/a/acquire?/crash", false),
         ] {
-            let local = format!("{LAB}{path}");
-            let (local, _) = path_and_query(&local);
-            let Ok(Route::Object { action, .. }) = route(method, local) else { panic!("{path}") };
+            let target = format!("{LAB}{path}");
+            let (target, _) = path_and_query(&target);
+            let Ok(Route::Object { action, .. }) = route(method, target) else { panic!("{path}") };
             assert_eq!(is_crash(action), expected, "{method} {path}");
         }
     }
 
     #[test]
-    fn what_is_said_after_a_panic_is_what_is_said_of_any_failure() {
+    fn the_response_after_a_panic_matches_the_internal_problem() {
         let failed = Problem::Internal(String::new()).to_json();
         assert!(include_str!("entry.js").contains(&failed), "{failed}");
     }

@@ -1,156 +1,191 @@
-//! Everything that can go wrong for a caller, and the one mapping to status codes.
+//! API errors, with their status codes and `application/problem+json` bodies.
 //!
-//! Protocol outcomes, refusals included, are no problems: they are replies. `detail` says
-//! what to do. What went wrong inside is logged and not sent.
+//! A protocol rejection, such as a fenced write, is a normal reply and not a [`Problem`]. Each
+//! `detail` gives the cause and the next step without relying on the title, because the Kubernetes
+//! API returns only the detail.
 
 use protocol::host::Unavailable;
 use serde_json::json;
 
-use crate::answer::Answer;
-use crate::call_error::{NOT_WRITTEN, NOT_WRITTEN_TODAY, next_day_ms};
+use crate::runtime::call_error::{
+    CallError, WRITE_FAILED, WRITE_OVER_QUOTA, is_over_quota, quota_reset_ms,
+};
 
-/// The longest `detail`, in characters; it may quote what was sent.
+/// The maximum length of `detail`, in characters. A detail may quote the request.
 const DETAIL_LENGTH_MAX: usize = 600;
 
-/// Why a request was not carried out.
+/// Why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Problem {
-    /// The request makes no sense; the text says what to send instead.
+    /// The request is invalid. The text says what to send instead.
     Malformed(String),
-    /// No such path.
+    /// No endpoint has this path.
     UnknownRoute,
-    /// The lab goes by the name for those who look on.
-    OnlyShown,
-    /// No such lab, or no more.
+    /// The request needs the read-write lab ID, but used the read-only one.
+    ReadOnly,
+    /// The lab never existed, was deleted or has expired.
     UnknownLab,
-    /// No such room, or no more.
+    /// The room never existed or has expired.
     UnknownRoom,
-    /// The lab has no object of this name.
+    /// The lab has no object with this node ID.
     UnknownObject(String),
-    /// The path exists, for other methods.
+    /// The path exists, but allows only these methods.
     WrongMethod(&'static str),
-    /// The body is over 64 kB.
+    /// The body is over 64 KiB.
     TooLarge,
-    /// The path is a socket's.
+    /// The path requires a WebSocket upgrade.
     UpgradeRequired,
-    /// The lab is full; the text says of what.
+    /// The lab has reached a limit, which the text names.
     Quota(String),
-    /// The lab has made as many requests as it may in an hour.
-    Busy {
-        /// When it may go on, in ms since 1970.
+    /// The room has reached its connection limit.
+    RoomFull { sockets_max: usize },
+    /// The lab has reached its hourly request limit.
+    RateLimited {
+        /// When the limit resets, in Unix milliseconds.
         until_ms: u64,
     },
     /// An injected fault.
     Unavailable(Unavailable),
-    /// The platform ended the object, or lost the way to it.
+    /// A transient failure, such as a reset by the platform.
     Interrupted,
-    /// The account has used up what it may do in a day.
-    UsedUp {
-        /// When it may go on, in ms since 1970.
+    /// The Cloudflare account has reached its daily quota.
+    DailyQuota {
+        /// When the quota resets, in Unix milliseconds.
         until_ms: u64,
     },
-    /// Our mistake, or the platform's; the text goes to the log only.
+    /// A bug or an unexpected platform error. The text is logged and never sent.
     Internal(String),
 }
 
 impl Problem {
-    /// The account has used up its day, which ends at midnight.
-    pub(crate) fn used_up() -> Self {
-        Self::UsedUp { until_ms: next_day_ms() }
+    pub(crate) fn daily_quota() -> Self {
+        Self::DailyQuota { until_ms: quota_reset_ms() }
     }
 
-    /// What is said to whoever waits for an object that ends with this.
-    pub(crate) fn as_end(&self) -> &'static str {
-        if matches!(self, Self::UsedUp { .. }) { NOT_WRITTEN_TODAY } else { NOT_WRITTEN }
+    pub(crate) fn log_full() -> Self {
+        Self::Quota("The lab's event log is full.".to_owned())
     }
 
+    /// The problem to report when a Durable Object did not respond.
+    pub(crate) fn from_failed_call(error: &worker::Error) -> Self {
+        match CallError::from(error) {
+            CallError::Crashed => Self::Unavailable(Unavailable::Crashed),
+            CallError::Interrupted => Self::Interrupted,
+            CallError::DailyQuota => Self::daily_quota(),
+            CallError::Failed => Self::Internal(format!("an object did not respond: {error}")),
+        }
+    }
+
+    /// The abort reason for an object whose write failed with this problem.
+    pub(crate) fn abort_reason(&self) -> &'static str {
+        if matches!(self, Self::DailyQuota { .. }) { WRITE_OVER_QUOTA } else { WRITE_FAILED }
+    }
+
+    /// The status, the `type` suffix, the title and the detail.
     fn parts(&self) -> (u16, &'static str, &'static str, String) {
         match self {
-            Self::Malformed(detail) => {
-                (400, "malformed", "The request makes no sense", detail.clone())
-            }
+            Self::Malformed(detail) => (400, "malformed", "Invalid request", detail.clone()),
             Self::UnknownRoute => (
                 404,
                 "unknown-route",
-                "There is no such path",
-                "See /api/openapi.json for every path of this API.".to_owned(),
+                "Endpoint not found",
+                "No endpoint matches this path. See /api/openapi.json for the list.".to_owned(),
             ),
-            Self::OnlyShown => (
+            Self::ReadOnly => (
                 403,
                 "only-shown",
-                "This address only shows the lab",
-                "Whoever has made the lab acts in it. Make one of your own: POST /api/labs."
+                "Read-only lab ID",
+                "This lab ID only allows viewing. Use the lab's original ID, or create your own \
+                 lab: POST /api/labs."
                     .to_owned(),
             ),
             Self::UnknownLab => (
                 404,
                 "unknown-lab",
-                "There is no such lab",
-                "It was never made, was deleted or has expired. Make a new one: POST /api/labs."
+                "Lab not found",
+                "No lab has this ID. It never existed, was deleted or has expired. Create a new \
+                 lab: POST /api/labs."
                     .to_owned(),
             ),
             Self::UnknownRoom => (
                 404,
                 "unknown-room",
-                "There is no such room",
-                "It was never opened, or nobody has used it for a day. Look at its letters again, or \
-                 open one: POST /api/rooms."
+                "Room not found",
+                "No room has this code. It never existed, or it expired after a day without use. \
+                 Check the code, or open a new room: POST /api/rooms."
                     .to_owned(),
             ),
             Self::UnknownObject(node) => (
                 404,
                 "unknown-object",
-                "There is no such object yet",
+                "Object not found",
                 format!(
-                    "This lab has no {node}. An object comes to be with the first operation \
-                     or control that is sent to it."
+                    "This lab has no object `{node}`. Send it an operation or a control command \
+                     to create it."
                 ),
             ),
-            Self::WrongMethod(allow) => {
-                (405, "wrong-method", "The path does not know this method", format!("Use {allow}."))
-            }
+            Self::WrongMethod(allow) => (
+                405,
+                "wrong-method",
+                "Method not allowed",
+                format!("This path does not support the request's method. Use one of: {allow}."),
+            ),
             Self::TooLarge => (
                 413,
                 "too-large",
-                "The body is too large",
-                "Send at most 65536 bytes; split a batch of events.".to_owned(),
+                "Request body too large",
+                "The body exceeds 65536 bytes. Shorten it, or split a batch of events across \
+                 several requests."
+                    .to_owned(),
             ),
             Self::UpgradeRequired => (
                 426,
                 "upgrade-required",
-                "This path is a WebSocket",
-                "Connect with a WebSocket client, or use GET …/events?after=N.".to_owned(),
+                "WebSocket upgrade required",
+                "This path only accepts WebSocket connections. Use a WebSocket client, or poll a \
+                 lab's log with GET …/events?after=N."
+                    .to_owned(),
             ),
             Self::Quota(what) => (
                 429,
                 "quota",
-                "The lab is full",
-                format!("{what} Start a fresh lab: POST /api/labs."),
+                "Lab limit reached",
+                format!("{what} Create a new lab: POST /api/labs."),
             ),
-            Self::Busy { .. } => (
+            Self::RoomFull { sockets_max } => (
+                429,
+                "quota",
+                "Room limit reached",
+                format!(
+                    "The room has reached its limit of {sockets_max} connections. Retry after an \
+                     attendee leaves."
+                ),
+            ),
+            Self::RateLimited { .. } => (
                 429,
                 "busy",
-                "The lab has done enough for this hour",
-                "Its program asks more than one lab may of a free account. Let it pause until the \
-                 next full hour; other labs go on."
+                "Hourly rate limit reached",
+                "This lab has reached its hourly request limit. Pause your client until the start \
+                 of the next hour. Other labs are not affected."
                     .to_owned(),
             ),
             Self::Unavailable(reason) => (
                 503,
                 "unavailable",
-                "The object did not answer",
+                "Object unavailable",
                 match reason {
-                    Unavailable::Down => "It is down until it is restarted: POST …/restart.",
+                    Unavailable::Down => "The object is down. Restart it: POST …/restart.",
                     Unavailable::Unreachable => {
-                        "A fault cuts it off. Ask again, or clear the faults: PUT …/faults with []."
+                        "An injected fault made the object unreachable. Retry, or clear the \
+                         faults: PUT …/faults with []."
                     }
                     Unavailable::Lost => {
-                        "The network lost the request, or the answer. Nobody knows from here \
-                         whether it took effect: ask again with the same id."
+                        "An injected fault dropped the request or its response. The request may \
+                         or may not have taken effect. Retry with the same idempotency key."
                     }
                     Unavailable::Crashed => {
-                        "It crashed while it worked on this. Nobody knows from here whether the \
-                         request took effect: ask again with the same id."
+                        "The object crashed while handling the request, which may or may not have \
+                         taken effect. Retry with the same idempotency key."
                     }
                 }
                 .to_owned(),
@@ -158,24 +193,26 @@ impl Problem {
             Self::Interrupted => (
                 503,
                 "interrupted",
-                "The platform interrupted the object",
-                "It moved the object, or put a new release in its place. Nobody knows from here \
-                 whether the request took effect: ask again with the same id."
+                "Request interrupted",
+                "The Durable Object is temporarily unavailable, as can happen during a deploy or \
+                 under load. The request may or may not have taken effect. Retry with the same \
+                 idempotency key."
                     .to_owned(),
             ),
-            Self::UsedUp { .. } => (
+            Self::DailyQuota { .. } => (
                 429,
                 "used-up",
-                "This copy has used up its day",
-                "A free Cloudflare account may do so much a day, and may again from midnight UTC \
-                 on. What was stored is kept."
+                "Daily quota reached",
+                "This deployment has reached the daily quota of Cloudflare's free plan. Retry \
+                 after it resets at 00:00 UTC. Stored data is kept."
                     .to_owned(),
             ),
             Self::Internal(_) => (
                 500,
                 "internal",
-                "Something failed on our side",
-                "The request may or may not have taken effect. Ask again.".to_owned(),
+                "Internal server error",
+                "The server failed. The request may or may not have taken effect. Retry it."
+                    .to_owned(),
             ),
         }
     }
@@ -193,23 +230,21 @@ impl Problem {
         if let Self::Unavailable(reason) = self {
             body["reason"] = json!(reason.as_str());
         }
-        if let Self::UsedUp { until_ms } | Self::Busy { until_ms } = self {
+        if let Self::DailyQuota { until_ms } | Self::RateLimited { until_ms } = self {
             body["until_ms"] = json!(until_ms);
         }
         body.to_string()
     }
 
-    /// The problem as an object's answer.
-    pub(crate) fn answer(&self) -> Answer {
-        if let Self::Internal(what) = self {
-            worker::console_error!("{what}");
-        }
-        Answer::with_status(self.status(), self.to_json())
-    }
-
     /// The HTTP status.
     pub(crate) fn status(&self) -> u16 {
         self.parts().0
+    }
+}
+
+impl From<worker::Error> for Problem {
+    fn from(error: worker::Error) -> Self {
+        if is_over_quota(&error) { Self::daily_quota() } else { Self::Internal(error.to_string()) }
     }
 }
 
@@ -230,13 +265,13 @@ mod tests {
     }
 
     #[test]
-    fn what_failed_inside_is_not_sent() {
+    fn the_cause_of_an_internal_error_is_not_sent() {
         let body = Problem::Internal("secret".to_owned()).to_json();
         assert!(!body.contains("secret"), "{body}");
     }
 
     #[test]
-    fn a_detail_that_quotes_the_caller_is_cut() {
+    fn a_long_detail_is_truncated() {
         let body = Problem::Malformed("x".repeat(70_000)).to_json();
         assert!(body.len() < 1000);
     }

@@ -1,7 +1,7 @@
-//! Bodies: from text to the wire types, which check everything.
+//! Parses request bodies into the protocol's wire types, which validate themselves.
 //!
-//! The fast path is plain `serde_json`. Only a body that was refused is read a second
-//! time, by [`crate::wording`], to say what is wrong with it.
+//! The fast path is plain `serde_json`. Only a rejected body is parsed again, by [`validation`], to
+//! explain the error.
 
 use std::marker::PhantomData;
 
@@ -11,38 +11,38 @@ use protocol::object::{Operation, Request};
 use serde::de::{DeserializeOwned, DeserializeSeed as _};
 use serde_json::{Value as Json, json};
 
+use crate::http::validation::{self, Seed, Validator};
 use crate::problem::Problem;
-use crate::wording::{self, Read, Seed};
 
 const BODY: &str = "The body";
 
-/// The JSON in a body, as people's tools send it: many name another type, or none. What is no
-/// text that can be read is refused with the likely cause.
-pub(crate) fn json_of(body: &str) -> Result<&str, Problem> {
+/// Checks a body's encoding and returns its JSON text. The content type is ignored, because many
+/// tools send the wrong one or none.
+pub(crate) fn json_text(body: &str) -> Result<&str, Problem> {
     if body.contains(['\0', char::REPLACEMENT_CHARACTER]) {
         return Err(Problem::Malformed(
-            "The body is no UTF-8; a Windows shell may have written it as UTF-16. Save it as \
-             UTF-8, or use `curl.exe --data-binary` with a file that is."
+            "The body is not UTF-8 text. If a Windows shell wrote it as UTF-16, save it as a \
+             UTF-8 file and send that with `curl.exe --data-binary`."
                 .to_owned(),
         ));
     }
-    // A byte-order mark is no part of the text.
+    // Strip the byte-order mark.
     Ok(body.trim_start_matches('\u{feff}'))
 }
 
-/// Reads a body that is an object.
+/// Parses a body that must be a JSON object.
 pub(crate) fn parse<T: DeserializeOwned>(body: &str) -> Result<T, Problem> {
     parse_at(BODY, body)
 }
 
-/// Reads the body of an operation. One that needs no members need not be sent.
+/// Parses an operation's body. The body may be empty if no field is required.
 pub(crate) fn parse_request(operation: Operation, body: &str) -> Result<Request, Problem> {
     let request = if body.is_empty() { operation.deserialize(json!({})).ok() } else { None };
     let request = request.map_or_else(|| parse_object(BODY, body, operation), Ok)?;
     request.problem().map_or(Ok(request), |problem| Err(Problem::Malformed(problem)))
 }
 
-/// Reads what a person does to an object of this kind. A restart needs no members, and so no body.
+/// Parses a control command for an object of this kind. A restart needs no body.
 pub(crate) fn parse_control(
     kind: ObjectKind,
     word: ControlWord,
@@ -56,36 +56,36 @@ pub(crate) fn parse_control(
     control.problem(kind).map_or(Ok(control), |problem| Err(Problem::Malformed(problem)))
 }
 
-/// Reads a body that is a list.
+/// Parses a body that must be a JSON array.
 pub(crate) fn parse_list<T: DeserializeOwned>(body: &str) -> Result<Vec<T>, Problem> {
-    let read = |body: &Json| wording::read(body, PhantomData::<Vec<T>>);
-    serde_json::from_str(body).map_err(|error| refuse(BODY, body, &read, &error.to_string()))
+    let validate = |body: &Json| validation::validate(body, PhantomData::<Vec<T>>);
+    serde_json::from_str(body).map_err(|error| reject(BODY, body, &validate, &error.to_string()))
 }
 
-/// Reads a JSON object; `whole` is what a sentence calls it: `The body`.
-pub(crate) fn parse_at<T: DeserializeOwned>(whole: &str, text: &str) -> Result<T, Problem> {
-    parse_object(whole, text, PhantomData::<T>)
+/// Parses a JSON object. `subject` names the input in error messages, for example `The body`.
+pub(crate) fn parse_at<T: DeserializeOwned>(subject: &str, text: &str) -> Result<T, Problem> {
+    parse_object(subject, text, PhantomData::<T>)
 }
 
-fn parse_object<T>(whole: &str, text: &str, seed: impl Seed<T>) -> Result<T, Problem> {
-    let read = |body: &Json| wording::read_object(body, seed);
-    // serde would take a list for a struct, by the order of the fields.
+fn parse_object<T>(subject: &str, text: &str, seed: impl Seed<T>) -> Result<T, Problem> {
+    let validate = |body: &Json| validation::validate_object(body, seed);
+    // serde would accept an array for a struct, matching fields by position.
     if text.trim_start().starts_with('[') {
-        return Err(refuse(whole, text, &read, ""));
+        return Err(reject(subject, text, &validate, ""));
     }
     let mut json = serde_json::Deserializer::from_str(text);
     let parsed = seed.deserialize(&mut json).and_then(|parsed| json.end().map(|()| parsed));
-    parsed.map_err(|error| refuse(whole, text, &read, &error.to_string()))
+    parsed.map_err(|error| reject(subject, text, &validate, &error.to_string()))
 }
 
-fn refuse(whole: &str, text: &str, read: &Read<'_>, error: &str) -> Problem {
+fn reject(subject: &str, text: &str, validate: &Validator<'_>, error: &str) -> Problem {
     if text.trim().is_empty() {
-        return Problem::Malformed(format!("{whole} is empty: send JSON"));
+        return Problem::Malformed(format!("{subject} is empty: send JSON"));
     }
-    let detail = wording::explain(whole, text, read, error);
-    // A member of the body needs no address; of a header, it does.
-    let is_placed = whole == BODY || detail.starts_with(whole);
-    Problem::Malformed(if is_placed { detail } else { format!("{whole}: {detail}") })
+    let detail = validation::explain(subject, text, validate, error);
+    // An error in a header must name the header. The body is implied.
+    let has_subject = subject == BODY || detail.starts_with(subject);
+    Problem::Malformed(if has_subject { detail } else { format!("{subject}: {detail}") })
 }
 
 #[cfg(test)]
@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_json_is_refused() {
+    fn invalid_json_is_rejected() {
         let more = r#"{"holder":"A","ttl_ms":1000} more"#;
         for body in ["", "{", "nonsense", "[]", more, "\u{0}"] {
             assert!(parse::<Acquire>(body).is_err(), "{body}");
@@ -103,27 +103,27 @@ mod tests {
     }
 
     #[test]
-    fn a_list_is_no_object() {
+    fn an_array_is_not_accepted_as_an_object() {
         assert!(parse::<protocol::lease::Release>("[1]").is_err());
         assert!(parse_list::<u64>("[1]").is_ok() && parse_list::<u64>("{}").is_err());
     }
 
     #[test]
-    fn a_member_of_a_header_is_named_with_it() {
-        let refused = parse_at::<Acquire>("The header x", r#"{"holder":7}"#);
-        let Err(Problem::Malformed(detail)) = refused else { panic!("{refused:?}") };
+    fn an_error_in_a_header_names_the_header() {
+        let rejected = parse_at::<Acquire>("The header x", r#"{"holder":7}"#);
+        let Err(Problem::Malformed(detail)) = rejected else { panic!("{rejected:?}") };
         assert!(detail.starts_with("The header x: `holder` is 7"), "{detail}");
     }
 
     #[test]
-    fn bodies_are_read_as_tools_write_them() {
+    fn crlf_and_a_byte_order_mark_are_accepted_but_utf16_is_not() {
         let json = r#"{"holder":"A","ttl_ms":1000}"#;
         let lines = json.replace(',', ",\r\n");
         for good in [json, lines.as_str(), &format!("\u{feff}{json}\r\n")] {
-            assert!(parse::<Acquire>(json_of(good).unwrap()).is_ok(), "{good:?}");
+            assert!(parse::<Acquire>(json_text(good).unwrap()).is_ok(), "{good:?}");
         }
         let wide: String = json.chars().flat_map(|letter| [letter, '\0']).collect();
-        let Err(Problem::Malformed(detail)) = json_of(&wide) else { panic!("{wide:?}") };
+        let Err(Problem::Malformed(detail)) = json_text(&wide) else { panic!("{wide:?}") };
         assert!(detail.contains("UTF-16"), "{detail}");
     }
 }

@@ -1,8 +1,8 @@
-//! What clients tell about themselves: the trace header of a request, reported events.
+//! Validates trace data from clients: the `fencepost-trace` header and reported events.
 //!
-//! Invariant: nothing a client says can be taken for an object's word. Its events are at
-//! its own node, of the kinds that happen to clients, without a record, and their numbers
-//! are safe integers. The lab's node may be given remarks (`noted`) only.
+//! Invariant: a client cannot forge an object's event. Its events must be at a client node, be of a
+//! client kind, carry no record, and use safe integers. At the lab's node it may only add notes
+//! (`noted`).
 
 use protocol::host::Envelope;
 use protocol::ids::{Label, MAX_SAFE_INTEGER, NodeId};
@@ -10,27 +10,27 @@ use protocol::object::Request;
 use protocol::trace::{TraceEvent, TraceKind};
 use serde::Deserialize;
 
-use crate::body;
+use crate::http::body;
 use crate::problem::Problem;
 
-/// The largest Lamport time that is taken from outside: half the safe range, so that
-/// counting on from it never leaves the range.
+/// The largest Lamport time accepted from a client. It is half the safe integer range, so later
+/// increments stay in range.
 const LAMPORT_MAX: u64 = MAX_SAFE_INTEGER / 2;
 
-/// The longest text of one remark, in characters.
+/// The maximum length of a note, in characters.
 const NOTE_LENGTH_MAX: usize = 2000;
 
-/// The body of a report.
+/// The body of `POST /api/labs/{lab}/events`.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Report {
-    /// In the order in which they happened.
-    pub(crate) events: Vec<TraceEvent>,
+struct Report {
+    /// Oldest first.
+    events: Vec<TraceEvent>,
 }
 
-/// The envelope of a request. Without a trace the sender is whom the header `fencepost-from`
-/// names, or the holder that the request names.
-pub(crate) fn envelope(
+/// Builds a request's envelope. Without a trace header, the sender is taken from `fencepost-from`,
+/// or else from the holder in the request.
+pub(crate) fn parse_envelope(
     trace: Option<&str>,
     from: Option<&str>,
     request: &Request,
@@ -51,23 +51,24 @@ pub(crate) fn envelope(
         return Ok(Envelope { from: named.or(holder), ..Envelope::default() });
     };
     let mut envelope: Envelope = body::parse_at("The header fencepost-trace", header)?;
-    if envelope.lamport > LAMPORT_MAX {
-        return Err(too_large("The header fencepost-trace: `lamport`"));
-    }
-    check_events(&mut envelope.events)
+    check_max("lamport", envelope.lamport, LAMPORT_MAX)
+        .and_then(|()| check_events(&mut envelope.events))
         .map_err(|what| Problem::Malformed(format!("The header fencepost-trace: {what}")))?;
     Ok(envelope)
 }
 
-/// The events of a report's body.
-pub(crate) fn report(body: &str) -> Result<Vec<TraceEvent>, Problem> {
+/// Parses and validates a batch of client events.
+pub(crate) fn parse_events(body: &str) -> Result<Vec<TraceEvent>, Problem> {
     let mut report: Report = body::parse(body)?;
     check_events(&mut report.events).map_err(Problem::Malformed)?;
     Ok(report.events)
 }
 
-fn too_large(what: &str) -> Problem {
-    Problem::Malformed(format!("{what} is too large: use a whole number from 0 to {LAMPORT_MAX}."))
+fn check_max(field: &str, value: u64, max: u64) -> Result<(), String> {
+    if value > max {
+        return Err(format!("`{field}` is {value}: use a whole number from 0 to {max}."));
+    }
+    Ok(())
 }
 
 fn check_events(events: &mut [TraceEvent]) -> Result<(), String> {
@@ -81,34 +82,32 @@ fn check_events(events: &mut [TraceEvent]) -> Result<(), String> {
 fn check_event(event: &TraceEvent) -> Result<(), String> {
     let is_note = matches!(event.kind, TraceKind::Noted { .. });
     match event.node {
-        NodeId::Client(_) if is_note || happens_to_clients(&event.kind) => {}
+        NodeId::Client(_) if is_note || is_client_event(&event.kind) => {}
         NodeId::Lab if is_note => {}
         _ => {
-            return Err(
-                "report only what happens to clients, at nodes `client/…`, and `noted` at \
-                        node `lab`; objects report for themselves."
-                    .to_owned(),
-            );
+            return Err(format!(
+                "a client cannot report this kind of event at node `{}`: report client events at \
+                 `client/NAME`, or `noted` at `lab`. Objects report their own events.",
+                event.node
+            ));
         }
     }
-    if event.lamport > LAMPORT_MAX
-        || event.local_seq > MAX_SAFE_INTEGER
-        || event.at_ms > MAX_SAFE_INTEGER
-    {
-        return Err(format!("`at_ms`, `lamport` and `local_seq` end at {LAMPORT_MAX}."));
-    }
+    check_max("lamport", event.lamport, LAMPORT_MAX)?;
+    check_max("local_seq", event.local_seq, MAX_SAFE_INTEGER)?;
+    check_max("at_ms", event.at_ms, MAX_SAFE_INTEGER)?;
     if event.record.is_some() {
-        return Err("a client has no `record`.".to_owned());
+        return Err("a client event cannot have a `record`: remove the field.".to_owned());
     }
     match &event.kind {
         TraceKind::Noted { text, .. } if text.chars().count() > NOTE_LENGTH_MAX => {
-            Err(format!("`text` is longer than {NOTE_LENGTH_MAX} characters."))
+            let length = text.chars().count();
+            Err(format!("`text` has {length} characters: use at most {NOTE_LENGTH_MAX}."))
         }
         _ => Ok(()),
     }
 }
 
-fn happens_to_clients(kind: &TraceKind) -> bool {
+fn is_client_event(kind: &TraceKind) -> bool {
     matches!(
         kind,
         TraceKind::RequestSent { .. }
@@ -142,9 +141,9 @@ mod tests {
     }
 
     #[test]
-    fn clients_speak_for_themselves_only() {
-        assert!(report(&event("client/A", "client_paused", "")).is_ok());
-        assert!(report(&event("lab", "noted", r#","text":"step: 1""#)).is_ok());
+    fn clients_cannot_forge_object_events() {
+        assert!(parse_events(&event("client/A", "client_paused", "")).is_ok());
+        assert!(parse_events(&event("lab", "noted", r#","text":"step: 1""#)).is_ok());
         for (node, kind, more) in [
             ("lease/orders", "client_paused", ""),
             ("client/A", "lab_created", ""),
@@ -156,7 +155,21 @@ mod tests {
                 r#","record":{"lease":{"holder":null,"token":9,"expires_at_ms":0,"max_seen_ms":0,"counter":0,"waiters":[],"replies":[]}}"#,
             ),
         ] {
-            assert!(report(&event(node, kind, more)).is_err(), "{node} {kind} {more}");
+            assert!(parse_events(&event(node, kind, more)).is_err(), "{node} {kind} {more}");
+        }
+    }
+
+    #[test]
+    fn a_number_out_of_range_is_named_with_its_own_limit() {
+        for (field, max) in
+            [("lamport", LAMPORT_MAX), ("local_seq", MAX_SAFE_INTEGER), ("at_ms", MAX_SAFE_INTEGER)]
+        {
+            let value = max + 1;
+            let body = event("client/A", "client_paused", "")
+                .replace(&format!(r#""{field}":1"#), &format!(r#""{field}":{value}"#));
+            let detail =
+                format!("`events[0]`: `{field}` is {value}: use a whole number from 0 to {max}.");
+            assert_eq!(parse_events(&body).unwrap_err(), Problem::Malformed(detail));
         }
     }
 
@@ -164,16 +177,17 @@ mod tests {
     fn numbers_stay_safe() {
         let header = format!(r#"{{"lamport":{}}}"#, u64::MAX);
         let request = body::parse_request(Operation::Read, r#"{"key":"a"}"#).unwrap();
-        assert!(envelope(Some(&header), None, &request).is_err());
-        assert!(envelope(Some(r#"{"lamport":7}"#), None, &request).is_ok());
-        assert!(envelope(Some("{"), None, &request).is_err());
+        assert!(parse_envelope(Some(&header), None, &request).is_err());
+        assert!(parse_envelope(Some(r#"{"lamport":7}"#), None, &request).is_ok());
+        assert!(parse_envelope(Some("{"), None, &request).is_err());
     }
 
     #[test]
     fn without_a_header_the_holder_is_the_sender() {
         let request = body::parse_request(Operation::Acquire, r#"{"holder":"A","ttl_ms":1000}"#);
         let request = request.unwrap();
-        let from = |header| envelope(None, header, &request).map(|envelope| envelope.from.unwrap());
+        let from =
+            |header| parse_envelope(None, header, &request).map(|envelope| envelope.from.unwrap());
         assert_eq!(from(None).unwrap().as_str(), "A");
         assert_eq!(from(Some("host-2")).unwrap().as_str(), "host-2");
         assert!(from(Some("two words")).is_err());

@@ -1,42 +1,36 @@
-//! A request as it is read, once, at the entry, and as an object gets it.
+//! [`ApiRequest`]: an HTTP request that the gateway has read into memory.
 //!
-//! Invariant: a body is read to its end, or up to a limit, before anything is answered: a
-//! client that is still sending when it is answered sees its next request fail.
+//! Invariant: the body is drained, up to a limit, before any response is sent. If a client is still
+//! sending when the response arrives, its next request fails.
 
 use futures_util::TryStreamExt as _;
 use wasm_bindgen_futures::JsFuture;
+use worker::ByteStream;
 use worker::js_sys::Uint8Array;
 use worker::worker_sys::web_sys::Request;
-use worker::{ByteStream, Response};
 
-use crate::answer::Answer;
-use crate::body;
-use crate::call_error::is_used_up;
+use crate::http::body;
+use crate::http::routes::request_target;
 use crate::problem::Problem;
-use crate::routes::local_part;
 
 const BODY_BYTES_MAX: usize = 64 * 1024;
-/// What is too much is read and dropped up to here.
+/// An oversized body is read and discarded up to this size.
 const DRAINED_BYTES_MAX: usize = 1024 * 1024;
 
-/// Where the calls between objects go. The entry forwards `/api/…` only, so that nobody outside
-/// gets here.
-pub(crate) const INTERNAL: &str = "/internal/";
-
-/// A request that has been read.
+/// A buffered request, as passed to a Durable Object over RPC.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Incoming {
+pub(crate) struct ApiRequest {
     pub(crate) method: String,
-    /// The path with its query.
+    /// The path, including the query string.
     pub(crate) path: String,
-    /// The header `fencepost-trace`.
+    /// The `fencepost-trace` header.
     pub(crate) trace: Option<String>,
-    /// The header `fencepost-from`: who calls.
+    /// The `fencepost-from` header, which names the caller.
     pub(crate) from: Option<String>,
     pub(crate) body: String,
 }
 
-impl Incoming {
+impl ApiRequest {
     pub(crate) async fn read(request: &Request, method: &str, path: &str) -> Result<Self, Problem> {
         let body = read_body(request).await?;
         let body = String::from_utf8(body)
@@ -44,12 +38,12 @@ impl Incoming {
         Self::with_body(request, method, path, body)
     }
 
-    /// The release before asks objects by HTTP, which this one's meet while it spreads. This can go
-    /// with the next release.
-    pub(crate) async fn read_earlier(mut request: worker::Request) -> Result<Self, Problem> {
+    /// Reads a request that reached a Durable Object through `fetch`. Releases that predate RPC
+    /// call objects this way, and can reach this release during a rolling deploy.
+    pub(crate) async fn from_legacy_fetch(mut request: worker::Request) -> Result<Self, Problem> {
         let body = request.text().await?;
         let request = request.inner();
-        Self::with_body(request, &request.method(), local_part(&request.url()), body)
+        Self::with_body(request, &request.method(), request_target(&request.url()), body)
     }
 
     fn with_body(
@@ -63,19 +57,14 @@ impl Incoming {
         Ok(Self { method: method.to_owned(), path: path.to_owned(), trace, from, body })
     }
 
-    /// What only an object can ask of another.
-    pub(crate) fn internal(path: &str, body: &str) -> Self {
-        Self::post(format!("{INTERNAL}{path}"), body)
-    }
-
-    /// What an object asks of another, as anybody may.
+    /// A POST request without headers.
     pub(crate) fn post(path: String, body: &str) -> Self {
         Self { method: "POST".to_owned(), path, body: body.to_owned(), ..Self::default() }
     }
 
-    /// The body of a call from outside, which is JSON.
+    /// The body as JSON text, with its encoding checked.
     pub(crate) fn json(&self) -> Result<&str, Problem> {
-        body::json_of(&self.body)
+        body::json_text(&self.body)
     }
 }
 
@@ -83,13 +72,13 @@ pub(crate) fn header(request: &Request, name: &str) -> Result<Option<String>, Pr
     request.headers().get(name).map_err(|error| worker::Error::from(error).into())
 }
 
-/// Reads a body; nothing when there is none.
+/// Reads the body. Returns no bytes if the request has none.
 pub(crate) async fn read_body(request: &Request) -> Result<Vec<u8>, Problem> {
     let declared = header(request, "content-length")?;
     let declared: Option<usize> = declared.and_then(|length| length.parse().ok());
     if declared.is_some_and(|n_bytes| n_bytes <= BODY_BYTES_MAX) {
-        let body = JsFuture::from(request.array_buffer().map_err(broken_off)?).await;
-        return Ok(Uint8Array::new(&body.map_err(broken_off)?).to_vec());
+        let body = JsFuture::from(request.array_buffer().map_err(incomplete_body)?).await;
+        return Ok(Uint8Array::new(&body.map_err(incomplete_body)?).to_vec());
     }
     let Some(body) = request.body() else { return Ok(Vec::new()) };
     if declared.is_some_and(|n_bytes| n_bytes > DRAINED_BYTES_MAX) {
@@ -98,7 +87,7 @@ pub(crate) async fn read_body(request: &Request) -> Result<Vec<u8>, Problem> {
     let mut chunks = ByteStream::from(body);
     let mut bytes = Vec::new();
     let mut n_bytes = 0;
-    while let Some(chunk) = chunks.try_next().await.map_err(broken_off)? {
+    while let Some(chunk) = chunks.try_next().await.map_err(incomplete_body)? {
         n_bytes += chunk.len();
         if n_bytes > DRAINED_BYTES_MAX {
             break;
@@ -110,21 +99,6 @@ pub(crate) async fn read_body(request: &Request) -> Result<Vec<u8>, Problem> {
     if n_bytes > BODY_BYTES_MAX { Err(Problem::TooLarge) } else { Ok(bytes) }
 }
 
-fn broken_off<E>(_: E) -> Problem {
-    Problem::Malformed("The body could not be read to its end; send it again.".to_owned())
-}
-
-/// The answer as a response, whatever became of the request.
-pub(crate) fn respond(outcome: Result<Answer, Problem>) -> worker::Result<Response> {
-    let answer = outcome.unwrap_or_else(|problem| {
-        let allow = if let Problem::WrongMethod(allow) = problem { Some(allow) } else { None };
-        Answer { allow, ..problem.answer() }
-    });
-    answer.try_into()
-}
-
-impl From<worker::Error> for Problem {
-    fn from(error: worker::Error) -> Self {
-        if is_used_up(&error) { Self::used_up() } else { Self::Internal(error.to_string()) }
-    }
+fn incomplete_body<E>(_: E) -> Problem {
+    Problem::Malformed("The request body could not be read completely. Send it again.".to_owned())
 }

@@ -1,25 +1,25 @@
-//! What an object answers, how it comes to whoever has asked, and the response that is made of it.
+//! [`ApiResponse`], and its conversion to an HTTP response.
 
-use wasm_bindgen::JsValue;
-use worker::js_sys::Array;
 use worker::{Headers, Response, ResponseBuilder};
 
-/// What an object answers.
-#[derive(Debug)]
-pub(crate) struct Answer {
+use crate::problem::Problem;
+
+/// A buffered response, as returned by a Durable Object over RPC.
+#[derive(Clone, Debug)]
+pub(crate) struct ApiResponse {
     pub(crate) status: u16,
-    /// JSON, or nothing.
+    /// May be empty.
     pub(crate) body: String,
-    /// The object's Lamport clock, if there is a log.
+    /// The object's Lamport clock, if tracing is on.
     pub(crate) lamport: Option<u64>,
-    /// How far the lab's log had come when its object last heard from it.
+    /// The last sequence number of the lab's log, as far as the object knows.
     pub(crate) log_seq: Option<u64>,
-    /// For a path that knows other methods.
+    /// The `Allow` header of a 405 response.
     pub(crate) allow: Option<&'static str>,
 }
 
-impl Answer {
-    /// A success.
+impl ApiResponse {
+    /// A 200 response.
     pub(crate) fn ok(body: impl Into<String>) -> Self {
         Self::with_status(200, body)
     }
@@ -28,28 +28,24 @@ impl Answer {
         Self { status, body: body.into(), lamport: None, log_seq: None, allow: None }
     }
 
-    /// As an object says it.
-    pub(crate) fn say(self) -> JsValue {
-        let number = |number: Option<u64>| JsValue::from(number.map(|number| number as f64));
-        let (lamport, log_seq) = (number(self.lamport), number(self.log_seq));
-        Array::of4(&self.status.into(), &self.body.into(), &lamport, &log_seq).into()
-    }
-
-    /// As whoever has asked hears it.
-    pub(crate) fn heard(said: &JsValue) -> worker::Result<Self> {
-        let said = Array::from(said);
-        let number = |at: u32| said.get(at).as_f64().map(|number| number as u64);
-        let (Some(status), Some(body)) = (number(0), said.get(1).as_string()) else {
-            return Err("an object said something else than an answer".into());
-        };
-        let status = u16::try_from(status).unwrap_or(500);
-        Ok(Self { lamport: number(2), log_seq: number(3), ..Self::with_status(status, body) })
+    /// An error response. The cause of an internal error is logged, not sent.
+    pub(crate) fn from_problem(problem: &Problem) -> Self {
+        if let Problem::Internal(cause) = problem {
+            worker::console_error!("{cause}");
+        }
+        let allow = if let Problem::WrongMethod(allow) = problem { Some(*allow) } else { None };
+        Self { allow, ..Self::with_status(problem.status(), problem.to_json()) }
     }
 }
 
+/// Converts a handler's result to an HTTP response.
+pub(crate) fn respond(result: Result<ApiResponse, Problem>) -> worker::Result<Response> {
+    result.unwrap_or_else(|problem| ApiResponse::from_problem(&problem)).try_into()
+}
+
 thread_local! {
-    /// What every answer says. Made once, since each word is carried over to JavaScript.
-    static EVERY_ANSWER: Headers = Headers::from_iter([
+    /// Built once, because each string must be copied from wasm to JavaScript.
+    static COMMON_HEADERS: Headers = Headers::from_iter([
         ("access-control-allow-origin", "*"),
         ("access-control-expose-headers", "fencepost-lamport, fencepost-seq, allow"),
         ("cache-control", "no-store"),
@@ -57,26 +53,26 @@ thread_local! {
     ]);
 }
 
-impl TryFrom<Answer> for Response {
+impl TryFrom<ApiResponse> for Response {
     type Error = worker::Error;
 
-    fn try_from(answer: Answer) -> worker::Result<Self> {
-        let headers = EVERY_ANSWER.with(Headers::clone);
-        let is_problem = answer.status >= 400;
+    fn try_from(api: ApiResponse) -> worker::Result<Self> {
+        let headers = COMMON_HEADERS.with(Headers::clone);
+        let is_problem = api.status >= 400;
         let json = if is_problem { "application/problem+json" } else { "application/json" };
         headers.set("content-type", json)?;
-        if let Some(lamport) = answer.lamport {
+        if let Some(lamport) = api.lamport {
             headers.set("fencepost-lamport", &lamport.to_string())?;
         }
-        if let Some(log_seq) = answer.log_seq {
+        if let Some(log_seq) = api.log_seq {
             headers.set("fencepost-seq", &log_seq.to_string())?;
         }
-        if let Some(allow) = answer.allow {
+        if let Some(allow) = api.allow {
             headers.set("allow", allow)?;
         }
-        let response = ResponseBuilder::new().with_status(answer.status).with_headers(headers);
-        // A response with this status may not have a body.
-        let is_empty = answer.status == 204;
-        Ok(if is_empty { response.empty() } else { response.fixed(answer.body.into_bytes()) })
+        let response = ResponseBuilder::new().with_status(api.status).with_headers(headers);
+        // A 204 response must not have a body.
+        let is_empty = api.status == 204;
+        Ok(if is_empty { response.empty() } else { response.fixed(api.body.into_bytes()) })
     }
 }

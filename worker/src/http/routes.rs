@@ -1,7 +1,8 @@
-//! The paths of the API: a method and a path become a typed route, nothing else.
+//! Parses a method and path into a typed [`Route`]. The gateway and the Durable Objects both use
+//! it.
 //!
-//! Invariant: a route's lab and name are well formed, so that no object is touched for a
-//! name that could never be one. Both the entry and the objects read paths here.
+//! Invariant: a route's lab ID and object name are well formed, so an invalid name never
+//! instantiates a Durable Object.
 
 use core::ops::RangeInclusive;
 
@@ -10,12 +11,12 @@ use protocol::ids::{MAX_SAFE_INTEGER, Name, ObjectKind};
 use protocol::object::Operation;
 
 use crate::problem::Problem;
-use crate::random::{ROOM_CODE_LENGTH, ROOM_LETTERS};
+use crate::runtime::random::{ROOM_CODE_LENGTH, ROOM_LETTERS};
 
-/// Where a request goes.
+/// The target of a request.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Route<'a> {
-    Entry(EntryAction),
+    Gateway(GatewayAction),
     Lab {
         lab: &'a str,
         action: LabAction,
@@ -30,48 +31,46 @@ pub(crate) enum Route<'a> {
         name: Name,
         action: ObjectAction,
     },
-    /// The lab as electors know it; the path goes on behind `/kubernetes`.
+    /// The lab's Kubernetes Lease API. `path` is the part after `/kubernetes`.
     Kubernetes {
         lab: &'a str,
         path: &'a str,
     },
 }
 
-/// What is asked of the entry, and of no object.
+/// A request that the gateway handles itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum EntryAction {
+pub(crate) enum GatewayAction {
     Health,
-    /// The description of the API, which is one of the page's files.
+    /// The OpenAPI document.
     OpenApi,
-    /// What all labs have used, from the table in which they count.
+    /// Today's usage across all labs.
     Usage,
-    /// A lab that is yet to get its name.
     CreateLab,
-    /// A room that is yet to get its code.
     OpenRoom,
-    /// A browser asks before it sends.
+    /// A CORS preflight request.
     Preflight,
 }
 
-/// What is asked of a lab.
+/// A public request to a lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LabAction {
     Inspect,
-    Forget,
+    Delete,
     Events,
     Report,
     Socket,
     Delivery,
 }
 
-/// What is asked of a room.
+/// A public request to a room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RoomAction {
     Inspect,
     Socket,
 }
 
-/// What is asked of an object.
+/// A public request to a state machine's Durable Object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ObjectAction {
     Inspect,
@@ -82,77 +81,77 @@ pub(crate) enum ObjectAction {
     Control(ControlWord),
 }
 
-/// Reads a path, which starts with `/` and has no query.
+/// Parses a path, which starts with `/` and has no query string.
 pub(crate) fn route<'a>(method: &str, path: &'a str) -> Result<Route<'a>, Problem> {
     if method == "OPTIONS" && path.starts_with("/api/") {
-        return Ok(Route::Entry(EntryAction::Preflight));
+        return Ok(Route::Gateway(GatewayAction::Preflight));
     }
-    let words: Vec<&str> = path.strip_prefix("/api/").unwrap_or("").split('/').collect();
-    let entry = |allowed, action| only(method, allowed).map(|()| Route::Entry(action));
-    match words.as_slice() {
-        ["health"] => entry(&["GET"], EntryAction::Health),
-        ["openapi.json"] => entry(&["GET"], EntryAction::OpenApi),
-        ["usage"] => entry(&["GET"], EntryAction::Usage),
-        ["labs"] => entry(&["POST"], EntryAction::CreateLab),
-        ["rooms"] => entry(&["POST"], EntryAction::OpenRoom),
-        ["rooms", code] => in_room(method, code, RoomAction::Inspect),
-        ["rooms", code, "socket"] => in_room(method, code, RoomAction::Socket),
+    let segments: Vec<&str> = path.strip_prefix("/api/").unwrap_or("").split('/').collect();
+    let entry = |allowed, action| require_method(method, allowed).map(|()| Route::Gateway(action));
+    match segments.as_slice() {
+        ["health"] => entry(&["GET"], GatewayAction::Health),
+        ["openapi.json"] => entry(&["GET"], GatewayAction::OpenApi),
+        ["usage"] => entry(&["GET"], GatewayAction::Usage),
+        ["labs"] => entry(&["POST"], GatewayAction::CreateLab),
+        ["rooms"] => entry(&["POST"], GatewayAction::OpenRoom),
+        ["rooms", code] => room_route(method, code, RoomAction::Inspect),
+        ["rooms", code, "socket"] => room_route(method, code, RoomAction::Socket),
         ["labs", lab, "kubernetes", ..] => {
             check_lab(lab)?;
             let path = path.split_once("/kubernetes").map_or("", |(_, path)| path);
             Ok(Route::Kubernetes { lab, path })
         }
-        ["labs", lab] => in_lab(lab, lab_action(method, "")),
-        ["labs", lab, word @ ("events" | "socket" | "delivery")] => {
-            in_lab(lab, lab_action(method, word))
+        ["labs", lab] => lab_route(lab, lab_action(method, "")),
+        ["labs", lab, segment @ ("events" | "socket" | "delivery")] => {
+            lab_route(lab, lab_action(method, segment))
         }
-        ["labs", lab, "objects", kind, name, word] => {
+        ["labs", lab, "objects", kind, name, segment] => {
             let kind = find_kind(kind, ObjectKind::as_str)?;
-            let action = match ControlWord::find(word) {
+            let action = match ControlWord::find(segment) {
                 Some(control) => {
-                    only(method, &["PUT", "POST"])?;
+                    require_method(method, &["PUT", "POST"])?;
                     ObjectAction::Control(control)
                 }
-                None if *word == "tables" => {
-                    only(method, &["GET"])?;
+                None if *segment == "tables" => {
+                    require_method(method, &["GET"])?;
                     ObjectAction::Tables
                 }
-                None if *word == "outbox" => {
-                    only(method, &["GET"])?;
+                None if *segment == "outbox" => {
+                    require_method(method, &["GET"])?;
                     ObjectAction::Outbox
                 }
                 None => return Err(Problem::UnknownRoute),
             };
-            in_object(lab, kind, name, action)
+            object_route(lab, kind, name, action)
         }
-        ["labs", lab, "objects", kind, name, "outbox", id, word] => {
+        ["labs", lab, "objects", kind, name, "outbox", id, segment] => {
             let kind = find_kind(kind, ObjectKind::as_str)?;
-            let action = word.parse().map_err(|_| Problem::UnknownRoute)?;
-            only(method, &["POST"])?;
-            let id = id.parse().ok().filter(|id| *id <= MAX_SAFE_INTEGER);
-            let id = id.ok_or_else(|| {
-                Problem::Malformed(
-                    "The message's number in the path: use a whole number from 1".to_owned(),
-                )
+            let action = segment.parse().map_err(|_| Problem::UnknownRoute)?;
+            require_method(method, &["POST"])?;
+            let parsed = id.parse().ok().filter(|id| *id <= MAX_SAFE_INTEGER);
+            let id = parsed.ok_or_else(|| {
+                Problem::Malformed(format!(
+                    "The message ID in the path is {id:?}: use an `id` from GET …/outbox"
+                ))
             })?;
-            in_object(lab, kind, name, ObjectAction::Message { id, action })
+            object_route(lab, kind, name, ObjectAction::Message { id, action })
         }
         ["labs", lab, plural, name] => {
             let kind = find_kind(plural, ObjectKind::plural)?;
-            only(method, &["GET"])?;
-            in_object(lab, kind, name, ObjectAction::Inspect)
+            require_method(method, &["GET"])?;
+            object_route(lab, kind, name, ObjectAction::Inspect)
         }
-        ["labs", lab, plural, name, word] => {
+        ["labs", lab, plural, name, segment] => {
             let kind = find_kind(plural, ObjectKind::plural)?;
-            let operation = Operation::find(kind, word).ok_or(Problem::UnknownRoute)?;
-            only(method, &["POST"])?;
-            in_object(lab, kind, name, ObjectAction::Operation(operation))
+            let operation = Operation::find(kind, segment).ok_or(Problem::UnknownRoute)?;
+            require_method(method, &["POST"])?;
+            object_route(lab, kind, name, ObjectAction::Operation(operation))
         }
         _ => Err(Problem::UnknownRoute),
     }
 }
 
-fn only(method: &str, allowed: &'static [&'static str]) -> Result<(), Problem> {
+fn require_method(method: &str, allowed: &'static [&'static str]) -> Result<(), Problem> {
     if allowed.contains(&method) {
         return Ok(());
     }
@@ -165,15 +164,15 @@ fn only(method: &str, allowed: &'static [&'static str]) -> Result<(), Problem> {
     }))
 }
 
-fn lab_action(method: &str, word: &str) -> Result<LabAction, Problem> {
-    match word {
-        "" => only(method, &["GET", "DELETE"])?,
-        "events" => only(method, &["GET", "POST"])?,
-        "delivery" => only(method, &["PUT", "POST"])?,
-        _ => only(method, &["GET"])?,
+fn lab_action(method: &str, segment: &str) -> Result<LabAction, Problem> {
+    match segment {
+        "" => require_method(method, &["GET", "DELETE"])?,
+        "events" => require_method(method, &["GET", "POST"])?,
+        "delivery" => require_method(method, &["PUT", "POST"])?,
+        _ => require_method(method, &["GET"])?,
     }
-    Ok(match (word, method) {
-        ("", "DELETE") => LabAction::Forget,
+    Ok(match (segment, method) {
+        ("", "DELETE") => LabAction::Delete,
         ("", _) => LabAction::Inspect,
         ("events", "POST") => LabAction::Report,
         ("events", _) => LabAction::Events,
@@ -182,30 +181,30 @@ fn lab_action(method: &str, word: &str) -> Result<LabAction, Problem> {
     })
 }
 
-fn in_room<'a>(method: &str, code: &'a str, action: RoomAction) -> Result<Route<'a>, Problem> {
-    only(method, &["GET"])?;
-    // A room that could never have been opened needs no object to say so.
+fn room_route<'a>(method: &str, code: &'a str, action: RoomAction) -> Result<Route<'a>, Problem> {
+    require_method(method, &["GET"])?;
+    // Reject a malformed code here, without instantiating a Durable Object.
     let is_code =
         code.len() == ROOM_CODE_LENGTH && code.bytes().all(|byte| ROOM_LETTERS.contains(&byte));
     if is_code { Ok(Route::Room { code, action }) } else { Err(Problem::UnknownRoom) }
 }
 
-fn in_lab<'a>(lab: &'a str, action: Result<LabAction, Problem>) -> Result<Route<'a>, Problem> {
+fn lab_route<'a>(lab: &'a str, action: Result<LabAction, Problem>) -> Result<Route<'a>, Problem> {
     let action = action?;
-    let only_looks = matches!(action, LabAction::Inspect | LabAction::Events | LabAction::Socket);
-    if !(only_looks && is_view(lab)) {
+    let is_read = matches!(action, LabAction::Inspect | LabAction::Events | LabAction::Socket);
+    if !(is_read && is_read_only_id(lab)) {
         check_lab(lab)?;
     }
     Ok(Route::Lab { lab, action })
 }
 
-/// Whether this is a lab's other name, for those who look on: the id of its object, from which nobody
-/// finds the name that permits to act.
-pub(crate) fn is_view(lab: &str) -> bool {
+/// Whether this has the form of a read-only lab ID (`view` in the API). That is the lab's Durable
+/// Object ID, from which the read-write ID cannot be derived.
+pub(crate) fn is_read_only_id(lab: &str) -> bool {
     lab.len() == 64 && lab.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-fn in_object<'a>(
+fn object_route<'a>(
     lab: &'a str,
     kind: ObjectKind,
     name: &str,
@@ -216,47 +215,50 @@ fn in_object<'a>(
     Ok(Route::Object { lab, kind, name, action })
 }
 
-/// A lab that could never have been made needs no object to say so.
+/// Requires a well-formed read-write lab ID.
 fn check_lab(lab: &str) -> Result<(), Problem> {
-    if is_view(lab) {
-        return Err(Problem::OnlyShown);
+    if is_read_only_id(lab) {
+        return Err(Problem::ReadOnly);
     }
-    let letters =
+    let is_base32 =
         lab.bytes().all(|byte| byte.is_ascii_lowercase() || (b'2'..=b'7').contains(&byte));
-    if lab.len() == 26 && letters { Ok(()) } else { Err(Problem::UnknownLab) }
+    if lab.len() == 26 && is_base32 { Ok(()) } else { Err(Problem::UnknownLab) }
 }
 
-fn find_kind(word: &str, spelling: fn(ObjectKind) -> &'static str) -> Result<ObjectKind, Problem> {
-    let found = ObjectKind::ALL.into_iter().find(|kind| spelling(*kind) == word);
+fn find_kind(
+    segment: &str,
+    spelling: fn(ObjectKind) -> &'static str,
+) -> Result<ObjectKind, Problem> {
+    let found = ObjectKind::ALL.into_iter().find(|kind| spelling(*kind) == segment);
     found.ok_or(Problem::UnknownRoute)
 }
 
-/// What a full URL says after its host: the path with its query.
-pub(crate) fn local_part(url: &str) -> &str {
+/// The path and query string of an absolute URL.
+pub(crate) fn request_target(url: &str) -> &str {
     let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
-    let local = after_scheme.find('/').and_then(|start| after_scheme.get(start..)).unwrap_or("/");
-    local.split_once('#').map_or(local, |(local, _)| local)
+    let target = after_scheme.find('/').and_then(|start| after_scheme.get(start..)).unwrap_or("/");
+    target.split_once('#').map_or(target, |(target, _)| target)
 }
 
-/// The two parts of a path with its query.
-pub(crate) fn path_and_query(local: &str) -> (&str, &str) {
-    local.split_once('?').unwrap_or((local, ""))
+/// Splits a request target into its path and query string.
+pub(crate) fn path_and_query(target: &str) -> (&str, &str) {
+    target.split_once('?').unwrap_or((target, ""))
 }
 
-/// A whole number from a query, or the value it has when it is not given.
+/// Parses an integer query parameter. Returns `default` if the parameter is absent.
 pub(crate) fn query_number(
     query: &str,
     name: &str,
-    otherwise: u64,
+    default: u64,
     range: RangeInclusive<u64>,
 ) -> Result<u64, Problem> {
     let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-    let Some((_, text)) = pairs.find(|(key, _)| *key == name) else { return Ok(otherwise) };
+    let Some((_, text)) = pairs.find(|(key, _)| *key == name) else { return Ok(default) };
     let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     text.parse().ok().filter(|number| digits && range.contains(number)).ok_or_else(|| {
         let (min, max) = range.into_inner();
         Problem::Malformed(format!(
-            "`{name}` is {text:?} in the query: use a whole number from {min} to {max}"
+            "Query parameter `{name}` is {text:?}: use a whole number from {min} to {max}"
         ))
     })
 }
@@ -264,7 +266,7 @@ pub(crate) fn query_number(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::body;
+    use crate::http::body;
 
     const LAB: &str = "abcdefghijklmnopqrstuvwxyz";
 
@@ -275,8 +277,8 @@ mod tests {
     #[test]
     fn every_operation_has_its_path() {
         for operation in Operation::ALL {
-            let (plural, word) = (operation.kind().plural(), operation.as_str());
-            let path = format!("/api/labs/{LAB}/{plural}/orders/{word}");
+            let (plural, segment) = (operation.kind().plural(), operation.as_str());
+            let path = format!("/api/labs/{LAB}/{plural}/orders/{segment}");
             let found = route("POST", &path);
             let Ok(Route::Object { action, .. }) = found else { panic!("{path}: {found:?}") };
             assert_eq!(action, ObjectAction::Operation(*operation), "{path}");
@@ -289,8 +291,8 @@ mod tests {
     fn a_message_is_named_by_its_number() {
         let path = "/api/labs/LAB/objects/transaction/t1/outbox";
         assert!(check("GET", path).is_ok());
-        for word in ["deliver", "drop", "duplicate"] {
-            assert!(check("POST", &format!("{path}/7/{word}")).is_ok(), "{word}");
+        for segment in ["deliver", "drop", "duplicate"] {
+            assert!(check("POST", &format!("{path}/7/{segment}")).is_ok(), "{segment}");
         }
         assert_eq!(check("POST", &format!("{path}/7/burn")), Err(Problem::UnknownRoute));
         for id in ["x", "-1", "1.5", "99999999999999999999"] {
@@ -334,20 +336,20 @@ mod tests {
         ] {
             assert!(query_number(bad, "after", 0, 0..=9).is_err(), "{bad}");
         }
-        // A page without events would say that there is more, for ever.
+        // An empty page would report `more` forever.
         assert!(query_number("limit=0", "limit", 5, 1..=9).is_err());
     }
 
     #[test]
-    fn a_url_is_taken_apart() {
-        assert_eq!(local_part("http://h:1/api/x?a=http://b/#f"), "/api/x?a=http://b/");
-        assert_eq!(local_part("http://h"), "/");
+    fn a_url_is_split_into_path_and_query() {
+        assert_eq!(request_target("http://h:1/api/x?a=http://b/#f"), "/api/x?a=http://b/");
+        assert_eq!(request_target("http://h"), "/");
         assert_eq!(path_and_query("/api/x?a=1"), ("/api/x", "a=1"));
         assert_eq!(path_and_query("/"), ("/", ""));
     }
 
     #[test]
-    fn a_forced_release_says_why() {
+    fn a_forced_release_requires_a_reason() {
         let parse = |reason: String| {
             let body = serde_json::json!({ "token": 1, "reason": reason }).to_string();
             body::parse_request(Operation::ForceRelease, &body)
@@ -369,7 +371,7 @@ mod tests {
         assert!(parse(ObjectKind::Account, "prepare").is_ok());
         assert!(parse(ObjectKind::Transaction, "prepare").is_err(), "it sends that");
         let Err(Problem::Malformed(detail)) = parse(ObjectKind::Lease, "claim") else { panic!() };
-        let words = "`acquire`, `renew`, `leave`, `release`, `force-release` or `*` for all";
-        assert_eq!(detail, format!(r#"`[0].message` is "claim": use {words}"#));
+        let segments = "`acquire`, `renew`, `leave`, `release`, `force-release` or `*` for all";
+        assert_eq!(detail, format!(r#"`[0].message` is "claim": use {segments}"#));
     }
 }

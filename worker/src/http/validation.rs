@@ -1,10 +1,9 @@
-//! What is wrong with a body, in the words of the request: which member it is, what is there
-//! and what to use instead.
+//! Turns a serde error into a validation message: the field, its value and what to use instead.
 //!
-//! serde speaks to whoever wrote the types: "invalid type: string, expected struct Run". Its
-//! sentence is taken apart here. What is there is read from the request itself. What to use is
-//! what a type says of itself; where that is a word of Rust, the body is read again with a
-//! probe in that place, which makes serde list the members or the words that it knows.
+//! serde's messages describe Rust types ("invalid type: string, expected struct Run"), so this
+//! module parses and rewrites them. The value comes from the request. The expectation comes from
+//! the type. If that is a Rust type name, the body is parsed again with a probe value in that
+//! position, which makes serde list the valid fields or variants.
 
 use std::slice;
 
@@ -13,125 +12,122 @@ use serde_json::Value as Json;
 use serde_json::error::Category;
 use serde_path_to_error::Segment;
 
-/// How many of the allowed words are listed; the kinds of event are many more.
-const WORDS_MAX: usize = 12;
-/// How many members an object can have for the one that is wrong to be looked for; an event
-/// has fewer.
-const MEMBERS_MAX: usize = 20;
-/// How much of a text is quoted, in characters.
+/// The most alternatives that a message lists. There are many more event kinds than this.
+const ALTERNATIVES_MAX: usize = 12;
+/// The most fields that are probed to find the invalid one. An event has fewer.
+const FIELDS_MAX: usize = 20;
+/// The longest quoted value, in characters.
 const QUOTE_LENGTH_MAX: usize = 40;
 
-/// What serde says, and where.
-pub(crate) struct Complaint {
+/// A serde error message and the path at which it occurred.
+pub(crate) struct FieldError {
     path: Vec<Segment>,
     text: String,
 }
 
-/// Reads a body as what it should be, and tells what is wrong with it.
-pub(crate) type Read<'a> = dyn Fn(&Json) -> Option<Complaint> + 'a;
+/// Deserializes a body as its target type, and returns the error if there is one.
+pub(crate) type Validator<'a> = dyn Fn(&Json) -> Option<FieldError> + 'a;
 
-/// What a body should be: a type, or the operation that it belongs to.
+/// The deserialization target: a type, or an operation that selects one.
 pub(crate) trait Seed<T>: for<'de> DeserializeSeed<'de, Value = T> + Copy {}
 
 impl<T, S: for<'de> DeserializeSeed<'de, Value = T> + Copy> Seed<T> for S {}
 
-/// Says why a text was refused. `whole` is what the text as a whole is called; `error` is what
-/// serde said of it.
-pub(crate) fn explain(whole: &str, text: &str, read: &Read<'_>, error: &str) -> String {
+/// Explains why `text` was rejected. `subject` names the input, and `error` is serde's message.
+pub(crate) fn explain(subject: &str, text: &str, validate: &Validator<'_>, error: &str) -> String {
     match serde_json::from_str(text) {
-        Ok(body) => Refused { whole, body, read }.explain(error),
-        Err(error) => no_json(whole, text, &error),
+        Ok(body) => Diagnosis { subject, body, validate }.explain(error),
+        Err(error) => syntax_error(subject, text, &error),
     }
 }
 
-/// Reads any type.
-pub(crate) fn read<T>(body: &Json, seed: impl Seed<T>) -> Option<Complaint> {
+/// Deserializes any type, tracking the path of the error.
+pub(crate) fn validate<T>(body: &Json, seed: impl Seed<T>) -> Option<FieldError> {
     let mut track = serde_path_to_error::Track::new();
     let error = seed.deserialize(serde_path_to_error::Deserializer::new(body, &mut track)).err()?;
     let mut path: Vec<Segment> = track.path().iter().cloned().collect();
     let mut text = error.to_string();
-    // What is checked across members names the one that is wrong in its text.
-    while let Some((member, rest)) = member_named(&text) {
-        path.push(Segment::Map { key: member.to_owned() });
+    // A cross-field check puts the invalid field's name at the start of its message.
+    while let Some((field, rest)) = split_field_name(&text) {
+        path.push(Segment::Map { key: field.to_owned() });
         text = rest.to_owned();
     }
-    Some(Complaint { path, text })
+    Some(FieldError { path, text })
 }
 
-/// The member that a text begins with, and what it says of it.
-fn member_named(text: &str) -> Option<(&str, &str)> {
-    let (member, rest) = text.strip_prefix('`')?.split_once('`')?;
-    Some((member, rest.strip_prefix(": ")?))
+/// Splits a message into its leading field name and the rest.
+fn split_field_name(text: &str) -> Option<(&str, &str)> {
+    let (field, rest) = text.strip_prefix('`')?.split_once('`')?;
+    Some((field, rest.strip_prefix(": ")?))
 }
 
-/// Reads a type that is an object. serde would take a list, too, by the order of the members.
-pub(crate) fn read_object<T>(body: &Json, seed: impl Seed<T>) -> Option<Complaint> {
+/// Like [`validate`], but rejects an array, which serde would match to a struct by position.
+pub(crate) fn validate_object<T>(body: &Json, seed: impl Seed<T>) -> Option<FieldError> {
     if body.is_array() {
         let text = "invalid type: sequence, expected a map".to_owned();
-        return Some(Complaint { path: Vec::new(), text });
+        return Some(FieldError { path: Vec::new(), text });
     }
-    read(body, seed)
+    validate(body, seed)
 }
 
-struct Refused<'a> {
-    whole: &'a str,
+struct Diagnosis<'a> {
+    subject: &'a str,
     body: Json,
-    read: &'a Read<'a>,
+    validate: &'a Validator<'a>,
 }
 
-impl Refused<'_> {
+impl Diagnosis<'_> {
     fn explain(mut self, error: &str) -> String {
-        let Some(Complaint { mut path, text }) = (self.read)(&self.body) else {
-            // Nothing is wrong with the values, so a member is there twice.
-            let member = error.split('`').nth(1).unwrap_or("a member");
-            return format!("`{member}` is given twice: use it once");
+        let Some(FieldError { mut path, text }) = (self.validate)(&self.body) else {
+            // The parsed value is valid, so the original text must have had a duplicate field.
+            let field = error.split('`').nth(1).unwrap_or("a field");
+            return format!("`{field}` appears twice: remove the duplicate");
         };
-        if let Some(member) = quoted_after(&text, "missing field ") {
-            path.push(Segment::Map { key: member.to_owned() });
-            // No member that must be there takes this, except for a switch.
-            let wanted = self.wanted_instead_of(&path, Json::Bool(true));
+        if let Some(field) = quoted_after(&text, "missing field ") {
+            path.push(Segment::Map { key: field.to_owned() });
+            // Probe with `true`, which every required field rejects unless it is a boolean.
+            let wanted = self.probe_expectation(&path, Json::Bool(true));
             let wanted = wanted.unwrap_or_else(|| "true or false".to_owned());
             return format!("{} is missing: use {wanted}", self.name(&path));
         }
         if text.starts_with("unknown field ") {
-            return format!("{} is unknown: use {}", self.name(&path), one_of(&text));
+            return format!("{} is not a known field: use {}", self.name(&path), one_of(&text));
         }
-        path.extend(self.member_at_fault(&path, &text));
-        let found = self.at(&path).map_or_else(String::new, in_words);
-        match self.wanted(&path, &text) {
+        path.extend(self.find_invalid_field(&path, &text));
+        let found = self.at(&path).map_or_else(String::new, describe_value);
+        match self.expectation(&path, &text) {
             Some(wanted) => format!("{} is {found}: use {wanted}", self.name(&path)),
             None => format!("{}: {text}", self.name(&path)),
         }
     }
 
-    /// The member of an object that a complaint is about, if serde names the object only.
+    /// Finds the invalid field when serde's path names only the enclosing object.
     ///
-    /// It reads an event in two goes: when and where, then what happened. In the second it no
-    /// longer knows where it is. But it stops at the first mistake, so the member is the last
-    /// one whose change changes the complaint.
-    fn member_at_fault(&mut self, path: &[Segment], text: &str) -> Option<Segment> {
-        let Json::Object(members) = self.at(path)? else { return None };
-        let mut members: Vec<_> =
-            members.keys().rev().map(|key| Segment::Map { key: key.clone() }).collect();
-        // The kind comes last, since it decides what the others must be.
-        members.sort_by_key(|member| member.to_string() == "kind");
-        let complaint = (self.name(path), text.to_owned());
-        members.into_iter().take(MEMBERS_MAX).find(|member| {
-            let place = [path, slice::from_ref(member)].concat();
+    /// serde parses an event in two passes, the common fields and then the kind's fields, and loses
+    /// the path in the second. It stops at the first error, so the invalid field is the last one
+    /// whose replacement changes that error.
+    fn find_invalid_field(&mut self, path: &[Segment], text: &str) -> Option<Segment> {
+        let Json::Object(fields) = self.at(path)? else { return None };
+        let mut fields: Vec<_> =
+            fields.keys().rev().map(|key| Segment::Map { key: key.clone() }).collect();
+        // Probe `kind` last, because it determines the types of the other fields.
+        fields.sort_by_key(|field| field.to_string() == "kind");
+        let original = (self.name(path), text.to_owned());
+        fields.into_iter().take(FIELDS_MAX).find(|field| {
+            let place = [path, slice::from_ref(field)].concat();
             let found = self.at(&place).cloned().unwrap_or_default();
             self.put(&place, if found.is_null() { Json::Bool(true) } else { Json::Null });
-            let other = (self.read)(&self.body);
+            let other = (self.validate)(&self.body);
             self.put(&place, found);
             other.is_none_or(|other| {
                 let name = self.name(&other.path);
-                name != self.name(&place) && (name, other.text) != complaint
+                name != self.name(&place) && (name, other.text) != original
             })
         })
     }
 
-    /// What to use at a place that serde has complained about; `None` when the complaint says
-    /// so itself.
-    fn wanted(&mut self, path: &[Segment], text: &str) -> Option<String> {
+    /// Describes the valid values at `path`. Returns `None` if the message already does.
+    fn expectation(&mut self, path: &[Segment], text: &str) -> Option<String> {
         if text.starts_with("unknown variant ") {
             return Some(one_of(text));
         }
@@ -139,56 +135,56 @@ impl Refused<'_> {
         let (_, expected) = text.split_once(", expected ").filter(|_| is_about_type)?;
         Some(match expected {
             "a boolean" => "true or false".to_owned(),
-            "u64" | "u32" => "a whole number from 0, in digits alone".to_owned(),
-            "i64" => "a whole number, in digits alone".to_owned(),
+            "u64" | "u32" => "a whole number from 0, without quotes or a decimal point".to_owned(),
+            "i64" => "a whole number, without quotes or a decimal point".to_owned(),
             "string or map" | "map with a single key" | "variant identifier" => {
-                let wanted = self.wanted_instead_of(path, Json::String(String::new()));
-                wanted.unwrap_or_else(|| "a word in quotes".to_owned())
+                let wanted = self.probe_expectation(path, Json::String(String::new()));
+                wanted.unwrap_or_else(|| "a string".to_owned())
             }
-            // A name has rules of its own.
-            "a string" => match self.wanted_instead_of(path, Json::String(String::new())) {
-                Some(rules) => format!("a string, {rules}"),
+            // A name type has further constraints, which an empty string reveals.
+            "a string" => match self.probe_expectation(path, Json::String(String::new())) {
+                Some(rules) => format!("a string ({rules})"),
                 None => "a string".to_owned(),
             },
-            "a sequence" => match self.wanted_instead_of(path, Json::Array(vec![true.into()])) {
-                Some(item) => format!("an array, each item {item}"),
+            "a sequence" => match self.probe_expectation(path, Json::Array(vec![true.into()])) {
+                Some(item) => format!("an array in which each item is {item}"),
                 None => "an array".to_owned(),
             },
-            _ if expected == "a map" || expected.starts_with("struct ") => self.members(path),
+            _ if expected == "a map" || expected.starts_with("struct ") => self.fields(path),
             _ => expected.to_owned(),
         })
     }
 
-    fn members(&mut self, path: &[Segment]) -> String {
+    fn fields(&mut self, path: &[Segment]) -> String {
         let unknown = Json::Object([(String::new(), Json::Null)].into_iter().collect());
         self.put(path, unknown);
-        match (self.read)(&self.body) {
-            Some(Complaint { text, .. }) if text.starts_with("unknown field ") => {
-                match words(&text).as_slice() {
+        match (self.validate)(&self.body) {
+            Some(FieldError { text, .. }) if text.starts_with("unknown field ") => {
+                match alternatives(&text).as_slice() {
                     [] => "{}".to_owned(),
-                    members => format!("an object with {}", members.join(", ")),
+                    fields => format!("an object with {}", fields.join(", ")),
                 }
             }
             _ => "an object".to_owned(),
         }
     }
 
-    /// What is wanted at a place, or in it, once this is there.
-    fn wanted_instead_of(&mut self, path: &[Segment], probe: Json) -> Option<String> {
+    /// Puts `probe` at `path`, and derives the valid values from the resulting error.
+    fn probe_expectation(&mut self, path: &[Segment], probe: Json) -> Option<String> {
         self.put(path, probe);
-        let Complaint { path: place, text } = (self.read)(&self.body)?;
-        // Of an event serde may name less than the member.
+        let FieldError { path: place, text } = (self.validate)(&self.body)?;
+        // For an event, serde's path may stop short of the field.
         let place = if place.len() < path.len() { path } else { &place };
-        let own_words = text.rsplit_once(": use ").map_or(text.as_str(), |(_, wanted)| wanted);
-        self.wanted(place, &text).or_else(|| Some(own_words.to_owned()))
+        let hint = text.rsplit_once(": use ").map_or(text.as_str(), |(_, wanted)| wanted);
+        self.expectation(place, &text).or_else(|| Some(hint.to_owned()))
     }
 
     fn put(&mut self, path: &[Segment], value: Json) {
         let mut place = &mut self.body;
         for segment in path {
             let next = match (segment, place) {
-                (Segment::Map { key }, Json::Object(members)) => {
-                    Some(members.entry(key.clone()).or_insert(Json::Null))
+                (Segment::Map { key }, Json::Object(fields)) => {
+                    Some(fields.entry(key.clone()).or_insert(Json::Null))
                 }
                 (Segment::Seq { index }, Json::Array(items)) => items.get_mut(*index),
                 _ => None,
@@ -207,7 +203,7 @@ impl Refused<'_> {
         })
     }
 
-    /// `legs[0].delta`
+    /// Formats a path, for example `legs[0].delta`.
     fn name(&self, path: &[Segment]) -> String {
         let mut name = String::new();
         for segment in path {
@@ -217,36 +213,37 @@ impl Refused<'_> {
                 _ => name += &format!(".{segment}"),
             }
         }
-        if name.is_empty() { self.whole.to_owned() } else { format!("`{name}`") }
+        if name.is_empty() { self.subject.to_owned() } else { format!("`{name}`") }
     }
 }
 
-/// The name in backquotes after these words.
-fn quoted_after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
-    text.strip_prefix(words)?.split('`').nth(1)
+/// The first name in backticks after `prefix`.
+fn quoted_after<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+    text.strip_prefix(prefix)?.split('`').nth(1)
 }
 
-/// The words that serde lists, in backquotes; not all of them if they are many.
-fn words(text: &str) -> Vec<String> {
+/// The alternatives that serde lists, truncated if there are many.
+fn alternatives(text: &str) -> Vec<String> {
     let (_, list) = text.split_once(", expected ").unwrap_or_default();
     let words = list.split('`').skip(1).step_by(2);
-    let mut shown: Vec<_> = words.take(WORDS_MAX + 1).map(|word| format!("`{word}`")).collect();
-    if let Some(last) = shown.get_mut(WORDS_MAX) {
-        *last = "another one".to_owned();
+    let mut shown: Vec<_> =
+        words.take(ALTERNATIVES_MAX + 1).map(|word| format!("`{word}`")).collect();
+    if let Some(last) = shown.get_mut(ALTERNATIVES_MAX) {
+        *last = "another from /api/openapi.json".to_owned();
     }
     shown
 }
 
-/// One of the words that serde lists.
+/// Joins serde's alternatives as "a, b or c".
 fn one_of(text: &str) -> String {
-    match words(text).as_slice() {
-        [] => "none".to_owned(),
+    match alternatives(text).as_slice() {
+        [] => "no fields".to_owned(),
         [word] => word.clone(),
         [most @ .., last] => format!("{} or {last}", most.join(", ")),
     }
 }
 
-fn in_words(found: &Json) -> String {
+fn describe_value(found: &Json) -> String {
     match found {
         Json::Array(_) => "an array".to_owned(),
         Json::Object(_) => "an object".to_owned(),
@@ -258,24 +255,24 @@ fn in_words(found: &Json) -> String {
     }
 }
 
-fn no_json(whole: &str, text: &str, error: &serde_json::Error) -> String {
+fn syntax_error(subject: &str, text: &str, error: &serde_json::Error) -> String {
     let (line, column) = (error.line(), error.column());
     let message = error.to_string();
     let what = if error.classify() == Category::Eof {
-        "it ends too early"
+        "unexpected end of input"
     } else if message.starts_with("number out of range") {
-        "a number is too large"
+        "number out of range"
     } else if message.starts_with("recursion limit") {
-        "it is nested too deeply"
+        "nesting too deep"
     } else if message.starts_with("trailing characters") {
-        "something follows its end"
+        "trailing characters"
     } else {
-        "it cannot be read"
+        "syntax error"
     };
     let start = text.lines().nth(line.saturating_sub(1)).and_then(|line| line.get(..column));
     let near: Vec<char> = start.unwrap_or("").chars().rev().take(QUOTE_LENGTH_MAX / 2).collect();
     let near: String = near.into_iter().rev().collect();
-    format!("{whole} is no JSON: {what}, at line {line}, column {column}, after `{near}`")
+    format!("{subject} is not valid JSON: {what} at line {line}, column {column}, near `{near}`")
 }
 
 #[cfg(test)]
@@ -289,10 +286,10 @@ mod tests {
 
     use serde::de::DeserializeOwned;
 
-    use crate::body::{parse, parse_list};
+    use crate::http::body::{parse, parse_list};
     use crate::problem::Problem;
 
-    /// Checks what is said of each of these bodies.
+    /// Asserts the error message for each body.
     fn check<T: DeserializeOwned>(cases: &[(&str, &str)]) {
         for (body, expected) in cases {
             let Err(Problem::Malformed(detail)) = parse::<T>(body) else { panic!("{body}") };
@@ -317,7 +314,7 @@ mod tests {
             ),
             (
                 r#"{"holder":7,"ttl_ms":1000}"#,
-                "`holder` is 7: use a string, 1 to 64 of A-Z a-z 0-9 - _ . :",
+                "`holder` is 7: use a string (1 to 64 of A-Z a-z 0-9 - _ . :)",
             ),
             (
                 r#"{"holder":"a b","ttl_ms":1000}"#,
@@ -333,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_within_is_named_by_its_path() {
+    fn a_nested_field_is_named_by_its_path() {
         let range = "use a whole number from -9007199254740991 to 9007199254740991";
         check::<Run>(&[
             (
@@ -343,7 +340,7 @@ mod tests {
             (r#"{"legs":["a"]}"#, r#"`legs[0]` is "a": use an object with `account`, `delta`"#),
             (
                 r#"{"legs":7}"#,
-                "`legs` is 7: use an array, each item an object with `account`, `delta`",
+                "`legs` is 7: use an array in which each item is an object with `account`, `delta`",
             ),
             (r#"{"legs":[]}"#, "`legs`: there are 0 legs: use 1 to 16"),
         ]);
@@ -355,7 +352,7 @@ mod tests {
             (r#"{"op":{"type":"add","key":"a"}}"#, &format!("`op.amount` is missing: {range}")),
             (
                 r#"{"op":{"type":"put","key":"a","value":1,"amount":1}}"#,
-                "`op.amount`: a `put` has none: use `value`",
+                "`op.amount`: not valid in `put`: use `value`",
             ),
             (r#"{"op":null}"#, "`op` is null: use an object with `type`, `key`, `value`, `amount`"),
         ]);
@@ -363,7 +360,7 @@ mod tests {
 
     #[test]
     fn a_string_comes_with_its_own_rules() {
-        let rules = "use a string, say why, in 1 to 200 characters";
+        let rules = "use a string (give a reason of 1 to 200 characters)";
         check::<ResolveLeg>(&[
             (r#"{"account":"a","decision":"abort"}"#, &format!("`reason` is missing: {rules}")),
             (
@@ -372,13 +369,13 @@ mod tests {
             ),
             (
                 r#"{"account":"a","decision":"abort","reason":" "}"#,
-                "`reason`: say why, in 1 to 200 characters",
+                "`reason`: give a reason of 1 to 200 characters",
             ),
         ]);
     }
 
     #[test]
-    fn words_are_listed() {
+    fn variants_are_listed() {
         check::<Apply>(&[
             (r#"{"op":{"type":"remove"}}"#, r#"`op.type` is "remove": use `put` or `add`"#),
             (r#"{"op":{"type":7}}"#, "`op.type` is 7: use `put` or `add`"),
@@ -387,7 +384,7 @@ mod tests {
         ]);
     }
 
-    /// Of what is read after the kind, serde does not say which member it is.
+    /// serde reports no path for fields that depend on the event's kind.
     #[test]
     fn a_wrong_event_is_explained_like_any_body() {
         let event =
@@ -410,15 +407,15 @@ mod tests {
             (event(r#""local_seq":1,"kind":true"#), format!("`kind` is true: {kinds}")),
             (
                 event(r#""local_seq":1,"kind":"request_dropped""#),
-                "`to` is missing: use a string, lab, client/NAME, lease/NAME,".into(),
+                "`to` is missing: use a string (lab, client/NAME, lease/NAME,".into(),
             ),
             (
                 event(r#""local_seq":1,"kind":"request_dropped","to":7"#),
-                "`to` is 7: use a string, lab, client/NAME, lease/NAME,".into(),
+                "`to` is 7: use a string (lab, client/NAME, lease/NAME,".into(),
             ),
             (
                 event(r#""local_seq":1,"kind":"request_dropped","to":null,"seq":null"#),
-                "`to` is null: use a string, lab, client/NAME, lease/NAME,".into(),
+                "`to` is null: use a string (lab, client/NAME, lease/NAME,".into(),
             ),
             (
                 event(r#""local_seq":1,"kind":"request_dropped","to":"lease""#),
@@ -438,62 +435,70 @@ mod tests {
         let good = event(r#""local_seq":1,"kind":"client_paused""#);
         for (change, expected) in [
             (r#""kind":"nonsense""#, format!(r#"`[1].kind` is "nonsense": {kinds}"#)),
-            (r#""kind":"request_dropped","to":7"#, "`[1].to` is 7: use a string, lab,".into()),
-            (r#""kind":"request_dropped""#, "`[1].to` is missing: use a string, lab,".into()),
+            (r#""kind":"request_dropped","to":7"#, "`[1].to` is 7: use a string (lab,".into()),
+            (r#""kind":"request_dropped""#, "`[1].to` is missing: use a string (lab,".into()),
         ] {
             let bad = event(&format!(r#""local_seq":1,{change}"#));
-            let refused = parse_list::<TraceEvent>(&format!("[{good},{bad},{bad}]"));
-            let Err(Problem::Malformed(detail)) = refused else { panic!("{bad}") };
+            let rejected = parse_list::<TraceEvent>(&format!("[{good},{bad},{bad}]"));
+            let Err(Problem::Malformed(detail)) = rejected else { panic!("{bad}") };
             assert!(detail.starts_with(&expected), "{bad}: {detail}");
         }
     }
 
     #[test]
-    fn members_are_listed() {
-        let members = "`holder`, `nonce`, `ttl_ms`, `request_id`, `wait_ms`";
+    fn fields_are_listed() {
+        let fields = "`holder`, `nonce`, `ttl_ms`, `request_id`, `wait_ms`";
         check::<Acquire>(&[
             (
                 r#"{"ttl":1}"#,
-                &format!("`ttl` is unknown: use {members}, `not_after_ms` or `lock_delay_ms`"),
+                &format!(
+                    "`ttl` is not a known field: use {fields}, `not_after_ms` or `lock_delay_ms`"
+                ),
             ),
             (
                 "null",
                 &format!(
-                    "The body is null: use an object with {members}, `not_after_ms`, `lock_delay_ms`"
+                    "The body is null: use an object with {fields}, `not_after_ms`, `lock_delay_ms`"
                 ),
             ),
             (
                 "[]",
                 &format!(
-                    "The body is an array: use an object with {members}, `not_after_ms`, `lock_delay_ms`"
+                    "The body is an array: use an object with {fields}, `not_after_ms`, `lock_delay_ms`"
                 ),
             ),
             (
                 r#"{"holder":"A","holder":"B","ttl_ms":1000}"#,
-                "`holder` is given twice: use it once",
+                "`holder` appears twice: remove the duplicate",
             ),
         ]);
         check::<Recover>(&[("7", "The body is 7: use {}")]);
         let Err(Problem::Malformed(detail)) = parse_list::<Fault>("{}") else { panic!("a list") };
-        assert!(detail.starts_with("The body is an object: use an array, each item"), "{detail}");
+        assert!(
+            detail.starts_with("The body is an object: use an array in which each item"),
+            "{detail}"
+        );
     }
 
     #[test]
-    fn what_is_no_json_is_quoted_where_it_ends() {
+    fn a_syntax_error_quotes_its_position() {
         check::<Acquire>(&[
             ("", "The body is empty: send JSON"),
-            ("{", "The body is no JSON: it ends too early, at line 1, column 1, after `{`"),
+            (
+                "{",
+                "The body is not valid JSON: unexpected end of input at line 1, column 1, near `{`",
+            ),
             (
                 "{'holder':'A'}",
-                "The body is no JSON: it cannot be read, at line 1, column 2, after `{'`",
+                "The body is not valid JSON: syntax error at line 1, column 2, near `{'`",
             ),
             (
                 "{} more",
-                "The body is no JSON: something follows its end, at line 1, column 4, after `{} m`",
+                "The body is not valid JSON: trailing characters at line 1, column 4, near `{} m`",
             ),
             (
                 r#"{"ttl_ms":1e400}"#,
-                "The body is no JSON: a number is too large, at line 1, column 15, after \
+                "The body is not valid JSON: number out of range at line 1, column 15, near \
                  `{\"ttl_ms\":1e400`",
             ),
         ]);

@@ -1,9 +1,9 @@
-//! A kubeconfig that is ready to use.
+//! Generates a kubeconfig for a lab.
 
-/// For the address at which it was asked for: `…/kubernetes/config`.
+/// Derives the server's URL from the request's, which ends in `/kubernetes/config`.
 pub(super) fn kubeconfig(url: &str) -> String {
     let server = url.split('?').next().unwrap_or_default().trim_end_matches("/config");
-    // One elector for Node refuses plain HTTP without it.
+    // One Node.js elector rejects plain HTTP without this setting.
     let plain =
         if server.starts_with("http://") { "\n      insecure-skip-tls-verify: true" } else { "" };
     format!(
@@ -29,7 +29,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_leads_back_to_where_it_came_from() {
+    fn the_server_url_comes_from_the_request() {
         let config = kubeconfig("http://127.0.0.1:8787/api/labs/abc/kubernetes/config");
         assert!(config.contains("server: \"http://127.0.0.1:8787/api/labs/abc/kubernetes\"\n"));
         assert!(config.contains("insecure-skip-tls-verify"));

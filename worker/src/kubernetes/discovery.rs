@@ -1,6 +1,6 @@
-//! What a server says of itself: `kubectl` asks before it asks for leases.
+//! Health, version and API discovery endpoints. `kubectl` runs discovery before it requests Leases.
 
-/// The text at a path, if it is one of these.
+/// The static response for `path`, if it has one.
 pub(super) fn at(path: &str) -> Option<&'static str> {
     Some(match path {
         "/healthz" | "/livez" | "/readyz" => "ok",

@@ -1,4 +1,4 @@
-//! A lease as Kubernetes writes it, and what is asked of the object that keeps it.
+//! Converts between Kubernetes Lease JSON and the protocol's types.
 
 use std::collections::BTreeMap;
 
@@ -13,8 +13,8 @@ use super::status::Status;
 
 const KIND: &str = "Lease";
 const API_VERSION: &str = "coordination.k8s.io/v1";
-/// What a lease may say. The rest is left out, as the real server does.
-const MEMBERS: [&str; 7] = [
+/// The known fields of `spec`. Others are dropped, as the real server does.
+const SPEC_FIELDS: [&str; 7] = [
     "holderIdentity",
     "leaseDurationSeconds",
     "acquireTime",
@@ -24,7 +24,7 @@ const MEMBERS: [&str; 7] = [
     "preferredHolder",
 ];
 
-/// The lease with kind and version, as it stands alone.
+/// A standalone Lease, with `kind` and `apiVersion`.
 pub(super) fn object(lease: &Lease) -> Json {
     let mut object = in_list(lease);
     object["kind"] = KIND.into();
@@ -41,11 +41,11 @@ pub(super) fn list(version: u64, leases: &[Lease]) -> Json {
 }
 
 fn in_list(lease: &Lease) -> Json {
-    let made_at = time_text(i64::try_from(lease.made_at_ms / 1_000).unwrap_or(0), 0);
+    let made_at = format_time(i64::try_from(lease.made_at_ms / 1_000).unwrap_or(0), 0);
     let mut metadata = json!({
         "name": lease.name,
         "namespace": lease.namespace,
-        // Unique in its lab, and stays while the lease does.
+        // Unique within the lab, and stable for the Lease's lifetime.
         "uid": format!("00000000-0000-4000-8000-{:012x}", lease.made_version),
         "resourceVersion": lease.version.to_string(),
         "creationTimestamp": made_at.replace(".000000", ""),
@@ -58,19 +58,19 @@ fn in_list(lease: &Lease) -> Json {
     json!({ "metadata": metadata, "spec": lease.spec })
 }
 
-/// What an update asks for, with the checks of the real server, in its order.
-pub(super) fn put_of(
+/// Parses a create or update, with the real server's checks in the same order.
+pub(super) fn parse_put(
     object: &Json,
     namespace: &str,
     name: Option<&str>,
 ) -> Result<PutLease, Status> {
-    // Whoever asks at this path means a lease, and need not say so.
-    for (member, ours) in [("kind", KIND), ("apiVersion", API_VERSION)] {
+    // The path implies both fields, so they are optional.
+    for (field, ours) in [("kind", KIND), ("apiVersion", API_VERSION)] {
         if let Some(given) =
-            object[member].as_str().filter(|given| !given.is_empty() && *given != ours)
+            object[field].as_str().filter(|given| !given.is_empty() && *given != ours)
         {
             return Err(Status::bad_request(format!(
-                "the object provided is unrecognized (must be of type Lease): {member} is {given:?}"
+                "the object provided is unrecognized (must be of type Lease): {field} is {given:?}"
             )));
         }
     }
@@ -111,7 +111,11 @@ pub(super) fn put_of(
 
 pub(super) fn version(text: &str) -> Result<Count, Status> {
     let version = text.parse::<u64>().ok().and_then(|number| Count::try_from(number).ok());
-    version.ok_or_else(|| Status::bad_request(format!("resourceVersion {text:?} is none of ours")))
+    version.ok_or_else(|| {
+        Status::bad_request(format!(
+            "invalid resourceVersion {text:?}: use the value from your last read of the Lease"
+        ))
+    })
 }
 
 fn check_name(name: &str) -> Result<(), Status> {
@@ -146,44 +150,45 @@ fn spec(given: &Json, name: &str) -> Result<LeaseSpec, Status> {
         Status::bad_request(format!("Lease in version \"v1\" cannot be handled as a Lease: {what}"))
     };
     let mut known: Map<String, Json> = given.as_object().cloned().unwrap_or_default();
-    known.retain(|member, value| MEMBERS.contains(&&**member) && !value.is_null());
-    for (member, least, says) in [
+    known.retain(|field, value| SPEC_FIELDS.contains(&&**field) && !value.is_null());
+    for (field, least, message) in [
         ("leaseDurationSeconds", 1, "must be greater than 0"),
         ("leaseTransitions", 0, "must be greater than or equal to 0"),
     ] {
-        if let Some(number) = known.get(member).and_then(Json::as_i64).filter(|one| *one < least) {
-            let what = format!("spec.{member}: Invalid value: {number}: {says}");
+        if let Some(number) = known.get(field).and_then(Json::as_i64).filter(|one| *one < least) {
+            let what = format!("spec.{field}: Invalid value: {number}: {message}");
             return Err(Status::invalid(name, &what));
         }
     }
-    for member in ["acquireTime", "renewTime"] {
-        if let Some(time) = known.get_mut(member) {
-            let utc = time.as_str().and_then(in_utc);
+    for field in ["acquireTime", "renewTime"] {
+        if let Some(time) = known.get_mut(field) {
+            let utc = time.as_str().and_then(normalize_time);
             *time = utc
-                .ok_or_else(|| unreadable(format!("parsing time {time} in spec.{member}")))?
+                .ok_or_else(|| unreadable(format!("parsing time {time} in spec.{field}")))?
                 .into();
         }
     }
     serde_json::from_value(Json::Object(known)).map_err(|bad| unreadable(bad.to_string()))
 }
 
-/// A time with microseconds, as Kubernetes writes it whatever was sent: some clients read no other.
-fn in_utc(text: &str) -> Option<String> {
+/// Normalizes a timestamp to UTC with microseconds, as Kubernetes does. Some clients cannot parse
+/// any other form.
+fn normalize_time(text: &str) -> Option<String> {
     let (whole, rest) = text.split_at_checked(19)?;
     let (micros, zone) = rest.strip_prefix('.')?.split_at_checked(6)?;
     let ms = Date::parse(&format!("{whole}{zone}"));
     (ms.is_finite() && !zone.is_empty())
-        .then(|| time_text((ms / 1_000.0) as i64, micros.parse().unwrap_or(0)))
+        .then(|| format_time((ms / 1_000.0) as i64, micros.parse().unwrap_or(0)))
 }
 
-/// `2026-12-21T10:00:00.123456Z`
-pub(super) fn time_text(seconds: i64, micros: i64) -> String {
+/// Formats a `MicroTime`, for example `2026-12-21T10:00:00.123456Z`.
+pub(super) fn format_time(seconds: i64, micros: i64) -> String {
     let date = Date::new(&JsValue::from_f64(seconds as f64 * 1_000.0));
     let text = String::from(date.to_iso_string());
     format!("{}.{micros:06}Z", text.split('.').next().unwrap_or_default())
 }
 
-/// Works a merge patch (RFC 7386) into something: null takes a member away.
+/// Applies a JSON merge patch (RFC 7386), in which null removes a field.
 pub(super) fn merge(target: &mut Json, patch: &Json) {
     let Json::Object(patch) = patch else {
         *target = patch.clone();
@@ -201,7 +206,7 @@ pub(super) fn merge(target: &mut Json, patch: &Json) {
     }
 }
 
-/// The name in the log for whoever calls itself so.
+/// Shortens a client's identity to a label for the log.
 pub(super) fn label(text: &str) -> Option<String> {
     Label::short_for(text).map(String::from)
 }

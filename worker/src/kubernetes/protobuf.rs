@@ -1,21 +1,21 @@
-//! The one message that comes as protobuf: `client-go` writes its leases so, whatever the server would
-//! rather have. Its fields are those of `k8s.io/api/coordination/v1/generated.proto`.
+//! Decodes a protobuf Lease, which `client-go` sends regardless of the server's preference. The
+//! fields follow `k8s.io/api/coordination/v1/generated.proto`.
 
 use std::collections::BTreeMap;
 
 use prost::Message;
 use serde_json::{Value as Json, json};
 
-use super::lease_object::time_text;
+use super::lease_object::format_time;
 use super::status::Status;
 
-/// With this begins every message of Kubernetes.
+/// The prefix of every Kubernetes protobuf message.
 const MAGIC: &[u8] = b"k8s\0";
 
 #[derive(Clone, PartialEq, Message)]
 struct Envelope {
     #[prost(message, optional, tag = "1")]
-    what: Option<TypeMeta>,
+    type_meta: Option<TypeMeta>,
     #[prost(bytes = "vec", tag = "2")]
     raw: Vec<u8>,
 }
@@ -76,22 +76,23 @@ struct MicroTime {
     nanos: i32,
 }
 
-/// The same as JSON.
+/// Decodes a Lease into its JSON form.
 pub(super) fn lease(body: &[u8]) -> Result<Json, Status> {
-    let broken = |_| Status::bad_request("the protobuf message is broken, or no Lease");
+    let broken = |_| Status::bad_request("invalid protobuf: send a coordination.k8s.io/v1 Lease");
     let body = body.strip_prefix(MAGIC);
-    let body =
-        body.ok_or_else(|| Status::bad_request("the protobuf message does not begin with k8s"))?;
-    let Envelope { what, raw } = Envelope::decode(body).map_err(broken)?;
+    let body = body.ok_or_else(|| {
+        Status::bad_request("invalid protobuf: start the body with the prefix k8s\\0")
+    })?;
+    let Envelope { type_meta, raw } = Envelope::decode(body).map_err(broken)?;
     let Lease { metadata, spec } = Lease::decode(&*raw).map_err(broken)?;
-    let (what, metadata) = (what.unwrap_or_default(), metadata.unwrap_or_default());
+    let (type_meta, metadata) = (type_meta.unwrap_or_default(), metadata.unwrap_or_default());
     let spec = spec.unwrap_or_default();
     let time = |time: Option<MicroTime>| {
-        time.map(|time| time_text(time.seconds, i64::from(time.nanos) / 1_000))
+        time.map(|time| format_time(time.seconds, i64::from(time.nanos) / 1_000))
     };
     Ok(json!({
-        "kind": what.kind,
-        "apiVersion": what.api_version,
+        "kind": type_meta.kind,
+        "apiVersion": type_meta.api_version,
         "metadata": {
             "name": metadata.name,
             "namespace": metadata.namespace,

@@ -1,21 +1,19 @@
-//! Which leases a list or a watch is about: `fieldSelector` and `labelSelector`, as `kubectl get` sends
-//! them.
+//! Filters a list or watch by `fieldSelector` and `labelSelector`.
 
 use protocol::apiserver::Lease;
 
 use super::status::Status;
 
-/// What a lease has to be like.
+/// The conditions that a Lease must all meet.
 #[derive(Debug, PartialEq)]
 pub(super) struct Selector(Vec<Condition>);
 
 #[derive(Debug, PartialEq)]
 struct Condition {
     subject: Subject,
-    /// Nothing: that there is such a label is enough.
+    /// `None` tests only that the label exists.
     value: Option<String>,
-    /// The opposite is asked for.
-    is_not: bool,
+    is_negated: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -26,7 +24,7 @@ enum Subject {
 }
 
 impl Selector {
-    pub(super) fn of_query(query: &str) -> Result<Self, Status> {
+    pub(super) fn from_query(query: &str) -> Result<Self, Status> {
         let mut conditions = Vec::new();
         for (key, text) in form_urlencoded::parse(query.as_bytes()) {
             let read = match &*key {
@@ -49,13 +47,14 @@ impl Selector {
                 Subject::Namespace => Some(&lease.namespace),
                 Subject::Label(key) => lease.labels.get(key),
             };
-            let is_so = found.is_some_and(|found| one.value.as_ref().is_none_or(|it| it == found));
-            is_so != one.is_not
+            let matches =
+                found.is_some_and(|found| one.value.as_ref().is_none_or(|it| it == found));
+            matches != one.is_negated
         })
     }
 }
 
-/// `key=value`, `key==value` or `key!=value`
+/// Parses `key=value`, `key==value` or `key!=value`.
 fn comparison(text: &str) -> Option<(&str, &str, bool)> {
     if let Some((key, value)) = text.split_once("!=") {
         return Some((key.trim(), value.trim(), true));
@@ -65,7 +64,7 @@ fn comparison(text: &str) -> Option<(&str, &str, bool)> {
 }
 
 fn field(text: &str) -> Result<Condition, Status> {
-    let (key, value, is_not) = comparison(text).ok_or_else(|| {
+    let (key, value, is_negated) = comparison(text).ok_or_else(|| {
         Status::bad_request(format!("invalid selector: '{text}'; can't understand '{text}'"))
     })?;
     let subject = match key {
@@ -77,21 +76,21 @@ fn field(text: &str) -> Result<Condition, Status> {
             )));
         }
     };
-    Ok(Condition { subject, value: Some(value.to_owned()), is_not })
+    Ok(Condition { subject, value: Some(value.to_owned()), is_negated })
 }
 
 fn label(text: &str) -> Result<Condition, Status> {
-    let (key, value, is_not) = match comparison(text) {
-        Some((key, value, is_not)) => (key, Some(value.to_owned()), is_not),
+    let (key, value, is_negated) = match comparison(text) {
+        Some((key, value, is_negated)) => (key, Some(value.to_owned()), is_negated),
         None => (text.trim_start_matches('!'), None, text.starts_with('!')),
     };
-    // `key in (a, b)`
+    // Set-based selectors, such as `key in (a, b)`, are not supported.
     if key.contains([' ', '(', ')']) {
         return Err(Status::bad_request(format!(
-            "unable to parse requirement '{text}': here a label can be compared with = and != only"
+            "unable to parse requirement '{text}': set-based selectors are not supported; use = or !="
         )));
     }
-    Ok(Condition { subject: Subject::Label(key.to_owned()), value, is_not })
+    Ok(Condition { subject: Subject::Label(key.to_owned()), value, is_negated })
 }
 
 #[cfg(test)]
@@ -102,7 +101,7 @@ mod tests {
         let labels = [("app".to_owned(), "mail".to_owned())].into();
         let (name, namespace) = ("jobs".to_owned(), "default".to_owned());
         let lease = Lease { name, namespace, labels, ..Lease::default() };
-        let selector = Selector::of_query(&format!("limit=5&{query}"));
+        let selector = Selector::from_query(&format!("limit=5&{query}"));
         selector.map(|selector| selector.selects(&lease)).map_err(|status| status.code)
     }
 

@@ -1,12 +1,13 @@
-//! Every refusal, as Kubernetes says it: electors go by `code` and `reason`, people by the message.
+//! Errors as Kubernetes `Status` objects. Electors act on `code` and `reason`. Messages copy the
+//! real API server's wherever it has the same error.
 
 use protocol::apiserver::ApiserverReply;
 use serde_json::{Value as Json, json};
 
-use crate::answer::Answer;
+use crate::http::response::ApiResponse;
 use crate::problem::Problem;
 
-/// Why something was not done.
+/// A failure status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Status {
     pub(super) code: u16,
@@ -59,8 +60,8 @@ impl Status {
     }
 
     pub(super) fn unknown_patch() -> Self {
-        let message = "a patch has to be application/merge-patch+json or \
-                       application/strategic-merge-patch+json here";
+        let message = "unsupported patch type: use application/merge-patch+json or \
+                       application/strategic-merge-patch+json";
         Self::new(415, "UnsupportedMediaType", message)
     }
 
@@ -70,30 +71,31 @@ impl Status {
     }
 
     pub(super) fn no_such_path() -> Self {
-        let message = "the server could not find the requested resource: of Kubernetes a lab has the \
-                       leases of coordination.k8s.io/v1 only";
+        let message = "the server could not find the requested resource: a lab only serves leases \
+                       in coordination.k8s.io/v1";
         Self::new(404, "NotFound", message)
     }
 
     pub(super) fn unexpected(reply: &ApiserverReply) -> Self {
         match reply {
             ApiserverReply::Full { leases_max } => {
-                let message =
-                    format!("a lab keeps {leases_max} leases: delete one, or make another lab");
+                let message = format!(
+                    "the lab has reached its limit of {leases_max} leases: delete one, or create \
+                     a new lab"
+                );
                 Self::new(403, "Forbidden", message)
             }
-            _ => Self::of(&Problem::Internal(format!("an answer out of turn: {reply:?}"))),
+            _ => Self::from_problem(&Problem::Internal(format!("unexpected reply: {reply:?}"))),
         }
     }
 
-    /// What the entry, or the lab, says no to.
-    pub(super) fn of(problem: &Problem) -> Self {
-        Self::of_answer(&problem.answer())
+    pub(super) fn from_problem(problem: &Problem) -> Self {
+        Self::from_response(&ApiResponse::from_problem(problem))
     }
 
-    /// The same as it came from an object.
-    pub(super) fn of_answer(answer: &Answer) -> Self {
-        let reason = match answer.status {
+    /// Converts an `application/problem+json` response.
+    pub(super) fn from_response(response: &ApiResponse) -> Self {
+        let reason = match response.status {
             400 => "BadRequest",
             403 => "Forbidden",
             404 => "NotFound",
@@ -104,9 +106,9 @@ impl Status {
             503 => "ServiceUnavailable",
             _ => "InternalError",
         };
-        let said: Json = serde_json::from_str(&answer.body).unwrap_or_default();
-        let detail = said["detail"].as_str().unwrap_or("the lab did not answer");
-        Self::new(answer.status, reason, detail)
+        let problem: Json = serde_json::from_str(&response.body).unwrap_or_default();
+        let detail = problem["detail"].as_str().unwrap_or("the request failed; retry it");
+        Self::new(response.status, reason, detail)
     }
 
     pub(super) fn to_json(&self) -> Json {

@@ -1,10 +1,10 @@
-//! Leases in columns, as `kubectl get leases` prints them.
+//! The `Table` representation that `kubectl get leases` prints.
 
 use protocol::apiserver::Lease;
 use serde_json::{Value as Json, json};
 
 use super::lease_object::object;
-use crate::clock::now_ms;
+use crate::runtime::clock::now_ms;
 
 pub(super) fn of(version: u64, leases: &[Lease]) -> Json {
     let column = |name: &str| json!({ "name": name, "type": "string", "format": "", "description": "", "priority": 0 });

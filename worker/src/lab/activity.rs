@@ -1,22 +1,42 @@
-//! Whether anybody uses the lab, and how much it may ask for in an hour.
+//! Tracks a lab's activity: dormancy, the hourly rate limit and usage.
 //!
-//! Invariant: nobody is waited for in vain. Objects of a lab that nobody uses take their alarms
-//! back, and whoever comes again wakes them first.
+//! Invariant: dormancy never loses work. The objects of a dormant lab cancel their alarms to save
+//! quota, and the next client request to the lab wakes them first.
 
 use worker::console_warn;
 
-use crate::clock::now_ms;
+use crate::lab::instance::LabObject;
 use crate::lab::stored_lab::StoredLab;
-use crate::lab::terms::next_hour_ms;
 use crate::problem::Problem;
-use crate::usage;
-
-use super::LabObject;
+use crate::rpc::object::ObjectCall;
+use crate::runtime::awake::AwakeGuard;
+use crate::runtime::clock::now_ms;
+use crate::runtime::fairness::yield_if_busy;
+use crate::runtime::settings::next_hour_ms;
+use crate::storage::usage::{self, Usage};
 
 impl LabObject {
-    /// Counts requests, and says whether that was enough for this hour. A lab that is busy stays in
-    /// memory, so there the count is safe.
-    pub(super) fn spend(&self, n: u64) -> bool {
+    /// Yields under load, then meters the request. Awake time counts until the guard is dropped.
+    pub(super) async fn begin_request(&self) -> AwakeGuard<'_> {
+        let awake = self.awake.guard();
+        yield_if_busy(|idle| self.state.wait_until(idle)).await;
+        self.meter();
+        awake
+    }
+
+    /// Adds one request, and the awake time so far, to the lab's usage.
+    pub(super) fn meter(&self) {
+        if let Ok(mut memory) = self.restored()
+            && let Some(stored) = memory.as_mut()
+        {
+            let awake_ms = self.awake.take_ms();
+            stored.metadata.used += Usage { requests: 1, awake_ms, ..Usage::default() };
+        }
+    }
+
+    /// Counts `n` requests, and returns whether the hourly limit is exceeded. The counter is not
+    /// persisted, because a busy lab stays in memory.
+    pub(super) fn exceeds_rate_limit(&self, n: u64) -> bool {
         let end_ms = next_hour_ms(now_ms());
         let (hour, before) = self.hour.get();
         let spent = if hour == end_ms { before + n } else { n };
@@ -24,38 +44,38 @@ impl LabObject {
         spent > self.requests_per_hour
     }
 
-    /// Whether nobody is there: then its objects need not ring.
-    pub(super) fn is_at_rest(&self, stored: &StoredLab) -> bool {
-        now_ms() > stored.about.active_at_ms + self.rest_ms
+    /// Whether the lab has no recent requests and no open WebSockets.
+    pub(super) fn is_dormant(&self, stored: &StoredLab) -> bool {
+        now_ms() > stored.metadata.active_at_ms + self.dormant_after_ms
             && self.state.get_websockets().is_empty()
     }
 
-    /// Somebody uses the lab. After a rest its objects are woken first, so that a coordinator
-    /// that still owes somebody its decision goes on.
-    pub(super) async fn arrive(&self) -> Result<(), Problem> {
-        let rested = self.with_lab(|stored| {
-            let was_at_rest = self.is_at_rest(stored);
+    /// Records client activity. If the lab was dormant, wakes its objects, so that a coordinator
+    /// with an undelivered decision resumes.
+    pub(super) async fn mark_active(&self) -> Result<(), Problem> {
+        let to_wake = self.with_lab(|stored| {
+            let was_dormant = self.is_dormant(stored);
             stored.touch(&self.state, now_ms(), self.touch_every_ms)?;
-            if !was_at_rest {
+            if !was_dormant {
                 return Ok(None);
             }
-            // This alarm may have been lost with the rest of a day that was used up.
-            stored.write_alarm(&self.state, stored.about.active_at_ms + self.idle_ms)?;
-            Ok(Some((stored.about.lab.clone(), stored.under_way())))
+            // The expiry alarm may have been lost while the daily quota was exhausted.
+            stored.write_alarm(&self.state, stored.metadata.active_at_ms + self.idle_ms)?;
+            Ok(Some((stored.metadata.lab.clone(), stored.active_objects())))
         })?;
-        let Some((lab, nodes)) = rested else { return Ok(()) };
-        for (node, heard) in self.call_objects(&lab, &nodes, "wake").await {
-            if !heard.is_ok() {
-                console_warn!("{node} was not woken: {heard:?}");
+        let Some((lab, nodes)) = to_wake else { return Ok(()) };
+        for (node, result) in self.broadcast(&lab, &nodes, &ObjectCall::Wake).await {
+            if let Err(error) = result {
+                console_warn!("could not wake {node}: {error:?}");
             }
         }
         Ok(())
     }
 
-    /// Adds what the lab has used to what the copy has used today.
-    pub(super) fn count(&self, stored: &mut StoredLab) -> Result<(), Problem> {
-        let used = stored.about.count();
-        stored.write_about(&self.state, None)?;
+    /// Adds the lab's new usage to the deployment's daily total.
+    pub(super) fn flush_usage(&self, stored: &mut StoredLab) -> Result<(), Problem> {
+        let used = stored.metadata.take_uncounted();
+        stored.write_metadata(&self.state, None)?;
         self.state.wait_until(usage::add(self.env.clone(), used));
         Ok(())
     }

@@ -1,13 +1,11 @@
-//! The order of a lab's log: which events are new, and which number each one gets.
+//! Deduplicates events and assigns their sequence numbers. This module does no I/O.
 //!
-//! Invariant: a node's events are taken in the order of their `local_seq`, each once,
-//! however often a batch comes. Numbers have no gaps. The lab reads no more of an event
-//! than its node and its `local_seq`: the number is written in front of the rest. An object is new
-//! when it first speaks.
+//! Invariant: each node's events are appended once, in `local_seq` order, however often a batch is
+//! retried. Sequence numbers have no gaps. Only an event's `node` and `local_seq` are parsed, and
+//! its `seq` is spliced into the JSON text. An object's first event also logs `object_added`.
 //!
-//! The lab's own node is special: several pages may leave remarks there, each with its own
-//! count. A remark is known by its `local_seq` alone, whoever left it, and gets the lab's
-//! next `local_seq` in the log.
+//! The lab's own node is special, because several browser tabs may add notes there, each with its
+//! own counter. A note is deduplicated by its exact `local_seq`, then renumbered with the lab's.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,16 +14,16 @@ use protocol::trace::{TraceEvent, TraceKind};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
-use crate::object_report::WrittenEvent;
 use crate::problem::Problem;
+use crate::rpc::report::{LAB_NODE, RawEvent};
 
-/// How a serialized event begins before it has a number.
+/// The approximate maximum size of a page or WebSocket frame.
+pub(super) const PAGE_BYTES: usize = 512 * 1024;
+
+/// The prefix of a serialized event that has no sequence number yet.
 const UNNUMBERED: &str = "{\"seq\":0,";
 
-/// The lab's own node.
-pub(crate) const LAB_NODE: &str = "lab";
-
-/// What names an event.
+/// The fields that identify an event.
 #[derive(Deserialize)]
 struct Key<'a> {
     #[serde(borrow)]
@@ -33,49 +31,48 @@ struct Key<'a> {
     local_seq: u64,
 }
 
-/// Numbers of a stored event.
+/// The sequence number of a stored event.
 #[derive(Deserialize)]
 struct Numbered {
     seq: u64,
 }
 
-/// How far the log has come.
+/// The sequencer's state.
 #[derive(Debug, Default)]
-pub(crate) struct Log {
-    /// The last number given out.
-    pub(crate) last_seq: u64,
+pub(super) struct Log {
+    /// The last sequence number assigned.
+    pub(super) last_seq: u64,
     /// The highest `local_seq` of each node.
-    pub(crate) tops: BTreeMap<String, u64>,
-    /// The remarks that have been taken.
-    pub(crate) remarks: BTreeSet<u64>,
+    pub(super) tops: BTreeMap<String, u64>,
+    /// The original `local_seq` of each note in the log.
+    pub(super) notes: BTreeSet<u64>,
 }
 
-/// Events that have been given their numbers.
+/// A batch of events with sequence numbers.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Sequenced {
-    /// The first number; there is none when `events` is empty.
-    pub(crate) first_seq: u64,
-    /// The last number.
-    pub(crate) last_seq: u64,
-    /// A JSON array.
-    pub(crate) events: String,
+pub(super) struct Sequenced {
+    /// Meaningless if the batch is empty.
+    pub(super) first_seq: u64,
+    pub(super) last_seq: u64,
+    /// A JSON array, or an empty string if the batch is empty.
+    pub(super) events: String,
     /// Nodes with a new highest `local_seq`.
-    pub(crate) nodes: BTreeSet<String>,
-    /// Remarks that are new.
-    pub(crate) remarks: Vec<u64>,
+    pub(super) nodes: BTreeSet<String>,
+    /// The original `local_seq` of each new note.
+    pub(super) notes: Vec<u64>,
 }
 
 impl Sequenced {
-    pub(crate) fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.events.is_empty()
     }
 }
 
 impl Log {
-    /// Takes events in this order. An error means that nothing was taken.
-    pub(crate) fn sequence(
+    /// Appends the new events of a batch, in order. On error, nothing is appended.
+    pub(super) fn sequence(
         &mut self,
-        batch: &[WrittenEvent],
+        batch: &[RawEvent],
         now_ms: u64,
     ) -> Result<Sequenced, Problem> {
         let mut keyed = Vec::with_capacity(batch.len());
@@ -83,44 +80,48 @@ impl Log {
             let key: Key<'_> = serde_json::from_str(event.get())?;
             let rest = event.get().strip_prefix(UNNUMBERED);
             let rest =
-                rest.ok_or_else(|| Problem::Internal("an event with a number".to_owned()))?;
+                rest.ok_or_else(|| Problem::Internal("an event already has a `seq`".to_owned()))?;
             keyed.push((key, rest));
         }
-        let mut taken = Sequenced { first_seq: self.last_seq + 1, ..Sequenced::default() };
+        let mut sequenced = Sequenced { first_seq: self.last_seq + 1, ..Sequenced::default() };
         let nodes: BTreeSet<&str> = keyed.iter().map(|(key, _)| key.node.as_ref()).collect();
         let new = nodes.into_iter().filter(|node| !self.tops.contains_key(*node));
         let mut new: Vec<NodeId> = new.filter_map(object_node).collect();
         for (key, rest) in keyed {
             if key.node == LAB_NODE {
-                self.take_remark(&key, rest, &mut taken);
+                self.push_note(&key, rest, &mut sequenced);
                 continue;
             }
-            // That an object is new comes before what has led to its first step, and behind the
-            // remark that begins it.
+            // `object_added` goes after any leading notes, and before the events that caused the
+            // object's first step.
             for node in new.drain(..) {
                 if let NodeId::Object(object_kind, name) = node {
                     let kind = TraceKind::ObjectAdded { object_kind, name: name.to_string() };
-                    self.push_own(now_ms, kind, &mut taken)?;
+                    self.push_own(now_ms, kind, &mut sequenced)?;
                 }
             }
-            self.take(&key, rest, &mut taken);
+            self.push_event(&key, rest, &mut sequenced);
         }
-        Ok(self.end(taken))
+        Ok(self.finish(sequenced))
     }
 
-    /// Takes an event of the lab's own.
-    pub(crate) fn note(&mut self, now_ms: u64, kind: TraceKind) -> Result<Sequenced, Problem> {
-        let mut taken = Sequenced { first_seq: self.last_seq + 1, ..Sequenced::default() };
-        self.push_own(now_ms, kind, &mut taken)?;
-        Ok(self.end(taken))
+    /// Appends one of the lab's own events.
+    pub(super) fn append_own(
+        &mut self,
+        now_ms: u64,
+        kind: TraceKind,
+    ) -> Result<Sequenced, Problem> {
+        let mut sequenced = Sequenced { first_seq: self.last_seq + 1, ..Sequenced::default() };
+        self.push_own(now_ms, kind, &mut sequenced)?;
+        Ok(self.finish(sequenced))
     }
 
-    fn end(&self, mut taken: Sequenced) -> Sequenced {
-        if !taken.events.is_empty() {
-            taken.events.push(']');
+    fn finish(&self, mut sequenced: Sequenced) -> Sequenced {
+        if !sequenced.events.is_empty() {
+            sequenced.events.push(']');
         }
-        taken.last_seq = self.last_seq;
-        taken
+        sequenced.last_seq = self.last_seq;
+        sequenced
     }
 
     /// The next `local_seq` of the lab itself.
@@ -130,7 +131,7 @@ impl Log {
         *top
     }
 
-    fn take(&mut self, key: &Key<'_>, rest: &str, taken: &mut Sequenced) {
+    fn push_event(&mut self, key: &Key<'_>, rest: &str, sequenced: &mut Sequenced) {
         match self.tops.get_mut(key.node.as_ref()) {
             Some(top) if key.local_seq <= *top => return,
             Some(top) => *top = key.local_seq,
@@ -138,29 +139,29 @@ impl Log {
                 self.tops.insert(key.node.to_string(), key.local_seq);
             }
         }
-        if !taken.nodes.contains(key.node.as_ref()) {
-            taken.nodes.insert(key.node.to_string());
+        if !sequenced.nodes.contains(key.node.as_ref()) {
+            sequenced.nodes.insert(key.node.to_string());
         }
-        self.push(rest, taken);
+        self.push(rest, sequenced);
     }
 
-    fn take_remark(&mut self, key: &Key<'_>, rest: &str, taken: &mut Sequenced) {
-        if !self.remarks.insert(key.local_seq) {
+    fn push_note(&mut self, key: &Key<'_>, rest: &str, sequenced: &mut Sequenced) {
+        if !self.notes.insert(key.local_seq) {
             return;
         }
-        taken.remarks.push(key.local_seq);
-        taken.nodes.insert(LAB_NODE.to_owned());
+        sequenced.notes.push(key.local_seq);
+        sequenced.nodes.insert(LAB_NODE.to_owned());
         let given = format!("\"local_seq\":{},", key.local_seq);
         let own = format!("\"local_seq\":{},", self.next_lab_seq());
-        // The head of an event has the field before any text of the caller's.
-        self.push(&rest.replacen(&given, &own, 1), taken);
+        // The real field precedes any client-supplied text, so the first match is the right one.
+        self.push(&rest.replacen(&given, &own, 1), sequenced);
     }
 
     fn push_own(
         &mut self,
         now_ms: u64,
         kind: TraceKind,
-        taken: &mut Sequenced,
+        sequenced: &mut Sequenced,
     ) -> Result<(), Problem> {
         let local_seq = self.next_lab_seq();
         let event = TraceEvent {
@@ -175,25 +176,25 @@ impl Log {
             record: None,
             changes: None,
         };
-        taken.nodes.insert(LAB_NODE.to_owned());
+        sequenced.nodes.insert(LAB_NODE.to_owned());
         let event = serde_json::to_string(&event)?;
-        self.push(event.strip_prefix(UNNUMBERED).unwrap_or_default(), taken);
+        self.push(event.strip_prefix(UNNUMBERED).unwrap_or_default(), sequenced);
         Ok(())
     }
 
-    fn push(&mut self, rest: &str, taken: &mut Sequenced) {
+    fn push(&mut self, rest: &str, sequenced: &mut Sequenced) {
         self.last_seq += 1;
-        taken.events.push(if taken.events.is_empty() { '[' } else { ',' });
-        taken.events.push_str("{\"seq\":");
-        taken.events.push_str(&self.last_seq.to_string());
-        taken.events.push(',');
-        taken.events.push_str(rest);
+        sequenced.events.push(if sequenced.events.is_empty() { '[' } else { ',' });
+        sequenced.events.push_str("{\"seq\":");
+        sequenced.events.push_str(&self.last_seq.to_string());
+        sequenced.events.push(',');
+        sequenced.events.push_str(rest);
     }
 }
 
-/// Cuts stored batches to the events after `after`, `limit` of them at most, and to about
-/// `bytes` of text. Answers a JSON array and the last number in it.
-pub(crate) fn cut<'a>(
+/// Builds a page from stored batches: at most `limit` events after `after`, and roughly `bytes` of
+/// text. Returns a JSON array and its last sequence number.
+pub(super) fn paginate<'a>(
     batches: impl Iterator<Item = (u64, u64, &'a str)>,
     after: u64,
     limit: u64,
@@ -229,8 +230,8 @@ pub(crate) fn cut<'a>(
     Ok((text, last))
 }
 
-/// Whether a node can be an object's.
-pub(crate) fn object_node(text: &str) -> Option<NodeId> {
+/// Parses a node ID. Returns `None` unless it names an object.
+pub(super) fn object_node(text: &str) -> Option<NodeId> {
     NodeId::try_from(text.to_owned()).ok().filter(|node| node.object_kind().is_some())
 }
 
@@ -263,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_is_taken_once() {
+    fn duplicate_events_are_dropped() {
         let mut log = Log::default();
         let first = sequence(&mut log, &batch(&[("client/A", 5), ("client/B", 1)]), 1).unwrap();
         assert_eq!(seqs(&first.events), [1, 2]);
@@ -275,29 +276,33 @@ mod tests {
     }
 
     #[test]
-    fn an_object_is_new_when_it_first_speaks() {
+    fn an_objects_first_event_logs_object_added() {
         let mut log = Log::default();
-        let taken =
+        let sequenced =
             sequence(&mut log, &batch(&[("client/A", 1), ("lease/x", 1), ("lease/x", 2)]), 7)
                 .unwrap();
-        let events: Vec<TraceEvent> = serde_json::from_str(&taken.events).unwrap();
+        let events: Vec<TraceEvent> = serde_json::from_str(&sequenced.events).unwrap();
         assert!(matches!(events[0].kind, TraceKind::ObjectAdded { .. }));
-        assert_eq!(seqs(&taken.events), [1, 2, 3, 4]);
+        assert_eq!(seqs(&sequenced.events), [1, 2, 3, 4]);
         assert_eq!(seqs(&sequence(&mut log, &batch(&[("lease/x", 3)]), 8).unwrap().events), [5]);
     }
 
     #[test]
-    fn remarks_of_two_pages_are_both_taken() {
+    fn notes_from_two_tabs_are_both_kept() {
         let mut log = Log::default();
-        let taken =
+        let sequenced =
             sequence(&mut log, &batch(&[("lab", 9000), ("lab", 10), ("lab", 9000)]), 1).unwrap();
-        assert_eq!(seqs(&taken.events), [1, 2]);
-        assert!(taken.events.contains(r#""local_seq":2,"kind":"noted""#), "{}", taken.events);
-        assert_eq!(taken.remarks, [9000, 10]);
+        assert_eq!(seqs(&sequenced.events), [1, 2]);
+        assert!(
+            sequenced.events.contains(r#""local_seq":2,"kind":"noted""#),
+            "{}",
+            sequenced.events
+        );
+        assert_eq!(sequenced.notes, [9000, 10]);
     }
 
     #[test]
-    fn what_has_a_number_or_no_shape_is_refused_whole() {
+    fn a_malformed_or_numbered_batch_is_rejected() {
         let mut log = Log::default();
         for bad in ["", "{}", "[{}]", r#"[{"seq":1,"node":"client/A","local_seq":1}]"#] {
             assert!(sequence(&mut log, bad, 1).is_err(), "{bad}");
@@ -314,7 +319,7 @@ mod tests {
         let two = sequence(&mut log, &batch(&[("client/A", 4), ("client/A", 5)]), 1).unwrap();
         let stored = [(1, 3, one.events.as_str()), (4, 5, two.events.as_str())];
         let page = |after, limit, bytes| {
-            let (text, last) = cut(stored.into_iter(), after, limit, bytes).unwrap();
+            let (text, last) = paginate(stored.into_iter(), after, limit, bytes).unwrap();
             (seqs(&text), last)
         };
         assert_eq!(page(0, 100, 10_000), (vec![1, 2, 3, 4, 5], 5));

@@ -1,53 +1,53 @@
-//! The log for readers who want whole records.
+//! Expands the record deltas in the log to full records.
 //!
-//! Objects tell what has changed in their records ([`protocol::trace::Records`]), and the page reads
-//! that. Programs, and pages of the release before, are given the whole record with each event, as
-//! ever: for that the log is read from the beginning, once, as far as they have come.
+//! Objects log only the changes to their records ([`protocol::trace::Records`]), and the frontend
+//! reads those with `changes=1`. Other clients get the full record with each event, which requires
+//! replaying the log up to their position.
 
 use std::borrow::Cow;
 
 use protocol::trace::{Records, TraceEvent};
 use serde_json::value::RawValue;
+use worker::State;
 
+use crate::lab::log::PAGE_BYTES;
 use crate::lab::stored_lab::StoredLab;
 use crate::problem::Problem;
 
-use super::{LabObject, PAGE_BYTES};
-
-/// How the events begin that say what has changed.
+/// Occurs in every event that carries a delta.
 const CHANGES: &str = "\"changes\":{";
 
-/// Somebody who has read the log up to an event.
+/// Every object's record as of event `seq`. It is cached, so sequential reads replay only once.
 #[derive(Debug, Default)]
-pub(super) struct Reader {
+pub(super) struct RecordReader {
     seq: u64,
     records: Records,
 }
 
-impl Reader {
-    /// Reads on. The same events with whole records; what is whole already stays as it was written.
+impl RecordReader {
+    /// Applies the next events and returns them with full records. Events without a delta keep
+    /// their original text.
     fn read(&mut self, events: &str) -> Result<String, Problem> {
         let events: Vec<&RawValue> = serde_json::from_str(events)?;
-        let mut whole = Vec::with_capacity(events.len());
+        let mut expanded = Vec::with_capacity(events.len());
         for text in events {
             let mut event: TraceEvent = serde_json::from_str(text.get())?;
-            let tells_changes = event.changes.is_some();
+            let has_delta = event.changes.is_some();
             self.records.read(&mut event);
             self.seq = event.seq;
-            whole.push(if tells_changes {
+            expanded.push(if has_delta {
                 Cow::from(serde_json::to_string(&event)?)
             } else {
                 Cow::from(text.get())
             });
         }
-        Ok(format!("[{}]", whole.join(",")))
+        Ok(format!("[{}]", expanded.join(",")))
     }
-}
 
-impl LabObject {
-    /// The same events, a JSON array of those behind `after`, with whole records.
-    pub(super) fn with_records(
-        &self,
+    /// Expands `events`, a JSON array of the events that follow `after`.
+    pub(super) fn expand(
+        &mut self,
+        state: &State,
         stored: &StoredLab,
         after: u64,
         events: String,
@@ -55,20 +55,17 @@ impl LabObject {
         if !events.contains(CHANGES) {
             return Ok(events);
         }
-        let mut reader = self.reader.try_borrow_mut().map_err(|_| {
-            Problem::Internal("somebody else is reading the log of this lab".to_owned())
-        })?;
-        if reader.seq > after {
-            *reader = Reader::default();
+        if self.seq > after {
+            *self = Self::default();
         }
-        while reader.seq < after {
-            let seq = reader.seq;
-            let (before, _) = stored.events(&self.state, seq, after - seq, PAGE_BYTES)?;
-            reader.read(&before)?;
-            if reader.seq == seq {
+        while self.seq < after {
+            let seq = self.seq;
+            let (before, _) = stored.events(state, seq, after - seq, PAGE_BYTES)?;
+            self.read(&before)?;
+            if self.seq == seq {
                 return Err(Problem::Internal(format!("the log has no event after {seq}")));
             }
         }
-        reader.read(&events)
+        self.read(&events)
     }
 }

@@ -1,57 +1,58 @@
-//! The sockets on which a lab's log comes as it happens.
+//! Streams a lab's log over WebSockets.
 //!
-//! Invariant: a socket is sent every event after its own number, each once and in order, also over
-//! the hibernation of the lab.
+//! Invariant: a socket receives every event after its cursor exactly once and in order. The cursor
+//! is a socket attachment, so it survives hibernation.
 
 use protocol::ids::MAX_SAFE_INTEGER;
 use serde_json::json;
 use worker::{State, WebSocket, WebSocketPair, console_warn};
 
-use crate::clock::now_ms;
+use crate::http::routes::query_number;
+use crate::lab::instance::LabObject;
+use crate::lab::log::{PAGE_BYTES, Sequenced};
 use crate::lab::stored_lab::StoredLab;
 use crate::problem::Problem;
-use crate::routes::query_number;
+use crate::runtime::clock::now_ms;
+use crate::runtime::websocket::{CLOSE_NORMAL, CLOSE_POLICY, close};
 
-use super::{LabObject, PAGE_BYTES};
-
-/// How many sockets a lab may have open for those who act in it.
+/// The maximum number of sockets opened with the read-write lab ID.
 const SOCKETS_MAX: usize = 64;
-/// How many people may look on besides: a lecture hall, each of whom follows the lab of one.
-const LOOKERS_MAX: usize = 1_000;
-const LOOKS_ON: &str = "looks on";
-/// It is told what has changed in a record, and not all of it each time.
-const WANTS_CHANGES: &str = "wants changes";
-
-/// Closing codes of sockets: the client broke a rule; the lab is gone.
-const CLOSE_POLICY: u16 = 1008;
-pub(super) const CLOSE_FORGOTTEN: u16 = 4404;
+/// The maximum number of read-only sockets: enough for a lecture hall to follow one lab.
+const VIEWERS_MAX: usize = 1_000;
+/// Tags a read-only socket.
+const VIEWER_TAG: &str = "looks on";
+/// Tags a socket that receives record deltas instead of full records.
+const DELTAS_TAG: &str = "wants changes";
 
 impl LabObject {
-    /// Opens a socket; the client's end.
+    /// Accepts a WebSocket, sends it the backlog, and returns the client's end.
     pub(super) async fn open_socket(
         &self,
         query: &str,
-        looks_on: bool,
+        is_viewer: bool,
     ) -> Result<WebSocket, Problem> {
         let after = query_number(query, "after", 0, 0..=MAX_SAFE_INTEGER)?;
         let wants_changes = query_number(query, "changes", 0, 0..=1)? == 1;
-        self.arrive().await?;
+        self.mark_active().await?;
         self.with_lab(|stored| {
-            let n_lookers = self.state.get_websockets_with_tag(LOOKS_ON).len();
-            if looks_on && n_lookers >= LOOKERS_MAX {
-                return Err(Problem::Quota(format!("{LOOKERS_MAX} people look on already.")));
-            }
-            if !looks_on && self.state.get_websockets().len() >= SOCKETS_MAX + n_lookers {
+            let n_viewers = self.state.get_websockets_with_tag(VIEWER_TAG).len();
+            if is_viewer && n_viewers >= VIEWERS_MAX {
                 return Err(Problem::Quota(format!(
-                    "It has {SOCKETS_MAX} sockets open; close one."
+                    "The lab has reached its limit of {VIEWERS_MAX} viewers."
+                )));
+            }
+            if !is_viewer && self.state.get_websockets().len() >= SOCKETS_MAX + n_viewers {
+                return Err(Problem::Quota(format!(
+                    "The lab has reached its limit of {SOCKETS_MAX} open WebSockets, and accepts \
+                     no more until one closes."
                 )));
             }
             let WebSocketPair { client, server } = WebSocketPair::new()?;
-            let tags = [(looks_on, LOOKS_ON), (wants_changes, WANTS_CHANGES)];
-            let tags = tags.into_iter().filter(|(is_so, _)| *is_so).map(|(_, tag)| tag);
+            let tags = [(is_viewer, VIEWER_TAG), (wants_changes, DELTAS_TAG)];
+            let tags = tags.into_iter().filter(|(applies, _)| *applies).map(|(_, tag)| tag);
             self.state.accept_websocket_with_tags(&server, &tags.collect::<Vec<_>>());
             server.serialize_attachment(after)?;
-            if let Some(detail) = stored.beyond_log(after) {
+            if let Some(detail) = stored.past_end_hint(after) {
                 let frame = json!({ "events": [], "detail": detail });
                 send(&server, &frame.to_string(), after);
             }
@@ -60,7 +61,34 @@ impl LabObject {
         })
     }
 
-    /// Sends a socket everything after its own number, in frames.
+    /// Sends a new batch to every socket. A socket that is behind catches up from storage.
+    pub(super) fn publish(&self, stored: &StoredLab, sequenced: &Sequenced) -> Result<(), Problem> {
+        if sequenced.is_empty() {
+            return Ok(());
+        }
+        let changes_frame = frame(&sequenced.events);
+        let mut frame_with_records = None;
+        for socket in self.state.get_websockets() {
+            if sent_seq(&socket) + 1 != sequenced.first_seq {
+                self.catch_up(stored, &socket)?;
+            } else if wants_changes(&self.state, &socket) {
+                send(&socket, &changes_frame, sequenced.last_seq);
+            } else {
+                let frame = match &frame_with_records {
+                    Some(frame) => frame,
+                    None => {
+                        let events = sequenced.events.clone();
+                        let events = self.with_records(stored, sequenced.first_seq - 1, events)?;
+                        frame_with_records.insert(frame(&events))
+                    }
+                };
+                send(&socket, frame, sequenced.last_seq);
+            }
+        }
+        Ok(())
+    }
+
+    /// Sends a socket all events after its cursor.
     pub(super) fn catch_up(&self, stored: &StoredLab, socket: &WebSocket) -> Result<(), Problem> {
         let mut sent = sent_seq(socket);
         let wants_changes = wants_changes(&self.state, socket);
@@ -76,49 +104,44 @@ impl LabObject {
         Ok(())
     }
 
-    /// A socket is for listening. `ping` is answered by the runtime and does not come here.
+    /// Closes a socket that sends a message. The runtime handles `ping` before it gets here.
     pub(crate) fn socket_message(&self, socket: &WebSocket) {
-        close(socket, CLOSE_POLICY, "this socket only sends; the one word it knows is ping");
+        close(socket, CLOSE_POLICY, "unexpected message: this socket only accepts \"ping\"");
     }
 
-    /// A socket that is not closed from this side too would look broken to the other.
+    /// Completes the close handshake, without which the client would see an abnormal closure.
     pub(crate) fn socket_closed(&self, socket: &WebSocket, code: usize) {
-        // Codes that may not be sent, such as "no code", become "normal".
+        // Reserved codes, such as 1005, cannot be sent and become a normal closure.
         let code = u16::try_from(code)
             .ok()
             .filter(|code| matches!(code, 1001..=1003 | 1007..=1014 | 3000..=4999));
-        close(socket, code.unwrap_or(1000), "");
-        // The page that showed it was in use until now.
+        close(socket, code.unwrap_or(CLOSE_NORMAL), "");
+        // An open socket counts as activity, so the idle period starts now.
         let touched = self.with_lab(|stored| {
-            stored.about.active_at_ms = now_ms();
-            self.count(stored)
+            stored.metadata.active_at_ms = now_ms();
+            self.flush_usage(stored)
         });
         if let Err(problem) = touched {
-            console_warn!("a page left a lab that is gone: {problem:?}");
+            console_warn!("could not record a closed lab socket: {problem:?}");
         }
     }
 }
 
-pub(super) fn wants_changes(state: &State, socket: &WebSocket) -> bool {
-    state.get_tags(socket).iter().any(|tag| tag == WANTS_CHANGES)
+fn wants_changes(state: &State, socket: &WebSocket) -> bool {
+    state.get_tags(socket).iter().any(|tag| tag == DELTAS_TAG)
 }
 
-/// A JSON array of events, as it is sent.
-pub(super) fn frame(events: &str) -> String {
+/// Wraps a JSON array of events in a frame.
+fn frame(events: &str) -> String {
     format!("{{\"events\":{events}}}")
 }
 
-/// Sends events up to a number, which the socket remembers over hibernation. `false`: it is gone.
-pub(super) fn send(socket: &WebSocket, frame: &str, last_seq: u64) -> bool {
+/// Sends a frame and advances the socket's cursor. Returns `false` if the socket is closed.
+fn send(socket: &WebSocket, frame: &str, last_seq: u64) -> bool {
     socket.send_with_str(frame).and_then(|()| socket.serialize_attachment(last_seq)).is_ok()
 }
 
-/// Up to which event the socket has been sent everything.
-pub(super) fn sent_seq(socket: &WebSocket) -> u64 {
+/// The socket's cursor: the last sequence number sent to it.
+fn sent_seq(socket: &WebSocket) -> u64 {
     socket.deserialize_attachment().ok().flatten().unwrap_or(0)
-}
-
-pub(super) fn close(socket: &WebSocket, code: u16, reason: &str) {
-    // One that is closed already is as it should be.
-    _ = socket.close(Some(code), Some(reason));
 }

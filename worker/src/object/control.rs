@@ -1,6 +1,7 @@
-//! What a person does to an object from outside its protocol.
+//! Control commands, which act on an object from outside its protocol: crashes, faults, rule
+//! changes and manual message delivery.
 //!
-//! Invariant: it is carried out whole before the person is answered.
+//! Invariant: a command takes full effect before its response is sent.
 
 use std::rc::Rc;
 
@@ -9,85 +10,91 @@ use protocol::host::Turn;
 use protocol::object::Addressed;
 use protocol::trace::DeliveryMode;
 
-use crate::answer::Answer;
-use crate::clock::now_ms;
-use crate::object_report::ObjectReport;
+use crate::http::response::ApiResponse;
+use crate::object::instance::MachineObject;
+use crate::object::stored_object::StoredObject;
 use crate::problem::Problem;
-use crate::shell::stored_object::StoredObject;
+use crate::rpc::report::ObjectReport;
+use crate::runtime::clock::now_ms;
 
-use super::Shell;
-
-impl<M: Addressed + 'static> Shell<M> {
-    pub(super) async fn control(self: &Rc<Self>, control: Control) -> Result<Answer, Problem> {
+impl<M: Addressed + 'static> MachineObject<M> {
+    pub(super) async fn control(self: &Rc<Self>, control: Control) -> Result<ApiResponse, Problem> {
         let (turn, reply, ordinal) = self.with_running(|stored| {
-            let (turn, reply) = self.act(stored, control)?;
-            let ordinal = self.written(stored, &turn)?;
+            let (turn, reply) = self.apply_control(stored, control)?;
+            let ordinal = self.persist(stored, &turn)?;
             Ok((turn, reply, ordinal))
         })?;
-        // A crash comes at once, so that nobody else is answered meanwhile; the entry tells
-        // whoever asked for it (see `without_answer` in front.rs).
+        // A crash skips this flush, so that no other request is answered in the meantime.
+        // `gateway::forward` turns the aborted call into the command's response.
         if turn.crash.is_none() {
-            self.tell_lab(ordinal).await?;
+            self.report_to_lab(ordinal).await?;
         }
-        self.conclude(turn, ordinal, None).await?;
-        self.reply::<ControlReply>(&reply)
+        self.complete_turn(turn, ordinal, None).await?;
+        self.json_reply::<ControlReply>(&reply)
     }
 
-    /// Lets a message go. On disk it waits until its object has it, so that all this is one write:
-    /// if it never comes to that, the message still waits.
-    pub(super) async fn deliver_by_hand(self: &Rc<Self>, id: u64) -> Result<Answer, Problem> {
+    /// Delivers a held message. In storage it stays held until the recipient has it, so delivery
+    /// takes one write, and an interrupted delivery leaves the message held.
+    pub(super) async fn deliver_manually(self: &Rc<Self>, id: u64) -> Result<ApiResponse, Problem> {
         let control = Control::Outbox { id, action: OutboxAction::Deliver };
         let (reply, written, message) = self.with_running(|stored| {
-            let (turn, reply) = self.act(stored, control)?;
+            let (turn, reply) = self.apply_control(stored, control)?;
             let ready = stored.host.ready(now_ms());
             let message = ready.into_iter().find(|message| message.id == id);
             if message.is_some() && turn.record.is_none() && turn.is_unseen() {
-                stored.put_off(turn.events);
+                stored.buffer_turn(turn.events);
                 return Ok((reply, None, message));
             }
-            let ordinal = self.written(stored, &turn)?;
+            let ordinal = self.persist(stored, &turn)?;
             Ok((reply, Some((turn, ordinal)), None))
         })?;
         if let Some(message) = message {
-            self.carry_by_hand(&message).await?;
+            self.send_and_wait(&message).await?;
         }
         if let Some((turn, ordinal)) = written {
-            self.conclude(turn, ordinal, None).await?;
+            self.complete_turn(turn, ordinal, None).await?;
         }
-        self.reply::<ControlReply>(&reply)
+        self.json_reply::<ControlReply>(&reply)
     }
 
-    /// The lab sets how messages leave, and takes what there is to tell from the answer.
+    /// Applies the lab's delivery mode, and returns a piggybacked report for the lab.
     pub(super) async fn set_delivery(
         self: &Rc<Self>,
         mode: DeliveryMode,
-    ) -> Result<Answer, Problem> {
-        let (turn, ordinal, told) = self.with_running(|stored| {
-            let (turn, _) = self.act(stored, Control::Delivery(Delivery { mode }))?;
-            let ordinal = self.written(stored, &turn)?;
-            let is_whole = turn.crash.is_none() && turn.deferred.is_none();
-            let told = if is_whole { self.leave(stored, None) } else { ObjectReport::default() };
-            Ok((turn, ordinal, told))
-        })?;
-        if told.events.is_some() {
-            self.carrier.tell(turn.answers);
-            self.carry();
-            self.rest()?;
-        } else {
-            self.conclude(turn, ordinal, None).await?;
+    ) -> Result<ObjectReport, Problem> {
+        if !self.restore()? {
+            return Err(Problem::UnknownLab);
         }
-        Ok(Answer::ok(serde_json::to_string(&told)?))
+        let (turn, ordinal, report) = self.with_running(|stored| {
+            let (turn, _) = self.apply_control(stored, Control::Delivery(Delivery { mode }))?;
+            let ordinal = self.persist(stored, &turn)?;
+            let can_piggyback = turn.crash.is_none() && turn.deferred.is_none();
+            let report = if can_piggyback {
+                self.piggyback_report(stored, None)
+            } else {
+                ObjectReport::default()
+            };
+            Ok((turn, ordinal, report))
+        })?;
+        if report.events.is_some() {
+            self.in_flight.resolve(turn.answers);
+            self.send_ready();
+            self.persist_if_idle()?;
+        } else {
+            self.complete_turn(turn, ordinal, None).await?;
+        }
+        Ok(report)
     }
 
-    fn act(
+    fn apply_control(
         &self,
         stored: &mut StoredObject<M>,
         control: Control,
     ) -> Result<(Turn<M>, ControlReply), Problem> {
-        stored.check_lab()?;
+        stored.check_lab_limits()?;
         stored.used.requests += 1;
         self.n_heals.update(|n| n + u64::from(control.heals()));
-        let acted = stored.host.control(now_ms(), control);
-        acted.map_err(|refused| Problem::Malformed(refused.0))
+        let result = stored.host.control(now_ms(), control);
+        result.map_err(|rejected| Problem::Malformed(rejected.0))
     }
 }

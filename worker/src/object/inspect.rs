@@ -1,6 +1,6 @@
-//! What whoever looks at an object is told: its record, its rules, and what it is waiting for.
+//! Read-only requests: an object's record, rules, faults and in-doubt transactions.
 
-use protocol::ids::Name;
+use protocol::ids::{Name, NodeId};
 use protocol::object::Addressed;
 use protocol::rules::Rules;
 use protocol::trace::ObjectRecord;
@@ -8,16 +8,27 @@ use protocol::transaction::account::Hold;
 use protocol::transaction::coordinator::TxnLeg;
 use serde_json::json;
 
-use crate::answer::Answer;
-use crate::clock::now_ms;
+use crate::http::response::ApiResponse;
+use crate::object::instance::MachineObject;
 use crate::problem::Problem;
+use crate::runtime::clock::now_ms;
 
-use super::Shell;
+impl<M: Addressed + 'static> MachineObject<M> {
+    /// Prepares for a read-only request. It restores a lost alarm and periodically reports
+    /// activity, so that reads also keep the lab alive.
+    pub(super) async fn prepare_read(&self, lab: &str, node: &NodeId) -> Result<(), Problem> {
+        self.load_existing(lab, node).await?;
+        self.mark_active()?;
+        let ordinal = self.with_stored(|stored| {
+            self.abort_on_error(stored.write_alarm(&self.state))?;
+            Ok(stored.unsent.last_ordinal())
+        })?;
+        self.report_to_lab(ordinal).await
+    }
 
-impl<M: Addressed + 'static> Shell<M> {
-    pub(super) fn inspect(&self) -> Result<Answer, Problem> {
+    pub(super) fn inspect(&self) -> Result<ApiResponse, Problem> {
         let body = self.with_stored(|stored| {
-            self.or_end(stored.catch_up(&self.state))?;
+            self.abort_on_error(stored.flush(&self.state))?;
             stored.touch(&self.state)?;
             let host = stored.host.record();
             let rules = host.rules.entries().into_iter();
@@ -46,12 +57,12 @@ impl<M: Addressed + 'static> Shell<M> {
             }
             Ok(body)
         })?;
-        Ok(Answer::ok(body.to_string()))
+        Ok(ApiResponse::ok(body.to_string()))
     }
 }
 
-/// Who waits for whom, since when: of an account its holds, of a transaction its open legs.
-/// `clock_ms` is the object's own time.
+/// A participant's in-doubt holds, or a coordinator's unresolved legs. `clock_ms` is the time on
+/// the object's own clock.
 fn in_doubt(record: &ObjectRecord, clock_ms: u64) -> Vec<serde_json::Value> {
     match record {
         ObjectRecord::Account(account) => {
@@ -79,7 +90,7 @@ fn in_doubt(record: &ObjectRecord, clock_ms: u64) -> Vec<serde_json::Value> {
             };
             txn.in_doubt().map(doubt).collect()
         }
-        // Nobody else takes part in a transaction.
+        // Other kinds are never in doubt.
         _ => Vec::new(),
     }
 }

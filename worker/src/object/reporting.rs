@@ -1,144 +1,133 @@
-//! Telling the lab: the object's events travel to the lab's log, at least once.
+//! Reports the object's events to the lab's log, with at-least-once delivery.
 //!
-//! Invariant: one call at a time. A request whose events are in a call that is under way
-//! waits for that call; everything that was written meanwhile goes with the next one, in
-//! one batch. Whoever wakes first deals with the outcome, so that a caller who goes away
-//! takes nothing with it.
+//! Invariant: at most one report is in flight. A request whose events are in that report awaits it,
+//! and newer events are batched into the next one. The first waiter to resume applies the result,
+//! so a canceled request loses nothing.
 //!
-//! A lab that cannot be reached delays nobody: the answer goes out, and the events are
-//! sent again with the next request, or when the alarm rings for it.
+//! An unreachable lab does not fail the request. The events are sent again with the next request,
+//! or by the alarm, with exponential backoff.
 
 use futures_util::FutureExt as _;
-use futures_util::future::{LocalBoxFuture, Shared};
 use protocol::object::Addressed;
 
-use crate::bindings::LABS;
-use crate::calls::{Heard, call};
-use crate::clock::now_ms;
-use crate::lab::terms::LAB_GONE;
-use crate::object_report::{LabAnswer, ObjectReport};
+use crate::object::in_flight::PendingReport;
+use crate::object::instance::MachineObject;
+use crate::object::stored_object::StoredObject;
 use crate::problem::Problem;
-use crate::shell::stored_object::StoredObject;
-use crate::usage::Used;
+use crate::rpc::internal::{RpcError, RpcResult};
+use crate::rpc::lab::{LabCall, LabReply};
+use crate::rpc::report::ObjectReport;
+use crate::runtime::clock::now_ms;
 
-use super::Shell;
-
-/// The first pause before the lab is tried again, in ms; it doubles up to the longest.
+/// The first retry delay. It doubles up to the maximum.
 const RETRY_FIRST_MS: u64 = 2_000;
-const RETRY_LONGEST_MS: u64 = 300_000;
+const RETRY_MAX_MS: u64 = 300_000;
 
-/// A call to the lab that is under way.
-#[derive(Clone)]
-pub(crate) struct LabCall {
-    call: Shared<LocalBoxFuture<'static, Heard>>,
-    /// The last batch in it.
-    ordinal: u64,
-    /// How often the lab had woken the object when it began.
-    n_wakes: u64,
-    used: Used,
-    is_in_use: bool,
-}
-
-impl<M: Addressed + 'static> Shell<M> {
-    /// Waits until the lab has everything up to a batch, or until it could not be reached.
-    /// The only error is that there is no such lab any more.
-    pub(crate) async fn tell_lab(&self, ordinal: u64) -> Result<(), Problem> {
+impl<M: Addressed + 'static> MachineObject<M> {
+    /// Waits until the lab has acknowledged all batches up to `ordinal`, or is unreachable. If the
+    /// lab is gone, deletes this object and fails with [`Problem::UnknownLab`].
+    pub(super) async fn report_to_lab(&self, ordinal: u64) -> Result<(), Problem> {
         let mut has_tried = false;
         loop {
-            let Some(lab_call) = self.next_lab_call(ordinal, &mut has_tried)? else {
+            let Some(pending_report) = self.next_report(ordinal, &mut has_tried)? else {
                 return Ok(());
             };
-            let heard = lab_call.call.clone().await;
-            if self.land(&lab_call, &heard)? {
-                self.forget().await?;
+            let result = pending_report.call.clone().await;
+            if self.finish_report(&pending_report, &result)? {
+                self.delete().await?;
                 return Err(Problem::UnknownLab);
             }
         }
     }
 
-    /// What the object leaves to its caller: see [`StoredObject::leave`].
-    pub(super) fn leave(
+    /// Builds the report to piggyback on a response. See [`StoredObject::piggyback_report`].
+    pub(super) fn piggyback_report(
         &self,
         stored: &mut StoredObject<M>,
-        came_with: Option<u64>,
+        received_batch: Option<u64>,
     ) -> ObjectReport {
         stored.used.awake_ms += self.awake.take_ms();
-        stored.leave(came_with)
+        stored.piggyback_report(received_batch)
     }
 
-    /// The call to wait for: the one under way, or a new one, once.
-    fn next_lab_call(
+    /// The report to await: the one in flight, or a new one. Returns `None` if there is nothing to
+    /// report, or if this caller's own attempt has failed.
+    fn next_report(
         &self,
         ordinal: u64,
         has_tried: &mut bool,
-    ) -> Result<Option<LabCall>, Problem> {
-        let under_way = self.lab_call.borrow().clone();
+    ) -> Result<Option<PendingReport>, Problem> {
+        let pending = self.pending_report.borrow().clone();
         self.with_stored(|stored| {
-            let is_told = stored.unsent.has_sent(ordinal);
+            let is_reported = stored.unsent.is_acknowledged(ordinal);
             let now_ms = now_ms();
-            let is_silent = now_ms > stored.lab_heard_ms + self.touch_every_ms
-                || stored.is_in_use && now_ms > stored.use_told_ms + self.touch_every_ms;
-            if is_told && (under_way.is_some() || !is_silent) {
+            let is_heartbeat_due = now_ms > stored.last_ack_ms + self.touch_every_ms
+                || stored.is_in_use && now_ms > stored.activity_reported_ms + self.touch_every_ms;
+            if is_reported && (pending.is_some() || !is_heartbeat_due) {
                 return Ok(None);
             }
-            if under_way.is_some() {
-                return Ok(under_way);
+            if pending.is_some() {
+                return Ok(pending);
             }
             if core::mem::replace(has_tried, true) && stored.n_failures > 0 {
                 return Ok(None);
             }
-            let (events, last) = stored.unsent.next_call();
+            let (events, last) = stored.unsent.next_report();
             stored.used.awake_ms += self.awake.take_ms();
-            let (used, is_in_use) = stored.take_used();
+            let (used, is_in_use) = stored.take_usage();
             let report = ObjectReport {
                 node: stored.host.node().to_string(),
                 events: Some(events),
                 usage: used,
                 is_in_use,
             };
-            let body = serde_json::to_string(&report)?;
             let (env, lab) = (self.env.clone(), stored.lab.clone());
-            let call = async move { call(&env, LABS, &lab, "report", &body).await };
+            let call = async move { LabCall::Report(report).send(&env, &lab).await };
             let (call, n_wakes) = (call.boxed_local().shared(), stored.n_wakes);
-            let lab_call = LabCall { call, ordinal: last, n_wakes, used, is_in_use };
-            *self.lab_call.borrow_mut() = Some(lab_call.clone());
-            Ok(Some(lab_call))
+            let pending_report = PendingReport { call, ordinal: last, n_wakes, used, is_in_use };
+            *self.pending_report.borrow_mut() = Some(pending_report.clone());
+            Ok(Some(pending_report))
         })
     }
 
-    /// Takes in how a call ended, if nobody has yet. `true`: the lab is gone.
-    fn land(&self, lab_call: &LabCall, heard: &Heard) -> Result<bool, Problem> {
-        let is_same = |one: &LabCall| one.call.ptr_eq(&lab_call.call);
-        let is_current = self.lab_call.borrow().as_ref().is_some_and(is_same);
+    /// Applies a report's result, unless another waiter already has. Returns `true` if the lab is
+    /// gone.
+    fn finish_report(
+        &self,
+        pending_report: &PendingReport,
+        result: &RpcResult<LabReply>,
+    ) -> Result<bool, Problem> {
+        let is_same = |one: &PendingReport| one.call.ptr_eq(&pending_report.call);
+        let is_current = self.pending_report.borrow().as_ref().is_some_and(is_same);
         if !is_current {
             return Ok(false);
         }
-        *self.lab_call.borrow_mut() = None;
+        *self.pending_report.borrow_mut() = None;
         self.with_stored(|stored| {
             let now_ms = now_ms();
-            match heard {
-                Heard::Answer { status: 200, text } => {
-                    let answer: LabAnswer = serde_json::from_str(text)?;
-                    stored.unsent.acknowledge(lab_call.ordinal);
-                    stored.lab_heard_ms = now_ms;
-                    stored.lab_answer = answer;
+            match result {
+                Ok(LabReply::Acknowledged(status)) => {
+                    stored.unsent.acknowledge(pending_report.ordinal);
+                    stored.last_ack_ms = now_ms;
+                    stored.lab_status = *status;
                     stored.n_failures = 0;
                     stored.retry_at_ms = None;
-                    if lab_call.is_in_use {
-                        stored.use_told_ms = now_ms;
+                    if pending_report.is_in_use {
+                        stored.activity_reported_ms = now_ms;
                     }
-                    if answer.is_at_rest && lab_call.n_wakes == stored.n_wakes {
-                        self.or_end(stored.take_alarm_back(&self.state))?;
+                    if status.is_dormant && pending_report.n_wakes == stored.n_wakes {
+                        self.abort_on_error(stored.cancel_alarm(&self.state))?;
                     }
                 }
-                Heard::Answer { status: LAB_GONE, .. } => return Ok(true),
+                Ok(LabReply::Gone) => return Ok(true),
+                Err(RpcError::Codec(problem)) => return Err(problem.clone()),
                 _ => {
-                    worker::console_warn!("the lab did not answer: {heard:?}");
-                    stored.used += lab_call.used;
-                    stored.is_in_use |= lab_call.is_in_use;
-                    let pause_ms = RETRY_FIRST_MS << stored.n_failures.min(8);
+                    worker::console_warn!("could not report to the lab: {result:?}");
+                    stored.used += pending_report.used;
+                    stored.is_in_use |= pending_report.is_in_use;
+                    let backoff_ms = RETRY_FIRST_MS << stored.n_failures.min(8);
                     stored.n_failures += 1;
-                    stored.retry_at_ms = Some(now_ms + pause_ms.min(RETRY_LONGEST_MS));
+                    stored.retry_at_ms = Some(now_ms + backoff_ms.min(RETRY_MAX_MS));
                     stored.write_alarm(&self.state)?;
                 }
             }

@@ -1,9 +1,9 @@
-//! An object in memory, beside what it has on disk.
+//! An object's in-memory state, and its persistence in one SQLite row.
 //!
-//! Invariant: `tables`, `alarm` and `host_written` are what was last written, so that a
-//! turn writes one row, or none if it changed nothing, in one synchronous call: the runtime
-//! commits all of a turn or nothing of it. When a write fails the object is ended, so
-//! that nobody is ever told what the disk does not know.
+//! Invariant: `tables`, `alarm` and `host_written` mirror the last write. A turn therefore writes
+//! one row, or none if nothing changed. The write is synchronous, so the runtime commits the turn
+//! atomically. If it fails, the caller aborts the object, so no response reveals state that was not
+//! persisted.
 
 use protocol::host::{Host, HostRecord, Turn};
 use protocol::ids::NodeId;
@@ -16,15 +16,15 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use worker::{SqlStorageValue, State};
 
-use crate::clock::now_ms;
-use crate::lab::terms::{LOG_FULL, Registration};
-use crate::migrate;
-use crate::object_report::{LabAnswer, ObjectReport, WrittenEvent};
+use crate::object::unsent_events::{DELETE_OLD, UnsentEvents};
 use crate::problem::Problem;
-use crate::shell::record_json;
-use crate::shell::unsent_events::{DELETE_OLD, UnsentEvents};
-use crate::store::{NewAlarm, Writes, has_table, integer, select};
-use crate::usage::Used;
+use crate::rpc::lab::Registration;
+use crate::rpc::report::{LabStatus, ObjectReport, RawEvent};
+use crate::runtime::clock::now_ms;
+use crate::storage::migrate;
+use crate::storage::record_json;
+use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
+use crate::storage::usage::Usage;
 
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \
@@ -32,11 +32,11 @@ const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY K
 const PUT_HOST: &str = "INSERT INTO host (id, lab, node, record, schema, events, tables, host) \
      VALUES (0, ?, ?, '', ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET record = excluded.record, \
      events = excluded.events, tables = excluded.tables, host = excluded.host";
-/// The first release had no column `schema`.
+/// Selects `*` because older schemas lack some of the columns.
 const SELECT_HOST: &str = "SELECT * FROM host";
 const TOUCH: &str = "SELECT id FROM host";
 
-/// What came of ids that have left the record. Few objects ever have one.
+/// Holds the outcomes of idempotency keys that were evicted from the record. Created on demand.
 const KNOWN_IDS: &str = "known_ids";
 const CREATE_KNOWN_IDS: &str = "CREATE TABLE IF NOT EXISTS known_ids \
      (key TEXT PRIMARY KEY, entry TEXT NOT NULL) STRICT, WITHOUT ROWID";
@@ -45,91 +45,91 @@ const PUT_KNOWN_ID: &str = "INSERT INTO known_ids (key, entry) VALUES (?, ?) \
 const SELECT_KNOWN_ID: &str = "SELECT entry FROM known_ids WHERE key = ?";
 const DROP_KNOWN_IDS: &str = "DROP TABLE IF EXISTS known_ids";
 
-/// A row of the table `host`.
+/// A row of the `host` table.
 #[derive(Deserialize)]
 struct HostRow {
     lab: String,
     node: NodeId,
-    /// The host's own, until the fifth schema.
+    /// The host's record before schema 5. Empty since then.
     record: String,
     #[serde(default)]
     schema: Option<u64>,
-    /// Those that the lab has not acknowledged.
+    /// Events that the lab has not acknowledged.
     #[serde(default)]
     events: Option<String>,
-    /// The machine's record.
+    /// The state machine's record.
     #[serde(default)]
     tables: Option<String>,
-    /// The host's own record.
+    /// The host's record.
     #[serde(default)]
     host: Option<String>,
 }
 
-/// More events than an object ever has in memory only.
-const PUT_OFF_MAX: u64 = 1_000;
+/// An upper bound on the number of events that exist only in memory.
+const BUFFERED_EVENTS_MAX: u64 = 1_000;
 
-/// An alarm that has not rung so long after its time, in ms, will not: the runtime gives it up after a
-/// few failures in a row.
+/// An alarm that is this far overdue is treated as lost. The runtime drops an alarm after several
+/// consecutive failures.
 const ALARM_LOST_MS: u64 = 5_000;
 
-/// The latest time that an alarm can be set to, in ms.
+/// The latest valid alarm time, in Unix milliseconds.
 const ALARM_MAX_MS: u64 = 8_640_000_000_000_000;
 
-/// What is known about the runtime's alarm.
+/// The cached value of the runtime's alarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Alarm {
-    /// Nothing, until it is looked up (see [`StoredObject::find_alarm`]) or set.
+    /// Not read (see [`StoredObject::cache_alarm`]) or set since the object started.
     Unknown,
-    /// It was set to this, or to nothing.
+    /// The alarm's time, or `None` if there is no alarm.
     Set(Option<u64>),
 }
 
-/// The object.
-pub(crate) struct StoredObject<M: Machine> {
-    pub(crate) lab: String,
-    pub(crate) host: Host<M>,
-    pub(crate) unsent: UnsentEvents,
-    /// What the lab has yet to be told of: what was used, and that somebody outside has asked the
-    /// object for something.
-    pub(crate) used: Used,
-    pub(crate) is_in_use: bool,
-    /// When the lab was last heard from.
-    pub(crate) lab_heard_ms: u64,
-    /// When it was last told that somebody uses the object.
-    pub(crate) use_told_ms: u64,
+/// The state of an object that exists.
+pub(super) struct StoredObject<M: Machine> {
+    pub(super) lab: String,
+    pub(super) host: Host<M>,
+    pub(super) unsent: UnsentEvents,
+    /// Usage since the last report.
+    pub(super) used: Usage,
+    /// A client has used the object since the last report.
+    pub(super) is_in_use: bool,
+    /// When the lab last acknowledged a report.
+    pub(super) last_ack_ms: u64,
+    /// When client activity was last reported.
+    pub(super) activity_reported_ms: u64,
     /// How often the lab has woken the object.
-    pub(crate) n_wakes: u64,
-    /// What it said then.
-    pub(crate) lab_answer: LabAnswer,
-    /// When to try the lab again, if it could not be reached.
-    pub(crate) retry_at_ms: Option<u64>,
-    /// How often it could not be reached in a row.
-    pub(crate) n_failures: u32,
-    /// The machine's record as JSON, up to the last turn that is to be written.
+    pub(super) n_wakes: u64,
+    /// The lab's last acknowledgment.
+    pub(super) lab_status: LabStatus,
+    /// When to retry a failed report.
+    pub(super) retry_at_ms: Option<u64>,
+    /// The number of consecutive failed reports.
+    pub(super) n_failures: u32,
+    /// The state machine's record as JSON, as of the last turn staged for writing.
     tables: String,
     has_new_tables: bool,
-    /// The host's record as it is on disk, except for its counts.
+    /// The host's record as stored, apart from its counters.
     host_written: HostRecord<M::Rules>,
     alarm: Alarm,
-    /// Nothing of it is on disk yet: the first write creates its tables.
+    /// Nothing is stored yet, so the first write must create the table.
     is_new: bool,
-    /// Some turns are in memory only (see [`StoredObject::put_off`]), and so are these events of theirs.
-    is_behind: bool,
-    put_off_events: Vec<TraceEvent>,
-    /// What the log has been told of the record. Nothing after a start: what was told before it may
-    /// have been lost.
-    told: Told,
-    /// The outbox has events of the object's own that are not on disk.
+    /// Some turns exist only in memory. See [`StoredObject::buffer_turn`].
+    has_buffered_turns: bool,
+    buffered_events: Vec<TraceEvent>,
+    /// Encodes records in events as deltas. It starts empty after a restart, because earlier events
+    /// may have been lost.
+    deltas: Told,
+    /// `unsent` holds events of this object that are not persisted yet.
     has_new_events: bool,
-    /// Whether the table of what has left the record is there; nothing until somebody looks.
+    /// Whether the `known_ids` table exists. `None` until first checked.
     has_known: Option<bool>,
-    /// How often in a row the alarm rang with nothing to do and an overdue deadline.
-    n_idle_rings: u32,
+    /// Consecutive alarms that changed nothing although a deadline was overdue.
+    n_idle_alarms: u32,
 }
 
 impl<M: Addressed> StoredObject<M> {
-    /// The object as it was written; `None` when there is none.
-    pub(crate) fn restore(state: &State) -> Result<Option<Self>, Problem> {
+    /// Loads the object from storage. Returns `None` if it does not exist.
+    pub(super) fn restore(state: &State) -> Result<Option<Self>, Problem> {
         if !has_table(state, "host")? {
             return Ok(None);
         }
@@ -140,7 +140,7 @@ impl<M: Addressed> StoredObject<M> {
             return Ok(None);
         };
         if schema != Some(migrate::SCHEMA) {
-            migrate::add_missing(state)?;
+            migrate::migrate_object(state)?;
         }
         let mut record: HostRecord<M::Rules> = serde_json::from_str(&host.unwrap_or(record))?;
         let unsent = if record.tracing {
@@ -148,8 +148,8 @@ impl<M: Addressed> StoredObject<M> {
         } else {
             UnsentEvents::default()
         };
-        // What was put off may have been told, and is counted nowhere.
-        record.local_seq += PUT_OFF_MAX;
+        // Buffered events may have reached the lab without being persisted. Skip their numbers.
+        record.local_seq += BUFFERED_EVENTS_MAX;
         if let Some((lamport, local_seq)) = unsent.last_clock(&node.to_string())? {
             record.lamport = record.lamport.max(lamport);
             record.local_seq = record.local_seq.max(local_seq);
@@ -160,31 +160,30 @@ impl<M: Addressed> StoredObject<M> {
         Ok(Some(Self::new(lab, host, unsent, tables)))
     }
 
-    /// Refuses what the lab has no room or no time for.
-    pub(crate) fn check_lab(&self) -> Result<(), Problem> {
-        let LabAnswer { is_full, busy_until_ms, .. } = self.lab_answer;
+    /// Fails if the lab's log is full or the lab is rate limited.
+    pub(super) fn check_lab_limits(&self) -> Result<(), Problem> {
+        let LabStatus { is_full, busy_until_ms, .. } = self.lab_status;
         if is_full {
-            return Err(Problem::Quota(LOG_FULL.to_owned()));
+            return Err(Problem::log_full());
         }
         match busy_until_ms.filter(|until_ms| now_ms() < *until_ms) {
-            Some(until_ms) => Err(Problem::Busy { until_ms }),
+            Some(until_ms) => Err(Problem::RateLimited { until_ms }),
             None => Ok(()),
         }
     }
 
-    /// The object's name in a store that many objects share.
-    pub(crate) fn owner(&self) -> String {
+    /// The prefix that identifies this object's data in D1 and R2.
+    pub(super) fn owner(&self) -> String {
         format!("{}/{}", self.lab, self.host.node())
     }
 
-    /// A new object of a lab that has agreed to it. It comes to disk with its first turn.
-    pub(crate) fn create(lab: &str, node: &NodeId, registration: &Registration) -> Self {
+    /// Creates a registered object in memory. Its first turn persists it.
+    pub(super) fn create(lab: &str, node: &NodeId, registration: &Registration) -> Self {
         let mut record = HostRecord::new(M::Rules::of(registration.preset), registration.tracing);
         record.delivery = registration.delivery;
         let host = Host::restore(node.clone(), record, None);
         let mut stored =
             Self::new(lab.to_owned(), host, UnsentEvents::default(), record_json::write(&[], &[]));
-        // The lab has yet to hear from it, if only that it is there.
         stored.is_new = true;
         stored
     }
@@ -195,34 +194,33 @@ impl<M: Addressed> StoredObject<M> {
             host_written: host.record().clone(),
             host,
             unsent,
-            used: Used::default(),
+            used: Usage::default(),
             is_in_use: false,
-            lab_heard_ms: 0,
-            use_told_ms: 0,
+            last_ack_ms: 0,
+            activity_reported_ms: 0,
             n_wakes: 0,
-            lab_answer: LabAnswer::default(),
+            lab_status: LabStatus::default(),
             retry_at_ms: None,
             n_failures: 0,
             tables,
             has_new_tables: false,
             alarm: Alarm::Unknown,
             is_new: false,
-            is_behind: false,
-            put_off_events: Vec::new(),
-            told: Told::default(),
+            has_buffered_turns: false,
+            buffered_events: Vec::new(),
+            deltas: Told::default(),
             has_new_events: false,
             has_known: None,
-            n_idle_rings: 0,
+            n_idle_alarms: 0,
         }
     }
 
-    /// Makes a turn durable. `sender_events` are the client's own, put in front of the
-    /// object's so that the log has causes before effects. The answer is the outbox batch
-    /// to wait for.
+    /// Persists a turn, and returns the ordinal of the last event batch. The client's
+    /// `sender_events` go before the object's, to keep the log in causal order.
     ///
-    /// A turn that crashes before it persists is written without its record here: that
-    /// it crashed has to survive. [`StoredObject::write_and_lose`] does the rest.
-    pub(crate) fn write(
+    /// For a turn that crashes before persisting, this writes the crash but not the record.
+    /// [`StoredObject::write_and_lose`] then issues the write that gets lost.
+    pub(super) fn write(
         &mut self,
         state: &State,
         turn: &Turn<M>,
@@ -242,33 +240,33 @@ impl<M: Addressed> StoredObject<M> {
         let mut writes = Writes::default();
         self.add_events(sender_events, &turn.events)?;
         if !is_lost {
-            self.take_record(turn.record.as_ref());
+            self.stage_record(turn.record.as_ref());
         }
         if turn.host_changed || self.is_new || self.has_new_events || self.has_new_tables {
-            self.write_row(&mut writes)?;
+            self.stage_row(&mut writes)?;
         }
         if !is_lost {
-            self.keep_ids(turn, &mut writes);
+            self.stage_known_ids(turn, &mut writes);
         }
         // The lost step must not move the alarm either.
-        let alarm = if is_lost { NewAlarm::Same } else { self.next_alarm(alarm_not_before_ms) };
+        let alarm = if is_lost { AlarmUpdate::Keep } else { self.next_alarm(alarm_not_before_ms) };
         self.commit(state, writes, alarm)?;
         Ok(self.unsent.last_ordinal())
     }
 
-    /// Takes a turn's events, and before them what has been put off.
+    /// Queues events for the lab: buffered events first, then the sender's, then the turn's.
     fn add_events(&mut self, senders: &[TraceEvent], own: &[TraceEvent]) -> Result<(), Problem> {
         if !self.host.record().tracing {
             return Ok(());
         }
-        let put_off = core::mem::take(&mut self.put_off_events);
-        for (events, is_own) in [(put_off.as_slice(), true), (senders, false), (own, true)] {
+        let buffered = core::mem::take(&mut self.buffered_events);
+        for (events, is_own) in [(buffered.as_slice(), true), (senders, false), (own, true)] {
             if events.is_empty() {
                 continue;
             }
             if is_own {
-                let told: Vec<_> = events.iter().map(|event| self.told.write(event)).collect();
-                self.unsent.write(&told)?;
+                let encoded: Vec<_> = events.iter().map(|event| self.deltas.write(event)).collect();
+                self.unsent.write(&encoded)?;
                 self.has_new_events = true;
             } else {
                 self.unsent.write(events)?;
@@ -277,51 +275,50 @@ impl<M: Addressed> StoredObject<M> {
         Ok(())
     }
 
-    /// All that the lab may not know yet, what has been put off as well.
-    pub(crate) fn events_so_far(&mut self) -> Result<Vec<WrittenEvent>, Problem> {
+    /// All events that the lab has not acknowledged, including buffered ones.
+    pub(super) fn unreported_events(&mut self) -> Result<Vec<RawEvent>, Problem> {
         self.add_events(&[], &[])?;
         Ok(self.unsent.all())
     }
 
-    /// The object's events and what it has cost, for a caller who tells the lab of both. The caller
-    /// knows what it has sent itself: the batch of this number.
-    pub(crate) fn leave(&mut self, came_with: Option<u64>) -> ObjectReport {
-        let events = self.unsent.to_leave(came_with);
+    /// Builds a report for the caller to forward to the lab. It omits the batch `received_batch`,
+    /// which the caller sent. It is empty if the object must report directly.
+    pub(super) fn piggyback_report(&mut self, received_batch: Option<u64>) -> ObjectReport {
+        let events = self.unsent.to_piggyback(received_batch);
         if events.is_none() {
             return ObjectReport::default();
         }
-        let (usage, is_in_use) = self.take_used();
+        let (usage, is_in_use) = self.take_usage();
         ObjectReport { events, usage, is_in_use, ..ObjectReport::default() }
     }
 
-    /// What the lab is told now.
-    pub(crate) fn take_used(&mut self) -> (Used, bool) {
+    /// Takes the unreported usage and activity flag, and resets both.
+    pub(super) fn take_usage(&mut self) -> (Usage, bool) {
         (core::mem::take(&mut self.used), core::mem::take(&mut self.is_in_use))
     }
 
-    /// Takes what another object has left.
-    pub(crate) fn take_left(&mut self, told: ObjectReport) -> Result<(), Problem> {
-        self.used += told.usage;
-        self.is_in_use |= told.is_in_use;
-        self.take_others(told.events).map(drop)
+    /// Merges another object's piggybacked report into this object's next report.
+    pub(super) fn merge_report(&mut self, report: ObjectReport) -> Result<(), Problem> {
+        self.used += report.usage;
+        self.is_in_use |= report.is_in_use;
+        self.queue_foreign_events(report.events).map(drop)
     }
 
-    /// Issues the writes of a step that is to be lost. The caller ends the object in the
-    /// same turn, before they are durable.
-    pub(crate) fn write_and_lose(&mut self, state: &State, turn: &Turn<M>) -> Result<(), Problem> {
+    /// Issues the writes of a step that a crash will lose. The caller must abort the object in the
+    /// same event loop turn, before they become durable.
+    pub(super) fn write_and_lose(&mut self, state: &State, turn: &Turn<M>) -> Result<(), Problem> {
         let mut writes = Writes::default();
-        self.take_record(turn.record.as_ref());
-        self.write_row(&mut writes)?;
-        self.keep_ids(turn, &mut writes);
+        self.stage_record(turn.record.as_ref());
+        self.stage_row(&mut writes)?;
+        self.stage_known_ids(turn, &mut writes);
         let alarm = self.next_alarm(0);
         self.commit(state, writes, alarm)
     }
 
-    /// Takes events of other objects, to tell the lab of them before those that follow; the number
-    /// of their batch.
-    pub(crate) fn take_others(
+    /// Queues other objects' events, and returns their batch ordinal if any were new.
+    pub(super) fn queue_foreign_events(
         &mut self,
-        events: Option<Vec<WrittenEvent>>,
+        events: Option<Vec<RawEvent>>,
     ) -> Result<Option<u64>, Problem> {
         match events {
             Some(events) if self.host.record().tracing => self.unsent.add(events),
@@ -329,7 +326,7 @@ impl<M: Addressed> StoredObject<M> {
         }
     }
 
-    fn keep_ids(&mut self, turn: &Turn<M>, writes: &mut Writes) {
+    fn stage_known_ids(&mut self, turn: &Turn<M>, writes: &mut Writes) {
         if turn.loses_storage {
             writes.add(DROP_KNOWN_IDS, Vec::new());
             self.has_known = Some(false);
@@ -343,9 +340,9 @@ impl<M: Addressed> StoredObject<M> {
         }
     }
 
-    /// Gives the machine what is known of the id that its next input is about, if that has left the
-    /// record.
-    pub(crate) fn fetch_known(
+    /// Loads an evicted idempotency key's outcome into the state machine, ahead of the input that
+    /// needs it.
+    pub(super) fn load_known_id(
         &mut self,
         state: &State,
         key: Option<String>,
@@ -366,9 +363,9 @@ impl<M: Addressed> StoredObject<M> {
         Ok(())
     }
 
-    /// After the alarm rang: sets the next one, never at once again when ringing had no
-    /// effect, or a deadline that nothing can meet would ring for ever.
-    pub(crate) fn write_after_ring(
+    /// Persists an alarm's turn and sets the next alarm. Backs off if the alarm had no effect,
+    /// because a deadline that can never be met would otherwise fire in a tight loop.
+    pub(super) fn write_alarm_turn(
         &mut self,
         state: &State,
         turn: &mut Turn<M>,
@@ -378,63 +375,63 @@ impl<M: Addressed> StoredObject<M> {
         self.retry_at_ms = self.retry_at_ms.filter(|at_ms| *at_ms > now_ms);
         let is_overdue = self.host.alarm_at_ms().is_some_and(|at_ms| at_ms <= now_ms);
         if !is_overdue || turn.record.is_some() {
-            self.n_idle_rings = 0;
+            self.n_idle_alarms = 0;
             if self.host.only_inquires(now_ms, turn) {
-                // One write for the question and its answer, or that there is none.
-                self.put_off(core::mem::take(&mut turn.events));
+                // Save a write by persisting the inquiry together with its result.
+                self.buffer_turn(core::mem::take(&mut turn.events));
                 self.write_alarm(state)?;
                 return Ok(self.unsent.last_ordinal());
             }
             return self.write_turn(state, turn, &[], 0);
         }
-        let pause_ms = (5 << (2 * self.n_idle_rings).min(14)).min(60_000);
-        self.n_idle_rings += 1;
-        self.write_turn(state, turn, &[], now_ms + pause_ms)
+        let backoff_ms = (5 << (2 * self.n_idle_alarms).min(14)).min(60_000);
+        self.n_idle_alarms += 1;
+        self.write_turn(state, turn, &[], now_ms + backoff_ms)
     }
 
-    /// Leaves a turn with these events to the next write. What led to it is on disk until then, a
-    /// message in the outbox or an alarm: after a crash it comes again.
-    pub(crate) fn put_off(&mut self, events: Vec<TraceEvent>) {
-        self.is_behind = true;
-        self.put_off_events.extend(events);
+    /// Postpones a turn's write until the next one. This is safe because the turn's trigger, an
+    /// outbox message or an alarm, is still persisted and repeats after a crash.
+    pub(super) fn buffer_turn(&mut self, events: Vec<TraceEvent>) {
+        self.has_buffered_turns = true;
+        self.buffered_events.extend(events);
     }
 
-    /// Writes down what has been put off and what has left the outbox.
-    pub(crate) fn catch_up(&mut self, state: &State) -> Result<(), Problem> {
+    /// Persists buffered turns and removals from the outbox.
+    pub(super) fn flush(&mut self, state: &State) -> Result<(), Problem> {
         let mut writes = Writes::default();
         self.add_events(&[], &[])?;
-        self.take_record(None);
-        self.write_row(&mut writes)?;
-        if writes.is_empty() { Ok(()) } else { self.commit(state, writes, NewAlarm::Same) }
+        self.stage_record(None);
+        self.stage_row(&mut writes)?;
+        if writes.is_empty() { Ok(()) } else { self.commit(state, writes, AlarmUpdate::Keep) }
     }
 
-    /// After a start: what the alarm was last set to. To set it again to the same costs a row.
-    pub(crate) fn find_alarm(&mut self, at_ms: Option<u64>) {
+    /// Caches the alarm time read at startup. Setting the same time again would cost a row write.
+    pub(super) fn cache_alarm(&mut self, at_ms: Option<u64>) {
         if self.alarm == Alarm::Unknown {
             self.alarm = Alarm::Set(at_ms);
         }
     }
 
-    /// Sets the alarm alone, for a retry.
-    pub(crate) fn write_alarm(&mut self, state: &State) -> Result<(), Problem> {
+    /// Updates only the alarm, if it needs to change.
+    pub(super) fn write_alarm(&mut self, state: &State) -> Result<(), Problem> {
         let alarm = self.next_alarm(0);
-        if alarm == NewAlarm::Same {
+        if alarm == AlarmUpdate::Keep {
             return Ok(());
         }
         self.commit(state, Writes::default(), alarm)
     }
 
-    /// Nobody is there: the object rings no more until its next turn, or until it is woken.
-    pub(crate) fn take_alarm_back(&mut self, state: &State) -> Result<(), Problem> {
+    /// Cancels the alarm of a dormant lab's object. The next turn or wake call sets it again.
+    pub(super) fn cancel_alarm(&mut self, state: &State) -> Result<(), Problem> {
         if self.alarm == Alarm::Set(None) {
             return Ok(());
         }
         self.alarm = Alarm::Set(None);
-        self.commit(state, Writes::default(), NewAlarm::Gone)
+        self.commit(state, Writes::default(), AlarmUpdate::Delete)
     }
 
-    /// The machine's record as it is on disk.
-    pub(crate) fn tables_json(&self, state: &State) -> Result<Value, Problem> {
+    /// The state machine's tables, read back from storage.
+    pub(super) fn tables_json(&self, state: &State) -> Result<Value, Problem> {
         let stored: Vec<HostRow> = select(state, SELECT_HOST, Vec::new())?;
         let schema = M::Record::SCHEMA;
         let tables = stored.first().and_then(|row| row.tables.as_deref());
@@ -448,27 +445,26 @@ impl<M: Addressed> StoredObject<M> {
         Ok(json!({ "tables": tables.collect::<Vec<_>>() }))
     }
 
-    /// Reads one row, so that an instance that is no longer the current one is found out
-    /// even when it has nothing to write.
-    pub(crate) fn touch(&self, state: &State) -> Result<(), Problem> {
+    /// Reads one row, so that the runtime detects a stale instance even if it writes nothing.
+    pub(super) fn touch(&self, state: &State) -> Result<(), Problem> {
         state.storage().sql().exec(TOUCH, None)?;
         Ok(())
     }
 
-    /// Writes the object's row, unless only the host's counts went on: a count that nobody has seen
-    /// may be used again.
-    fn write_row(&mut self, writes: &mut Writes) -> Result<(), Problem> {
+    /// Stages the object's row, unless only the host's counters changed. A counter value that was
+    /// never exposed can safely be reused.
+    fn stage_row(&mut self, writes: &mut Writes) -> Result<(), Problem> {
         if !self.host_written.memory.is_null() {
-            // What is on disk of it must not fall behind what is done.
+            // A stored snapshot of volatile state must not become stale.
             self.host.remember();
         }
         let HostRecord { lamport, local_seq, .. } = self.host_written;
         let record = self.host.record();
         let n_messages =
             if record.tracing { record.n_messages } else { self.host_written.n_messages };
-        let has_news =
+        let is_dirty =
             core::mem::take(&mut self.has_new_events) | core::mem::take(&mut self.has_new_tables);
-        let is_written = !has_news
+        let is_written = !is_dirty
             && !self.is_new
             && (HostRecord { lamport, local_seq, n_messages, ..record.clone() })
                 == self.host_written;
@@ -498,10 +494,11 @@ impl<M: Addressed> StoredObject<M> {
         Ok(())
     }
 
-    /// Takes what a turn changed, and what earlier ones have put off.
-    fn take_record(&mut self, changed: Option<&M::Record>) {
-        let put_off = core::mem::take(&mut self.is_behind).then(|| self.host.machine().record());
-        let Some(record) = changed.or(put_off) else { return };
+    /// Serializes the record if this turn or a buffered one changed it.
+    fn stage_record(&mut self, changed: Option<&M::Record>) {
+        let buffered =
+            core::mem::take(&mut self.has_buffered_turns).then(|| self.host.machine().record());
+        let Some(record) = changed.or(buffered) else { return };
         let tables = record_json::write(M::Record::SCHEMA, &record.to_rows());
         if tables != self.tables {
             self.tables = tables;
@@ -509,32 +506,31 @@ impl<M: Addressed> StoredObject<M> {
         }
     }
 
-    /// What to set the alarm to. An alarm that rings too early does no harm and is set
-    /// anew then, so it is moved only when it would ring too late: renewing a lease again
-    /// and again leaves it alone. One that is long overdue is lost, and set anew. Only an object that
-    /// is over takes its alarm back.
-    fn next_alarm(&mut self, not_before_ms: u64) -> NewAlarm {
+    /// Decides how to update the alarm. An early alarm is harmless and reschedules itself, so the
+    /// alarm moves only if it would fire too late. Lease renewals therefore cost no alarm writes. A
+    /// lost alarm is set again, and only a finished object deletes its alarm.
+    fn next_alarm(&mut self, not_before_ms: u64) -> AlarmUpdate {
         let deadlines = [self.host.alarm_at_ms(), self.retry_at_ms];
         let Some(wanted_ms) = deadlines.into_iter().flatten().min() else {
             if self.alarm == Alarm::Set(None) || !self.host.machine().is_over() {
-                return NewAlarm::Same;
+                return AlarmUpdate::Keep;
             }
             self.alarm = Alarm::Set(None);
-            return NewAlarm::Gone;
+            return AlarmUpdate::Delete;
         };
         let now_ms = now_ms();
         let wanted_ms = wanted_ms.max(not_before_ms).clamp(1, ALARM_MAX_MS);
         let wanted_ms = match self.alarm {
             Alarm::Set(Some(set_ms)) if set_ms + ALARM_LOST_MS < now_ms => wanted_ms.max(now_ms),
-            Alarm::Set(Some(set_ms)) if set_ms <= wanted_ms => return NewAlarm::Same,
+            Alarm::Set(Some(set_ms)) if set_ms <= wanted_ms => return AlarmUpdate::Keep,
             _ => wanted_ms,
         };
         self.alarm = Alarm::Set(Some(wanted_ms));
-        NewAlarm::At(wanted_ms)
+        AlarmUpdate::At(wanted_ms)
     }
 
-    fn commit(&mut self, state: &State, writes: Writes, alarm: NewAlarm) -> Result<(), Problem> {
-        if writes.is_empty() && alarm == NewAlarm::Same {
+    fn commit(&mut self, state: &State, writes: Writes, alarm: AlarmUpdate) -> Result<(), Problem> {
+        if writes.is_empty() && alarm == AlarmUpdate::Keep {
             return self.touch(state);
         }
         self.used.rows_written += writes.commit(state, alarm)?;

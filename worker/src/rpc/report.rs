@@ -1,43 +1,46 @@
-//! What an object and its lab tell each other.
+//! The events and usage that an object reports, and the status that its lab returns.
 //!
-//! An object reports what has happened and what it has cost, either to the lab itself or to whoever
-//! has called it, who then tells the lab of both. The lab answers how things stand.
+//! An object either sends its report to the lab, or piggybacks it on a response so that the caller
+//! reports for both.
 
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use crate::usage::Used;
+use crate::storage::usage::Usage;
 
-/// An event as JSON. Between its object and the log nobody looks at more of it than its numbers.
-pub(crate) type WrittenEvent = Box<RawValue>;
+/// The node ID of the lab's own events and of clients' notes.
+pub(crate) const LAB_NODE: &str = "lab";
 
-/// From an object.
+/// A serialized event. On its way to the log, only its node and counters are parsed.
+pub(crate) type RawEvent = Box<RawValue>;
+
+/// An object's unreported events and usage.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct ObjectReport {
-    /// Who reports; nobody when it is left to a caller, whose own report it goes into.
+    /// The reporting object. Empty in a piggybacked report, which is merged into the caller's.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) node: String,
-    /// Nothing if the object has told the lab itself.
+    /// `None` if the object reports to the lab directly instead of piggybacking.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) events: Option<Vec<WrittenEvent>>,
-    /// What it has cost.
-    pub(crate) usage: Used,
-    /// Somebody outside has asked it for something.
+    pub(crate) events: Option<Vec<RawEvent>>,
+    pub(crate) usage: Usage,
+    /// A client has used the object since its last report.
     pub(crate) is_in_use: bool,
 }
 
-/// From the lab, which has the events now.
+/// The lab's acknowledgment of a report.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct LabAnswer {
-    /// How far its log has come.
+pub(crate) struct LabStatus {
+    /// The last sequence number in the log.
     pub(crate) last_seq: u64,
-    /// The log holds as many events as it may: no more operations.
+    /// The log has reached its limit, so the object must reject operations.
     pub(crate) is_full: bool,
-    /// No more operations until then, in ms since 1970.
+    /// The lab is rate limited until this time, in Unix milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) busy_until_ms: Option<u64>,
-    /// Nobody is there: the object may take its alarm back until it is asked something, or woken.
-    pub(crate) is_at_rest: bool,
+    /// The lab is dormant, so the object may cancel its alarm until it is called or woken.
+    #[serde(rename = "is_at_rest")]
+    pub(crate) is_dormant: bool,
 }

@@ -1,28 +1,28 @@
-//! Calls from one object to another, and from the entry to all of them.
+//! Sends an [`ApiRequest`] to a Durable Object over Workers RPC, and retries with backoff.
 
 use std::time::Duration;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use worker::js_sys::{Promise, Reflect};
+use worker::js_sys::{Array, Promise, Reflect};
 use worker::worker_sys::{DurableObject, DurableObjectNamespace};
-use worker::{Delay, Env, console_warn};
+use worker::{Delay, Env};
 
-use crate::answer::Answer;
-use crate::call_error::{CallError, may_go_through};
-use crate::incoming::Incoming;
-use crate::routes::is_view;
+use crate::http::request::ApiRequest;
+use crate::http::response::ApiResponse;
+use crate::http::routes::is_read_only_id;
+use crate::runtime::call_error::is_retryable;
 
 #[wasm_bindgen]
 extern "C" {
-    /// An object of ours as others see it.
-    type Object;
+    /// The RPC stub of any class in `classes.rs`.
+    type RpcStub;
 
-    /// What `objects.rs` has for each of them.
-    #[wasm_bindgen(method, catch)]
-    fn ask(
-        this: &Object,
+    /// The only RPC method. Its name and parameters are part of the wire format.
+    #[wasm_bindgen(method, catch, js_name = ask)]
+    fn handle(
+        this: &RpcStub,
         method: &str,
         path: &str,
         trace: Option<&str>,
@@ -31,69 +31,65 @@ extern "C" {
     ) -> Result<Promise, JsValue>;
 }
 
-/// How often a call is made before it is given up, and the first pause in between. The runtime
-/// repeats by itself what has not reached an object.
-pub(crate) const TRIES: u32 = 2;
-const PAUSE_FIRST: Duration = Duration::from_millis(50);
+/// Total attempts per call. The runtime itself retries calls that never reached the object.
+pub(crate) const ATTEMPTS_MAX: u32 = 2;
+const BACKOFF_BASE: Duration = Duration::from_millis(50);
 
-/// How a call ended.
-#[derive(Clone, Debug)]
-pub(crate) enum Heard {
-    Answer {
-        status: u16,
-        text: String,
-    },
-    /// There was none.
-    Nothing(CallError),
-}
-
-impl Heard {
-    pub(crate) fn is_ok(&self) -> bool {
-        matches!(self, Self::Answer { status: 200, .. })
-    }
-}
-
-/// One object tells another. Hearing the same twice changes nothing at either, so what the platform
-/// has lost is said again.
-pub(crate) async fn call(env: &Env, binding: &str, name: &str, path: &str, body: &str) -> Heard {
-    let request = Incoming::internal(path, body);
-    let mut n_tries = 0;
-    loop {
-        let error = match ask(env, binding, name, &request).await {
-            Ok(Answer { status, body, .. }) => return Heard::Answer { status, text: body },
-            Err(error) => error,
-        };
-        n_tries += 1;
-        if n_tries == TRIES || !may_go_through(&error) {
-            console_warn!("{binding} {name} did not answer {path}: {error}");
-            return Heard::Nothing(CallError::from(&error));
-        }
-        pause(n_tries).await;
-    }
-}
-
-/// A little longer each time.
-pub(crate) async fn pause(n_tries: u32) {
-    Delay::from(PAUSE_FIRST * 2_u32.pow(n_tries)).await;
-}
-
-/// Puts a request to an object: by a call and not by HTTP, which takes a sixth longer each time.
-pub(crate) async fn ask(
+/// Like [`send`], but retries on transient errors. The request must be idempotent.
+pub(crate) async fn send_with_retry(
     env: &Env,
     binding: &str,
     name: &str,
-    request: &Incoming,
-) -> worker::Result<Answer> {
-    let Incoming { method, path, trace, from, body } = request;
-    let object = object(env, binding, name)?.unchecked_into::<Object>();
-    let answer = object.ask(method, path, trace.as_deref(), from.as_deref(), body)?;
-    Answer::heard(&JsFuture::from(answer).await?)
+    request: &ApiRequest,
+) -> worker::Result<ApiResponse> {
+    for n_attempts in 1..ATTEMPTS_MAX {
+        match send(env, binding, name, request).await {
+            Err(error) if is_retryable(&error) => back_off(n_attempts).await,
+            result => return result,
+        }
+    }
+    send(env, binding, name, request).await
 }
 
-/// An object, by its binding and its name.
-pub(crate) fn object(env: &Env, binding: &str, name: &str) -> worker::Result<DurableObject> {
+/// Waits before a retry, with exponential backoff.
+pub(crate) async fn back_off(n_attempts: u32) {
+    Delay::from(BACKOFF_BASE * 2_u32.pow(n_attempts)).await;
+}
+
+/// Sends a request once. Uses RPC because `fetch` takes about a sixth longer.
+pub(crate) async fn send(
+    env: &Env,
+    binding: &str,
+    name: &str,
+    request: &ApiRequest,
+) -> worker::Result<ApiResponse> {
+    let ApiRequest { method, path, trace, from, body } = request;
+    let object = stub(env, binding, name)?.unchecked_into::<RpcStub>();
+    let response = object.handle(method, path, trace.as_deref(), from.as_deref(), body)?;
+    decode_response(&JsFuture::from(response).await?)
+}
+
+/// Encodes the RPC method's return value: `[status, body, lamport, log_seq]`.
+pub(crate) fn encode_response(response: ApiResponse) -> JsValue {
+    let number = |number: Option<u64>| JsValue::from(number.map(|number| number as f64));
+    let (lamport, log_seq) = (number(response.lamport), number(response.log_seq));
+    Array::of4(&response.status.into(), &response.body.into(), &lamport, &log_seq).into()
+}
+
+fn decode_response(value: &JsValue) -> worker::Result<ApiResponse> {
+    let fields = Array::from(value);
+    let number = |at: u32| fields.get(at).as_f64().map(|number| number as u64);
+    let (Some(status), Some(body)) = (number(0), fields.get(1).as_string()) else {
+        return Err("a Durable Object returned a malformed RPC response".into());
+    };
+    let response = ApiResponse::with_status(u16::try_from(status).unwrap_or(500), body);
+    Ok(ApiResponse { lamport: number(2), log_seq: number(3), ..response })
+}
+
+/// Looks up a Durable Object by name, or by read-only lab ID.
+pub(crate) fn stub(env: &Env, binding: &str, name: &str) -> worker::Result<DurableObject> {
     let objects: DurableObjectNamespace = Reflect::get(env, &binding.into())?.unchecked_into();
-    Ok(if is_view(name) {
+    Ok(if is_read_only_id(name) {
         objects.get(&objects.id_from_string(name)?)?
     } else {
         objects.get_by_name(name)?

@@ -1,48 +1,47 @@
-//! How long an object is awake. On the free plan that counts beside its requests and rows.
+//! Measures how long a Durable Object is awake, which counts against the duration quota.
 //!
-//! An object is awake while anybody waits for it, or it for somebody. Idle, it can sleep, and its
-//! time is not paid for.
+//! An object is awake while it handles a request or awaits a call. Idle time is not billed.
 
 use core::cell::Cell;
 
-use crate::clock::now_ms;
+use crate::runtime::clock::now_ms;
 
 #[derive(Debug, Default)]
-pub(crate) struct Awake {
-    n_reasons: Cell<u32>,
-    /// Up to here its time is counted, if there is a reason now.
+pub(crate) struct AwakeTimer {
+    n_guards: Cell<u32>,
+    /// The time up to which duration has been accumulated.
     counted_to_ms: Cell<u64>,
-    not_yet_told_ms: Cell<u64>,
+    unreported_ms: Cell<u64>,
 }
 
-/// The object stays awake until this is dropped.
-pub(crate) struct Reason<'a>(&'a Awake);
+/// Time accumulates while at least one guard exists.
+pub(crate) struct AwakeGuard<'a>(&'a AwakeTimer);
 
-impl Awake {
-    pub(crate) fn stay(&self) -> Reason<'_> {
+impl AwakeTimer {
+    pub(crate) fn guard(&self) -> AwakeGuard<'_> {
         self.count();
-        self.n_reasons.update(|n| n + 1);
-        Reason(self)
+        self.n_guards.update(|n| n + 1);
+        AwakeGuard(self)
     }
 
-    /// For how long it has been awake since this was last asked, up to now.
+    /// Returns the awake time since the last call.
     pub(crate) fn take_ms(&self) -> u64 {
         self.count();
-        self.not_yet_told_ms.take()
+        self.unreported_ms.take()
     }
 
     fn count(&self) {
         let now_ms = now_ms();
         let counted_to_ms = self.counted_to_ms.replace(now_ms);
-        if self.n_reasons.get() > 0 {
-            self.not_yet_told_ms.update(|ms| ms + now_ms.saturating_sub(counted_to_ms));
+        if self.n_guards.get() > 0 {
+            self.unreported_ms.update(|ms| ms + now_ms.saturating_sub(counted_to_ms));
         }
     }
 }
 
-impl Drop for Reason<'_> {
+impl Drop for AwakeGuard<'_> {
     fn drop(&mut self) {
         self.0.count();
-        self.0.n_reasons.update(|n| n - 1);
+        self.0.n_guards.update(|n| n - 1);
     }
 }

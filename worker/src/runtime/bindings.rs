@@ -1,14 +1,14 @@
-//! Under which names `wrangler.toml` binds the classes of [`crate::objects`].
+//! The binding names that `wrangler.toml` gives to the Durable Object classes.
 
 use protocol::ids::ObjectKind;
 
-/// The binding of the class `Lab`.
+/// The binding of the `Lab` class.
 pub(crate) const LABS: &str = "LABS";
 
-/// The binding of the class `Room`.
+/// The binding of the `Room` class.
 pub(crate) const ROOMS: &str = "ROOMS";
 
-/// The binding of the class for a kind of object.
+/// The binding of the class that hosts this kind of state machine.
 pub(crate) const fn binding(kind: ObjectKind) -> &'static str {
     match kind {
         ObjectKind::Lease => "LEASES",
@@ -22,7 +22,7 @@ pub(crate) const fn binding(kind: ObjectKind) -> &'static str {
     }
 }
 
-/// Under which name an object of a lab is found, among all of its class.
+/// A Durable Object's name within its namespace. The lab prefix isolates labs from each other.
 pub(crate) fn object_name(lab: &str, kind: ObjectKind, name: &str) -> String {
     format!("{lab}/{}/{name}", kind.as_str())
 }

@@ -1,58 +1,60 @@
-//! Why a call to an object broke off, by what the runtime throws.
+//! Classifies the errors that the runtime throws when a call to a Durable Object fails.
 //!
-//! The runtime marks every end of an object alike, whether a crash was injected or a new release
-//! put in its place, so the reason that was given tells them apart. What it throws when a free
-//! account has used up its day is in no documentation; all known texts speak of its free tier, as D1 does of
-//! another one.
+//! The runtime flags every reset the same way, whether a crash was injected or a new release was
+//! deployed. Only the abort reason tells them apart. Callers on other releases match these reasons
+//! too, so their text must not change.
 
 use wasm_bindgen::JsValue;
 use worker::Error;
 use worker::js_sys::Reflect;
 
-use crate::clock::now_ms;
+use crate::runtime::clock::now_ms;
 
-/// Why an object was ended by a crash that somebody injected.
+/// The abort reason for an injected crash.
 pub(crate) const INJECTED: &str = "an injected crash";
-/// Why an object was ended that could not write.
-pub(crate) const NOT_WRITTEN: &str = "a write failed";
-/// The same, since the account may not write any more today.
-pub(crate) const NOT_WRITTEN_TODAY: &str =
+/// The abort reason after a failed storage write.
+pub(crate) const WRITE_FAILED: &str = "a write failed";
+/// The abort reason after a write exceeded the daily quota. It contains [`FREE_TIER`].
+pub(crate) const WRITE_OVER_QUOTA: &str =
     "a write failed: the Durable Objects free tier is used up";
 
+/// The daily quota error is undocumented, but every known version contains this text.
+/// "free tier" alone would also match D1's separate quota.
 const FREE_TIER: &str = "Durable Objects free tier";
-/// What it says to an account, or an object, that asks too much at once. Whether these errors carry a
-/// mark is in no documentation.
-const TOO_MUCH: [&str; 2] = ["generating too much load", "too many concurrent"];
-/// For a few seconds after a deployment an object can be older than who asks it, and not know how
-/// it is asked.
-const OLDER: &str = "does not implement the method";
+/// Overload errors. They are matched by text because their flags are undocumented.
+const OVERLOADED: [&str; 2] = ["generating too much load", "too many concurrent"];
+/// For a few seconds after a deploy, an object may run a release that lacks the RPC method.
+const MISSING_METHOD: &str = "does not implement the method";
 const DAY_MS: u64 = 86_400_000;
 
-/// Why an object did not answer.
+/// Why a Durable Object did not respond.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CallError {
-    /// It ended by a crash that somebody injected.
+    /// An injected crash aborted it.
     Crashed,
-    /// The platform ended it, or lost the way to it; it is there again at once.
+    /// A transient platform error: a reset, a lost connection or an overload.
     Interrupted,
-    /// The account has used up what it may do in a day.
-    UsedUp,
-    /// Something else, and so a mistake of ours.
+    /// The Cloudflare account has reached its daily quota.
+    DailyQuota,
+    /// Any other error, which is treated as a bug.
     Failed,
 }
 
 impl From<&Error> for CallError {
     fn from(error: &Error) -> Self {
-        if is_used_up(error) {
-            return Self::UsedUp;
+        if is_over_quota(error) {
+            return Self::DailyQuota;
         }
         if error.to_string().contains(INJECTED) {
             return Self::Crashed;
         }
-        let marks = ["durableObjectReset", "retryable", "overloaded"];
+        let flags = ["durableObjectReset", "retryable", "overloaded"];
         let text = error.to_string();
-        let asks_too_much = TOO_MUCH.iter().any(|words| text.contains(words));
-        if is_older(error) || asks_too_much || marks.iter().any(|mark| has(error, mark)) {
+        let is_overloaded = OVERLOADED.iter().any(|phrase| text.contains(phrase));
+        if is_older_release(error)
+            || is_overloaded
+            || flags.iter().any(|flag| has_flag(error, flag))
+        {
             Self::Interrupted
         } else {
             Self::Failed
@@ -60,29 +62,28 @@ impl From<&Error> for CallError {
     }
 }
 
-/// Whether the platform says that the same call may go through now. One to an object that has too
-/// much to do may not.
-pub(crate) fn may_go_through(error: &Error) -> bool {
+/// Whether an immediate retry may succeed. Calls to an overloaded object are never retried.
+pub(crate) fn is_retryable(error: &Error) -> bool {
     CallError::from(error) == CallError::Interrupted
-        && (has(error, "retryable") || is_older(error))
-        && !has(error, "overloaded")
+        && (has_flag(error, "retryable") || is_older_release(error))
+        && !has_flag(error, "overloaded")
 }
 
-fn is_older(error: &Error) -> bool {
-    error.to_string().contains(OLDER)
+fn is_older_release(error: &Error) -> bool {
+    error.to_string().contains(MISSING_METHOD)
 }
 
-/// Whether the account has used up what it may do in a day.
-pub(crate) fn is_used_up(error: &Error) -> bool {
+/// Whether the error reports an exhausted daily quota.
+pub(crate) fn is_over_quota(error: &Error) -> bool {
     error.to_string().contains(FREE_TIER)
 }
 
-/// When a day that is used up is over, in ms since 1970: at midnight, UTC.
-pub(crate) fn next_day_ms() -> u64 {
+/// When the daily quota resets: the next 00:00 UTC, in Unix milliseconds.
+pub(crate) fn quota_reset_ms() -> u64 {
     (now_ms() / DAY_MS + 1) * DAY_MS
 }
 
-fn has(error: &Error, mark: &str) -> bool {
+fn has_flag(error: &Error, flag: &str) -> bool {
     let Error::UnknownJsError { original, .. } = error else { return false };
-    Reflect::get(original, &JsValue::from_str(mark)).is_ok_and(|value| value.is_truthy())
+    Reflect::get(original, &JsValue::from_str(flag)).is_ok_and(|value| value.is_truthy())
 }

@@ -1,9 +1,9 @@
-//! What time it is.
+//! The wall clock.
 
 use worker::js_sys::Date;
 
-/// In ms since 1970. A request asks a dozen times; the `worker` crate's own `Date` makes an object of
-/// the runtime each time, which takes a fiftieth of an `acquire`.
+/// The time in Unix milliseconds. The `worker` crate's `Date` allocates a JavaScript object per
+/// call, which adds about 2% to an `acquire`.
 pub(crate) fn now_ms() -> u64 {
     Date::now() as u64
 }

@@ -1,24 +1,22 @@
-//! Names that nobody can guess, and a few that one can read out.
+//! Random secrets and room codes.
 
-use crate::problem::Problem;
-
-/// 26 letters of 32 each: 130 random bits. Knowing it is a permission.
-pub(crate) fn secret() -> Result<String, Problem> {
-    letters(b"abcdefghijklmnopqrstuvwxyz234567", 26)
+/// An unguessable capability: 26 base32 characters, or 130 bits.
+pub(crate) fn secret() -> worker::Result<String> {
+    random_string(b"abcdefghijklmnopqrstuvwxyz234567", 26)
 }
 
-/// Six letters that nobody takes for one another, for a room that people type in.
-pub(crate) fn room_code() -> Result<String, Problem> {
-    letters(ROOM_LETTERS, ROOM_CODE_LENGTH)
+/// A six-letter code that is easy to read aloud and type.
+pub(crate) fn room_code() -> worker::Result<String> {
+    random_string(ROOM_LETTERS, ROOM_CODE_LENGTH)
 }
 
-/// Without `i`, `l` and `o`.
+/// Omits the easily confused `i`, `l` and `o`.
 pub(crate) const ROOM_LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz";
 pub(crate) const ROOM_CODE_LENGTH: usize = 6;
 
-fn letters(alphabet: &[u8], n: usize) -> Result<String, Problem> {
+fn random_string(alphabet: &[u8], n: usize) -> worker::Result<String> {
     let mut bytes = vec![0; n];
-    getrandom::fill(&mut bytes).map_err(|error| Problem::Internal(error.to_string()))?;
+    getrandom::fill(&mut bytes).map_err(|error| error.to_string())?;
     let letter = |byte: &u8| alphabet.get(usize::from(*byte) % alphabet.len());
     Ok(bytes.iter().filter_map(letter).map(|byte| char::from(*byte)).collect())
 }

@@ -1,10 +1,10 @@
-//! Opening what an earlier release has stored.
+//! Schema migrations for data stored by earlier releases.
 //!
-//! Invariant: tables and columns are added, never renamed, changed or dropped, and members of
-//! stored JSON have a default. There is no way back: while a release spreads, old code that meets
-//! what new code has written must fail, so that its caller asks again, and not go on from a record
-//! that is out of date. Until the fifth schema the host's record was in the column `record`; since
-//! then the machine's has a number of its own (see [`crate::shell`]'s `record_json`).
+//! Invariant: tables and columns are only added, never renamed, changed or dropped, and new fields
+//! in stored JSON have defaults. Migrations are forward-only. During a rolling deploy, old code
+//! that reads new data must fail so that its caller retries, rather than continue from a stale
+//! record. That is why schema 5 leaves the old `record` column empty. The state machine's record is
+//! versioned separately, in `record_json.rs`.
 
 use std::collections::BTreeSet;
 
@@ -12,13 +12,13 @@ use serde::Deserialize;
 use worker::State;
 
 use crate::problem::Problem;
-use crate::store::{NewAlarm, Writes, integer, select};
+use crate::storage::sql::{AlarmUpdate, Writes, integer, select};
 
-/// The number of the columns as they are now, 1 being the first release's.
+/// The current version of the `host` table. The first release's was 1.
 pub(crate) const SCHEMA: u64 = 5;
 
-/// Adds the columns that came after an object was stored.
-pub(crate) fn add_missing(state: &State) -> Result<(), Problem> {
+/// Adds the columns that an object's `host` table lacks.
+pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
     let mut writes = Writes::default();
     let known = columns_of(state, "host")?;
     for (name, add) in [
@@ -32,13 +32,13 @@ pub(crate) fn add_missing(state: &State) -> Result<(), Problem> {
         }
     }
     writes.add("UPDATE host SET schema = ?", vec![integer(SCHEMA)]);
-    writes.commit(state, NewAlarm::Same)?;
+    writes.commit(state, AlarmUpdate::Keep)?;
     Ok(())
 }
 
-/// The same for a lab. That it was done is written with the lab's next change: until then each start
-/// looks again.
-pub(crate) fn add_missing_to_lab(state: &State) -> Result<(), Problem> {
+/// Adds the columns that a lab's tables lack. The new version is persisted with the lab's next
+/// metadata write, so every cold start repeats the check until then.
+pub(crate) fn migrate_lab(state: &State) -> Result<(), Problem> {
     if !columns_of(state, "batches")?.contains("awake_ms") {
         let add = "ALTER TABLE batches ADD COLUMN awake_ms INTEGER NOT NULL DEFAULT 0";
         state.storage().sql().exec(add, None)?;
@@ -58,21 +58,35 @@ fn columns_of(state: &State, table: &str) -> Result<BTreeSet<String>, Problem> {
 
 #[cfg(test)]
 mod tests {
+    use protocol::ids::ObjectKind;
+    use protocol::object::Addressed;
     use protocol::table::{TableSchema, Tabled};
+    use protocol::transaction::{acceptor, account, coordinator};
+    use protocol::{apiserver, fence, lease, server, shard};
 
-    /// When this fails, a record has changed. It may have more than before: put it here, and keep a
-    /// lab of the old one (see tests/stored). What is gone from here is lost to old labs.
+    /// The match is exhaustive, so a new kind does not compile until it is listed here.
+    fn schema(kind: ObjectKind) -> &'static [TableSchema] {
+        fn of<M: Addressed>(kind: ObjectKind) -> &'static [TableSchema] {
+            assert_eq!(M::KIND, kind);
+            M::Record::SCHEMA
+        }
+        match kind {
+            ObjectKind::Lease => of::<lease::LeaseAuthority>(kind),
+            ObjectKind::Resource => of::<fence::FencedResource>(kind),
+            ObjectKind::Shard => of::<shard::ShardCoordinator>(kind),
+            ObjectKind::Account => of::<account::Account>(kind),
+            ObjectKind::Transaction => of::<coordinator::TxnCoordinator>(kind),
+            ObjectKind::Server => of::<server::LockServer>(kind),
+            ObjectKind::Acceptor => of::<acceptor::Acceptor>(kind),
+            ObjectKind::Apiserver => of::<apiserver::ApiServer>(kind),
+        }
+    }
+
+    /// If you added a column, add it here and keep a fixture of the old format in
+    /// `worker/tests/stored`. Removing or renaming a column loses data in existing labs.
     #[test]
-    fn old_records_are_read_by_these_names() {
-        let schemas: [&[TableSchema]; 6] = [
-            protocol::lease::LeaseRecord::SCHEMA,
-            protocol::fence::FenceRecord::SCHEMA,
-            protocol::shard::ShardRecord::SCHEMA,
-            protocol::transaction::account::AccountRecord::SCHEMA,
-            protocol::transaction::coordinator::TxnRecord::SCHEMA,
-            protocol::transaction::acceptor::AcceptorRecord::SCHEMA,
-        ];
-        let tables = schemas.iter().flat_map(|schema| schema.iter()).map(|table| {
+    fn the_stored_schema_of_every_kind_is_pinned() {
+        let tables = ObjectKind::ALL.into_iter().flat_map(schema).map(|table| {
             let columns: Vec<_> = table.columns.iter().map(|(name, _)| *name).collect();
             format!("{}: {}", table.name, columns.join(" "))
         });
@@ -100,7 +114,11 @@ lease_marks: lease high_water_mark
 txn: id phase fence attempts n_retries next_attempt_at_ms since_ms reason \
      forgotten lease token lost accounts acceptors ballot
 legs: leg account delta acked by_hand mixed last_error missing written_off
+server: id value expires_at_ms
 ballots: txn promised
 votes: leg vote ballot
-losses: n_losses";
+losses: n_losses
+apiserver: id version
+leases: made_version namespace name version made_at_ms spec labels annotations
+leaders: since lease holder";
 }

@@ -1,11 +1,11 @@
-//! A machine's record on disk: its tables as JSON, in the one row that a turn writes.
+//! Serializes a state machine's tables as JSON, so that a turn writes a single row.
 //!
-//! Rows written are what a free copy runs out of first. With a table for each of its own, a
-//! transfer between two accounts took 30 of them instead of 14.
+//! Row writes are the first free-plan quota to run out. With real SQL tables, a transfer between
+//! two accounts costs 30 row writes instead of 14.
 //!
-//! Invariant: values are kept by the names of their columns. A column that came later is null in
-//! what is older, and the record's `from_rows` says what that means. What a later release has written
-//! is not read: its columns would be lost with the next write.
+//! Invariant: values are keyed by column name. A column that older data lacks reads as null, and
+//! the record's `from_rows` interprets that. Data from a newer release is rejected, because the
+//! next write would drop its new columns.
 
 use std::collections::BTreeMap;
 
@@ -14,25 +14,25 @@ use serde_json::{Map, Value, json};
 use worker::State;
 
 use crate::problem::Problem;
-use crate::store::{has_table, select};
+use crate::storage::sql::{has_table, select};
 
 type Row = Map<String, Value>;
 
-/// Which columns there are, 1 being those without a number. Up with each column that is new.
+/// The format version. Increment it when you add a column. Unversioned data is format 1.
 const FORMAT: u64 = 2;
-/// The member with that number. An earlier release takes it for a table, and fails.
+/// The field that holds the version. Releases that predate it parse it as a table, and fail.
 const FORMAT_KEY: &str = "format";
 
-/// The JSON of these tables. What is null, and a table without rows, is left out.
+/// Serializes tables, omitting null cells and empty tables.
 pub(crate) fn write(schema: &[TableSchema], tables: &[Rows]) -> String {
     let tables = schema.iter().zip(tables).filter(|(_, rows)| !rows.is_empty());
-    let mut members: Map<String, Value> = tables
+    let mut fields: Map<String, Value> = tables
         .map(|(table, rows)| {
             (table.name.to_owned(), rows.iter().map(|row| named(table, row)).collect())
         })
         .collect();
-    members.insert(FORMAT_KEY.to_owned(), json!(FORMAT));
-    Value::Object(members).to_string()
+    fields.insert(FORMAT_KEY.to_owned(), json!(FORMAT));
+    Value::Object(fields).to_string()
 }
 
 fn named(table: &TableSchema, row: &[Cell]) -> Row {
@@ -40,7 +40,7 @@ fn named(table: &TableSchema, row: &[Cell]) -> Row {
     cells.map(|((name, _), cell)| ((*name).to_owned(), value(cell))).collect()
 }
 
-/// The tables of an object: those in its JSON, or of an earlier release, whichever it has.
+/// Loads an object's tables from its JSON, or from an older release's SQL tables if it has none.
 pub(crate) fn restore(
     state: &State,
     schema: &[TableSchema],
@@ -49,14 +49,14 @@ pub(crate) fn restore(
     text.map_or_else(|| read_old(state, schema), |text| read(schema, text))
 }
 
-/// The tables in this JSON, as the schema has them now.
+/// Parses tables according to the current schema.
 fn read(schema: &[TableSchema], text: &str) -> Result<Vec<Rows>, Problem> {
-    let mut members: Map<String, Value> = serde_json::from_str(text)?;
-    if members.remove(FORMAT_KEY).and_then(|format| format.as_u64()) > Some(FORMAT) {
-        // A newer release is spreading, and asks again; or an older one was put in its place.
+    let mut fields: Map<String, Value> = serde_json::from_str(text)?;
+    if fields.remove(FORMAT_KEY).and_then(|format| format.as_u64()) > Some(FORMAT) {
+        // Either a rolling deploy is in progress and a retry will succeed, or this is a rollback.
         return Err(Problem::Interrupted);
     }
-    let stored: BTreeMap<String, Vec<Row>> = serde_json::from_value(Value::Object(members))?;
+    let stored: BTreeMap<String, Vec<Row>> = serde_json::from_value(Value::Object(fields))?;
     let rows = |table: &TableSchema| {
         let rows = stored.get(table.name).into_iter().flatten();
         rows.map(|row| cells(table, row)).collect()
@@ -64,8 +64,7 @@ fn read(schema: &[TableSchema], text: &str) -> Result<Vec<Rows>, Problem> {
     Ok(schema.iter().map(rows).collect())
 }
 
-/// The tables of an object that an earlier release has stored: until the fifth schema each was a
-/// table of its own.
+/// Reads data from before schema 5, when each table was a SQL table.
 fn read_old(state: &State, schema: &[TableSchema]) -> Result<Vec<Rows>, Problem> {
     let rows = |table: &TableSchema| {
         if !has_table(state, table.name)? {
@@ -112,7 +111,7 @@ mod tests {
         TableSchema { name: "account", columns: &[("id", Integer), ("balance", Integer)] };
 
     #[test]
-    fn what_is_written_is_read() {
+    fn tables_round_trip() {
         let holds = vec![vec!["t".into(), (-30_i64).into(), Cell::Null]];
         let text = write(&[ACCOUNT, HOLDS], &[Rows::new(), holds.clone()]);
         assert_eq!(text, r#"{"format":2,"holds":[{"delta":-30,"txn":"t"}]}"#);
@@ -121,12 +120,12 @@ mod tests {
     }
 
     #[test]
-    fn what_a_later_release_has_written_is_not_read() {
+    fn a_newer_format_is_rejected() {
         assert_eq!(read(&[ACCOUNT], r#"{"format":3}"#), Err(Problem::Interrupted));
     }
 
     #[test]
-    fn a_column_that_came_later_is_null_wherever_it_stands() {
+    fn an_added_column_reads_as_null_in_any_position() {
         const LATER: TableSchema = TableSchema {
             name: "holds",
             columns: &[("txn", Text), ("fence", Integer), ("delta", Integer)],

@@ -1,4 +1,4 @@
-//! SQL, and the writes of one turn with its alarm.
+//! SQLite helpers, and the atomic commit of a turn's writes together with its alarm.
 
 use std::borrow::Cow;
 use std::time::Duration;
@@ -11,18 +11,16 @@ use worker::{ScheduledTime, SqlStorageValue, State, Storage};
 
 use crate::problem::Problem;
 
-/// What becomes of the alarm with a turn.
+/// How a commit changes the alarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NewAlarm {
-    /// It stays as it is.
-    Same,
-    /// It is taken back.
-    Gone,
-    /// It rings at this time, in ms since 1970.
+pub(crate) enum AlarmUpdate {
+    Keep,
+    Delete,
+    /// Sets the alarm to this time, in Unix milliseconds.
     At(u64),
 }
 
-/// The writes of one turn: statements with what is bound to them.
+/// A batch of SQL statements with their bound values.
 #[derive(Debug, Default)]
 pub(crate) struct Writes {
     statements: Vec<(Cow<'static, str>, Vec<SqlStorageValue>)>,
@@ -42,16 +40,15 @@ impl Writes {
         self.statements.push((statement.into(), values));
     }
 
-    /// Writes everything that one turn made durable, and answers how many rows that were. There
-    /// is no `await` in here and none before the caller's next I/O: the runtime commits all of
-    /// it, alarm included, or nothing.
-    pub(crate) fn commit(self, state: &State, alarm: NewAlarm) -> Result<u64, Problem> {
+    /// Executes the batch, and returns the number of rows written. There is no `await` here, so the
+    /// runtime commits the statements and the alarm atomically.
+    pub(crate) fn commit(self, state: &State, alarm: AlarmUpdate) -> Result<u64, Problem> {
         let sql = state.storage().sql();
         let mut n_rows = 0;
         for (statement, values) in self.statements {
             n_rows += sql.exec(&statement, values)?.rows_written() as u64;
         }
-        if alarm != NewAlarm::Same {
+        if alarm != AlarmUpdate::Keep {
             set_alarm(state.storage(), alarm);
             n_rows += 1;
         }
@@ -59,36 +56,38 @@ impl Writes {
     }
 }
 
-/// Sets the alarm in this turn: a task begins before the runtime does anything else.
-fn set_alarm(storage: Storage, alarm: NewAlarm) {
+/// Updates the alarm in this event loop turn: the spawned microtask runs before any other event.
+fn set_alarm(storage: Storage, alarm: AlarmUpdate) {
     spawn_local(async move {
         let set = match alarm {
-            NewAlarm::Same => Ok(()),
-            NewAlarm::Gone => storage.delete_alarm().await,
-            NewAlarm::At(at_ms) => {
+            AlarmUpdate::Keep => Ok(()),
+            AlarmUpdate::Delete => storage.delete_alarm().await,
+            AlarmUpdate::At(at_ms) => {
                 let at = Date::new(&JsValue::from_f64(at_ms as f64));
                 storage.set_alarm(ScheduledTime::new(at)).await
             }
         };
-        // A storage that fails breaks the output gate; there is nobody to tell here.
+        // A storage failure breaks the output gate, so logging is all that is left to do.
         if let Err(error) = set {
-            worker::console_error!("the alarm was not set: {error}");
+            worker::console_error!("could not set the alarm: {error}");
         }
     });
 }
 
-/// How long after an alarm that failed it rings again. What fails once and for all costs little
-/// by then.
-const RING_AGAIN: Duration = Duration::from_hours(1);
+/// Long enough that an alarm that always fails uses little quota.
+const ALARM_RETRY_DELAY: Duration = Duration::from_hours(1);
 
-/// Sets an alarm that failed anew. The runtime itself tries six times within two minutes, and
-/// then forgets it.
-pub(crate) async fn ring_again(state: &State, problem: &Problem) -> worker::Result<()> {
-    worker::console_error!("an alarm failed and rings again in an hour: {problem:?}");
-    state.storage().set_alarm(RING_AGAIN).await
+/// Reschedules a failed alarm. The runtime alone would retry six times within two minutes, and then
+/// drop it.
+pub(crate) async fn reschedule_failed_alarm(
+    state: &State,
+    problem: &Problem,
+) -> worker::Result<()> {
+    worker::console_error!("an alarm failed and will be retried in an hour: {problem:?}");
+    state.storage().set_alarm(ALARM_RETRY_DELAY).await
 }
 
-/// The rows of a query, by the names of their columns.
+/// Runs a query and deserializes each row by column name.
 pub(crate) fn select<T: DeserializeOwned>(
     state: &State,
     statement: &str,
@@ -97,7 +96,7 @@ pub(crate) fn select<T: DeserializeOwned>(
     Ok(state.storage().sql().exec(statement, values)?.to_array()?)
 }
 
-/// Whether the object has a table of this name, and thus anything on disk.
+/// Whether the object's database has this table.
 pub(crate) fn has_table(state: &State, name: &str) -> Result<bool, Problem> {
     let found = state
         .storage()
@@ -106,7 +105,7 @@ pub(crate) fn has_table(state: &State, name: &str) -> Result<bool, Problem> {
     Ok(found.raw().next().is_some())
 }
 
-/// A number to bind. All of ours are safe integers.
+/// Converts a number for binding. Every number we store is a JavaScript safe integer.
 pub(crate) fn integer(number: u64) -> SqlStorageValue {
     SqlStorageValue::Integer(number.cast_signed())
 }

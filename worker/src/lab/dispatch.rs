@@ -1,0 +1,147 @@
+//! The lab's entry points for public requests, internal calls and WebSocket upgrades.
+
+use protocol::control::Delivery;
+use protocol::ids::MAX_SAFE_INTEGER;
+use serde_json::json;
+use worker::{Request, Response};
+
+use crate::http::body;
+use crate::http::client_trace::parse_events;
+use crate::http::request::ApiRequest;
+use crate::http::response::{ApiResponse, respond};
+use crate::http::routes::{
+    LabAction, Route, is_read_only_id, path_and_query, query_number, request_target, route,
+};
+use crate::lab::instance::LabObject;
+use crate::lab::log::object_node;
+use crate::problem::Problem;
+use crate::rpc::lab::{LabCall, LabReply};
+use crate::runtime::clock::now_ms;
+use crate::runtime::settings::next_hour_ms;
+
+/// The default number of events per page.
+const PAGE_EVENTS: u64 = 500;
+const PAGE_EVENTS_MAX: u64 = 5_000;
+
+impl LabObject {
+    /// The entry point for every request, public or internal, except WebSocket upgrades.
+    pub(crate) async fn handle(&self, request: ApiRequest) -> Result<ApiResponse, Problem> {
+        let _awake = self.begin_request().await;
+        let Some(call) = LabCall::decode(&request)? else {
+            return self.handle_public(&request).await;
+        };
+        match self.handle_call(call).await {
+            Err(Problem::UnknownLab) => LabReply::Gone.encode(),
+            reply => reply?.encode(),
+        }
+    }
+
+    /// Handles a WebSocket upgrade, or a request from a release that predates RPC.
+    pub(crate) async fn fetch(&self, request: Request) -> worker::Result<Response> {
+        let url = request.inner().url();
+        let (path, query) = path_and_query(request_target(&url));
+        let Ok(Route::Lab { lab, action: LabAction::Socket }) = route("GET", path) else {
+            return respond(match ApiRequest::from_legacy_fetch(request).await {
+                Ok(request) => self.handle(request).await,
+                Err(problem) => Err(problem),
+            });
+        };
+        let _awake = self.begin_request().await;
+        match self.open_socket(query, is_read_only_id(lab)).await {
+            Ok(client) => Response::from_websocket(client),
+            Err(problem) => respond(Err(problem)),
+        }
+    }
+
+    async fn handle_public(&self, incoming: &ApiRequest) -> Result<ApiResponse, Problem> {
+        let (path, query) = path_and_query(&incoming.path);
+        let Route::Lab { lab, action } = route(&incoming.method, path)? else {
+            return Err(Problem::UnknownRoute);
+        };
+        match action {
+            LabAction::Report => {
+                let events = incoming.json().and_then(parse_events)?;
+                if self.exceeds_rate_limit(1) {
+                    return Err(Problem::RateLimited { until_ms: next_hour_ms(now_ms()) });
+                }
+                self.mark_active().await?;
+                self.append_client_events(&events)
+            }
+            LabAction::Events => {
+                let after = query_number(query, "after", 0, 0..=MAX_SAFE_INTEGER)?;
+                let limit = query_number(query, "limit", PAGE_EVENTS, 1..=PAGE_EVENTS_MAX)?;
+                let wants_changes = query_number(query, "changes", 0, 0..=1)? == 1;
+                self.mark_active().await?;
+                self.read_page(after, limit, wants_changes)
+            }
+            LabAction::Socket => {
+                query_number(query, "after", 0, 0..=MAX_SAFE_INTEGER)?;
+                query_number(query, "changes", 0, 0..=1)?;
+                self.mark_active().await?;
+                Err(Problem::UpgradeRequired)
+            }
+            LabAction::Inspect => {
+                self.mark_active().await?;
+                self.inspect(lab)
+            }
+            LabAction::Delivery => {
+                let Delivery { mode } = body::parse(incoming.json()?)?;
+                self.mark_active().await?;
+                self.set_delivery(mode).await
+            }
+            LabAction::Delete => {
+                self.with_lab(|_| Ok(()))?;
+                self.delete().await?;
+                Ok(ApiResponse::ok(r#"{"outcome":"forgotten"}"#))
+            }
+        }
+    }
+
+    async fn handle_call(&self, call: LabCall) -> Result<LabReply, Problem> {
+        match call {
+            LabCall::Create { lab, options } => self.create(&lab, &options),
+            LabCall::Register { node } => {
+                self.mark_active().await?;
+                self.register(&node.to_string()).await
+            }
+            LabCall::Report(report) => {
+                self.accept_report(&report).await.map(LabReply::Acknowledged)
+            }
+            LabCall::LegacyReport(report) => {
+                self.accept_report(&report).await.map(LabReply::LegacyAcknowledged)
+            }
+            LabCall::Exists => self.with_lab(|_| Ok(LabReply::Exists)),
+        }
+    }
+
+    /// Describes the lab. It echoes `requested_id`, so a viewer never learns the read-write ID.
+    fn inspect(&self, requested_id: &str) -> Result<ApiResponse, Problem> {
+        let body = self.with_lab(|stored| {
+            let metadata = &stored.metadata;
+            let nodes = stored.objects.iter().filter_map(|node| object_node(node));
+            let objects: Vec<_> = nodes
+                .map(|node| json!({ "kind": node.object_kind(), "name": node.name() }))
+                .collect();
+            Ok(json!({
+                "lab": requested_id,
+                "view": self.state.id().to_string(),
+                "now_ms": now_ms(),
+                "created_at_ms": metadata.created_at_ms,
+                "expires_at_ms": metadata.active_at_ms + self.idle_ms,
+                "tracing": metadata.tracing,
+                "preset": metadata.preset,
+                "delivery": metadata.delivery,
+                "objects": objects,
+                "usage": {
+                    "events": stored.log.last_seq,
+                    "requests": metadata.used.requests,
+                    "rows_written": metadata.used.rows_written,
+                    "awake_ms": metadata.used.awake_ms,
+                    "share_of_free_day": metadata.used.share_of_daily_quota(),
+                },
+                "last_seq": stored.log.last_seq,
+            }))
+        })?;
+        Ok(ApiResponse::ok(body.to_string()))
+    }
+}

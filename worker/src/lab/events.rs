@@ -1,0 +1,149 @@
+//! Appends events from objects and clients to the log, and reads the log in pages.
+
+use protocol::trace::TraceEvent;
+use serde_json::json;
+use serde_json::value::to_raw_value;
+
+use crate::http::response::ApiResponse;
+use crate::lab::instance::LabObject;
+use crate::lab::log::{PAGE_BYTES, Sequenced, object_node};
+use crate::lab::stored_lab::StoredLab;
+use crate::problem::Problem;
+use crate::rpc::report::{LabStatus, ObjectReport, RawEvent};
+use crate::runtime::clock::now_ms;
+use crate::runtime::crash::abort_soon;
+use crate::runtime::settings::next_hour_ms;
+
+/// Once the log has this many events, new operations and client events are rejected.
+const EVENTS_MAX: u64 = 20_000;
+/// Events that were in flight when the log filled up are still accepted, up to this limit.
+const EVENTS_HARD_MAX: u64 = EVENTS_MAX + 2_000;
+/// A lab adds its usage to the deployment's daily total after this many requests.
+const USAGE_FLUSH_REQUESTS: u64 = 500;
+
+impl LabObject {
+    /// Records an object's events and usage, and returns the lab's status.
+    pub(super) async fn accept_report(&self, report: &ObjectReport) -> Result<LabStatus, Problem> {
+        // Only client requests count as activity. Alarms do not.
+        if report.is_in_use {
+            self.mark_active().await?;
+        }
+        self.with_lab(|stored| {
+            stored.metadata.used += report.usage;
+            let events = report.events.as_deref().unwrap_or_default();
+            if !events.is_empty() && stored.log.last_seq < EVENTS_HARD_MAX {
+                self.append(stored, events)?;
+            }
+            if object_node(&report.node).is_some() {
+                stored.confirm_object(&self.state, &report.node).inspect_err(|problem| {
+                    abort_soon(self.state.as_raw(), problem.abort_reason());
+                })?;
+            }
+            if stored.metadata.used.requests
+                > stored.metadata.counted.requests + USAGE_FLUSH_REQUESTS
+            {
+                self.flush_usage(stored)?;
+            }
+            let is_dormant = self.is_dormant(stored);
+            let is_busy = !is_dormant && self.exceeds_rate_limit(report.usage.requests);
+            Ok(LabStatus {
+                last_seq: stored.log.last_seq,
+                is_full: stored.log.last_seq >= EVENTS_MAX,
+                busy_until_ms: is_busy.then(|| next_hour_ms(now_ms())),
+                is_dormant,
+            })
+        })
+    }
+
+    /// Records the reports that objects piggybacked on their responses.
+    pub(super) fn accept_piggybacked(
+        &self,
+        stored: &mut StoredLab,
+        reports: Vec<ObjectReport>,
+    ) -> Result<(), Problem> {
+        let mut events = Vec::new();
+        for report in reports {
+            stored.metadata.used += report.usage;
+            events.extend(report.events.unwrap_or_default());
+        }
+        if events.is_empty() || stored.log.last_seq >= EVENTS_HARD_MAX {
+            return Ok(());
+        }
+        self.append(stored, &events)
+    }
+
+    /// Handles `POST /api/labs/{lab}/events`.
+    pub(super) fn append_client_events(
+        &self,
+        events: &[TraceEvent],
+    ) -> Result<ApiResponse, Problem> {
+        let batch = events.iter().map(to_raw_value).collect::<Result<Vec<_>, _>>()?;
+        self.with_lab(|stored| {
+            if stored.log.last_seq >= EVENTS_MAX {
+                return Err(Problem::log_full());
+            }
+            let outcome = if stored.metadata.tracing { "recorded" } else { "not_recorded" };
+            let before_seq = stored.log.last_seq;
+            if stored.metadata.tracing && !events.is_empty() {
+                self.append(stored, &batch)?;
+            }
+            let last_seq = stored.log.last_seq;
+            let n_new = last_seq - before_seq;
+            let body = json!({ "outcome": outcome, "n_new": n_new, "last_seq": last_seq });
+            Ok(ApiResponse::ok(body.to_string()))
+        })
+    }
+
+    fn append(&self, stored: &mut StoredLab, batch: &[RawEvent]) -> Result<(), Problem> {
+        let sequenced = stored.log.sequence(batch, now_ms())?;
+        self.commit_events(stored, &sequenced)
+    }
+
+    /// Persists events and publishes them. The output gate holds the frames until the write is
+    /// durable. A failed write aborts the lab, because memory is then ahead of storage.
+    pub(super) fn commit_events(
+        &self,
+        stored: &mut StoredLab,
+        sequenced: &Sequenced,
+    ) -> Result<(), Problem> {
+        stored
+            .write_events(&self.state, sequenced)
+            .inspect_err(|problem| abort_soon(self.state.as_raw(), problem.abort_reason()))?;
+        self.publish(stored, sequenced)
+    }
+
+    /// Handles `GET /api/labs/{lab}/events`.
+    pub(super) fn read_page(
+        &self,
+        after: u64,
+        limit: u64,
+        wants_changes: bool,
+    ) -> Result<ApiResponse, Problem> {
+        self.with_lab(|stored| {
+            let (events, next_after) = stored.events(&self.state, after, limit, PAGE_BYTES)?;
+            let events =
+                if wants_changes { events } else { self.with_records(stored, after, events)? };
+            let more = next_after < stored.log.last_seq;
+            let detail =
+                stored.past_end_hint(after).map(|detail| format!(",\"detail\":{}", json!(detail)));
+            let detail = detail.unwrap_or_default();
+            let body =
+                format!(r#"{{"events":{events},"next_after":{next_after},"more":{more}{detail}}}"#);
+            Ok(ApiResponse::ok(body))
+        })
+    }
+
+    /// Expands the record deltas in `events`, a JSON array of the events that follow `after`.
+    pub(super) fn with_records(
+        &self,
+        stored: &StoredLab,
+        after: u64,
+        events: String,
+    ) -> Result<String, Problem> {
+        let mut reader = self
+            .reader
+            .try_borrow_mut()
+            .map_err(|_| Problem::Internal("the log reader is already borrowed".to_owned()))?;
+        reader.expand(&self.state, stored, after, events)
+    }
+}

@@ -1,0 +1,113 @@
+//! The lab's objects: registration, limits, and calls to all of them.
+
+use std::collections::BTreeSet;
+
+use futures_util::stream::{self, StreamExt as _};
+use protocol::ids::ObjectKind;
+use protocol::trace::DeliveryMode;
+use serde_json::json;
+
+use crate::http::response::ApiResponse;
+use crate::lab::instance::LabObject;
+use crate::lab::log::object_node;
+use crate::lab::stored_lab::{Metadata, StoredLab};
+use crate::problem::Problem;
+use crate::rpc::internal::{RpcError, RpcResult};
+use crate::rpc::lab::{LabReply, Registration};
+use crate::rpc::object::{ObjectCall, ObjectReply};
+
+/// The maximum number of active objects. A finished transaction does not count.
+const OBJECTS_MAX: usize = 64;
+/// The maximum number of objects in total. Deleting a lab calls every object, and the free plan
+/// allows 1,000 calls per invocation.
+const OBJECTS_HARD_MAX: usize = 800;
+/// The concurrency limit for a broadcast.
+const BROADCAST_CONCURRENCY: usize = 64;
+
+impl LabObject {
+    /// Admits a new object, unless the lab has reached an object limit.
+    pub(super) async fn register(&self, node: &str) -> Result<LabReply, Problem> {
+        let is_full = |stored: &StoredLab| {
+            !stored.objects.contains(node)
+                && stored.objects.len() >= OBJECTS_MAX + stored.metadata.over.len()
+        };
+        if self.with_lab(|stored| Ok(is_full(stored)))? {
+            self.mark_finished().await?;
+        }
+        self.with_lab(|stored| {
+            if is_full(stored) {
+                return Ok(LabReply::Full(format!(
+                    "The lab has reached its limit of {OBJECTS_MAX} objects, not counting finished \
+                     transactions."
+                )));
+            }
+            if !stored.objects.contains(node) {
+                if stored.objects.len() >= OBJECTS_HARD_MAX {
+                    return Ok(LabReply::Full(format!(
+                        "The lab has reached its lifetime limit of {OBJECTS_HARD_MAX} objects."
+                    )));
+                }
+                stored.add_object(node);
+            }
+            let Metadata { tracing, preset, delivery, .. } = stored.metadata;
+            Ok(LabReply::Registered(Registration { tracing, preset, delivery }))
+        })
+    }
+
+    /// Finds the transactions that have finished. It runs only at the object limit, so other labs
+    /// never pay for these calls.
+    async fn mark_finished(&self) -> Result<(), Problem> {
+        let (lab, nodes) = self.with_lab(|stored| {
+            let is_transaction = |node: &String| {
+                object_node(node).and_then(|node| node.object_kind())
+                    == Some(ObjectKind::Transaction)
+            };
+            let nodes = stored.active_objects().into_iter().filter(is_transaction).collect();
+            Ok((stored.metadata.lab.clone(), nodes))
+        })?;
+        let results = self.broadcast(&lab, &nodes, &ObjectCall::IsFinished).await;
+        let finished = results.into_iter().filter_map(|(node, result)| {
+            matches!(result, Ok(ObjectReply::Finished(true))).then_some(node)
+        });
+        self.with_lab(|stored| {
+            stored.metadata.over.extend(finished);
+            stored.write_metadata(&self.state, None)
+        })
+    }
+
+    /// Sets the delivery mode for future objects, then for existing ones. An unreachable object
+    /// keeps its old mode until the request is repeated.
+    pub(super) async fn set_delivery(&self, mode: DeliveryMode) -> Result<ApiResponse, Problem> {
+        let (lab, nodes) = self.with_lab(|stored| {
+            stored.metadata.delivery = mode;
+            stored.write_metadata(&self.state, None)?;
+            Ok((stored.metadata.lab.clone(), stored.objects.clone()))
+        })?;
+        let results = self.broadcast(&lab, &nodes, &ObjectCall::SetDelivery(mode)).await;
+        let (mut reports, mut n_unreached) = (Vec::new(), 0);
+        for (_, result) in results {
+            match result {
+                Ok(ObjectReply::DeliverySet(report)) => reports.push(report),
+                Err(RpcError::Codec(problem)) => return Err(problem),
+                _ => n_unreached += 1,
+            }
+        }
+        self.with_lab(|stored| self.accept_piggybacked(stored, reports))?;
+        let body = json!({ "outcome": "delivery_set", "mode": mode, "n_unreached": n_unreached });
+        Ok(ApiResponse::ok(body.to_string()))
+    }
+
+    /// Sends the same call to each of these objects, and returns each one's result.
+    pub(super) async fn broadcast(
+        &self,
+        lab: &str,
+        nodes: &BTreeSet<String>,
+        call: &ObjectCall,
+    ) -> Vec<(String, RpcResult<ObjectReply>)> {
+        let calls = nodes.iter().filter_map(|text| {
+            let node = object_node(text)?;
+            Some(async move { (text.clone(), call.send(&self.env, lab, &node).await) })
+        });
+        stream::iter(calls).buffer_unordered(BROADCAST_CONCURRENCY).collect().await
+    }
+}

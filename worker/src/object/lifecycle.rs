@@ -1,0 +1,136 @@
+//! Creates, restores, wakes and deletes an object.
+
+use protocol::host::Unavailable;
+use protocol::ids::NodeId;
+use protocol::object::Addressed;
+
+use crate::object::instance::MachineObject;
+use crate::object::stored_object::StoredObject;
+use crate::problem::Problem;
+use crate::rpc::internal::RpcError;
+use crate::rpc::lab::{LabCall, LabReply};
+use crate::runtime::call_error::CallError;
+use crate::storage::external;
+
+/// The storage key that marks an object as having data in D1 or R2.
+pub(super) const HAS_EXTERNAL_DATA: &str = "has_stored_outside";
+
+impl<M: Addressed + 'static> MachineObject<M> {
+    /// On a cold start, restores the object and reads its alarm. Otherwise the next turn would set
+    /// the alarm again, which costs a row write.
+    pub(super) async fn warm_up(&self) {
+        if self.stored.borrow().is_some() {
+            return;
+        }
+        let found = self.state.storage().get_alarm().await;
+        if let (Ok(at_ms), Ok(true)) = (found, self.restore()) {
+            let at_ms = at_ms.map(i64::cast_unsigned);
+            _ = self.with_stored(|stored| {
+                stored.cache_alarm(at_ms);
+                Ok(())
+            });
+        }
+    }
+
+    /// Loads the object, or creates it after registering with its lab. Nothing is stored for a lab
+    /// that does not exist.
+    pub(super) async fn load_or_create(&self, lab: &str, node: &NodeId) -> Result<(), Problem> {
+        if self.restore()? {
+            return Ok(());
+        }
+        if let NodeId::Object(_, name) = node
+            && let Some(problem) = name.problem()
+        {
+            return Err(Problem::Malformed(format!("Invalid object name in the path: {problem}")));
+        }
+        let generation = self.generation.get();
+        let register = LabCall::Register { node: node.clone() };
+        let registration = match register.send(&self.env, lab).await {
+            Ok(LabReply::Registered(registration)) => registration,
+            Ok(LabReply::Gone) => return Err(Problem::UnknownLab),
+            Ok(LabReply::Full(limit)) => return Err(Problem::Quota(limit)),
+            Err(RpcError::Transport(CallError::DailyQuota)) => return Err(Problem::daily_quota()),
+            result => return Err(Problem::Internal(format!("registering {node}: {result:?}"))),
+        };
+        if generation != self.generation.get() {
+            return Err(Problem::UnknownLab);
+        }
+        // Another request may have created the object during the await.
+        if !self.restore()? {
+            *self.borrow_state()? = Some(StoredObject::create(lab, node, &registration));
+        }
+        Ok(())
+    }
+
+    /// Loads the object from storage unless it is in memory. Returns whether it exists.
+    pub(super) fn restore(&self) -> Result<bool, Problem> {
+        if self.is_crashing.get() {
+            return Err(Problem::Unavailable(Unavailable::Crashed));
+        }
+        let mut memory = self.borrow_state()?;
+        if memory.is_none() {
+            *memory = StoredObject::restore(&self.state)?;
+        }
+        Ok(memory.is_some())
+    }
+
+    /// Loads the object without creating it. The error says whether the lab is missing too.
+    pub(super) async fn load_existing(&self, lab: &str, node: &NodeId) -> Result<(), Problem> {
+        if self.restore()? {
+            return Ok(());
+        }
+        Err(match LabCall::Exists.send(&self.env, lab).await {
+            Ok(LabReply::Exists) => Problem::UnknownObject(node.to_string()),
+            Ok(LabReply::Gone) => Problem::UnknownLab,
+            Err(RpcError::Transport(CallError::DailyQuota)) => Problem::daily_quota(),
+            result => Problem::Internal(format!("checking the lab of {node}: {result:?}")),
+        })
+    }
+
+    /// Records client activity for the next report to the lab.
+    pub(super) fn mark_active(&self) -> Result<(), Problem> {
+        self.with_stored(|stored| {
+            stored.is_in_use = true;
+            Ok(())
+        })
+    }
+
+    /// The lab is no longer dormant. Sets the alarm again, so that overdue work runs now.
+    pub(super) fn wake(&self) -> Result<(), Problem> {
+        if self.restore()? {
+            self.with_stored(|stored| {
+                stored.used.requests += 1;
+                stored.n_wakes += 1;
+                self.abort_on_error(stored.write_alarm(&self.state))
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Whether the state machine has finished, with no messages or events left to send.
+    pub(super) fn is_finished(&self) -> Result<bool, Problem> {
+        let is_finished = self.restore()?
+            && self.with_stored(|stored| {
+                stored.used.requests += 1;
+                let is_reported = stored.unsent.is_acknowledged(stored.unsent.last_ordinal());
+                let is_empty = stored.host.record().outbox.is_empty();
+                Ok(stored.host.machine().is_over() && is_empty && is_reported)
+            })?;
+        Ok(is_finished)
+    }
+
+    /// Deletes all of the object's data. Data in D1 and R2 goes first, because only this object
+    /// knows about it. If that fails, the lab retries.
+    pub(super) async fn delete(&self) -> Result<(), Problem> {
+        let has_stored = self.state.storage().get::<bool>(HAS_EXTERNAL_DATA).await?.is_some();
+        if has_stored && self.restore()? {
+            let owner = self.with_stored(|stored| Ok(stored.owner()))?;
+            external::delete(&self.env, &owner).await.map_err(Problem::Internal)?;
+        }
+        self.generation.set(self.generation.get() + 1);
+        *self.borrow_state()? = None;
+        self.state.storage().delete_alarm().await?;
+        self.state.storage().delete_all().await?;
+        Ok(())
+    }
+}

@@ -1,0 +1,170 @@
+//! Runs a protocol operation, such as `acquire` or `write`, from request body to response.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use futures_channel::oneshot;
+use futures_util::future::{Either, select};
+use protocol::advice::{self, Answering};
+use protocol::host::{Envelope, Ticket, Unavailable};
+use protocol::ids::NodeId;
+use protocol::object::{Addressed, Operation, Reply, Request};
+use protocol::rules::Rules;
+use serde::Serialize;
+use wasm_bindgen_futures::spawn_local;
+use worker::Delay;
+
+use crate::http::body;
+use crate::http::client_trace::parse_envelope;
+use crate::http::request::ApiRequest;
+use crate::http::response::ApiResponse;
+use crate::object::instance::MachineObject;
+use crate::problem::Problem;
+use crate::runtime::clock::now_ms;
+
+impl<M: Addressed + 'static> MachineObject<M> {
+    /// Validates the request, creates the object if it is new, and runs the operation.
+    pub(super) async fn handle_operation(
+        self: &Rc<Self>,
+        lab: &str,
+        node: &NodeId,
+        operation: Operation,
+        incoming: &ApiRequest,
+    ) -> Result<ApiResponse, Problem> {
+        let request = body::parse_request(operation, incoming.json()?)?;
+        let (trace, from) = (incoming.trace.as_deref(), incoming.from.as_deref());
+        let mut envelope = parse_envelope(trace, from, &request)?;
+        let input = M::input(request.clone()).ok_or(Problem::UnknownRoute)?;
+        self.load_or_create(lab, node).await?;
+        self.mark_active()?;
+        if trace.is_none() {
+            self.identify_caller(lab, &request, &mut envelope).await?;
+        } else if envelope.is_handed_on {
+            self.check_grant(lab, &request, &mut envelope).await?;
+        }
+        self.inject_delay(&envelope, operation.as_str()).await?;
+        let reply = self.execute(&request, &envelope, input, request.patience_ms()).await?;
+        self.operation_response(&request, &reply, envelope.has_unknown_grant)
+    }
+
+    /// Steps the state machine, persists the turn, and returns the reply once it is available.
+    async fn execute(
+        self: &Rc<Self>,
+        request: &Request,
+        envelope: &Envelope,
+        input: M::Input,
+        timeout_ms: u64,
+    ) -> Result<Reply, Problem> {
+        let (now_ms, operation) = (now_ms(), request.operation().as_str());
+        let (turn, ordinal) = self.with_running(|stored| {
+            stored.check_lab_limits()?;
+            if stored.unsent.is_full() {
+                return Err(Problem::Interrupted);
+            }
+            stored.used.requests += 1;
+            stored.load_known_id(&self.state, stored.host.asks_for(&input))?;
+            let turn = stored.host.request(now_ms, envelope, operation, input);
+            self.mark_crashing(&turn);
+            let ordinal =
+                self.abort_on_error(stored.write(&self.state, &turn, &envelope.events))?;
+            Ok((turn, ordinal))
+        })?;
+        let (loses_reply, then, delay_ms) = (turn.loses_reply, turn.then, turn.reply_delay_ms);
+        if let Some(reason) = turn.unavailable {
+            self.report_to_lab(ordinal).await?;
+            if let Some(then) = then {
+                self.inject_takeover(request, then).await?;
+            }
+            return Err(Problem::Unavailable(reason));
+        }
+        let waits = turn.waits.map(|ticket| (ticket, self.in_flight.wait(ticket)));
+        let reply = match turn.reply.clone() {
+            // The reply is ready, so the deferred step runs in the background.
+            Some(reply) if turn.deferred.is_some() && turn.crash.is_none() => {
+                self.report_to_lab(ordinal).await?;
+                let (object, id) = (Rc::clone(self), envelope.request.clone());
+                spawn_local(async move {
+                    if let Err(problem) = object.complete_turn(turn, ordinal, id.as_ref()).await {
+                        worker::console_warn!(
+                            "a deferred step failed after the reply: {problem:?}"
+                        );
+                    }
+                });
+                Some(reply)
+            }
+            _ => self.complete_turn(turn, ordinal, envelope.request.as_ref()).await?,
+        };
+        let reply = match (reply, waits) {
+            (Some(reply), _) => reply,
+            (None, Some((ticket, reply))) => self.await_reply(ticket, reply, timeout_ms).await?,
+            // The object is crashing before the turn that would have replied.
+            (None, None) if self.is_crashing() => {
+                return Err(Problem::Unavailable(Unavailable::Crashed));
+            }
+            (None, None) => return Err(Problem::Internal("a step without a reply".to_owned())),
+        };
+        if let Some(then) = then {
+            self.inject_takeover(request, then).await?;
+        }
+        if delay_ms > 0 {
+            Delay::from(Duration::from_millis(delay_ms)).await;
+        }
+        if loses_reply {
+            return Err(Problem::Unavailable(Unavailable::Lost));
+        }
+        Ok(M::reply(reply))
+    }
+
+    /// Awaits the reply from a later turn, or returns the current status after `timeout_ms`. The
+    /// open request keeps the object in memory, and with it any votes that a user is delivering
+    /// manually.
+    pub(super) async fn await_reply(
+        &self,
+        ticket: Ticket,
+        reply: oneshot::Receiver<M::Reply>,
+        timeout_ms: u64,
+    ) -> Result<M::Reply, Problem> {
+        // `select` drops the timer when the reply arrives. A pending timer would keep the object
+        // awake, and that duration is billed.
+        let timeout = Delay::from(Duration::from_millis(timeout_ms));
+        if let Either::Left((Ok(reply), _)) = select(reply, timeout).await {
+            return Ok(reply);
+        }
+        self.in_flight.cancel_wait(ticket);
+        let given_up = self.with_stored(|stored| Ok(stored.host.give_up(now_ms(), ticket)))?;
+        self.persist_if_idle()?;
+        given_up.ok_or_else(|| Problem::Internal("a caller with an unknown ticket".to_owned()))
+    }
+
+    /// Builds an operation's response. A rejection gets a `detail` that says what to do next.
+    fn operation_response(
+        &self,
+        request: &Request,
+        reply: &Reply,
+        has_unknown_grant: bool,
+    ) -> Result<ApiResponse, Problem> {
+        #[derive(Serialize)]
+        struct Body<'a> {
+            #[serde(flatten)]
+            reply: &'a Reply,
+            #[serde(skip_serializing_if = "Option::is_none")]
+            detail: Option<String>,
+        }
+        let (rules, clock_ms) = self.with_stored(|stored| {
+            let clock_ms = stored.host.clock_ms(now_ms());
+            Ok((stored.host.record().rules.entries(), clock_ms))
+        })?;
+        let answering = Answering { rules: &rules, clock_ms, has_unknown_grant };
+        let detail = advice::detail(request, reply, &answering);
+        self.json_reply(&Body { reply, detail })
+    }
+
+    /// Serializes a reply. With tracing on, adds the Lamport time and the log position.
+    pub(super) fn json_reply<T: Serialize>(&self, reply: &T) -> Result<ApiResponse, Problem> {
+        let (lamport, log_seq) = self.with_stored(|stored| {
+            let (record, lab) = (stored.host.record(), stored.lab_status);
+            Ok((record.tracing.then_some(record.lamport), record.tracing.then_some(lab.last_seq)))
+        })?;
+        Ok(ApiResponse { lamport, log_seq, ..ApiResponse::ok(serde_json::to_string(reply)?) })
+    }
+}

@@ -1,0 +1,98 @@
+//! [`RoomObject`] and its lifecycle: opening, restoring and expiry.
+
+use core::cell::{Cell, RefCell, RefMut};
+
+use worker::{Env, Response, State};
+
+use crate::http::request::ApiRequest;
+use crate::http::response::ApiResponse;
+use crate::problem::Problem;
+use crate::room::stored_room::StoredRoom;
+use crate::rpc::room::{RoomCall, RoomReply};
+use crate::runtime::clock::now_ms;
+use crate::runtime::settings::idle_ms;
+use crate::runtime::websocket::enable_auto_pong;
+use crate::storage::sql::{AlarmUpdate, Writes, reschedule_failed_alarm};
+
+/// The Durable Object of one room.
+pub(crate) struct RoomObject {
+    pub(super) state: State,
+    pub(super) env: Env,
+    pub(super) idle_ms: u64,
+    pub(super) stored: RefCell<Option<StoredRoom>>,
+    /// Incoming messages that have not been added to the usage yet.
+    pub(super) n_messages: Cell<u32>,
+}
+
+impl RoomObject {
+    pub(crate) fn new(state: State, env: Env) -> Self {
+        enable_auto_pong(&state);
+        let (idle_ms, stored, n_messages) = (idle_ms(&env), RefCell::new(None), Cell::new(0));
+        Self { state, env, idle_ms, stored, n_messages }
+    }
+
+    /// Handles the gateway's call to open the room, or a public request for its state.
+    pub(crate) async fn handle(&self, incoming: ApiRequest) -> Result<ApiResponse, Problem> {
+        if let Some(RoomCall::Open { key }) = RoomCall::decode(&incoming) {
+            return Ok(self.open(key)?.encode());
+        }
+        self.with_room(|stored| Ok(ApiResponse::ok(serde_json::to_string(&stored.state())?)))
+    }
+
+    fn open(&self, key: String) -> Result<RoomReply, Problem> {
+        let mut memory = self.restored()?;
+        if memory.is_some() {
+            return Ok(RoomReply::CodeTaken);
+        }
+        *memory = Some(StoredRoom::create(&self.state, key, self.idle_ms)?);
+        Ok(RoomReply::Opened)
+    }
+
+    /// The alarm handler. Deletes the room if it is empty and has expired.
+    pub(crate) async fn alarm(&self) -> worker::Result<Response> {
+        match self.run_alarm().await {
+            Ok(()) | Err(Problem::UnknownRoom) => {}
+            Err(problem) => reschedule_failed_alarm(&self.state, &problem).await?,
+        }
+        Response::empty()
+    }
+
+    async fn run_alarm(&self) -> Result<(), Problem> {
+        let is_in_use = self.with_room(|stored| {
+            let now_ms = now_ms();
+            let is_expired = now_ms >= stored.metadata.active_at_ms + self.idle_ms;
+            if is_expired && stored.present.is_empty() {
+                return Ok(false);
+            }
+            let next_ms =
+                if is_expired { now_ms } else { stored.metadata.active_at_ms } + self.idle_ms;
+            Writes::default().commit(&self.state, AlarmUpdate::At(next_ms))?;
+            Ok(true)
+        })?;
+        if !is_in_use {
+            *self.borrow_state()? = None;
+            self.state.storage().delete_all().await?;
+        }
+        Ok(())
+    }
+
+    fn borrow_state(&self) -> Result<RefMut<'_, Option<StoredRoom>>, Problem> {
+        let memory = self.stored.try_borrow_mut();
+        memory.map_err(|_| Problem::Internal("the room's state is already borrowed".to_owned()))
+    }
+
+    fn restored(&self) -> Result<RefMut<'_, Option<StoredRoom>>, Problem> {
+        let mut memory = self.borrow_state()?;
+        if memory.is_none() {
+            *memory = StoredRoom::restore(&self.state)?;
+        }
+        Ok(memory)
+    }
+
+    pub(super) fn with_room<T>(
+        &self,
+        work: impl FnOnce(&mut StoredRoom) -> Result<T, Problem>,
+    ) -> Result<T, Problem> {
+        work(self.restored()?.as_mut().ok_or(Problem::UnknownRoom)?)
+    }
+}

@@ -1,0 +1,201 @@
+//! A room's state, and its persistence in SQLite and socket attachments.
+//!
+//! Each vote is written as its own row. Forty attendees who vote twenty times use under 1% of the
+//! daily row quota, and batching would need a timer that keeps the object awake.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::room::{OwnPlace, Room, RoomRecord, Seat};
+use serde::{Deserialize, Serialize};
+use worker::{State, WebSocket};
+
+use crate::problem::Problem;
+use crate::runtime::clock::now_ms;
+use crate::runtime::crash::abort_soon;
+use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
+use crate::storage::usage::Usage;
+
+const CREATE: &str = "CREATE TABLE room (id INTEGER PRIMARY KEY, about TEXT NOT NULL) STRICT; \
+     CREATE TABLE seats (seat INTEGER PRIMARY KEY, secret TEXT NOT NULL, connection INTEGER NOT NULL, leads INTEGER NOT NULL) STRICT; \
+     CREATE TABLE votes (poll INTEGER, seat INTEGER, answer INTEGER NOT NULL, PRIMARY KEY (poll, seat)) \
+     STRICT, WITHOUT ROWID";
+const PUT_METADATA: &str = "INSERT INTO room (id, about) VALUES (0, ?) \
+     ON CONFLICT (id) DO UPDATE SET about = excluded.about";
+const PUT_SEAT: &str = "INSERT INTO seats (seat, secret, connection, leads) VALUES (?, ?, ?, ?) \
+     ON CONFLICT (seat) DO UPDATE SET connection = excluded.connection, leads = excluded.leads";
+const PUT_VOTE: &str = "INSERT INTO votes (poll, seat, answer) VALUES (?, ?, ?) \
+     ON CONFLICT (poll, seat) DO UPDATE SET answer = excluded.answer";
+const SELECT_METADATA: &str = "SELECT about FROM room";
+const SELECT_SEATS: &str = "SELECT seat, secret, connection, leads FROM seats";
+const SELECT_VOTES: &str = "SELECT seat, answer FROM votes WHERE poll = ?";
+
+/// The current version of the room's stored data.
+const SCHEMA: u32 = 1;
+
+/// A room's metadata, stored as JSON in the `about` column. Field names must not change.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Metadata {
+    pub(super) schema: u32,
+    /// The secret that makes an attendee a host.
+    pub(super) key: String,
+    pub(super) active_at_ms: u64,
+    pub(super) record: RoomRecord,
+}
+
+/// A socket's attachment, which survives hibernation. Field names must not change.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Attachment {
+    pub(super) seat: Seat,
+    pub(super) connection: u32,
+    /// Whether the attendee is a host.
+    pub(super) leads: bool,
+    /// Where the attendee is working independently of the presenter, and since when.
+    pub(super) apart: Option<(OwnPlace, u64)>,
+}
+
+/// A connected attendee.
+pub(super) struct Attendee {
+    pub(super) attachment: Attachment,
+    pub(super) socket: WebSocket,
+    /// The rate limit's current window: its start time, and the messages counted in it.
+    pub(super) rate_window: (u64, u32),
+}
+
+/// The in-memory state of a room that exists.
+pub(super) struct StoredRoom {
+    pub(super) metadata: Metadata,
+    pub(super) room: Room,
+    /// Attendees by their reconnection secret.
+    pub(super) seats: BTreeMap<String, Seat>,
+    /// Attendees who have ever presented the room's key.
+    pub(super) hosts: BTreeSet<Seat>,
+    pub(super) present: BTreeMap<Seat, Attendee>,
+    pub(super) used: Usage,
+}
+
+impl StoredRoom {
+    /// Creates the room's tables and sets its expiry alarm.
+    pub(super) fn create(state: &State, key: String, idle_ms: u64) -> Result<Self, Problem> {
+        let now_ms = now_ms();
+        let metadata =
+            Metadata { schema: SCHEMA, key, active_at_ms: now_ms, record: RoomRecord::default() };
+        let mut writes = Writes::default();
+        writes.add(CREATE, Vec::new());
+        writes.add(PUT_METADATA, vec![serde_json::to_string(&metadata)?.into()]);
+        let rows_written = writes.commit(state, AlarmUpdate::At(now_ms + idle_ms))?;
+        Ok(Self {
+            metadata,
+            room: Room::default(),
+            seats: BTreeMap::new(),
+            hosts: BTreeSet::new(),
+            present: BTreeMap::new(),
+            used: Usage { requests: 1, rows_written, ..Usage::default() },
+        })
+    }
+
+    /// Loads the room from storage, and its connected attendees from the socket attachments.
+    pub(super) fn restore(state: &State) -> Result<Option<Self>, Problem> {
+        #[derive(Deserialize)]
+        struct MetadataRow {
+            about: String,
+        }
+        #[derive(Deserialize)]
+        struct SeatRow {
+            seat: Seat,
+            secret: String,
+            connection: u32,
+            leads: u8,
+        }
+        #[derive(Deserialize)]
+        struct VoteRow {
+            seat: Seat,
+            answer: u8,
+        }
+        if !has_table(state, "room")? {
+            return Ok(None);
+        }
+        let rows: Vec<MetadataRow> = select(state, SELECT_METADATA, Vec::new())?;
+        let Some(row) = rows.first() else { return Ok(None) };
+        let metadata: Metadata = serde_json::from_str(&row.about)?;
+        let seats: Vec<SeatRow> = select(state, SELECT_SEATS, Vec::new())?;
+        let poll = integer(metadata.record.n_polls().into());
+        let votes: Vec<VoteRow> = select(state, SELECT_VOTES, vec![poll])?;
+        let connections = seats.iter().map(|row| (row.seat, row.connection)).collect();
+        let votes = votes.into_iter().map(|row| (row.seat, row.answer)).collect();
+        let room = Room::restore(metadata.record.clone(), connections, votes);
+        let hosts = seats.iter().filter(|row| row.leads == 1).map(|row| row.seat).collect();
+        let seats: BTreeMap<_, _> = seats.into_iter().map(|row| (row.secret, row.seat)).collect();
+        let mut present = BTreeMap::<Seat, Attendee>::new();
+        for socket in state.get_websockets() {
+            let Some(attachment) = socket.deserialize_attachment::<Attachment>()? else { continue };
+            let is_newer = |other: &Attendee| other.attachment.connection < attachment.connection;
+            if present.get(&attachment.seat).is_none_or(is_newer) {
+                present
+                    .insert(attachment.seat, Attendee { attachment, socket, rate_window: (0, 0) });
+            }
+        }
+        Ok(Some(Self { metadata, room, seats, hosts, present, used: Usage::default() }))
+    }
+
+    /// Records where an attendee is working independently. An attachment costs no row write.
+    pub(super) fn set_own_place(
+        &mut self,
+        seat: Seat,
+        place: Option<OwnPlace>,
+    ) -> Result<(), Problem> {
+        let Some(Attendee { attachment: here, socket, .. }) = self.present.get_mut(&seat) else {
+            return Ok(());
+        };
+        here.apart = place.map(|place| (place, now_ms()));
+        Ok(socket.serialize_attachment(&*here)?)
+    }
+
+    pub(super) fn save_attendee(
+        &mut self,
+        state: &State,
+        seat: Seat,
+        secret: &str,
+        connection: u32,
+        is_host: bool,
+    ) -> Result<(), Problem> {
+        let (seat, connection) = (integer(seat.into()), integer(connection.into()));
+        let mut writes = Writes::default();
+        writes.add(PUT_SEAT, vec![seat, secret.into(), connection, integer(is_host.into())]);
+        self.save(state, writes)
+    }
+
+    /// Adds a vote in the current poll to `writes`.
+    pub(super) fn stage_vote(&self, writes: &mut Writes, seat: Seat, answer: u8) {
+        let poll = integer(self.room.record().n_polls().into());
+        writes.add(PUT_VOTE, vec![poll, integer(seat.into()), integer(answer.into())]);
+    }
+
+    /// Commits `writes`, together with the room's record if that has changed.
+    pub(super) fn save(&mut self, state: &State, writes: Writes) -> Result<(), Problem> {
+        if *self.room.record() == self.metadata.record {
+            return self.commit(state, writes);
+        }
+        self.metadata.active_at_ms = now_ms();
+        self.write_metadata(state, writes)
+    }
+
+    pub(super) fn write_metadata(
+        &mut self,
+        state: &State,
+        mut writes: Writes,
+    ) -> Result<(), Problem> {
+        self.metadata.record = self.room.record().clone();
+        writes.add(PUT_METADATA, vec![serde_json::to_string(&self.metadata)?.into()]);
+        self.commit(state, writes)
+    }
+
+    /// A failed write aborts the room, because memory is then ahead of storage.
+    fn commit(&mut self, state: &State, writes: Writes) -> Result<(), Problem> {
+        if !writes.is_empty() {
+            let written = writes.commit(state, AlarmUpdate::Keep);
+            let abort = |problem: &Problem| abort_soon(state.as_raw(), problem.abort_reason());
+            self.used.rows_written += written.inspect_err(abort)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,76 @@
+//! What all internal calls share: their path prefix, their errors and their retry policy.
+
+use protocol::host::Unavailable;
+use serde::{Deserialize, Serialize};
+use worker::{Env, console_warn};
+
+use crate::http::request::ApiRequest;
+use crate::http::response::ApiResponse;
+use crate::http::routes::path_and_query;
+use crate::problem::Problem;
+use crate::rpc::transport::send_with_retry;
+use crate::runtime::call_error::CallError;
+
+/// The gateway forwards only paths under `/api/`, so clients cannot reach these.
+const PREFIX: &str = "/internal/";
+
+pub(crate) type RpcResult<T> = Result<T, RpcError>;
+
+/// Why an internal call produced no reply.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RpcError {
+    /// The recipient did not respond.
+    Transport(CallError),
+    /// The recipient reported an injected fault.
+    Unavailable(Unavailable),
+    /// Any other response, such as a 404 from a release that does not know the call.
+    Unexpected { status: u16, body: String },
+    /// The call or its reply could not be serialized or parsed.
+    Codec(Problem),
+}
+
+impl From<ApiResponse> for RpcError {
+    fn from(ApiResponse { status, body, .. }: ApiResponse) -> Self {
+        #[derive(Deserialize)]
+        struct Fault {
+            reason: Unavailable,
+        }
+        match serde_json::from_str(&body) {
+            Ok(Fault { reason }) if status == 503 => Self::Unavailable(reason),
+            _ => Self::Unexpected { status, body },
+        }
+    }
+}
+
+impl From<serde_json::Error> for RpcError {
+    fn from(error: serde_json::Error) -> Self {
+        Self::Codec(error.into())
+    }
+}
+
+pub(super) fn request(path: &str, body: &str) -> ApiRequest {
+    ApiRequest::post(format!("{PREFIX}{path}"), body)
+}
+
+/// The path and query string of an internal call, or `None` for a public request.
+pub(super) fn target(request: &ApiRequest) -> Option<(&str, &str)> {
+    request.path.strip_prefix(PREFIX).map(path_and_query)
+}
+
+pub(super) fn json_response(body: &impl Serialize) -> Result<ApiResponse, Problem> {
+    Ok(ApiResponse::ok(serde_json::to_string(body)?))
+}
+
+/// Sends a call from one Durable Object to another. These calls are all idempotent, so
+/// transient errors are retried.
+pub(super) async fn call(
+    env: &Env,
+    binding: &str,
+    name: &str,
+    request: &ApiRequest,
+) -> RpcResult<ApiResponse> {
+    send_with_retry(env, binding, name, request).await.map_err(|error| {
+        console_warn!("{binding} {name} did not respond to {}: {error}", request.path);
+        RpcError::Transport(CallError::from(&error))
+    })
+}

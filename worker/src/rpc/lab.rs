@@ -1,0 +1,150 @@
+//! Internal calls to a lab, from the gateway and from the lab's objects.
+
+use protocol::ids::{MAX_SAFE_INTEGER, NodeId};
+use protocol::rules::Preset;
+use protocol::trace::DeliveryMode;
+use serde::{Deserialize, Serialize};
+use worker::Env;
+
+use crate::http::request::ApiRequest;
+use crate::http::response::ApiResponse;
+use crate::http::routes::query_number;
+use crate::problem::Problem;
+use crate::rpc::internal::{self, RpcResult, json_response};
+use crate::rpc::report::{LabStatus, ObjectReport};
+use crate::runtime::bindings::LABS;
+use crate::storage::usage::Usage;
+
+#[derive(Debug)]
+pub(crate) enum LabCall {
+    /// Creates the lab. `options` is the client's JSON body, not yet validated. This call is not
+    /// idempotent, so the gateway sends it once and relays the response.
+    Create { lab: String, options: String },
+    /// Asks the lab to admit a new object.
+    Register { node: NodeId },
+    /// Reports an object's events and usage.
+    Report(ObjectReport),
+    /// A report in an older release's encoding, accepted during a rolling deploy.
+    LegacyReport(ObjectReport),
+    /// Checks that the lab exists.
+    Exists,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum LabReply {
+    /// The JSON body for the client.
+    Created(String),
+    Registered(Registration),
+    /// The lab cannot admit another object. The text names the limit for the client.
+    Full(String),
+    Acknowledged(LabStatus),
+    LegacyAcknowledged(LabStatus),
+    Exists,
+    /// The lab does not exist, so its objects must delete themselves. No other reply uses this
+    /// status (410): the 404 from a release that does not know a call must not delete data.
+    Gone,
+}
+
+/// The lab's settings for a new object.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Registration {
+    pub(crate) tracing: bool,
+    pub(crate) preset: Preset,
+    #[serde(default)]
+    pub(crate) delivery: DeliveryMode,
+}
+
+impl LabCall {
+    /// Sends the call, with retries.
+    pub(crate) async fn send(&self, env: &Env, lab: &str) -> RpcResult<LabReply> {
+        self.decode_reply(internal::call(env, LABS, lab, &self.encode()?).await?)
+    }
+
+    pub(crate) fn encode(&self) -> serde_json::Result<ApiRequest> {
+        Ok(match self {
+            Self::Create { lab, options } => internal::request(&format!("create/{lab}"), options),
+            Self::Register { node } => internal::request(&format!("register?node={node}"), ""),
+            // The legacy encoding is only ever decoded.
+            Self::Report(report) | Self::LegacyReport(report) => {
+                internal::request("report", &serde_json::to_string(report)?)
+            }
+            Self::Exists => internal::request("exists", ""),
+        })
+    }
+
+    /// Returns `None` for a public request.
+    pub(crate) fn decode(request: &ApiRequest) -> Result<Option<Self>, Problem> {
+        let Some((path, query)) = internal::target(request) else { return Ok(None) };
+        let segments: Vec<&str> = path.split('/').collect();
+        Ok(Some(match segments[..] {
+            ["create", lab] => Self::Create { lab: lab.to_owned(), options: request.body.clone() },
+            ["register"] => match NodeId::try_from(node_parameter(query)) {
+                Ok(node @ NodeId::Object(..)) => Self::Register { node },
+                _ => return Err(Problem::Internal(format!("{query} does not name an object"))),
+            },
+            ["report"] => Self::Report(serde_json::from_str(&request.body)?),
+            ["append"] => Self::LegacyReport(decode_legacy_report(query, &request.body)?),
+            ["exists"] => Self::Exists,
+            _ => return Err(Problem::UnknownRoute),
+        }))
+    }
+
+    pub(super) fn decode_reply(&self, response: ApiResponse) -> RpcResult<LabReply> {
+        Ok(match (self, response.status) {
+            (_, 410) => LabReply::Gone,
+            (Self::Create { .. }, 201) => LabReply::Created(response.body),
+            (Self::Register { .. }, 200) => {
+                LabReply::Registered(serde_json::from_str(&response.body)?)
+            }
+            (Self::Register { .. }, 429) => LabReply::Full(response.body),
+            (Self::Report(_) | Self::LegacyReport(_), 200) => {
+                LabReply::Acknowledged(serde_json::from_str(&response.body)?)
+            }
+            (Self::Exists, 200) => LabReply::Exists,
+            _ => return Err(response.into()),
+        })
+    }
+}
+
+impl LabReply {
+    pub(crate) fn encode(self) -> Result<ApiResponse, Problem> {
+        Ok(match self {
+            Self::Created(body) => ApiResponse::with_status(201, body),
+            Self::Registered(registration) => json_response(&registration)?,
+            Self::Full(limit) => ApiResponse::with_status(429, limit),
+            Self::Acknowledged(status) => json_response(&status)?,
+            Self::LegacyAcknowledged(status) => ApiResponse::with_status(legacy_status(status), ""),
+            Self::Exists => ApiResponse::ok("{}"),
+            Self::Gone => ApiResponse::with_status(410, ""),
+        })
+    }
+}
+
+fn node_parameter(query: &str) -> String {
+    query.split('&').find_map(|pair| pair.strip_prefix("node=")).unwrap_or_default().to_owned()
+}
+
+/// Older releases send only the events in the body, and the rest in the query string.
+fn decode_legacy_report(query: &str, events: &str) -> Result<ObjectReport, Problem> {
+    let number = |name| query_number(query, name, 0, 0..=MAX_SAFE_INTEGER);
+    Ok(ObjectReport {
+        node: node_parameter(query),
+        events: Some(serde_json::from_str(events)?),
+        usage: Usage {
+            requests: number("requests")?,
+            rows_written: number("rows")?,
+            awake_ms: number("awake_ms")?,
+        },
+        is_in_use: number("used")? == 1,
+    })
+}
+
+/// Older releases read the lab's status from the status code.
+fn legacy_status(status: LabStatus) -> u16 {
+    match status {
+        LabStatus { is_dormant: true, .. } => 203,
+        LabStatus { busy_until_ms: Some(_), .. } => 206,
+        LabStatus { is_full: true, .. } => 202,
+        LabStatus { .. } => 204,
+    }
+}
