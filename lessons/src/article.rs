@@ -29,3 +29,11 @@ pub struct Section {
     /// The text below it.
     pub html: String,
 }
+
+/// Converts a title to a URL fragment: `A nightly job` becomes `a-nightly-job`.
+#[cfg(feature = "publish")]
+pub(crate) fn anchor(title: &str) -> String {
+    let words = title.split(|c: char| !c.is_alphanumeric());
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect();
+    words.join("-")
+}

@@ -27,6 +27,7 @@ pub mod plan;
 pub mod article;
 pub mod experiment;
 pub mod case;
+pub mod citation;
 pub mod claim;
 pub mod catalogue;
 pub mod former_names;

@@ -22,8 +22,10 @@ use crate::case::Case;
 use crate::catalogue::Entry;
 use crate::claim::{Claim, Findings};
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
+use crate::plan::Plan;
 use crate::script::{Script, Step, parse};
 
+pub use glossary::GlossaryEntry;
 use markdown::Links;
 use page::Page;
 
@@ -125,25 +127,56 @@ impl fmt::Display for Problems {
 
 impl std::error::Error for Problems {}
 
-/// Every file below the site's root, with its text: `lessons/index.json`, one for each lesson and
-/// article, and what `/claims` shows.
+/// All course content, validated.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Course {
+    /// The lessons, in course order.
+    pub lessons: Vec<Lesson>,
+    /// The articles.
+    pub articles: Vec<Article>,
+    /// The claims and cases on `/claims`.
+    pub findings: Findings,
+    /// The workshop plans.
+    pub plans: Vec<Plan>,
+    /// The terms on `/glossary`, in alphabetical order.
+    pub glossary: Vec<GlossaryEntry>,
+}
+
+impl Course {
+    /// Parses the content and checks it against the simulator.
+    pub fn load() -> Result<Self, Problems> {
+        let lessons = lessons()?;
+        let slugs: Vec<&str> = SOURCES.iter().map(|source| source.slug).collect();
+        Ok(Self {
+            articles: articles()?,
+            findings: Findings { claims: claims(&lessons)?, cases: cases()? },
+            plans: plans::read(PLANS, &slugs).map_err(Problems)?,
+            glossary: glossary::entries(&lessons).map_err(Problems)?,
+            lessons,
+        })
+    }
+
+    /// The JSON files that the front end loads: each file's path and contents.
+    pub fn json_files(&self) -> Result<Vec<(String, String)>, Problems> {
+        let mut files = vec![("lessons/index.json".to_owned(), json(&catalogue(&self.lessons))?)];
+        for lesson in &self.lessons {
+            files.push((format!("lessons/{}.json", lesson.entry.slug), json(lesson)?));
+        }
+        for article in &self.articles {
+            files.push((format!("articles/{}.json", article.slug), json(article)?));
+        }
+        // Kept for programs that read the claims without the cases.
+        files.push(("claims.json".to_owned(), json(&self.findings.claims)?));
+        files.push(("findings.json".to_owned(), json(&self.findings)?));
+        files.push(("plans.json".to_owned(), json(&self.plans)?));
+        Ok(files)
+    }
+}
+
+/// Loads the course and returns [`Course::json_files`].
 pub fn all() -> Result<Vec<(String, String)>, Problems> {
-    let lessons = lessons()?;
-    let mut files = vec![("lessons/index.json".to_owned(), json(&catalogue(&lessons))?)];
-    for lesson in &lessons {
-        files.push((format!("lessons/{}.json", lesson.entry.slug), json(lesson)?));
-    }
-    for article in articles()? {
-        files.push((format!("articles/{}.json", article.slug), json(&article)?));
-    }
-    let findings = Findings { claims: claims(&lessons)?, cases: cases()? };
-    // The claims alone, as they were before there were cases beside them.
-    files.push(("claims.json".to_owned(), json(&findings.claims)?));
-    files.push(("findings.json".to_owned(), json(&findings)?));
-    let slugs: Vec<&str> = SOURCES.iter().map(|source| source.slug).collect();
-    let plans = plans::read(PLANS, &slugs).map_err(Problems)?;
-    files.push(("plans.json".to_owned(), json(&plans)?));
-    Ok(files)
+    Course::load()?.json_files()
 }
 
 /// Every claim of the papers, each with a lesson that shows it or the reason why none does.

@@ -135,7 +135,7 @@ fn a_broken_lesson_is_refused_with_everything_that_is_wrong() {
     let markdown = good
         .markdown
         .replace("## step others", "## step other")
-        .replace("- [x] applied: It stores 95: it comp", "- [ ] applied: It stores 95: it comp")
+        .replace("- [x] applied: It stores $95", "- [ ] applied: It stores $95")
         .replace("lesson:the-fence", "lesson:99")
         .replace("fence.rs#admit", "fence.rs#admits")
         .replace("cases: FC-03", "cases: Z9");

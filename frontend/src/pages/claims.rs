@@ -1,13 +1,14 @@
-//! What the papers claim, and what became of it: each row leads to the step that shows it. Below, the
-//! cases that lessons and rules speak of.
+//! The papers' claims with their verdicts, followed by the cases that lessons and rules cite.
 
 use leptos::prelude::*;
 use lessons::case::Case;
-use lessons::claim::{Claim, Findings, PAPERS, Verdict};
+use lessons::citation::{PAPERS, Paper};
+use lessons::claim::{Claim, Findings, Verdict};
 
 use crate::arrival::{arrival, await_into};
 use crate::browser::tab_title::set_title;
 use crate::client::api;
+use crate::components::case_link::citation;
 use crate::components::header::Header;
 use crate::components::with_code::with_code;
 
@@ -40,15 +41,21 @@ pub(crate) fn ClaimsPage() -> impl IntoView {
         }
     }
     };
+    let contents = PAPERS.map(|Paper { id, name, topic, .. }| {
+        view! { <li><a href=format!("#paper-{id}")>{format!("{name}: {topic}")}</a></li> }
+    });
     view! {
         <Header />
         <main id="main" class="reading claims" tabindex="-1">
             <h1 class="serif">"What the papers claim"</h1>
             <p class="text">
-                "The course follows two papers by Dima Doronin of July 2026. Here is every claim of \
-                 theirs, in order, with what became of it on real objects. A link opens the lesson \
-                 at the step that shows it, in a fresh lab."
+                "The course follows two papers by Dima Doronin (July 2026). This page lists their \
+                 claims in order, each with its verdict from experiments on real Durable Objects. \
+                 “Try it” opens the lesson step that tests the claim, in a new lab."
             </p>
+            <nav aria-label="On this page">
+                <ul>{contents} <li><a href="#cases">"Bugs and incidents"</a></li></ul>
+            </nav>
             {body}
             <p class="soft"><a href="/">"All lessons"</a></p>
         </main>
@@ -74,16 +81,16 @@ fn Choice(claims: Vec<Claim>, wanted: RwSignal<Option<Verdict>>) -> impl IntoVie
     };
     let all = [None].into_iter().chain(Verdict::ALL.map(Some));
     view! {
-        <div class="choice" role="group" aria-label="Which claims">{all.map(button).collect_view()}</div>
+        <div class="choice" role="group" aria-label="Filter by verdict">{all.map(button).collect_view()}</div>
     }
 }
 
 fn paper_view(
-    (letter, title): (char, &'static str),
+    Paper { id, name, title, .. }: Paper,
     claims: &[Claim],
     wanted: RwSignal<Option<Verdict>>,
 ) -> AnyView {
-    let rows = claims.iter().filter(|claim| claim.id.starts_with(letter)).map(|claim| {
+    let rows = claims.iter().filter(|claim| claim.id.starts_with(id)).map(|claim| {
         let verdict = claim.verdict;
         let is_hidden = move || wanted.get().is_some_and(|only| only != verdict);
         view! {
@@ -99,7 +106,7 @@ fn paper_view(
     });
     view! {
         <section aria-label=title>
-            <h2 class="serif">{letter} ": " <cite>{title}</cite></h2>
+            <h2 class="serif" id=format!("paper-{id}")>{citation(name)} ": " <cite>{title}</cite></h2>
             <ol>{rows.collect_view()}</ol>
         </section>
     }
@@ -113,18 +120,18 @@ fn cases_view(cases: &[Case]) -> AnyView {
                 <span class="mono">{number.clone()}</span>
                 <div>
                     <p class="claim-says serif">{with_code(says)}</p>
-                    <p class="soft">{source.clone()}</p>
+                    <p class="soft">{citation(source)}</p>
                 </div>
             </li>
         }
     });
     view! {
         <section aria-labelledby="cases">
-            <h2 class="serif" id="cases">"What goes wrong, case by case"</h2>
+            <h2 class="serif" id="cases">"Bugs and incidents"</h2>
             <p class="text">
-                "Each rule of the lab answers a case. Most are holes in the code that the papers print, \
-                 and those that begin with N only look like one. Those that begin with FC come from \
-                 public reports about other systems."
+                "Each safety rule in the lab addresses one of these cases. Most are bugs in the \
+                 code that the papers print. Cases that start with N look like bugs but are not. \
+                 Cases that start with FC come from public reports about other systems."
             </p>
             <ol>{rows.collect_view()}</ol>
         </section>

@@ -1,7 +1,7 @@
 //! Texts without a script: their sections, each with a place that can be linked to.
 
 use super::markdown::Links;
-use crate::article::{Article, Section};
+use crate::article::{Article, Section, anchor};
 
 /// One text; the error says what is wrong with the file.
 pub(super) fn read(slug: &str, markdown: &str, links: &mut Links) -> Result<Article, String> {
@@ -15,16 +15,12 @@ pub(super) fn read(slug: &str, markdown: &str, links: &mut Links) -> Result<Arti
     let lead_html = links.text_html(parts.next().unwrap_or_default());
     let section = |part: &str| {
         let (title, text) = part.split_once('\n').unwrap_or((part, ""));
-        Section { id: id_of(title), title: title.to_owned(), html: links.text_html(text) }
+        // `## Title {#id}` keeps existing links working when a heading changes.
+        let explicit = title.strip_suffix('}').and_then(|rest| rest.split_once(" {#"));
+        let (title, id) = explicit.map_or((title, anchor(title)), |(title, id)| (title, id.into()));
+        Section { id, title: title.to_owned(), html: links.text_html(text) }
     };
     let sections = parts.map(section).collect();
     let (title, summary) = (value("title")?, value("summary")?);
     Ok(Article { slug: slug.to_owned(), title, summary, lead_html, sections })
-}
-
-/// `A payment goes through two services`: `a-payment-goes-through-two-services`.
-fn id_of(title: &str) -> String {
-    let words = title.split(|letter: char| !letter.is_alphanumeric());
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect();
-    words.join("-")
 }

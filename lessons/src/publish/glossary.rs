@@ -1,69 +1,177 @@
-//! The words of the course, so that whoever has skipped a lesson can go on reading.
-//!
-//! Invariant: each has one meaning everywhere, and says it in one sentence without another word
-//! of this list that has not been met before it.
+//! The terms in `glossary.toml`, shown as tooltips in lessons and listed on `/glossary`.
 
-/// A word as it stands in a text, and what it means.
-pub(super) type Term = (&'static str, &'static str);
+use std::cmp::Reverse;
+use std::sync::LazyLock;
 
-/// Longer ones first, where one contains another.
-pub(super) const TERMS: &[Term] = &[
-    ("lease authority", "The object that grants a lease and numbers the grants."),
-    ("lease", "The right to work alone, for a limited time."),
-    ("holder", "Who has the lease."),
-    ("high-water mark", "The highest token that a resource has admitted so far."),
-    ("token", "The number of a grant: a later grant always has a higher one."),
-    ("fence", "The check that refuses whatever carries too low a token."),
-    ("coordinator", "The object that asks everybody, decides once, and tells everybody."),
-    ("in doubt", "Having said yes, and not knowing yet what was decided."),
-    ("tombstone", "A note that something was aborted, should its first message still come."),
-    ("shard", "One part of the data, with one object that writes it."),
-    ("acceptor", "One of several that keep the votes: what most of them keep counts."),
-    ("two-phase commit", "First everybody is asked, then everybody is told the same decision."),
-];
+use serde::Deserialize;
 
-/// The text in parts: what is no term, then a term with its meaning, and so on. Only the first
-/// term of each kind is one.
-pub(super) fn explained<'a>(
-    text: &'a str,
-    known: &mut Vec<&'static str>,
-) -> Vec<(&'a str, Option<Term>)> {
-    let found = TERMS.iter().filter(|(term, _)| !known.contains(term)).filter_map(|term| {
-        let at = position(text, term.0)?;
-        Some((at, *term))
-    });
-    // The first in the text; of two at one place the longer, which stands first in the list.
-    let Some((at, term)) = found.min_by_key(|(at, _)| *at) else { return vec![(text, None)] };
-    known.push(term.0);
-    let end = at + term.0.len();
-    let mut parts = vec![(&text[..at], None), (&text[at..end], Some(term))];
-    parts.extend(explained(&text[end..], known));
+use crate::article::anchor;
+use crate::claim::Place;
+use crate::lesson::Lesson;
+use crate::script::parse;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    term: Vec<Term>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Term {
+    name: String,
+    definition: String,
+    lesson: String,
+    /// Absent if the introduction or the debrief teaches the term.
+    step: Option<String>,
+    /// The word also has an everyday meaning, so it gets no tooltip.
+    #[serde(default)]
+    ambiguous: bool,
+}
+
+static FILE: LazyLock<Result<File, toml::de::Error>> =
+    LazyLock::new(|| toml::from_str(include_str!("../../glossary.toml")));
+
+/// A term on the glossary page.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct GlossaryEntry {
+    /// The anchor on the page.
+    pub id: String,
+    /// The term.
+    pub name: String,
+    /// Its definition, as plain text.
+    pub definition: String,
+    /// The URL of the lesson step that teaches it.
+    pub url: String,
+    /// The titles of that lesson and step.
+    pub location: String,
+}
+
+/// Returns the terms in alphabetical order, or every problem with them.
+pub(super) fn entries(lessons: &[Lesson]) -> Result<Vec<GlossaryEntry>, Vec<String>> {
+    let file = FILE.as_ref().map_err(|error| vec![format!("glossary.toml: {error}")])?;
+    let (mut entries, mut problems) = (Vec::new(), Vec::new());
+    for term in &file.term {
+        match entry(term, lessons) {
+            Ok(entry) => entries.push(entry),
+            Err(problem) => problems.push(format!("glossary.toml: {}: {problem}", term.name)),
+        }
+    }
+    entries.sort_by(|a, b| a.id.cmp(&b.id));
+    let duplicates = entries.windows(2).filter(|pair| pair[0].id == pair[1].id);
+    problems
+        .extend(duplicates.map(|pair| format!("glossary.toml: {} is defined twice", pair[0].name)));
+    if problems.is_empty() { Ok(entries) } else { Err(problems) }
+}
+
+fn entry(term: &Term, lessons: &[Lesson]) -> Result<GlossaryEntry, String> {
+    let slug = &term.lesson;
+    let lesson = lessons.iter().find(|lesson| lesson.entry.slug == *slug);
+    let lesson = lesson.ok_or_else(|| format!("there is no lesson {slug}"))?;
+    let title = &lesson.entry.title;
+    let (url, location, html) = match &term.step {
+        None => (
+            format!("/lessons/{slug}"),
+            title.clone(),
+            format!("{}{}", lesson.intro_html, lesson.debrief_html),
+        ),
+        Some(id) => {
+            let script = parse(&lesson.script).map_err(|error| error.to_string())?;
+            let found = script.find_step(script.default_variant(), id).zip(lesson.step(id));
+            let ((variant, _), step) = found.ok_or_else(|| format!("{slug} has no step {id}"))?;
+            let place =
+                Place { lesson: slug.clone(), variant: variant.to_owned(), step: id.clone() };
+            (place.address(), format!("{title} › {}", step.title), step.html.clone())
+        }
+    };
+    // Tags are skipped because tooltips hold the definitions of other terms.
+    let text: String = html.split(['<', '>']).step_by(2).collect();
+    if !anchor(&text).contains(&anchor(&term.name)) {
+        return Err(format!("the text at {url} does not use this term"));
+    }
+    Ok(GlossaryEntry {
+        id: anchor(&term.name),
+        name: term.name.clone(),
+        definition: term.definition.clone(),
+        url,
+        location,
+    })
+}
+
+/// Splits text into parts, and attaches a definition to the first use of each term not in `seen`.
+pub(super) fn annotate<'a>(
+    mut text: &'a str,
+    seen: &mut Vec<&'static str>,
+) -> Vec<(&'a str, Option<&'static str>)> {
+    // `entries` reports a syntax error in the file.
+    let terms = FILE.as_ref().map_or(&[][..], |file| &file.term);
+    let mut parts = Vec::new();
+    while let Some((at, term)) = first_term(text, terms) {
+        let end = at + term.name.len();
+        let is_new = !term.ambiguous && !seen.contains(&term.name.as_str());
+        seen.push(&term.name);
+        parts.push((&text[..at], None));
+        parts.push((&text[at..end], is_new.then_some(term.definition.as_str())));
+        text = &text[end..];
+    }
+    parts.push((text, None));
     parts
 }
 
-/// Where the term stands as a word of its own.
-fn position(text: &str, term: &str) -> Option<usize> {
-    let is_letter = |letter: Option<char>| letter.is_some_and(char::is_alphanumeric);
-    text.match_indices(term).map(|(at, _)| at).find(|at| {
-        let after = &text[at + term.len()..];
-        !is_letter(text[..*at].chars().next_back()) && !is_letter(after.chars().next())
-    })
+/// Finds the leftmost whole-word match. The longest term wins a tie.
+fn first_term<'a>(text: &str, terms: &'a [Term]) -> Option<(usize, &'a Term)> {
+    let is_whole_word = |at: usize, length: usize| {
+        !text[..at].ends_with(char::is_alphanumeric)
+            && !text[at + length..].starts_with(char::is_alphanumeric)
+    };
+    terms
+        .iter()
+        .flat_map(|term| text.match_indices(&term.name).map(move |(at, _)| (at, term)))
+        .filter(|(at, term)| is_whole_word(*at, term.name.len()))
+        .min_by_key(|(at, term)| (*at, Reverse(term.name.len())))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::publish::{SOURCES, lesson};
 
     #[test]
-    fn the_first_of_each_is_explained() {
-        let mut known = Vec::new();
-        let parts =
-            explained("A token, tokens, a lease authority and its lease; a token.", &mut known);
-        let terms: Vec<_> =
-            parts.iter().filter(|(_, term)| term.is_some()).map(|(text, _)| *text).collect();
-        assert_eq!(terms, ["token", "lease authority", "lease"]);
-        let whole: String = parts.iter().map(|(text, _)| *text).collect();
-        assert_eq!(whole, "A token, tokens, a lease authority and its lease; a token.");
-        assert_eq!(explained("Another token.", &mut known), [("Another token.", None)]);
+    fn only_the_first_use_of_a_term_is_annotated() {
+        let text = "Shards, a shard, a lease authority, that lease authority, its lease; a shard.";
+        let mut seen = Vec::new();
+        let parts = annotate(text, &mut seen);
+        let marked = parts.iter().map(|(part, definition)| match definition {
+            Some(_) => format!("[{part}]"),
+            None => (*part).to_owned(),
+        });
+        assert_eq!(
+            marked.collect::<String>(),
+            "Shards, a [shard], a [lease authority], that lease authority, its [lease]; a shard."
+        );
+        assert!(annotate("Another shard.", &mut seen).iter().all(|part| part.1.is_none()));
+    }
+
+    #[test]
+    fn a_term_must_link_to_a_step_that_uses_it() {
+        let source = SOURCES.iter().find(|source| source.slug == "the-paused-holder").unwrap();
+        let lessons = [lesson(source).unwrap()];
+        let link = |name: &str, step: &str| {
+            let term = Term {
+                name: name.into(),
+                definition: String::new(),
+                lesson: source.slug.into(),
+                step: Some(step.into()),
+                ambiguous: false,
+            };
+            entry(&term, &lessons).map(|entry| entry.url)
+        };
+        assert_eq!(
+            link("lease", "pause").unwrap(),
+            "/lessons/the-paused-holder?rules=unguarded&step=pause"
+        );
+        assert!(link("saga", "pause").unwrap_err().ends_with("does not use this term"));
+        assert_eq!(link("lease", "no").unwrap_err(), "the-paused-holder has no step no");
     }
 }

@@ -4,16 +4,17 @@
 //!   name, so that it moves with the code;
 //! - `[lesson 4](lesson:the-fence)`: another lesson;
 //! - `[the electors](article:electors)`: a text without a script;
-//! - `[Tables](pane:tables)`: one of the details beside the picture, which the page opens.
+//! - `[Tables](pane:tables)`: one of the details beside the picture, which the page opens;
+//! - `[a report](https://example.com)` and `[the glossary](/glossary)`: ordinary links.
 //!
 //! A block with the word `experiment` becomes one (`experiments.rs`).
 //!
-//! Invariant: no other link leaves the site and no raw HTML gets in, so the page may insert
+//! Invariant: other URL schemes and raw HTML are rejected, so the page may insert
 //! the result as it is.
 
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
-use super::glossary::explained;
+use super::glossary::annotate;
 use super::{ARTICLES, experiments};
 use crate::lesson::source_url;
 
@@ -123,10 +124,10 @@ impl Links {
                 _ => {}
             }
             if let (Event::Text(text), 0, Some(known)) = (&event, n_plain, &mut self.explains) {
-                for (part, term) in explained(text, known) {
+                for (part, term) in annotate(text, known) {
                     events.push(match term {
                         None => Event::Text(part.to_owned().into()),
-                        Some((_, meaning)) => Event::InlineHtml(term_html(part, meaning).into()),
+                        Some(meaning) => Event::InlineHtml(term_html(part, meaning).into()),
                     });
                 }
                 continue;
@@ -141,7 +142,7 @@ impl Links {
                         in_source = true;
                         Event::InlineHtml(self.source_tag(target).into())
                     } else {
-                        let dest_url = self.lesson_path(&dest_url).into();
+                        let dest_url = self.resolve(&dest_url).into();
                         Event::Start(Tag::Link { link_type, dest_url, title, id })
                     }
                 }
@@ -235,7 +236,10 @@ impl Links {
         )
     }
 
-    fn lesson_path(&mut self, url: &str) -> String {
+    fn resolve(&mut self, url: &str) -> String {
+        if url.starts_with("https://") || (url.starts_with('/') && !url.starts_with("//")) {
+            return url.to_owned();
+        }
         if let Some(pane) = url.strip_prefix("pane:").filter(|pane| PANES.contains(pane)) {
             return format!("#tab-{pane}");
         }
@@ -255,9 +259,9 @@ impl Links {
     }
 }
 
-/// A word with its meaning, for pointer, finger and keyboard. Neither has a character that HTML
-/// would take for its own.
+/// A term with a tooltip that works by mouse, touch and keyboard.
 fn term_html(word: &str, meaning: &str) -> String {
+    let (word, meaning) = (experiments::escaped(word), experiments::escaped(meaning));
     format!(
         "<dfn tabindex=\"0\" aria-description=\"{meaning}\" data-says=\"{meaning}\">{word}</dfn>"
     )
