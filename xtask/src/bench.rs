@@ -18,7 +18,8 @@ mod transfers;
 use std::fs;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
+use clap::builder::RangedU64ValueParser;
 use serde_json::json;
 
 use crate::bench::load::{Measured, Target};
@@ -37,39 +38,22 @@ const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-
 /// A measure of its own.
 const ROOM: &str = "room";
 
-/// What the command line chose.
-struct Options {
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    /// Number of rounds
+    #[arg(long = "rounds", value_name = "N", default_value_t = 5)]
+    #[arg(value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
     n_rounds: usize,
+    /// Seconds per target in each round
+    #[arg(long = "seconds", value_name = "N", default_value_t = 3)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     seconds_per_turn: u64,
-    /// One group of the table alone, without the sizes and the search.
+    /// Measure only this group, without sizes and the model checker
+    #[arg(long, value_name = "GROUP", value_parser = [&GROUPS[..], &[ROOM]].concat())]
     only: Option<String>,
 }
 
-impl Options {
-    fn parse(args: &[String]) -> Result<Self> {
-        let mut options = Self { n_rounds: 5, seconds_per_turn: 3, only: None };
-        let mut args = args.iter();
-        while let Some(name) = args.next() {
-            let text = args.next().map_or("", String::as_str);
-            let number = text.parse().ok().filter(|n| *n > 0_u64);
-            match (name.as_str(), number) {
-                ("--rounds", Some(n)) => options.n_rounds = n as usize,
-                ("--seconds", Some(n)) => options.seconds_per_turn = n,
-                ("--only", _) if text == ROOM || GROUPS.contains(&text) => {
-                    options.only = Some(text.to_owned());
-                }
-                _ => bail!(
-                    "use: bench [--rounds N] [--seconds N] [--only {}|{ROOM}]",
-                    GROUPS.join("|")
-                ),
-            }
-        }
-        Ok(options)
-    }
-}
-
-pub(crate) fn run(project: &Project, args: &[String]) -> Result<()> {
-    let options = Options::parse(args)?;
+pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     build::build(project, Profile::Release)?;
     let servers = Servers::start(project)?;
     if options.only.as_deref() == Some(ROOM) {
@@ -95,7 +79,7 @@ pub(crate) fn run(project: &Project, args: &[String]) -> Result<()> {
     }
     // The machine is the search's own now.
     drop(servers);
-    report(project, &targets, &measured, &options)
+    report(project, &targets, &measured, options)
 }
 
 fn report(

@@ -14,7 +14,7 @@
 mod cost;
 mod driver;
 mod lab;
-pub(crate) mod tls;
+mod tls;
 
 use std::collections::VecDeque;
 use std::fs;
@@ -32,6 +32,7 @@ use lessons::script::{Script, decode, parse};
 use lessons::sim_driver::block_on;
 
 use crate::progress;
+use crate::project::Project;
 use crate::report::Report;
 use cost::{Cost, Costs};
 use driver::HttpDriver;
@@ -44,14 +45,19 @@ const FAIL: &str = "FAIL  ";
 /// Scripts mostly wait; more at once would make a small machine late.
 const THREADS: usize = 4;
 
-/// What is played.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Asked<'a> {
-    Everything,
-    /// One lesson, or one variant of it.
-    Lesson(&'a str),
-    /// The script in this file.
-    Script(&'a str),
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    /// The deployment's URL
+    url: String,
+    /// Run one lesson, given by number or slug
+    #[arg(long, value_name = "NAME", conflicts_with = "script")]
+    lesson: Option<String>,
+    /// Run the script in this file
+    #[arg(long, value_name = "FILE")]
+    script: Option<String>,
+    /// Wait between steps, as a reader would
+    #[arg(long, value_name = "SECONDS", default_value_t = 0)]
+    think: u16,
 }
 
 /// One script in one variant.
@@ -91,13 +97,14 @@ struct Done {
     complaints: Vec<String>,
 }
 
-pub(crate) fn run(url: &str, think: Duration, asked: Asked<'_>) -> Result<()> {
-    let url = url.trim_end_matches('/');
-    let mut jobs = match asked {
-        Asked::Script(file) => jobs_of_file(file)?,
-        _ => jobs()?,
-    };
-    if let Asked::Lesson(lesson) = asked {
+pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
+    if tls::is_needed(&options.url) {
+        return tls::run(project);
+    }
+    let url = options.url.trim_end_matches('/');
+    let think = Duration::from_secs(options.think.into());
+    let mut jobs = options.script.as_deref().map_or_else(jobs, jobs_of_file)?;
+    if let Some(lesson) = &options.lesson {
         let names: Vec<String> = jobs.iter().map(Job::name).collect();
         jobs.retain(|job| job.is_called(lesson));
         if jobs.is_empty() {
@@ -105,14 +112,7 @@ pub(crate) fn run(url: &str, think: Duration, asked: Asked<'_>) -> Result<()> {
         }
     }
     if !lab::has_bucket(url)? {
-        let (left_out, rest) =
-            jobs.into_iter().partition(|job| job.script.to_string().contains("store=bucket"));
-        jobs = rest;
-        let left_out: VecDeque<Job> = left_out;
-        for job in left_out {
-            let name = job.name();
-            progress::line(&format!("left out: {name}: no bucket there; the README says how"));
-        }
+        jobs = skip_bucket_jobs(jobs)?;
     }
     let n_jobs = jobs.len();
     let queue = Mutex::new(jobs);
@@ -139,7 +139,7 @@ pub(crate) fn run(url: &str, think: Duration, asked: Asked<'_>) -> Result<()> {
         }
     });
     let n_failed = n_failed.into_inner().map_err(|_| anyhow!("a thread of smoke panicked"))?;
-    if matches!(asked, Asked::Everything) {
+    if options.lesson.is_none() && options.script.is_none() {
         let costs = costs.into_inner().map_err(|_| anyhow!("a thread of smoke panicked"))?;
         progress::line(&costs.summary());
     }
@@ -148,6 +148,19 @@ pub(crate) fn run(url: &str, think: Duration, asked: Asked<'_>) -> Result<()> {
         bail!("{url} does not do what the scripts expect");
     }
     Ok(())
+}
+
+/// Removes the scripts that need an R2 bucket. Fails if that leaves nothing to test.
+fn skip_bucket_jobs(jobs: VecDeque<Job>) -> Result<VecDeque<Job>> {
+    let (skipped, rest): (VecDeque<_>, VecDeque<_>) =
+        jobs.into_iter().partition(|job| job.script.to_string().contains("store=bucket"));
+    for job in skipped {
+        progress::line(&format!("skipped: {}: the deployment has no R2 bucket", job.name()));
+    }
+    if rest.is_empty() {
+        bail!("no script ran; to add an R2 bucket, see docs/deployment.md");
+    }
+    Ok(rest)
 }
 
 fn jobs() -> Result<VecDeque<Job>> {
@@ -269,6 +282,14 @@ mod tests {
         // Three names begin so.
         assert!(called("the-fence").iter().all(|name| name.starts_with("the-fence [")));
         assert!(called("the").is_empty());
+    }
+
+    #[test]
+    fn skipping_every_script_is_an_error() {
+        let (bucket, others): (VecDeque<_>, VecDeque<_>) =
+            jobs().unwrap().into_iter().partition(|job| job.is_called("a-file-in-a-bucket"));
+        assert!(skip_bucket_jobs(bucket).is_err());
+        assert_eq!(skip_bucket_jobs(jobs().unwrap()).unwrap().len(), others.len());
     }
 
     #[test]

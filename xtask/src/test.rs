@@ -1,9 +1,11 @@
-//! `cargo xtask test`: every check of the project, cheapest first.
+//! `cargo xtask test`: every check in the project, cheapest first. CI runs exactly this.
 //!
-//! Invariant: it is what CI runs, and nothing is checked anywhere else. Every
-//! stage runs even if one before it failed, so that one run shows everything;
-//! the last line is `N passed, N failed`.
+//! All stages run even if one fails. The last line is `N passed, N failed`.
+//!
+//! Only browser and packaging tests get a rerun. The `worker` and `live` stages assert durability
+//! and invariants, where a rerun would hide a real race.
 
+mod javascript;
 mod node;
 mod rust;
 pub(crate) mod server;
@@ -50,7 +52,7 @@ const fn tests(name: &'static str, meaning: &'static str, run: Run) -> Stage {
 /// The stages in order.
 const STAGES: &[Stage] = &[
     check("format", "the code is formatted", format),
-    check("lint", "clippy has no warning", lint),
+    check("lint", "clippy, oxlint, prettier and tsc", lint),
     tests("unit", "unit and integration tests", unit),
     tests("model", "every state of the machines", model),
     tests("golden", "every lesson's script in the simulator", golden),
@@ -62,6 +64,12 @@ const STAGES: &[Stage] = &[
     tests("live", "every lesson's script on the real runtime", live),
     tests("browser", "the page, as a person uses it", browser),
 ];
+
+/// Lists the stages for `test --help`.
+pub(crate) fn stages_help() -> String {
+    let lines = STAGES.iter().map(|stage| format!("\n  {:<9}{}", stage.name, stage.meaning));
+    format!("Stages:{}", lines.collect::<String>())
+}
 
 struct Context<'a> {
     project: &'a Project,
@@ -134,6 +142,9 @@ pub(crate) fn test(
     if total == Report::default() {
         bail!("no test has `{}` in its name", filter.unwrap_or_default());
     }
+    if !total.flaky.is_empty() {
+        progress::line(&format!("flaky (passed only on a rerun): {}", total.flaky.len()));
+    }
     progress::line(&total.to_string());
     if !total.failures.is_empty() {
         // Not an error to be printed: the summary is the last line.
@@ -167,7 +178,9 @@ fn lint(context: &Context<'_>) -> Result<Report> {
     // Natively only: no line of ours is for wasm alone, and to look at all of them there as well
     // took a minute more. After `--`: flags for our crates only, so no dependency is rebuilt.
     command.args(["clippy", "--workspace", "--all-targets", "--", "--deny", "warnings"]);
-    context.check("clippy", &mut command)
+    let mut report = context.check("clippy", &mut command)?;
+    report += javascript::check(context.project)?;
+    Ok(report)
 }
 
 fn unit(context: &Context<'_>) -> Result<Report> {
@@ -230,7 +243,8 @@ fn dry_run(context: &Context<'_>) -> Result<Report> {
     let archive = package::pack(context.project, &folder)?;
     let mut command = context.project.command("node");
     command.arg(context.project.path("worker/tests/packaged.mjs")).arg(&archive).arg(folder);
-    report += context.check("the npm archive, installed and run", &mut command)?;
+    let mut run = || context.check("the npm archive, installed and run", &mut command);
+    report += run()?.retried(|_| run().is_ok_and(|rerun| rerun.failures.is_empty()));
     Ok(report)
 }
 
@@ -238,21 +252,12 @@ fn worker(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
     let Context { project, profile, filter } = *context;
     let tests = NodeTests { project, profile, folder: "worker/tests", ending: ".test.mjs" };
-    let report = tests.run("worker tests", filter, |_| ())?;
-    Ok(report.retried(|failure| tests.run_alone(failure, |_| ()).unwrap_or(false)))
+    tests.run("worker tests", filter, |_| ())
 }
 
 fn live(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
-    let report = play(context, "lesson scripts", context.filter)?;
-    Ok(report.retried(|failure| {
-        let again = play(context, &format!("again, alone: {}", failure.name), Some(&failure.name));
-        again.is_ok_and(|report| report.failures.is_empty())
-    }))
-}
-
-/// The lessons' scripts against a runtime of their own.
-fn play(context: &Context<'_>, label: &str, filter: Option<&str>) -> Result<Report> {
+    let (label, filter) = ("lesson scripts", context.filter);
     let server = TestServer::start(context.project, context.profile)?;
     // Through cargo, not by our own path: an earlier stage may have linked xtask anew, and
     // the file that this process was started from is gone then.

@@ -20,30 +20,24 @@ use crate::progress;
 use crate::project::{Profile, Project};
 use crate::setup::tools;
 
+/// The boot scripts.
+pub(super) const SCRIPTS: &str = "frontend/site/scripts";
+
 const SOURCES: &[&str] = &[
     "frontend/Cargo.toml",
     "frontend/src",
     "lessons",
     "worker/protocol",
     "worker/search",
-    "frontend/site/scripts/boot.js",
-    "frontend/site/scripts/boot_home.js",
-    "frontend/site/scripts/boot_player.js",
-    "frontend/site/scripts/boot_searcher.js",
-    "frontend/site/scripts/shell.js",
+    SCRIPTS,
 ];
 
 /// What is built: the name of the binary, of its files, how it starts, and where it runs.
 const PROGRAMS: [(&str, &str, &str, &str); 4] = [
-    ("home", "home", include_str!("../../../frontend/site/scripts/boot_home.js"), "browser"),
-    ("frontend", "app", include_str!("../../../frontend/site/scripts/boot.js"), "browser"),
-    (
-        "searcher",
-        "searcher",
-        include_str!("../../../frontend/site/scripts/boot_searcher.js"),
-        "browser",
-    ),
-    ("player", "player", include_str!("../../../frontend/site/scripts/boot_player.js"), "node"),
+    ("home", "home", "boot_home.js", "browser"),
+    ("frontend", "app", "boot.js", "browser"),
+    ("searcher", "searcher", "boot_searcher.js", "browser"),
+    ("player", "player", "boot_player.js", "node"),
 ];
 
 /// Compiles the page if its sources have changed; the folder with both files.
@@ -64,7 +58,7 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     let compiled = run_cargo(project, profile, &label)?;
     let wasm_bindgen = tools::WASM_BINDGEN.ensure(project)?;
     fs::create_dir_all(&output).with_context(|| format!("cannot create {}", output.display()))?;
-    let finish = &|(binary, name, boot, platform)| {
+    let finish = &|(binary, name, boot, platform): (&str, &str, &str, &str)| {
         let label = format!("{label}: {name}");
         let bound = project.scratch(profile.name()).join(format!("{name}-bindgen"));
         install::remove(&bound)?;
@@ -94,8 +88,8 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
             Profile::Release => optimize(project, &label, &bound_wasm, &wasm)?,
         }
         let entry = bound.join("boot.js");
-        fs::write(&entry, boot)?;
-        fs::write(bound.join("shell.js"), include_str!("../../../frontend/site/scripts/shell.js"))?;
+        fs::copy(project.path(SCRIPTS).join(boot), &entry)?;
+        fs::copy(project.path(SCRIPTS).join("shell.js"), bound.join("shell.js"))?;
         let platform = format!("--platform={platform}");
         bundle(project, profile, &label, (&entry, &platform), &output.join(format!("{name}.js")))
     };

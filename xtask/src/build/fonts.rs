@@ -29,7 +29,7 @@ const SUFFIX: &str = ".woff2";
 const FIRST: &str = "-first";
 
 /// What the page can show is somewhere in these.
-const TEXTS: &[&str] = &["frontend", "lessons", "worker/protocol/src"];
+const TEXTS: &[&str] = &["docs", "frontend", "lessons", "worker/protocol/src"];
 /// The lightest and the heaviest weight of the styles.
 const WEIGHTS: [u32; 2] = [400, 700];
 

@@ -1,47 +1,31 @@
-//! What the page reads that is written by Rust: the lessons as JSON, and the
-//! OpenAPI file generated from the wire types.
+//! Runs the site generator (`frontend/site`).
 //!
-//! Invariant: it runs in a fresh process (`xtask publish FOLDER`, through
-//! cargo). Lessons are compiled into this program, so under `dev --watch` the
-//! running one has the lessons of when it was started.
+//! Lessons and templates are compiled into xtask, so the running process may hold old versions,
+//! for example under `dev --watch`. The generator therefore runs in a subprocess, through cargo.
+//! This step is never skipped: cargo tracks every included file, and a list of inputs would not.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
 use crate::progress;
 use crate::project::Project;
 
-const SOURCES: &[&str] = &["lessons", "worker/protocol", "xtask/src/build/publish.rs"];
-
-/// Writes the files if their sources have changed; the folder they are in.
+/// Generates the site and returns its folder.
 pub(crate) fn run(project: &Project) -> Result<PathBuf> {
     let output = project.scratch("published");
-    let digest = Fingerprint::new(concat!(file!(), " 1"))
-        .inputs(project, MANIFESTS)?
-        .inputs(project, SOURCES)?
-        .finish();
-    let stamp = Stamp::new(project, "published", digest);
-    if stamp.is_fresh(&output) {
-        progress::unchanged("lessons and API description");
-        return Ok(output);
-    }
     install::remove(&output)?;
     let mut command = project.cargo();
     command.args(["run", "--quiet", "--package", "xtask", "--", "publish"]).arg(&output);
-    progress::run(project, "lessons and API description", &mut command)?;
-    stamp.write()?;
+    progress::run(project, "lessons, pages and docs", &mut command)?;
     Ok(output)
 }
 
-/// The fresh process: writes everything below `folder`.
-pub(crate) fn write(folder: &Path) -> Result<()> {
-    let lessons = lessons::publish::all().context("the lessons are not whole")?;
-    let openapi = serde_json::to_string_pretty(&protocol::openapi::document())?;
-    for (path, text) in lessons.into_iter().chain([("openapi.json".to_owned(), openapi)]) {
+/// The subprocess: writes the generated files into `folder`.
+pub(crate) fn write(project: &Project, folder: &Path) -> Result<()> {
+    for (path, text) in site::generate(&project.path(""))? {
         let file = folder.join(path);
         if let Some(parent) = file.parent() {
             fs::create_dir_all(parent)

@@ -13,32 +13,13 @@ use std::path::{Path, PathBuf};
 use anyhow::Result;
 
 use crate::build::assets;
+use crate::build::bundles::SCRIPTS;
 use crate::fingerprint::{Fingerprint, Stamp};
 use crate::install;
-use crate::moved;
 use crate::project::{Profile, Project};
 
-const SOURCES: &[&str] = &[
-    "assets",
-    "frontend/site/templates/layout.html",
-    "frontend/site/templates/home.html",
-    "frontend/stills",
-    "lessons/src/former_names.rs",
-    "worker/protocol/src",
-    "package-lock.json",
-    "xtask/src/build/site.rs",
-    "xtask/src/moved.rs",
-    "xtask/src/build/assets.rs",
-    "xtask/src/text.rs",
-    "xtask/src/text",
-    "xtask/src/build/fonts.rs",
-    "xtask/src/build/fonts.mjs",
-    "frontend/site/headers.txt",
-    "frontend/site/scripts/reload.js",
-    "frontend/site/scripts/offline.js",
-    "frontend/site/scripts/again.js",
-    "frontend/site/scripts/early.js",
-];
+const SOURCES: &[&str] =
+    &["assets", "frontend/site", "worker/protocol/src", "package-lock.json", "xtask/src/build"];
 
 /// A site that is not in its place yet.
 pub(crate) struct Built {
@@ -91,15 +72,10 @@ pub(crate) fn assemble(
     install::copy_below(&project.path("worker/protocol/src"), &next.join("source"), |below| {
         below.extension().is_some_and(|extension| extension == "rs")
     })?;
-    fs::write(next.join("_headers"), include_str!("../../../frontend/site/headers.txt"))?;
-    fs::write(next.join("_redirects"), moved::redirects())?;
     if profile == Profile::Dev {
-        fs::write(
-            next.join("reload.js"),
-            include_str!("../../../frontend/site/scripts/reload.js"),
-        )?;
+        fs::copy(project.path(SCRIPTS).join("reload.js"), next.join("reload.js"))?;
         fs::write(next.join("build-id.txt"), stamp.digest())?;
     }
-    assets::write(project, profile, (page, published), &next)?;
+    assets::write(project, profile, page, &next)?;
     Ok(Built { stamp, next: Some(next) })
 }

@@ -14,7 +14,7 @@ use crate::progress;
 use crate::project::{Profile, Project};
 use crate::setup::tools;
 
-const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol", "lessons"];
+const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol"];
 
 /// Page and Worker have one cargo profile. Compiled in one go they have the same features, and
 /// share their crates: a first start takes a minute less, a release build three.

@@ -9,31 +9,24 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::progress;
 use crate::project::Project;
-use crate::smoke::Asked;
 
 /// Whether this address needs what this program was not compiled with.
 pub(crate) fn is_needed(url: &str) -> bool {
     url.starts_with("https:") && !cfg!(feature = "tls")
 }
 
-/// Compiles xtask with TLS and runs it on the address.
-pub(crate) fn run(project: &Project, url: &str, think_s: u16, asked: Asked<'_>) -> Result<()> {
+/// Compiles xtask with TLS and reruns the same command line.
+pub(crate) fn run(project: &Project) -> Result<()> {
     const PACKAGE: [&str; 4] = ["--package", "xtask", "--features", "tls"];
     let mut build = project.cargo();
     build.arg("build").args(PACKAGE);
     progress::run(project, "smoke: compile with TLS (once)", &mut build)?;
     let mut smoke = project.cargo();
     smoke.args(["run", "--quiet"]).args(PACKAGE);
-    smoke.args(["--", "smoke", url, "--think", &think_s.to_string()]);
-    match asked {
-        Asked::Everything => {}
-        Asked::Lesson(lesson) => drop(smoke.args(["--lesson", lesson])),
-        // It runs in another folder.
-        Asked::Script(file) => drop(smoke.arg("--script").arg(std::path::absolute(file)?)),
-    }
+    smoke.arg("--").args(std::env::args_os().skip(1)).current_dir(std::env::current_dir()?);
     let status = smoke.stdout(Stdio::inherit()).status().context("could not run cargo")?;
     if !status.success() {
-        bail!("the deployment at {url} does not do what the lessons expect");
+        bail!("the smoke test failed");
     }
     Ok(())
 }

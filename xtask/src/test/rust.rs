@@ -15,8 +15,15 @@ use crate::report::{Failure, Report};
 const APART: &[&str] = &["model", "golden", "dependencies"];
 
 /// Where crates of the workspace have their `tests/`.
-const CRATES: &[&str] =
-    &["frontend", "lessons", "worker", "worker/protocol", "worker/search", "xtask"];
+const CRATES: &[&str] = &[
+    "frontend",
+    "frontend/site",
+    "lessons",
+    "worker",
+    "worker/protocol",
+    "worker/search",
+    "xtask",
+];
 
 /// Everything that has no stage of its own.
 pub(crate) fn unit(project: &Project) -> Result<Command> {

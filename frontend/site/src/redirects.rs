@@ -1,14 +1,14 @@
-//! Addresses that have no file and lead to one: where lessons were in earlier releases, and labs.
+//! Redirects from former lesson URLs, and rewrites for lab and room URLs.
 
 use lessons::former_names;
 
-/// What an address of a lesson can end with, and what the same file is asked for with today.
-const ENDS: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json", ".json")];
+/// Each suffix that a former lesson URL may have, with its current equivalent.
+const SUFFIXES: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json", ".json")];
 
-/// Where lessons were, and where they are.
+/// Pairs of former and current lesson URLs.
 pub(crate) fn lessons() -> Vec<(String, String)> {
     let forms = former_names::all().flat_map(|(former, today)| {
-        ENDS.map(|(end, end_today)| {
+        SUFFIXES.map(|(end, end_today)| {
             (format!("/lessons/{former}{end}"), format!("/lessons/{today}{end_today}"))
         })
     });
@@ -17,12 +17,12 @@ pub(crate) fn lessons() -> Vec<(String, String)> {
 
 /// The file `_redirects`, as Cloudflare's static assets read it.
 ///
-/// What was asked for with a query leads on with it. The status is 302 because browsers keep a 301,
-/// and an earlier release may be served at the same address again, where only the old name is known.
-pub(crate) fn redirects() -> String {
-    // Rules with a `*` come last: whatever follows one is looked for more slowly, and only 100 may.
+/// Query strings are preserved. The status is 302 because browsers cache a 301, which would break
+/// after a rollback to a release that only has the old URL.
+pub(crate) fn file() -> String {
+    // Wildcards go last: rules after one count as dynamic, which is slower and limited to 100.
     let lessons = lessons().into_iter().map(|(from, to)| format!("{from} {to} 302\n"));
-    // One page for every lab, and one for every room.
+    // All labs share one page, and so do all rooms.
     lessons.chain(["/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
 }
 
@@ -31,8 +31,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lesson_is_found_where_it_was() {
-        let redirects = redirects();
+    fn former_lesson_urls_redirect() {
+        let redirects = file();
         for line in [
             "/lessons/03-the-paused-holder /lessons/the-paused-holder 302",
             "/lessons/03-the-paused-holder/ /lessons/the-paused-holder 302",

@@ -1,0 +1,130 @@
+//! Publishes the manual in `docs/` at `/docs`, as static HTML.
+//!
+//! `docs/README.md` is the index, and its links set the order of the menu. A broken link fails the
+//! build.
+
+mod markdown;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, Result, ensure};
+use askama::Template;
+
+use crate::layout::{Kind, Page};
+use markdown::{Document, INDEX, Link};
+
+#[derive(Template)]
+#[template(path = "docs.html")]
+struct DocsPage<'a> {
+    document: &'a Document,
+    menu: &'a [&'a Document],
+}
+
+/// Returns the manual's pages, and the repository files that they link to.
+pub(crate) fn files(root: &Path) -> Result<Vec<(String, String)>> {
+    let documents = read(root)?;
+    let problems = broken_links(root, &documents);
+    ensure!(problems.is_empty(), "{}", problems.join("\n"));
+    let menu = menu(&documents)?;
+    let mut files = Vec::new();
+    let mut sources = BTreeSet::new();
+    for document in &menu {
+        let main = DocsPage { document, menu: &menu }.render()?;
+        let page =
+            Page::new(Kind::Static, &document.url[1..], &document.title, &document.summary, main);
+        let page = if document.url == "/docs" { page } else { page.with_parent("/docs", "Docs") };
+        files.push(page.into_file()?);
+        sources.extend(document.links.iter().map(|link| &link.path));
+    }
+    for path in sources.into_iter().filter(|path| !path.starts_with("docs/")) {
+        let text = fs::read_to_string(root.join(path))
+            .with_context(|| format!("the manual links to {path}, which is not a text file"))?;
+        files.push((markdown::url(path)[1..].to_owned(), text));
+    }
+    Ok(files)
+}
+
+/// Reads the manual and the project's README, keyed by repository path.
+fn read(root: &Path) -> Result<BTreeMap<String, Document>> {
+    let mut paths = vec!["README.md".to_owned()];
+    for entry in fs::read_dir(root.join("docs")).context("cannot list docs/")? {
+        paths.push(format!("docs/{}", entry?.file_name().to_string_lossy()));
+    }
+    paths.retain(|path| path.ends_with(".md"));
+    let parse = |path: String| {
+        let text =
+            fs::read_to_string(root.join(&path)).with_context(|| format!("cannot read {path}"))?;
+        let document = Document::parse(&path, &text);
+        Ok((path, document))
+    };
+    paths.into_iter().map(parse).collect()
+}
+
+fn menu(documents: &BTreeMap<String, Document>) -> Result<Vec<&Document>> {
+    let index = documents.get(INDEX).with_context(|| format!("{INDEX} is missing"))?;
+    let mut menu = BTreeMap::from([(0, index)]);
+    for (path, document) in documents {
+        if path.starts_with("docs/") && path != INDEX {
+            let position = index.links.iter().position(|link| link.path == *path);
+            let position = position.with_context(|| format!("add a link to {path} in {INDEX}"))?;
+            menu.insert(position + 1, document);
+        }
+    }
+    Ok(menu.into_values().collect())
+}
+
+fn broken_links(root: &Path, documents: &BTreeMap<String, Document>) -> Vec<String> {
+    let mut problems = Vec::new();
+    for (from, document) in documents {
+        for Link { path, anchor } in &document.links {
+            match (documents.get(path), anchor) {
+                (None, _) if !root.join(path).exists() => {
+                    problems.push(format!("{from} links to {path}, which does not exist"));
+                }
+                (Some(target), Some(id))
+                    if !target.headings.iter().any(|heading| heading.id == *id) =>
+                {
+                    problems.push(format!("{from} links to {path}, which has no heading #{id}"));
+                }
+                _ => {}
+            }
+        }
+    }
+    problems
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+    #[test]
+    fn the_manual_has_no_broken_links() {
+        let files = files(Path::new(ROOT)).unwrap();
+        assert!(files.iter().any(|(path, _)| path == "docs.html"));
+    }
+
+    #[test]
+    fn missing_files_headings_and_menu_entries_are_reported() {
+        let documents = [
+            (INDEX, "# Docs\n[a](#docs) [b](#no) [c](no.md) [d](../Cargo.toml)"),
+            ("docs/x.md", "# X"),
+        ];
+        let documents =
+            documents.map(|(path, text)| (path.to_owned(), Document::parse(path, text))).into();
+        assert_eq!(
+            broken_links(Path::new(ROOT), &documents),
+            [
+                "docs/README.md links to docs/README.md, which has no heading #no",
+                "docs/README.md links to docs/no.md, which does not exist",
+            ]
+        );
+        assert_eq!(
+            menu(&documents).err().unwrap().to_string(),
+            "add a link to docs/x.md in docs/README.md"
+        );
+    }
+}

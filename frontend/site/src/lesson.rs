@@ -1,0 +1,102 @@
+//! A lesson as one readable page: introduction, steps, questions and debrief.
+
+use std::collections::BTreeSet;
+
+use anyhow::Result;
+use askama::Template;
+use lessons::catalogue::Entry;
+use lessons::lesson::{Lesson, Prediction, PredictionOption};
+use lessons::script::{self, Script};
+
+use crate::inline;
+use crate::layout::{Kind, Page};
+
+#[derive(Template)]
+#[template(path = "lesson.html")]
+struct LessonText<'a> {
+    lesson: &'a Lesson,
+    diagram_html: &'a str,
+    sections: Vec<Section<'a>>,
+    next: Option<&'a Entry>,
+    previous: Option<&'a Entry>,
+}
+
+/// A variant's description, or a step.
+struct Section<'a> {
+    title: &'a str,
+    blocks_html: Vec<&'a str>,
+    question: Option<Question<'a>>,
+}
+
+struct Question<'a> {
+    html: &'a str,
+    /// In display order.
+    options: Vec<&'a PredictionOption>,
+    diagram_html: &'a str,
+}
+
+impl<'a> Question<'a> {
+    fn new(prediction: &'a Prediction, diagram_html: &'a str) -> Self {
+        let options = prediction.shown_order().into_iter().map(|index| &prediction.options[index]);
+        Self { html: &prediction.question_html, options: options.collect(), diagram_html }
+    }
+}
+
+/// The two diagrams show the lesson's initial state and the answer to its first question.
+pub(crate) fn page(
+    lesson: &Lesson,
+    catalog: &[Entry],
+    initial_diagram: &str,
+    answer_diagram: &str,
+) -> Result<Page> {
+    let entry = &lesson.entry;
+    // An extra lesson has number 0 and is outside the sequence.
+    let neighbor = |number: u32| {
+        catalog.iter().find(|other| other.number == number && number > 0 && entry.number > 0)
+    };
+    let text = LessonText {
+        lesson,
+        diagram_html: initial_diagram,
+        sections: sections(lesson, &script::parse(&lesson.script)?, answer_diagram),
+        next: neighbor(entry.number + 1),
+        previous: neighbor(entry.number.saturating_sub(1)),
+    };
+    let path = format!("lessons/{}", entry.slug);
+    Ok(Page::new(Kind::Lesson, &path, &entry.heading(), &entry.summary, text.render()?)
+        .with_preload(&format!("/{path}.json"))
+        .with_parent("/", entry.part.title()))
+}
+
+/// Lists the first variant's steps, then only what differs in each other variant.
+fn sections<'a>(
+    lesson: &'a Lesson,
+    script: &Script,
+    mut answer_diagram: &'a str,
+) -> Vec<Section<'a>> {
+    let (mut seen_steps, mut seen_questions) = (BTreeSet::new(), BTreeSet::new());
+    let mut sections = Vec::new();
+    for (index, variant) in lesson.variants.iter().enumerate() {
+        if index > 0 || lesson.then.is_none() {
+            sections.push(Section {
+                title: &variant.title,
+                blocks_html: vec![&variant.html],
+                question: None,
+            });
+        }
+        for step in script.steps_of(&variant.id) {
+            let Some(prose) = lesson.step(&step.id) else { continue };
+            let question = step
+                .prediction(&variant.id)
+                .and_then(|predict| prose.prediction(&predict.id))
+                .filter(|prediction| seen_questions.insert(prediction.id.as_str()))
+                .map(|prediction| Question::new(prediction, std::mem::take(&mut answer_diagram)));
+            let common = seen_steps.insert(&prose.id).then_some(prose.html.as_str());
+            let blocks_html: Vec<_> =
+                common.into_iter().chain(prose.in_variant(&variant.id)).collect();
+            if !blocks_html.is_empty() || question.is_some() {
+                sections.push(Section { title: &prose.title, blocks_html, question });
+            }
+        }
+    }
+    sections
+}

@@ -1,0 +1,40 @@
+//! The static site generator. It runs natively, at build time.
+//!
+//! Every page is prerendered, so its text is readable before the wasm bundle loads, without
+//! JavaScript, and in print. The templates use the same markup as the Leptos views in
+//! `frontend/src/pages`, so nothing moves when the bundle takes over. The browser test
+//! `frontend/e2e/text.spec.mjs` compares the two.
+//!
+//! Pages refer to assets by plain names such as `/app.js`. The build adds content hashes.
+
+mod docs;
+mod inline;
+mod layout;
+mod lesson;
+mod pages;
+mod redirects;
+mod service_worker;
+
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+use lessons::publish::Course;
+
+pub use service_worker::service_worker;
+
+/// Generates the site from the repository at `root`: each file's path and contents.
+pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
+    let course = Course::load().context("the course has errors")?;
+    let mut files = course.json_files()?;
+    for page in pages::all(root, &course)? {
+        files.push(page.into_file()?);
+    }
+    files.extend(docs::files(root)?);
+    files.extend([
+        ("openapi.json".to_owned(), serde_json::to_string_pretty(&protocol::openapi::document())?),
+        ("_headers".to_owned(), include_str!("../headers.txt").to_owned()),
+        ("_redirects".to_owned(), redirects::file()),
+        ("again.js".to_owned(), include_str!("../scripts/again.js").to_owned()),
+    ]);
+    Ok(files)
+}

@@ -1,0 +1,153 @@
+//! The list of pages, apart from the manual.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::Result;
+use askama::Template;
+use lessons::article::Article;
+use lessons::catalogue::{Entry, Part};
+use lessons::claim::{Claim, Findings, Verdict};
+use lessons::publish::{self, Course, GlossaryEntry};
+
+use crate::layout::{Kind, Page};
+use crate::{inline, lesson};
+
+const HOME_TITLE: &str = "Leases, fencing tokens and two-phase commit";
+const HOME_DESCRIPTION: &str = "An interactive course on leases, fencing tokens and two-phase \
+     commit. Pause clients, send stale tokens and crash coordinators on Cloudflare Durable Objects.";
+const CLAIMS_DESCRIPTION: &str =
+    "Every claim in the two papers, with a verdict and the lesson step that tests it.";
+const GLOSSARY_DESCRIPTION: &str =
+    "The terms that the course teaches, each linked to the step where you see it happen.";
+
+/// Pages with fixed content: path, title, description and HTML.
+const TOOLS: [(&str, &str, &str, &str); 7] = [
+    (
+        "break",
+        "Model checker",
+        "Disable safety rules, find the shortest schedule that violates an invariant, and \
+         replay it on real Durable Objects.",
+        include_str!("../templates/model_checker.html"),
+    ),
+    (
+        "lab",
+        "Sandbox",
+        "Build a scenario with clients, leases, fenced resources and transfers. Inject \
+         faults, then share it as a link, script or image.",
+        include_str!("../templates/sandbox.html"),
+    ),
+    (
+        "embed",
+        "Scenario",
+        "An interactive scenario from the Fencepost sandbox.",
+        include_str!("../templates/embed.html"),
+    ),
+    (
+        "progress",
+        "Your progress",
+        "Move your course progress to another browser.",
+        include_str!("../templates/progress.html"),
+    ),
+    (
+        "labs",
+        "Connect your client",
+        "Acquire a lease from your own code over HTTP, drop its messages, and see where it \
+         goes wrong.",
+        include_str!("../templates/labs.html"),
+    ),
+    (
+        "room",
+        "Workshop room",
+        "Take a lesson together. Attendees follow the presenter, vote on what happens next, \
+         and try it themselves.",
+        include_str!("../templates/room.html"),
+    ),
+    ("404", "Not found", "This page does not exist.", include_str!("../templates/not_found.html")),
+];
+
+#[derive(Template)]
+#[template(path = "home.html")]
+struct Home<'a> {
+    course: &'a [Entry],
+    diagram_html: String,
+}
+
+#[derive(Template)]
+#[template(path = "article.html")]
+struct ArticleText<'a> {
+    article: &'a Article,
+}
+
+#[derive(Template)]
+#[template(path = "claims.html")]
+struct Claims<'a> {
+    findings: &'a Findings,
+}
+
+impl Claims<'_> {
+    fn counts(&self) -> [(&str, usize); 4] {
+        let claims = &self.findings.claims;
+        Verdict::ALL.map(|verdict| {
+            (verdict.word(), claims.iter().filter(|claim| claim.verdict == verdict).count())
+        })
+    }
+
+    fn of_paper(&self, paper: &lessons::citation::Paper) -> Vec<&Claim> {
+        self.findings.claims.iter().filter(|claim| claim.id.starts_with(paper.id)).collect()
+    }
+}
+
+#[derive(Template)]
+#[template(path = "glossary.html")]
+struct Glossary<'a> {
+    /// Terms grouped by initial.
+    groups: Vec<(char, &'a [GlossaryEntry])>,
+}
+
+impl<'a> Glossary<'a> {
+    fn new(terms: &'a [GlossaryEntry]) -> Self {
+        let initial =
+            |term: &GlossaryEntry| term.id.chars().next().unwrap_or('#').to_ascii_uppercase();
+        let groups = terms.chunk_by(|a, b| initial(a) == initial(b));
+        Self { groups: groups.map(|group| (initial(&group[0]), group)).collect() }
+    }
+}
+
+pub(crate) fn all(root: &Path, course: &Course) -> Result<Vec<Page>> {
+    // A new lesson has no prerendered diagram until the test in `frontend/src/stills.rs` writes it.
+    let diagram = |name: &str| {
+        fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
+    };
+    let catalog = publish::catalogue(&course.lessons);
+    let home = Home { course: &catalog, diagram_html: diagram("index") }.render()?;
+    let claims = Claims { findings: &course.findings }.render()?;
+    let glossary = Glossary::new(&course.glossary).render()?;
+    let mut pages = vec![
+        Page::new(Kind::Home, "index", HOME_TITLE, HOME_DESCRIPTION, home)
+            .with_preload("/lessons/index.json"),
+        Page::new(Kind::Reading, "claims", "What the papers claim", CLAIMS_DESCRIPTION, claims)
+            .with_preload("/findings.json"),
+        Page::new(Kind::Static, "glossary", "Glossary", GLOSSARY_DESCRIPTION, glossary)
+            .with_parent("/", "Course"),
+    ];
+    for (path, title, description, html) in TOOLS {
+        pages.push(Page::new(Kind::Tool, path, title, description, html.to_owned()));
+    }
+    for article in &course.articles {
+        let Article { slug, title, summary, .. } = article;
+        let page =
+            Page::new(Kind::Reading, slug, title, summary, ArticleText { article }.render()?);
+        pages.push(page.with_preload(&format!("/articles/{slug}.json")));
+    }
+    for lesson in &course.lessons {
+        let slug = &lesson.entry.slug;
+        pages.push(lesson::page(
+            lesson,
+            &catalog,
+            &diagram(&format!("{slug}-begins")),
+            &diagram(slug),
+        )?);
+    }
+    Ok(pages)
+}

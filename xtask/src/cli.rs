@@ -1,0 +1,161 @@
+//! The command line.
+
+use std::path::PathBuf;
+
+use clap::{Args, Parser, Subcommand};
+
+use crate::{bench, dev, smoke, test};
+
+/// Build, test and deploy Fencepost.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask", args_override_self = true)]
+pub(crate) struct Cli {
+    #[command(subcommand)]
+    pub(crate) command: Option<Command>,
+}
+
+impl Cli {
+    /// Parses the arguments, starting with the program's name.
+    pub(crate) fn from_args(mut args: Vec<String>) -> Result<Self, clap::Error> {
+        // `bench -- --only room` means the same as `bench --only room`.
+        if args.get(1..3).is_some_and(|start| start == ["bench", "--"]) {
+            args.remove(2);
+        }
+        Self::try_parse_from(args)
+    }
+}
+
+#[derive(Subcommand)]
+pub(crate) enum Command {
+    /// Install missing tools, build, and serve the site on 127.0.0.1
+    Dev {
+        /// Rebuild and reload when a file changes
+        #[arg(long)]
+        watch: bool,
+        /// Listen on this port
+        #[arg(long, default_value_t = dev::server::PORT)]
+        port: u16,
+        /// Serve the optimized build
+        #[arg(long)]
+        release: bool,
+    },
+    /// Build the site and the Worker
+    Build {
+        /// Optimize, and check the size budgets
+        #[arg(long)]
+        release: bool,
+    },
+    /// Run all checks and tests
+    #[command(after_help = test::stages_help())]
+    Test {
+        /// Run only these stages
+        #[arg(long, value_name = "STAGE[,STAGE]")]
+        only: Option<String>,
+        /// Run only the tests whose names contain this text
+        #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+        test: Option<String>,
+        /// Test the development build, which compiles faster
+        #[arg(long)]
+        dev: bool,
+    },
+    /// Create an npm archive that needs only Node to run
+    Package {
+        /// Commit the package to this Git branch instead
+        #[arg(long, value_name = "NAME")]
+        branch: Option<String>,
+    },
+    /// Deploy to your Cloudflare account and verify it; with ARGS, only run `wrangler deploy ARGS`
+    Deploy(Forwarded),
+    /// Run the project's version of Wrangler, for example `login` or `delete`
+    #[command(disable_help_flag = true)]
+    Wrangler(Forwarded),
+    /// Test your lock client under injected faults: `trial TASK -- COMMAND`
+    #[command(disable_help_flag = true)]
+    Trial(Forwarded),
+    /// Run the lesson scripts, or your own script, against a running deployment
+    Smoke(smoke::Options),
+    /// Benchmark the release build against a no-op object and the paper's TypeScript
+    Bench(bench::Options),
+    /// Run the site generator; the build calls this in a subprocess
+    #[command(hide = true)]
+    Publish { folder: PathBuf },
+}
+
+#[derive(Args)]
+pub(crate) struct Forwarded {
+    /// Passed on unchanged
+    #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+    pub(crate) args: Vec<String>,
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::error::ErrorKind;
+
+    use super::*;
+
+    fn parse(line: &str) -> Result<Option<Command>, ErrorKind> {
+        let words = ["xtask"].into_iter().chain(line.split_whitespace());
+        Cli::from_args(words.map(String::from).collect())
+            .map(|cli| cli.command)
+            .map_err(|error| error.kind())
+    }
+
+    #[test]
+    fn released_invocations_are_accepted() {
+        assert!(matches!(
+            parse("dev --port 9000 --watch --watch"),
+            Ok(Some(Command::Dev { watch: true, port: 9000, release: false }))
+        ));
+        for line in [
+            "",
+            "build --release",
+            "test --only=lint,unit --test --host --dev",
+            "package --branch release",
+            "smoke http://x --lesson 03 --think 60",
+            "smoke http://x --script=a.txt",
+            "bench --rounds 1 --seconds 2 --only transfer-2",
+            "bench -- --only room",
+            "publish out",
+        ] {
+            assert_eq!(parse(line).err(), None, "{line}");
+        }
+    }
+
+    #[test]
+    fn arguments_are_forwarded_without_a_leading_separator() {
+        for (line, expected) in [
+            ("deploy -- --dry-run", "--dry-run"),
+            ("deploy --dry-run --name x", "--dry-run --name x"),
+            ("wrangler --help", "--help"),
+            ("trial", ""),
+            ("trial count --seed 7 -- python3 -h -- x", "count --seed 7 -- python3 -h -- x"),
+            ("trial count -- sh x", "count -- sh x"),
+        ] {
+            let Ok(Some(Command::Deploy(rest) | Command::Wrangler(rest) | Command::Trial(rest))) =
+                parse(line)
+            else {
+                panic!("{line}")
+            };
+            assert_eq!(rest.args.join(" "), expected);
+        }
+    }
+
+    #[test]
+    fn mistakes_are_rejected_and_help_is_available() {
+        for line in [
+            "dev --prot 1",
+            "dev --port",
+            "dev --port x",
+            "smoke",
+            "smoke u --lesson a --script b",
+            "bench --rounds 0",
+            "bench --only x",
+        ] {
+            assert!(parse(line).is_err(), "{line}");
+        }
+        for line in ["help", "-h", "dev --help", "test --help", "deploy --help"] {
+            assert_eq!(parse(line).err(), Some(ErrorKind::DisplayHelp), "{line}");
+        }
+    }
+}
