@@ -1,8 +1,10 @@
-//! What a resource answers whose values are in a store outside: in the simulator, and in a
+//! Contract tests for a resource backed by an external store, run against the simulator and a
 //! real PostgreSQL. The Worker's tests run the same cases against D1 and R2.
 //!
-//! And what the SQL does that readers copy from the pages, in the same PostgreSQL.
+//! The submodules run the course's SQL and `fencepost.sql` on PostgreSQL.
 
+#[path = "stores/demo.rs"]
+mod demo;
 #[path = "stores/in_our_system.rs"]
 mod in_our_system;
 #[path = "stores/lost_replies.rs"]
@@ -11,6 +13,8 @@ mod lost_replies;
 mod postgres;
 #[path = "stores/printed.rs"]
 mod printed;
+#[path = "stores/schema.rs"]
+mod schema;
 #[path = "stores/session.rs"]
 mod session;
 

@@ -1,19 +1,18 @@
-//! The SQL of the page "And in our system?".
+//! The SQL of the page "Production recipes".
 
 use crate::postgres::Postgres;
 use crate::printed::{bound, said, statements};
+use crate::schema::create_table;
 
 const PAGE: &str = include_str!("../../../../lessons/articles/in-our-system.md");
 
-/// The tables that readers have already.
-const THEIRS: &str = "
-    CREATE TABLE accounts (id bigint PRIMARY KEY, balance bigint, salary bigint);
-    INSERT INTO accounts SELECT number, 0, 10 FROM generate_series(1, 100) AS number;
-    CREATE TABLE jobs (id bigint PRIMARY KEY);
-    INSERT INTO jobs VALUES (1), (2);
-    CREATE TABLE orders (id bigint PRIMARY KEY, state text);
-    INSERT INTO orders VALUES (1, 'new');
-    CREATE TABLE outbox (id text PRIMARY KEY, message text);";
+/// The tables that the page assumes, as `fencepost.sql` defines them, with test data.
+fn assumed_tables() -> String {
+    ["accounts", "jobs", "orders", "outbox"].map(create_table).concat()
+        + "INSERT INTO accounts SELECT number, 0, 10 FROM generate_series(1, 100) AS number;
+           INSERT INTO jobs VALUES (1), (2);
+           INSERT INTO orders VALUES (1, 'new');"
+}
 
 /// The statements of the page, by what they are for.
 struct Sql {
@@ -66,7 +65,7 @@ impl Sql {
     /// A server with everything that the page creates.
     fn start(&self) -> Postgres {
         let Self { create_runs, create_lease, alter_jobs, .. } = self;
-        Postgres::start(&format!("{THEIRS}{create_runs}{create_lease}{alter_jobs}"))
+        Postgres::start(&format!("{}{create_runs}{create_lease}{alter_jobs}", assumed_tables()))
     }
 
     fn pay(&self, token: &str, account: u32) -> String {
@@ -237,12 +236,13 @@ fn money_leaves_once_and_only_if_it_is_there() {
     assert_eq!(server.query("SELECT id FROM outbox").trim(), "p1");
 }
 
-/// The lesson "Somebody else's store" says so.
+/// The lesson "Fencing an external database" says so.
 #[test]
 fn a_transaction_alone_does_not_protect_what_it_has_read() {
-    let server = Postgres::start(THEIRS);
+    let server = Postgres::start(&assumed_tables());
     let (mut a, mut b) = (server.connect(), server.connect());
     let write = |balance| format!("UPDATE accounts SET balance = {balance} WHERE id = 1;");
+    assert_eq!(a.ask("SHOW transaction_isolation;"), "read committed");
     assert_eq!(a.ask("BEGIN; SELECT balance FROM accounts WHERE id = 1;"), "BEGIN 0");
     assert_eq!(b.ask(&write(120)), "UPDATE 1", "reading has locked nothing");
     assert_eq!(a.ask(&format!("{} COMMIT;", write(95))), "UPDATE 1 COMMIT");
@@ -252,7 +252,7 @@ fn a_transaction_alone_does_not_protect_what_it_has_read() {
 /// What the page says about the locks that come with the database.
 #[test]
 fn a_lock_of_the_database_protects_for_as_long_as_it_is_held() {
-    let server = Postgres::start(THEIRS);
+    let server = Postgres::start(&assumed_tables());
     let (mut a, mut b) = (server.connect(), server.connect());
     let read = "SELECT balance FROM accounts WHERE id = 1";
     let write = |balance| format!("UPDATE accounts SET balance = {balance} WHERE id = 1;");

@@ -6,10 +6,6 @@ use crate::session::Session;
 
 const PAGE: &str = include_str!("../../../../lessons/content/lost-replies.md");
 
-/// The reader's own table, with which the lesson begins.
-const LEDGER: &str = "CREATE TABLE ledger (id text PRIMARY KEY, balance bigint);
-    INSERT INTO ledger VALUES ('main', 100);";
-
 /// What makes a lease of a minute run out.
 const A_MINUTE_PASSES: &str = "UPDATE lease SET until = until - interval '61 seconds'";
 
@@ -48,13 +44,13 @@ impl Sql {
 
 /// A server with the tables, and two connections.
 fn begin(sql: &Sql) -> (Postgres, Session, Session) {
-    let server = Postgres::start(&format!("{LEDGER}{}", sql.create));
+    let server = Postgres::start(sql.create);
     let (a, b) = (server.connect(), server.connect());
     (server, a, b)
 }
 
 fn balance(server: &Postgres) -> String {
-    server.query("SELECT balance FROM ledger").trim().to_owned()
+    server.query("SELECT value FROM ledger").trim().to_owned()
 }
 
 #[test]

@@ -108,6 +108,13 @@ impl Postgres {
         self.run("psql", &[&PSQL[..], &["--quiet"]].concat(), sql)
     }
 
+    /// Runs a script with `psql -f`, and returns its combined stdout and stderr.
+    pub(crate) fn run_file(&self, script: &str, options: &[&str]) -> String {
+        // `psql` may run as a user who cannot read the repository.
+        fs::write(self.folder.join("script.sql"), script).expect("the folder is writable");
+        self.run("psql", &[options, &["--no-psqlrc", "-f", "script.sql"]].concat(), "")
+    }
+
     /// One of PostgreSQL's programs, as somebody whom it serves.
     fn command(&self, program: &str) -> Command {
         let mut command = Command::new(self.programs.join(program));

@@ -2,12 +2,16 @@
 
 use std::fmt::Write as _;
 
+/// The contents of a page's `sql` code blocks.
+pub(crate) fn sql_blocks(markdown: &str) -> Vec<&str> {
+    let blocks = markdown.split("```sql\n").skip(1);
+    blocks.map(|rest| rest.split_once("```").expect("the block is closed").0.trim_end()).collect()
+}
+
 /// Every block of SQL, in the order of the page.
 /// A test names them all, so a new one cannot be left out.
 pub(crate) fn statements<const N: usize>(markdown: &'static str) -> [&'static str; N] {
-    let blocks = markdown.split("\n```sql\n").skip(1);
-    let blocks: Vec<_> =
-        blocks.map(|rest| rest.split_once("\n```").expect("the end of the block").0).collect();
+    let blocks = sql_blocks(markdown);
     let found = blocks.len();
     blocks.try_into().unwrap_or_else(|_| panic!("{found} blocks, and the test runs {N}"))
 }

@@ -1,0 +1,95 @@
+//! Checks that all SQL in the course uses the schema in `fencepost.sql`.
+
+use std::fs;
+use std::path::Path;
+
+use protocol::fence::outside::CREATE;
+
+use crate::demo::SCRIPT;
+use crate::postgres::Postgres;
+use crate::printed::{bound, sql_blocks, statements};
+
+/// The section of the script that creates the tables and the sample data.
+pub(crate) fn schema() -> &'static str {
+    let start = SCRIPT.find("-- Schema and sample data.").expect("the schema has a heading");
+    let end = SCRIPT.find("-- End of schema.").expect("the schema has an end marker");
+    &SCRIPT[start..end]
+}
+
+/// The schema's `CREATE TABLE` statement for one table.
+pub(crate) fn create_table(name: &str) -> String {
+    let prefix = format!("CREATE TABLE {name} (");
+    let found = split_statements(schema()).into_iter().find(|sql| sql.starts_with(&prefix));
+    found.unwrap_or_else(|| panic!("the schema has no table {name}"))
+}
+
+/// Splits SQL into statements with normalized whitespace, dropping comments and `psql` commands.
+fn split_statements(sql: &str) -> Vec<String> {
+    let lines = sql.lines().filter(|line| !line.starts_with("--") && !line.starts_with('\\'));
+    let text = lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ");
+    text.split_inclusive(';').map(|statement| statement.trim().replace("( ", "(")).collect()
+}
+
+/// The path and Markdown of every lesson and article that has a SQL block.
+fn pages_with_sql() -> Vec<(String, String)> {
+    let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons");
+    let pages: Vec<_> = ["content", "articles"]
+        .into_iter()
+        .flat_map(|folder| fs::read_dir(lessons.join(folder)).expect("the folder exists"))
+        .map(|entry| entry.expect("the folder is readable").path())
+        .map(|path| (path.display().to_string(), fs::read_to_string(path).expect("a text file")))
+        .filter(|(_, markdown)| !sql_blocks(markdown).is_empty())
+        .collect();
+    assert!(pages.len() >= 3, "found only {} pages with SQL", pages.len());
+    pages
+}
+
+/// The script has no branches and stops at the first error, so the `demo` tests execute every
+/// statement found here.
+#[test]
+fn every_printed_statement_is_in_the_script() {
+    assert!(!SCRIPT.contains("\\if"), "a branch could skip a statement");
+    let script = split_statements(&SCRIPT.replace("PREPARE fenced_write AS", ""));
+    for (path, markdown) in pages_with_sql() {
+        for statement in sql_blocks(&markdown).into_iter().flat_map(split_statements) {
+            assert!(script.contains(&statement), "{path}: not in fencepost.sql: {statement}");
+        }
+    }
+}
+
+#[test]
+fn every_page_with_sql_links_to_the_script() {
+    for (path, markdown) in pages_with_sql() {
+        assert!(markdown.contains("](/fencepost.sql)"), "{path}");
+    }
+}
+
+/// A second `CREATE TABLE IF NOT EXISTS` with different columns would succeed silently.
+#[test]
+fn each_table_has_one_definition() {
+    let server = Postgres::start(schema());
+    let tables = server.query("SELECT tablename FROM pg_tables WHERE schemaname = 'public'");
+    let script = split_statements(SCRIPT);
+    let definitions = script.iter().filter(|sql| sql.starts_with("CREATE TABLE"));
+    assert_eq!(definitions.count(), tables.lines().count());
+}
+
+#[test]
+fn the_ledger_matches_the_workers_d1_table() {
+    let d1_table = format!("{CREATE};");
+    assert!(split_statements(schema()).iter().any(|sql| sql.eq_ignore_ascii_case(&d1_table)));
+}
+
+#[test]
+fn both_lessons_can_be_pasted_into_one_database() {
+    let [create_ledger, upsert] =
+        statements(include_str!("../../../../lessons/content/somebody-elses-store.md"));
+    let [create_tables, acquire, write, _, _, _] =
+        statements(include_str!("../../../../lessons/content/lost-replies.md"));
+    let server = Postgres::start(create_ledger);
+    server.query(&format!("PREPARE upsert AS {upsert} EXECUTE upsert ('shop', 'balance', 95, 1);"));
+    server.query(create_tables);
+    server.query(acquire);
+    server.query(&bound(write, &[("mine", "1"), ("write_id", "w1"), ("balance", "120")]));
+    assert_eq!(server.query("SELECT * FROM ledger").trim(), "shop|balance|120|1|2");
+}
