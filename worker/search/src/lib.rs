@@ -12,6 +12,7 @@
 //! What it does not do: liveness. That something happens in the end is checked as its
 //! opposite, a state from which nothing goes on.
 
+mod cause;
 pub mod claim;
 pub mod explorer;
 pub mod lease;

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::cause;
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
 use crate::lease::contest::Contest;
@@ -62,6 +63,15 @@ pub fn explorer<W: World>(world: W, promise: Option<&str>) -> Explorer<W> {
 
 /// A world whose schedules can be done to real objects.
 pub trait Replayed: World {
+    /// A minimal set of disabled rules that this counterexample needs, if the model can compute it.
+    fn relevant_rules(
+        &self,
+        _claims: &[Self::Claim],
+        _schedule: &[Self::Action],
+    ) -> Option<Vec<&'static str>> {
+        None
+    }
+
     /// The script that does this.
     ///
     /// # Errors
@@ -74,6 +84,14 @@ pub trait Replayed: World {
 }
 
 impl Replayed for Transfer {
+    fn relevant_rules(
+        &self,
+        claims: &[Self::Claim],
+        schedule: &[Self::Action],
+    ) -> Option<Vec<&'static str>> {
+        Some(cause::relevant_rules(*self, claims, schedule))
+    }
+
     fn replay(
         &self,
         claims: &[Self::Claim],
@@ -84,6 +102,14 @@ impl Replayed for Transfer {
 }
 
 impl Replayed for Contest {
+    fn relevant_rules(
+        &self,
+        claims: &[Self::Claim],
+        schedule: &[Self::Action],
+    ) -> Option<Vec<&'static str>> {
+        Some(cause::relevant_rules(*self, claims, schedule))
+    }
+
     fn replay(
         &self,
         claims: &[Self::Claim],
@@ -94,6 +120,14 @@ impl Replayed for Contest {
 }
 
 impl Replayed for Silence {
+    fn relevant_rules(
+        &self,
+        claims: &[Self::Claim],
+        schedule: &[Self::Action],
+    ) -> Option<Vec<&'static str>> {
+        Some(cause::relevant_rules(*self, claims, schedule))
+    }
+
     fn replay(
         &self,
         claims: &[Self::Claim],
@@ -134,6 +168,8 @@ pub struct Found {
     pub replay: Option<Replay>,
     /// Why there is no replay.
     pub why_not: Option<String>,
+    /// See [`Replayed::relevant_rules`].
+    pub relevant_rules: Option<Vec<String>>,
 }
 
 /// Goes on for so many states; the verdict as a report, once there is one.
@@ -160,6 +196,9 @@ pub fn advance<W: Replayed>(explorer: &mut Explorer<W>, plan: &W, n_states: usiz
                 steps,
                 replay,
                 why_not,
+                relevant_rules: plan
+                    .relevant_rules(&claims, &schedule)
+                    .map(|rules| rules.into_iter().map(str::to_owned).collect()),
             })
         }
     }

@@ -1,6 +1,8 @@
 //! What the search finds, done to a whole lab in the simulator: the same comes of it.
 #![allow(unreachable_pub, reason = "a test binary exports nothing")]
 
+#[path = "replay/cause.rs"]
+mod cause;
 #[path = "../../protocol/tests/simulation/draw.rs"]
 mod draw;
 #[path = "replay/lease.rs"]

@@ -23,7 +23,7 @@ const STORIES: [Story; 8] = [
     Story::ReadFirst,
 ];
 
-fn contest(story: Story) -> Contest {
+pub fn contest(story: Story) -> Contest {
     Contest {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
@@ -99,6 +99,7 @@ fn one_promise_can_be_asked_for() {
     assert_eq!(first.steps, ["A requests the lease", "Retry: A requests the lease"]);
     let lost = found(published, Some("no lost updates"));
     assert_eq!(lost.claims, ["no lost updates"]);
+    assert_eq!(found(published, Some("no lost update")), lost, "the stable name also works");
     for one in [first, lost] {
         let replay = one.replay.expect("it can be replayed");
         let titles: Vec<_> = replay.steps.into_iter().map(|step| step.title).collect();

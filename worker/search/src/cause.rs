@@ -1,0 +1,175 @@
+//! Finds which disabled rules a counterexample depends on.
+//!
+//! Rules are enabled one at a time and the schedule is rerun. A rule stays enabled if the violation
+//! still occurs. The remaining set is minimal, although another minimal set may exist.
+
+use core::mem::discriminant;
+use std::collections::HashSet;
+
+use protocol::rules::Rules;
+
+use crate::explorer::fingerprint;
+use crate::lease::client::{Ask, Message};
+use crate::lease::contest::Contest;
+use crate::silence::Silence;
+use crate::transfer::{Transfer, Wire};
+use crate::world::{Claims as _, World};
+
+/// A model whose schedules can be rerun under different rules.
+pub(crate) trait Repairable: World + Copy {
+    /// The rules that differ from the fixed preset.
+    fn disabled_rules(&self) -> Vec<&'static str>;
+
+    /// This model with one rule set as in the fixed preset.
+    fn with_rule(self, rule: &str) -> Self;
+
+    /// Whether two actions are the same step. Tokens and epochs are ignored, because a rule can
+    /// renumber them without affecting the violation.
+    fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool;
+
+    /// Whether this is the second half of a write, which disappears when writes are atomic.
+    fn is_second_write(action: &Self::Action) -> bool;
+}
+
+/// A minimal set of rules that must stay disabled for `schedule` to violate `claims`.
+pub(crate) fn relevant_rules<W: Repairable>(
+    mut world: W,
+    claims: &[W::Claim],
+    schedule: &[W::Action],
+) -> Vec<&'static str> {
+    let violation = claims.iter().map(|claim| claim.bit()).sum();
+    loop {
+        let disabled = world.disabled_rules();
+        let mut candidates = disabled.iter().map(|rule| world.with_rule(rule));
+        match candidates.find(|candidate| reproduces(candidate, violation, schedule)) {
+            Some(candidate) => world = candidate,
+            None => return disabled,
+        }
+    }
+}
+
+fn reproduces<W: Repairable>(world: &W, violation: u32, schedule: &[W::Action]) -> bool {
+    // A step can match several in-flight messages, so every match is followed.
+    let mut states = vec![world.start()];
+    for step in schedule {
+        let mut successors = Vec::new();
+        for state in states {
+            let mut actions = world.actions(&state);
+            actions.retain(|action| W::is_same_step(action, step));
+            successors.extend(actions.iter().filter_map(|action| world.next(&state, action)));
+            if actions.is_empty() && W::is_second_write(step) {
+                successors.push(state);
+            }
+        }
+        if successors.iter().any(|state| W::told_bits(state) & violation == violation) {
+            return true;
+        }
+        let mut seen = HashSet::new();
+        successors.retain(|state| seen.insert(fingerprint(state)));
+        states = successors;
+    }
+    false
+}
+
+fn disabled<R: Rules>(rules: R) -> Vec<&'static str> {
+    let fixed = R::repaired().entries();
+    let entries = rules.entries().into_iter();
+    entries.filter(|entry| !fixed.contains(entry)).map(|(rule, _)| rule).collect()
+}
+
+fn enable<R: Rules>(mut rules: R, rule: &str) -> R {
+    if let Some((_, value)) = R::repaired().entries().iter().find(|(name, _)| *name == rule) {
+        rules.set(rule, value).expect("a preset's own value is valid");
+    }
+    rules
+}
+
+impl Repairable for Transfer {
+    fn disabled_rules(&self) -> Vec<&'static str> {
+        disabled(self.rules)
+    }
+
+    fn with_rule(self, rule: &str) -> Self {
+        Self { rules: enable(self.rules, rule), ..self }
+    }
+
+    fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
+        use crate::Action::{Arrive, Duplicate, Fail, Lose};
+        let key = |wire: &Wire| {
+            let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = wire;
+            (*txn, *account, discriminant(message))
+        };
+        match (a, b) {
+            (Arrive(a), Arrive(b)) | (Lose(a), Lose(b)) | (Duplicate(a), Duplicate(b)) => {
+                key(a) == key(b)
+            }
+            (Fail(a, a_arrived), Fail(b, b_arrived)) => key(a) == key(b) && a_arrived == b_arrived,
+            _ => a == b,
+        }
+    }
+
+    fn is_second_write(action: &Self::Action) -> bool {
+        matches!(action, crate::Action::Land(_))
+    }
+}
+
+impl Repairable for Contest {
+    fn disabled_rules(&self) -> Vec<&'static str> {
+        let mut rules = disabled(self.lease);
+        let resource = disabled(self.fence);
+        rules.retain(|rule| !resource.contains(rule));
+        rules.extend(resource);
+        rules
+    }
+
+    fn with_rule(self, rule: &str) -> Self {
+        Self { lease: enable(self.lease, rule), fence: enable(self.fence, rule), ..self }
+    }
+
+    fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
+        use crate::lease::system::Action::{Arrive, Land, Resend};
+        let key = |message: &Message| {
+            let nth_write = if let Ask::Write { n, .. } = message.ask { n } else { 0 };
+            (message.client, message.round, discriminant(&message.ask), nth_write)
+        };
+        match (a, b) {
+            (Resend(a), Resend(b)) => key(a) == key(b),
+            (
+                Arrive { message: a, is_heard: a_heard },
+                Arrive { message: b, is_heard: b_heard },
+            )
+            | (Land { message: a, is_heard: a_heard }, Land { message: b, is_heard: b_heard }) => {
+                // `atomic_write` moves a write's response from one step to the other.
+                key(a) == key(b) && (a_heard == b_heard || matches!(a.ask, Ask::Write { .. }))
+            }
+            _ => a == b,
+        }
+    }
+
+    fn is_second_write(action: &Self::Action) -> bool {
+        matches!(action, crate::lease::system::Action::Land { .. })
+    }
+}
+
+impl Repairable for Silence {
+    fn disabled_rules(&self) -> Vec<&'static str> {
+        disabled(self.acceptor_rules())
+    }
+
+    fn with_rule(self, rule: &str) -> Self {
+        let rules = enable(self.acceptor_rules(), rule);
+        Self {
+            keep_promise: rules.keep_promise,
+            notice_lost_storage: rules.notice_lost_storage,
+            ..self
+        }
+    }
+
+    fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
+        a == b
+    }
+
+    fn is_second_write(_: &Self::Action) -> bool {
+        false
+    }
+}

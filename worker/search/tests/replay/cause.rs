@@ -1,0 +1,55 @@
+//! A counterexample names the disabled rules that it depends on, and no others.
+
+use protocol::fence::{FenceRules, Guard};
+use protocol::lease::LeaseRules;
+use protocol::rules::Rules as _;
+use protocol::transaction::TwoPhaseRules;
+use search::lease::contest::{Contest, Story};
+use search::report::{Replayed, Report, STATES_MAX, advance, explorer};
+use search::silence::{Protocol, Silence, Times};
+use search::{Also, Bounds, Transfer};
+
+use crate::lease::contest;
+
+fn relevant<W: Replayed + Copy>(world: W, invariant: &str) -> Vec<String> {
+    match advance(&mut explorer(world, Some(invariant)), &world, STATES_MAX) {
+        Report::Broken(found) => found.relevant_rules.expect("the rules are computed"),
+        report => panic!("{report:?}"),
+    }
+}
+
+#[test]
+fn each_violation_of_the_papers_2pc_has_its_own_cause() {
+    let paper = Transfer {
+        rules: TwoPhaseRules::published(),
+        n_accounts: 2,
+        says_no: false,
+        also: Also::Nothing,
+        bounds: Bounds { runs: 2, crashes: 1, failures: 1, ..Bounds::default() },
+    };
+    assert_eq!(relevant(paper, "stability"), ["write_once_decision"]);
+    // A failed call forces an abort, and the crash falls between that decision and its alarm.
+    assert_eq!(relevant(paper, "termination"), ["alarm_with_preparing", "atomic_phase_and_alarm"]);
+    let crash_only = Transfer { bounds: Bounds { failures: 0, ..paper.bounds }, ..paper };
+    assert_eq!(relevant(crash_only, "termination"), ["alarm_with_preparing"]);
+}
+
+#[test]
+fn lease_rules_and_the_guard_are_both_considered() {
+    let paper = Contest { lease: LeaseRules::published(), ..contest(Story::Write) };
+    assert_eq!(relevant(paper, "one grant per request"), ["holder_has_nonce", "remember_requests"]);
+    let fence = FenceRules { guard: Guard::None, atomic_write: false, ..FenceRules::repaired() };
+    assert_eq!(relevant(Contest { fence, ..contest(Story::Write) }, "no stale writes"), ["guard"]);
+}
+
+#[test]
+fn no_rule_saves_3pc_from_late_messages() {
+    let late = Silence {
+        protocol: Protocol::ThreePhase,
+        keep_promise: false,
+        notice_lost_storage: false,
+        is_timely: false,
+        times: Times { alone: 2, ..Times::default() },
+    };
+    assert!(relevant(late, "agreement").is_empty());
+}
