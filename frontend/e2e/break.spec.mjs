@@ -16,7 +16,7 @@ for (const colorScheme of ["light", "dark"]) {
       await search.rule("write_once_decision").uncheck();
       assert.match(page.url(), /off=write_once_decision/);
       assert.equal(await search.search(), "broken");
-      assert.match(await search.result.innerText(), /Broken in 6 steps[^]*made again, the other way[^]*No longer true: stability/);
+      assert.match(await search.result.innerText(), /Counterexample in 6 steps[^]*made and then reversed[^]*Violated: stability/);
       assert.equal(await search.schedule.count(), 6);
       await assertAccessible(page, "found");
 
@@ -49,9 +49,9 @@ test("a search tells how far it is, and what it has shown when it is stopped", (
     await search.open("?callers=3&crashes=2&accounts=3&losses=2");
     await search.button.click();
     await search.result.getByText(/[1-9],\d{3} states/).waitFor();
-    await page.getByRole("button", { name: "Stop the search" }).click();
+    await page.getByRole("button", { name: "Stop search" }).click();
     await page.locator("[data-testid=result][data-state=gave-up]").waitFor();
-    assert.match(await page.getByTestId("result").innerText(), /In no schedule of fewer than \d+ steps is anything broken/);
+    assert.match(await page.getByTestId("result").innerText(), /No schedule of fewer than \d+ steps violates an invariant/);
     assert.equal(await search.button.innerText(), "Search");
   }));
 
@@ -61,16 +61,16 @@ test("the address holds the plan, and a number out of range is put right", () =>
     await search.open("?off=abort_tombstone,nonsense&crashes=0&losses=99");
     assert.equal(await search.rule("abort_tombstone").isChecked(), false);
     assert.equal(await search.rule("typed_acks").isChecked(), true);
-    assert.equal(await search.bound("Crashes of the coordinator").inputValue(), "0");
-    assert.equal(await search.bound("Messages lost").inputValue(), "0");
-    await search.bound("Messages lost").fill("77");
-    await search.bound("Messages lost").press("Tab");
-    assert.equal(await search.bound("Messages lost").inputValue(), "2");
+    assert.equal(await search.bound("Coordinator crashes").inputValue(), "0");
+    assert.equal(await search.bound("Lost messages").inputValue(), "0");
+    await search.bound("Lost messages").fill("77");
+    await search.bound("Lost messages").press("Tab");
+    assert.equal(await search.bound("Lost messages").inputValue(), "2");
     await page.reload();
-    assert.equal(await search.bound("Messages lost").inputValue(), "2");
+    assert.equal(await search.bound("Lost messages").inputValue(), "2");
     assert.equal(await search.rule("abort_tombstone").isChecked(), false);
     assert.equal(await search.search(), "broken");
-    assert.match(await search.result.innerText(), /nothing held after the end/);
+    assert.match(await search.result.innerText(), /no orphaned reservations/);
   }));
 
 /** A schedule on real objects, up to two messages that wait for a person. */
@@ -81,19 +81,19 @@ async function messagesThatWait(page) {
   const lesson = await search.replay();
   await lesson.run();
   const tray = page.getByTestId("messages");
-  await tray.getByText("2 messages wait for you").waitFor();
+  await tray.getByText("2 messages to deliver").waitFor();
   return { lesson, tray };
 }
 
 test("a waiting message is delivered, doubled and dropped by hand", () =>
   browser.visit({}, async (page) => {
     const { lesson, tray } = await messagesThatWait(page);
-    await tray.getByRole("button", { name: "Twice: prepare -10 from t to bob" }).click();
-    await tray.getByText("3 messages wait for you").waitFor();
-    await tray.getByRole("button", { name: "Drop: prepare -10 from t to bob" }).last().click();
-    await tray.getByText("2 messages wait for you").waitFor();
-    await tray.getByRole("button", { name: "Deliver: prepare +10 from t to alice" }).click();
-    await tray.getByRole("button", { name: "Deliver: yes from alice to t" }).waitFor();
+    await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).click();
+    await tray.getByText("3 messages to deliver").waitFor();
+    await tray.getByRole("button", { name: "Drop: PREPARE -$10 from t to bob" }).last().click();
+    await tray.getByText("2 messages to deliver").waitFor();
+    await tray.getByRole("button", { name: "Deliver: PREPARE +$10 from t to alice" }).click();
+    await tray.getByRole("button", { name: "Deliver: YES from alice to t" }).waitFor();
     assert.match(await lesson.tables(), /prepared/);
     await assertAccessible(page, "messages that wait");
   }));
@@ -105,8 +105,8 @@ test("whatever moment a button is pressed at, it does what it says", () =>
     // it says all the same.
     for (let n = 0; n < 8; n += 1) {
       await page.waitForTimeout(380 + 10 * n);
-      await tray.getByRole("button", { name: "Twice: prepare -10 from t to bob" }).first().click();
-      await tray.getByText(`${n + 3} messages wait for you`).waitFor();
+      await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).first().click();
+      await tray.getByText(`${n + 3} messages to deliver`).waitFor();
     }
   }));
 
@@ -114,7 +114,7 @@ test("what else is asked breaks the rules about money and legs", () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open("?off=reserve_holds");
-    await page.getByLabel("What else is asked").selectOption("second");
+    await page.getByLabel("Special case").selectOption("second");
     assert.match(page.url(), /also=second/);
     assert.equal(await search.search(), "broken");
     assert.match(await search.result.innerText(), /no overdraft/);
@@ -125,16 +125,16 @@ test("a lease is broken, and real objects break the same way", () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open();
-    await page.getByRole("button", { name: "A lease and its fence" }).click();
+    await page.getByRole("button", { name: "Leases and fencing" }).click();
     await search.rule("renew_proves_grant").uncheck();
     assert.match(page.url(), /about=lease&off=renew_proves_grant&clients=renew/);
     await assertAccessible(page, "the form about a lease");
     assert.equal(await search.search(), "broken");
-    assert.match(await search.result.innerText(), /no lost update/);
+    assert.match(await search.result.innerText(), /no lost updates/);
     await page.reload();
     assert.equal(await search.rule("renew_proves_grant").isChecked(), false);
     await search.search();
-    await replaysAs(page, search, /no lost update/);
+    await replaysAs(page, search, /no lost updates/);
   }));
 
 test("with every rule on a lease holds", () =>
@@ -149,10 +149,10 @@ test("three-phase commit outlives its coordinator, and no late message", () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open();
-    await page.getByRole("button", { name: "A silent coordinator" }).click();
+    await page.getByRole("button", { name: "3PC and Paxos Commit" }).click();
     await assertAccessible(page, "the form about a silent coordinator");
     assert.equal(await search.search(), "clean");
-    await page.getByLabel("An alarm may ring while a message is still on its way").check();
+    await page.getByLabel("An alarm can fire while a message is still in flight").check();
     assert.match(page.url(), /about=silence&protocol=three-phase&late=yes/);
     assert.equal(await search.search(), "broken");
     assert.match(await search.result.innerText(), /money conserved/);
@@ -177,3 +177,39 @@ async function replaysAs(page, search, broken) {
   await lesson.back.click();
   assert.match((await lesson.broken.allInnerTexts()).join(" "), broken);
 }
+
+test("Back, Forward and reload keep the result and the replay", () =>
+  browser.visit({}, async (page) => {
+    const search = new BreakPage(page);
+    await search.open("?off=write_once_decision");
+    await search.search();
+    const result = await search.result.innerText();
+    const lesson = await search.replay();
+    await lesson.run();
+    await page.goBack();
+    assert.equal(await search.result.innerText(), result);
+    await page.goForward();
+    await lesson.ready();
+    await page.goBack();
+    await page.getByTestId("to-workbench").click();
+    await page.getByTestId("scene-title").waitFor();
+    await page.goBack();
+    assert.equal(await search.result.innerText(), result);
+    await page.reload();
+    assert.equal(await search.result.innerText(), result);
+    await (await search.replay()).runToEnd();
+    await page.getByRole("link", { name: "Search again" }).click();
+    assert.equal(await search.rule("write_once_decision").isChecked(), false);
+  }));
+
+test("the result and the replay name only the disabled rules that matter", () =>
+  browser.visit({}, async (page) => {
+    const search = new BreakPage(page);
+    await search.open("?rules=published&on=atomic_phase_and_alarm&breaks=nobody-is-stuck");
+    assert.equal(await page.getByLabel("Invariant to check").inputValue(), "termination");
+    await search.search();
+    const cause = page.getByText("Cause: alarm_with_preparing is disabled.");
+    await cause.waitFor();
+    await search.replay();
+    await cause.waitFor();
+  }));

@@ -12,7 +12,7 @@ const browser = browserForTests();
 async function openLab(page) {
   await page.goto("/labs");
   await page.getByTestId("make-lab").click();
-  await page.getByRole("heading", { name: "Nothing has happened yet" }).waitFor();
+  await page.getByRole("heading", { name: "Quickstart" }).waitFor();
   const lab = new URL(page.url()).pathname.split("/").at(-1);
   return async (path, body) => {
     const answer = await fetch(`${baseURL}/api/labs/${lab}/${path}`, { method: "POST", body: JSON.stringify(body) });
@@ -22,7 +22,7 @@ async function openLab(page) {
 
 /** The commands of the round, as the page gives them. */
 async function commands(page) {
-  await page.getByRole("tab", { name: "The round" }).click();
+  await page.getByRole("tab", { name: "Quickstart" }).click();
   const texts = await page.locator(".round pre").allTextContents();
   return texts.map((text) => /^curl -s (\S+) -d '(.*)'$/.exec(text).slice(1));
 }
@@ -36,9 +36,9 @@ test("the five commands of the page are a round that is right", () =>
       outcomes.push((await answer.json()).outcome);
     }
     assert.deepEqual(outcomes, ["granted", "claimed", "value", "applied", "released"]);
-    await page.getByRole("tab", { name: "What happened" }).click();
+    await page.getByRole("tab", { name: "Results" }).click();
     await page.getByRole("heading", { name: "1 round", exact: true }).waitFor();
-    await page.getByText("Nothing that your program did needs a word").waitFor();
+    await page.getByText("No mistakes found in your client's requests").waitFor();
   }));
 
 for (const colorScheme of ["light", "dark"]) {
@@ -53,22 +53,22 @@ for (const colorScheme of ["light", "dark"]) {
       await ask("resources/ledger/write", write);
 
       // From the page: the next write is stored, nobody hears of it, and the lease is gone.
-      await page.getByRole("tab", { name: "Break it" }).click();
-      await page.getByRole("button", { name: /somebody else takes over/ }).click();
-      await page.getByText(/^Set: /).waitFor();
+      await page.getByRole("tab", { name: "Inject faults" }).click();
+      await page.getByRole("button", { name: /let another client take over/ }).click();
+      await page.getByText(/^Fault set: /).waitFor();
       const lost = { ...write, value: 2 };
       assert.equal((await ask("resources/ledger/write", lost)).reason, "lost");
       await ask("leases/job/acquire", { holder: "B", ttl_ms: 60_000 });
       await ask("resources/ledger/claim", { lease: "job", token: 2 });
       assert.equal((await ask("resources/ledger/write", lost)).outcome, "fenced");
 
-      await page.getByRole("tab", { name: "What happened" }).click();
-      await page.getByText(/took effect at event \d+, and its answer was lost/).click();
-      await page.getByText(/A's write of n = 2 with token 1 was refused/).first().waitFor();
+      await page.getByRole("tab", { name: "Results" }).click();
+      await page.getByText(/this grant stored the same value at event \d+/).click();
+      await page.getByText(/A's write of n = 2 with token 1 is rejected/).first().waitFor();
       await page.getByText("Not stored: claim with this token first").click();
-      await page.getByText(/token 1 has not claimed the ledger/).first().waitFor();
+      await page.getByText(/token 1 has not claimed resource ledger/).first().waitFor();
       await assertAccessible(page, "with verdicts");
-      for (const tab of ["The round", "Break it", "Tables", "Transcript"]) {
+      for (const tab of ["Quickstart", "Inject faults", "Tables", "Transcript"]) {
         await page.getByRole("tab", { name: tab }).click();
         await assertAccessible(page, tab);
       }
@@ -79,7 +79,7 @@ test("a lab that does not exist is said to be gone, and a new one is one press a
   browser.visit({ expectErrors: true }, async (page) => {
     await page.goto(`/labs/${"a".repeat(26)}`);
     await page.getByText("This lab has expired.").waitFor();
-    await page.getByRole("button", { name: "Start in a fresh lab" }).click();
+    await page.getByRole("button", { name: "Start in a new lab" }).click();
     await page.getByTestId("make-lab").waitFor();
   }));
 
@@ -88,10 +88,10 @@ test("somebody else looks on, and has nothing to act with", () =>
     const ask = await openLab(page);
     const guest = await context.newPage();
     await guest.goto(await page.getByTestId("view").getAttribute("href"));
-    await guest.getByText("You look on").waitFor();
+    await guest.getByText("This view is read-only").waitFor();
     await ask("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
     await guest.getByText("holds job").first().waitFor();
-    for (const name of ["The round", "Break it"]) {
+    for (const name of ["Quickstart", "Inject faults"]) {
       assert.equal(await guest.getByRole("tab", { name }).count(), 0);
     }
     await assertAccessible(guest, "looking on");
@@ -118,10 +118,10 @@ test("the recording of a failed trial opens with its verdict, and each fact at i
     await page.goto("/labs");
     const file = page.getByTestId("recording");
     await file.setInputFiles({ name: "x.json", mimeType: "application/json", buffer: Buffer.from("{}") });
-    await page.getByRole("alert").filter({ hasText: "no recording, or a part of one" }).waitFor();
+    await page.getByRole("alert").filter({ hasText: "not a recording, or it is incomplete" }).waitFor();
     await file.setInputFiles(recording("writes-without-ids"));
-    await page.getByRole("heading", { name: "It broke its promise" }).waitFor();
-    await page.getByRole("button", { name: /It sent it again, and was told/ }).click();
+    await page.getByRole("heading", { name: "Failed" }).waitFor();
+    await page.getByRole("button", { name: /The client retried the write and received/ }).click();
     await page.getByText("42 of 76").waitFor();
     await assertAccessible(page, "a recording");
   }));
@@ -138,7 +138,7 @@ test("a link leads to the event that it names", () =>
 test("two electors lead at once, and the page says so at the write that proves it", () =>
   browser.visit({}, async (page) => {
     const ask = await openLab(page);
-    await page.getByRole("tab", { name: "An elector" }).click();
+    await page.getByRole("tab", { name: "Kubernetes" }).click();
     const config = await page.getByText(/kubernetes\/config > lab\.yaml/).innerText();
     const [, address] = /^curl -s (\S+)/.exec(config);
     const [, server] = /server: "(.*)"/.exec(await (await fetch(address)).text());
@@ -154,7 +154,31 @@ test("two electors lead at once, and the page says so at the write that proves i
     const second = await elect("PUT", "/job", "host-2", first);
     await ask("resources/ledger/claim", { lease: "job", token: Number(second) });
     await ask("resources/ledger/write", { lease: "job", token: Number(first), key: "n", value: 1 });
-    await page.getByRole("tab", { name: "What happened" }).click();
+    await page.getByRole("tab", { name: "Results" }).click();
     await page.getByText(/Two lead: host-1 still works, and host-2 has led since version 2/).waitFor();
-    await page.getByRole("button", { name: /client host-1, may still work/ }).or(page.getByLabel(/host-1, may still work/)).first().waitFor();
+    await page.getByRole("button", { name: /client host-1, may still act as leader/ }).or(page.getByLabel(/host-1, may still act as leader/)).first().waitFor();
   }));
+
+test("a lab opens on the quickstart while it is empty, and on the results afterward", () =>
+  browser.visit({}, async (page) => {
+    const post = await openLab(page);
+    await post("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
+    await page.getByText("holds job").first().waitFor();
+    await page.getByRole("tab", { name: "Quickstart", selected: true }).waitFor();
+    await page.reload();
+    await page.getByTestId("tally").waitFor();
+  }));
+
+for (const [path, input] of [
+  ["/labs", "recording"],
+  ["/lab", "open-file"],
+]) {
+  test(`Back returns from a recording to ${path}`, () =>
+    browser.visit({}, async (page) => {
+      await page.goto(path);
+      await page.getByTestId(input).setInputFiles(recording("writes-without-ids"));
+      await page.getByTestId("verdict").waitFor();
+      await page.goBack();
+      await page.getByTestId(input).waitFor();
+    }));
+}

@@ -19,7 +19,7 @@ class Workbench {
     this.page = page;
     this.title = page.getByTestId("scene-title");
     this.script = page.getByTestId("script");
-    this.stage = page.getByRole("region", { name: "Stage" });
+    this.stage = page.getByRole("region", { name: "Diagram" });
     this.unreadable = page.getByTestId("unreadable");
   }
 
@@ -64,18 +64,18 @@ test("what is done by hand is a script, a link and a picture that play it again"
   browser.visit({}, async (page, context) => {
     const bench = new Workbench(page);
     await bench.open();
-    await bench.act("A acquire orders ttl=10min", /under token 1/);
-    await bench.act("A claim ledger", /claims the ledger/);
+    await bench.act("A acquire orders ttl=10min", /with token 1/);
+    await bench.act("A claim ledger", /claims resource ledger/);
     await page.locator("[data-add=client]").click();
     await page.getByRole("button", { name: /^client C/ }).waitFor();
-    await bench.act("pause A", /A stops/);
+    await bench.act("pause A", /A pauses/);
     await page.getByRole("button", { name: /^lease orders/ }).click();
-    await page.getByRole("button", { name: "Let it run out" }).click();
+    await page.getByRole("button", { name: "Skip to expiry" }).click();
     await page.getByRole("button", { name: /^lease orders: free/ }).waitFor();
     await bench.act("C acquire orders ttl=10min", /token 2/);
     await bench.act("C claim ledger", /token 2/);
-    await bench.act("resume A", /A goes on/);
-    await bench.act("A write ledger balance=5", /refused/);
+    await bench.act("resume A", /A resumes/);
+    await bench.act("A write ledger balance=5", /rejected/);
     await assertAccessible(page, "a scene");
 
     await bench.part("script");
@@ -89,7 +89,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
     const phone = await context.browser().newContext({ baseURL, viewport: { width: 390, height: 844 }, reducedMotion: "reduce" });
     const other = new Workbench(await phone.newPage());
     await other.page.goto(link);
-    await other.says(/with token 1 was refused/);
+    await other.says(/with token 1 is rejected/);
     await phone.close();
 
     const folder = mkdtempSync(join(tmpdir(), "fencepost-scene-"));
@@ -100,11 +100,11 @@ test("what is done by hand is a script, a link and a picture that play it again"
       await bench.part("script");
       await page.waitForFunction(() => document.querySelector("[data-testid=script]").value.includes("clients A B C"));
       if (kind === "script") await page.getByTestId("play-all").click();
-      await bench.says(/with token 1 was refused/);
+      await bench.says(/with token 1 is rejected/);
     }
     const recording = await bench.save("recording", folder);
     await page.getByTestId("open-file").setInputFiles(recording);
-    await page.getByText("a recording").waitFor();
+    await page.getByText("recording", { exact: true }).waitFor();
     rmSync(folder, { recursive: true });
   }));
 
@@ -124,7 +124,7 @@ test("whoever does not know how to go on is led to the write that a fence refuse
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await bench.open();
-    for (const said of [/goes to A/, /A stops/, /has expired/, /goes to B/, /wrote balance = 20/, /A goes on/, /was refused/]) {
+    for (const said of [/is granted to client A/, /A pauses/, /has expired/, /is granted to client B/, /writes balance = 20/, /A resumes/, /is rejected/]) {
       await page.getByTestId("do-turn").click();
       await bench.says(said);
     }
@@ -146,18 +146,18 @@ test("a link of any release opens, and one that was cut or is of a later one say
   browser.visit({ expectErrors: true }, async (page) => {
     const bench = new Workbench(page);
     await bench.open(FIRST_LINK);
-    await bench.says(/with token 1 was refused/);
+    await bench.says(/with token 1 is rejected/);
     assert.equal(await bench.title.innerText(), "Late");
     for (const [fragment, says] of [
-      [FIRST_LINK.slice(0, -40), /cut off on its way: 247 of 287 letters came/],
+      [FIRST_LINK.slice(0, -40), /truncated: it has 247 of the scenario's 287 characters/],
       [FIRST_LINK.replace("eJx9", "eJx8"), /damaged/],
       [FIRST_LINK.replace("deflate", "zstd"), /a later release/],
-      ["lesson=no-such-lesson", /no lesson of this name/],
+      ["lesson=no-such-lesson", /no lesson at this URL/],
     ]) {
       await bench.open(fragment);
       assert.match(await bench.unreadable.innerText(), says);
     }
-    await page.getByRole("button", { name: "Begin with a scene of your own" }).click();
+    await page.getByRole("button", { name: "Start a new scenario" }).click();
     await bench.title.waitFor();
   }));
 
@@ -211,12 +211,12 @@ step one "A, and then B"
   wait until orders expires
   B acquire orders ttl=1h`);
     await page.getByTestId("play-all").click();
-    await bench.says("The orders lease goes to B for 60 min under token 2.");
+    await bench.says("Lease orders is granted to client B for 60 min with token 2.");
     // Whoever does something else at an earlier step tells another story, and keeps this one.
     await bench.part("scene");
     await page.getByTestId("again").click();
-    await bench.act("B acquire orders ttl=1min", /goes to B for 60 s under token 1/);
-    await page.getByText("This is a copy from here on").waitFor();
+    await bench.act("B acquire orders ttl=1min", /is granted to client B for 60 s with token 1/);
+    await page.getByText("You are now editing a copy").waitFor();
     assert.equal(await page.getByTestId("own-scenes").getByRole("listitem").count(), 1);
   }));
 
@@ -226,7 +226,7 @@ test("a scene plays in the page until somebody asks for real objects, and can be
     const labs = [];
     page.on("request", (request) => labs.push(...(request.url().endsWith("/api/labs") ? [request.method()] : [])));
     await bench.open();
-    await page.getByRole("button", { name: "The same, and the store checks nothing" }).click();
+    await page.getByRole("button", { name: "A paused holder, without fencing" }).click();
     await bench.says(/120/);
     assert.match(await page.getByTestId("badge").innerText(), /SIMULATED/);
     assert.deepEqual(labs, []);
@@ -239,7 +239,7 @@ test("a scene plays in the page until somebody asks for real objects, and can be
     await page.getByTestId("search").click();
     await page.getByTestId("to-workbench").click();
     await page.waitForURL(/\/lab#step=/);
-    await page.getByRole("button", { name: /: broken$/ }).first().waitFor();
+    await page.getByRole("button", { name: /: violated$/ }).first().waitFor();
   }));
 
 test("a lesson ends in the workbench, with its scene and its step", () =>
@@ -260,7 +260,7 @@ test("another page can have a scene in it, and no room", () =>
     await page.goto(`/embed#${FIRST_LINK.replace("step=3", "step=2")}`);
     await page.getByTestId("step").getByText("2 of 3: B has it now").waitFor();
     await page.getByTestId("next").click();
-    await page.getByText(/with token 1 was refused/).first().waitFor();
+    await page.getByText(/with token 1 is rejected/).first().waitFor();
     assert.ok(await page.getByTestId("next").isDisabled());
     await assertAccessible(page, "a scene in another page");
     const may_frame = async (path) => (await fetch(baseURL + path)).headers.get("x-frame-options") === null;
@@ -281,9 +281,29 @@ test("progress is taken to another browser, and lowers nothing there", () =>
     await keep({ "the-lease": { step: 1, of: 8 }, "the-fence": { step: 7, of: 9 } });
     await page.reload();
     await page.getByTestId("open-progress").setInputFiles(path);
-    await page.getByText("2 lessons were taken in").waitFor();
+    await page.getByText("Lessons imported: 2").waitFor();
     const kept = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.progress")));
     assert.deepEqual([kept["the-lease"].step, kept["the-fence"].step], [8, 7]);
     await assertAccessible(page, "progress");
     rmSync(folder, { recursive: true });
+  }));
+
+test("a newcomer finds help, a long enough lease, Share, and the page for their own client", () =>
+  browser.visit({}, async (page) => {
+    const bench = new Workbench(page);
+    await bench.open();
+    await page.getByTestId("line").fill("help");
+    await page.getByTestId("line").press("Enter");
+    await page.getByTestId("help").getByText("A claim ledger").waitFor();
+    assert.doesNotMatch(await page.getByTestId("help").innerText(), /clients A B/);
+    await assertAccessible(page, "help");
+    await bench.stage.getByRole("button", { name: /^client A/ }).click();
+    await page.getByRole("button", { name: /^Acquire/ }).first().click();
+    await bench.says(/60 s/);
+    await page.getByTestId("share").click();
+    await page.getByRole("dialog").getByTestId("link-text").waitFor();
+    await page.keyboard.press("Escape");
+    await page.getByRole("main").getByRole("link", { name: "connect your client" }).click();
+    await page.getByRole("main").getByRole("link", { name: "sandbox" }).click();
+    await bench.title.waitFor();
   }));

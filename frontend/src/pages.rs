@@ -19,6 +19,7 @@ pub(crate) mod article;
 pub(crate) mod break_it;
 pub(crate) mod claims;
 pub(crate) mod embedded;
+mod history;
 pub(crate) mod home;
 pub(crate) mod labs;
 pub(crate) mod lesson;

@@ -1,5 +1,4 @@
-//! "Break it for me": any set of rules, any faults; the page finds the shortest schedule
-//! that breaks something, and puts real objects through it.
+//! The model checker: finds the shortest counterexample and replays it on Durable Objects.
 //!
 //! The plan is in the address, so that it can be linked; the search runs in a Web Worker.
 
@@ -9,26 +8,28 @@ mod fields;
 mod found;
 pub(super) mod of_scene;
 mod plan;
+mod saved;
 mod silence;
 
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
 use search::explorer::Progress;
 use search::lease::contest::Contest;
 use search::report::{Asked, Found, STATES_MAX};
 use search::silence::Silence;
 use search::{Plan, Report, Transfer};
+use serde::{Deserialize, Serialize};
 
 use crate::browser::clock::uptime_ms;
 use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::components::icon::Icon;
+use crate::pages::history;
 use crate::pages::lesson::Opened;
 use crate::searching::Searching;
 use crate::wording::thousands;
 
 /// Where the search is.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 enum State {
     #[default]
     Idle,
@@ -69,6 +70,7 @@ struct Search {
     /// The words of the one promise that is to be broken; without them, whichever breaks first.
     promise: RwSignal<Option<&'static str>>,
     state: RwSignal<State>,
+    is_replaying: RwSignal<bool>,
     began_ms: RwSignal<f64>,
     took_ms: RwSignal<f64>,
     running: StoredValue<Option<Searching>, LocalStorage>,
@@ -83,14 +85,16 @@ impl Search {
         }
     }
 
+    fn asked(self) -> Asked {
+        untrack(|| Asked { plan: self.plan(), promise: self.promise.get().map(str::to_owned) })
+    }
+
     fn begin(self) {
         self.running.set_value(None);
         self.state.set(State::Searching(Progress::default()));
         self.began_ms.set(uptime_ms());
         self.took_ms.set(0.0);
-        let promise = self.promise.get_untracked().map(str::to_owned);
-        let asked = Asked { plan: untrack(|| self.plan()), promise };
-        let started = Searching::start(&asked, move |report| self.take(report));
+        let started = Searching::start(&self.asked(), move |report| self.take(report));
         match started {
             Ok(running) => self.running.set_value(Some(running)),
             Err(problem) => self.state.set(State::Failed(problem)),
@@ -110,6 +114,7 @@ impl Search {
             && progress.n_states > 0
         {
             self.state.set(State::GaveUp(progress));
+            self.save();
         }
     }
 
@@ -126,6 +131,7 @@ impl Search {
         let is_over = !matches!(state, State::Searching(_));
         self.state.set(state);
         if is_over {
+            self.save();
             // Not here: this is called by what would be dropped.
             let end = move || self.running.try_update_value(|running| running.take());
             gloo_timers::callback::Timeout::new(0, move || drop(end())).forget();
@@ -143,40 +149,46 @@ pub(crate) fn BreakPage() -> impl IntoView {
         silence: RwSignal::new(silence::from_address()),
         promise: RwSignal::new(None),
         state: RwSignal::default(),
+        is_replaying: RwSignal::new(false),
         began_ms: RwSignal::new(0.0),
         took_ms: RwSignal::new(0.0),
         running: StoredValue::new_local(None),
     };
     search.promise.set(address::promise(&untrack(|| search.plan()).promises()));
+    search.restore();
+    history::reload_on_traversal();
     // What was found with other rules says nothing about these.
     Effect::new(move |before: Option<(Plan, Option<&str>)>| {
         let now = (search.plan(), search.promise.get());
         if before.is_some_and(|before| before != now) {
-            keep_in_address(&now.0, now.1);
+            super::replace_address(&url(&now.0, now.1));
             search.cancel();
         }
         now
     });
-    let replayed = RwSignal::new(None::<Lesson>);
-    move || match replayed.get() {
+    let replay = move || match search.state.get() {
+        State::Broken(found) => found::lesson(&search.plan(), search.promise.get(), &found),
+        _ => None,
+    };
+    move || match search.is_replaying.get().then(|| untrack(replay)).flatten() {
         Some(lesson) => view! { <Opened lesson=lesson slug=String::new() /> }.into_any(),
-        None => view! { <Form search=search replayed=replayed /> }.into_any(),
+        None => view! { <Form search=search /> }.into_any(),
     }
 }
 
-/// Puts the search into the address, in place of the one before.
-fn keep_in_address(plan: &Plan, promise: Option<&str>) {
-    let Ok(query) = web_sys::UrlSearchParams::new() else { return };
+/// The URL of a search.
+fn url(plan: &Plan, promise: Option<&str>) -> String {
+    let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     match plan {
         Plan::Transfer(transfer) => plan::to_address(transfer, &query),
         Plan::Lease(contest) => contest::to_address(contest, &query),
         Plan::Silence(silence) => silence::to_address(silence, &query),
     }
-    address::replace(&query, promise);
+    address::url(&query, promise)
 }
 
 #[component]
-fn Form(search: Search, replayed: RwSignal<Option<Lesson>>) -> impl IntoView {
+fn Form(search: Search) -> impl IntoView {
     set_title("Model checker");
     let is_searching = Memo::new(move |_| matches!(search.state.get(), State::Searching(_)));
     let on_submit = move |event: web_sys::SubmitEvent| {
@@ -239,7 +251,7 @@ fn Form(search: Search, replayed: RwSignal<Option<Lesson>>) -> impl IntoView {
                 </button>
             </form>
             <section class="break-result" aria-label="Result" aria-live="polite" node_ref=place>
-                {move || result(search, replayed)}
+                {move || result(search)}
             </section>
         </main>
     }
@@ -292,7 +304,7 @@ fn promise_field(search: Search) -> AnyView {
     .into_any()
 }
 
-fn result(search: Search, replayed: RwSignal<Option<Lesson>>) -> AnyView {
+fn result(search: Search) -> AnyView {
     let state = search.state.get();
     let kind = match &state {
         State::Idle => "idle",
@@ -349,9 +361,7 @@ fn result(search: Search, replayed: RwSignal<Option<Lesson>>) -> AnyView {
             </p>
         }
         .into_any(),
-        State::Broken(found) => {
-            found::card(untrack(|| search.plan()), found, search.promise.get_untracked(), replayed)
-        }
+        State::Broken(found) => found::card(search, found),
         State::Failed(problem) => view! {
             <div class="notice inline" data-kind="red" role="alert">
                 <p><b>"The search failed."</b> " " {problem}</p>

@@ -35,7 +35,7 @@ use crate::components::tabs::{Tab, Tabs};
 use crate::components::take_along::Share;
 use crate::components::transcript::{LiveSentence, Transcript};
 use crate::kinds;
-use crate::pages::go_to;
+use crate::pages::{go_to, history};
 use crate::playback::{Playback, Scene};
 use crate::sharing::recording::Recording;
 
@@ -49,6 +49,7 @@ const PACE: f64 = 0.25;
 #[component]
 pub(crate) fn LabsPage() -> impl IntoView {
     set_title("Connect your client");
+    history::reload_on_traversal();
     let problem = RwSignal::new(None::<String>);
     let busy = RwSignal::new(false);
     let recorded = RwSignal::new(None::<Recording>);
@@ -89,6 +90,10 @@ pub(crate) fn LabsPage() -> impl IntoView {
                     problem.get().map(|text| view! { <p role="alert">{text}</p> })
                 }}
                 <p>
+                    "To experiment without writing code, use the " <a href="/lab">"sandbox"</a>
+                    ", where you control built-in clients from the page."
+                </p>
+                <p>
                     "Already have a client? " <a href="/trial">"Test your lock client"</a>
                     " with one command that drops responses and lets other nodes take over the \
                      lease."
@@ -111,6 +116,9 @@ pub(crate) fn LabsPage() -> impl IntoView {
 #[component]
 pub(super) fn RecordingPage(recording: Recording) -> impl IntoView {
     set_title("Recording");
+    // Back returns to the page that opened the file.
+    history::save("import");
+    history::push("recording", None);
     let watch = Watch::new(Playback::new(PRESET));
     watch.pace.set(PACE);
     watch.show_recording(recording.events);
@@ -123,8 +131,8 @@ const VIEW_LENGTH: usize = 64;
 
 /// What stands beside the picture.
 const PARTS: [Tab; 4] = [
-    ("verdicts", "Results"),
     ("round", "Quickstart"),
+    ("verdicts", "Results"),
     ("elector", "Kubernetes"),
     ("faults", "Inject faults"),
 ];
@@ -169,7 +177,7 @@ fn Shown(
             pane.set("tables");
         }
     });
-    let part = RwSignal::new("verdicts");
+    let part = initial_tab(watch);
     let mistakes = mistakes_of(watch);
     let seek = move |n: usize| watch.jump(n);
     let on_again = Callback::new(|_: Option<usize>| go_to("/labs"));
@@ -256,6 +264,23 @@ fn Shown(
             <LiveSentence playback=watch.playback cursor=watch.cursor />
         </div>
     }
+}
+
+/// Opens on the results, or on the quickstart if the lab turns out to be empty. Later events don't
+/// switch tabs, because the user may still be copying commands.
+fn initial_tab(watch: Watch) -> RwSignal<&'static str> {
+    let tab = RwSignal::new("verdicts");
+    let is_loaded = Memo::new(move |_| watch.playback.with(Playback::len) > 0);
+    Effect::new(move |_| {
+        let is_empty = |log: &Playback| log.scene_at(log.len()).objects.is_empty();
+        if is_loaded.get()
+            && tab.get_untracked() == "verdicts"
+            && watch.playback.with_untracked(is_empty)
+        {
+            tab.set("round");
+        }
+    });
+    tab
 }
 
 /// What only whoever has made the lab can do.

@@ -8,6 +8,7 @@
 mod build;
 mod editor;
 pub(super) mod opening;
+mod reference;
 mod turn;
 
 use leptos::ev::DragEvent;
@@ -27,13 +28,13 @@ use crate::components::header::Header;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
 use crate::components::tabs::{Tab, Tabs};
-use crate::components::take_along::{Shown, TakeAlong};
+use crate::components::take_along::{Share, Shown, TakeAlong};
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::labs::RecordingPage;
 use crate::pages::lesson::figure::{Details, FOLDED, Figure};
 use crate::pages::lesson::{narrow_screen, scroll_up};
-use crate::pages::replace_address;
+use crate::pages::{history, replace_address};
 use crate::session::open::Start;
 use crate::session::steps::Press;
 use crate::session::{Session, Trouble};
@@ -65,6 +66,7 @@ pub(crate) fn WorkbenchPage() -> impl IntoView {
         }
     });
     on_cleanup(move || handle.remove());
+    history::reload_on_traversal();
     let recording = RwSignal::new(None::<Recording>);
     let opened = arrival(opening::of_address());
     move || match (recording.get(), opened.get()) {
@@ -259,6 +261,7 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
         <div class="lesson-page lab-page workbench">
             <Header crumb=crumb>
                 <Badge watch=session />
+                <Share watch=session title=title scene=Some(shown.into()) />
                 <KeysButton open=keys_open />
             </Header>
             <main

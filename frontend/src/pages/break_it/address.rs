@@ -3,8 +3,6 @@
 use search::names::stable_name;
 use web_sys::UrlSearchParams;
 
-use crate::pages::replace_address;
-
 /// How often something may happen: its word in the address, its label, the most that can be
 /// searched, and where the number is.
 pub(super) type Limit<T> = (&'static str, &'static str, u8, fn(&mut T) -> &mut u8);
@@ -59,12 +57,11 @@ pub(super) fn promise(known: &[&'static str]) -> Option<&'static str> {
     known.iter().copied().find(|words| word_of_promise(words) == word)
 }
 
-/// Puts this into the address, in place of the search before.
-pub(super) fn replace(query: &UrlSearchParams, promise: Option<&str>) {
+/// The URL for these settings and the selected invariant.
+pub(super) fn url(query: &UrlSearchParams, promise: Option<&str>) -> String {
     if let Some(words) = promise {
         query.set("breaks", &word_of_promise(words));
     }
     let query = String::from(query.to_string());
-    let address = if query.is_empty() { "/break".to_owned() } else { format!("/break?{query}") };
-    replace_address(&address);
+    if query.is_empty() { "/break".to_owned() } else { format!("/break?{query}") }
 }

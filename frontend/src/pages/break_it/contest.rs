@@ -30,7 +30,7 @@ const LEASE_RULES: [&str; 10] = [
 const NOTICE_LOST_STORAGE: &str = "notice_lost_storage";
 
 /// The switches of the resource. Its guard has a field of its own.
-pub(super) const RESOURCE_RULES: [&str; 6] = [
+const RESOURCE_RULES: [&str; 6] = [
     "fence_per_lease",
     "atomic_write",
     "remember_write_ids",

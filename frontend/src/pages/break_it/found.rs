@@ -4,32 +4,27 @@ use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part};
 use lessons::lesson::{Lesson, StepProse};
 use lessons::script;
-use protocol::rules::{RuleValue, Rules as _};
 use search::Plan;
-use search::replay::Replay;
 use search::report::Found;
 use wasm_bindgen_futures::spawn_local;
 
-use super::contest;
+use super::{Search, url};
 use crate::components::icon::Icon;
+use crate::components::with_code::with_code;
 use crate::pages::go_to;
 use crate::sharing::link;
 
 /// The schedule, and the way to the objects.
-pub(super) fn card(
-    plan: Plan,
-    found: Found,
-    sought: Option<&'static str>,
-    replayed: RwSignal<Option<Lesson>>,
-) -> AnyView {
+pub(super) fn card(search: Search, found: Found) -> AnyView {
+    let sought = search.promise.get_untracked();
+    let cause = cause(&found, |rule| format!("`{rule}`"));
     let n_steps = found.steps.len();
-    let broken = format!("Violated: {}. ", found.claims.join(", "));
+    let broken = format!("{}. ", title(&found));
     let shortest =
         if sought.is_some() { "violates this invariant" } else { "violates any invariant" };
     let way = match (&found.replay, &found.why_not) {
         (Some(replay), _) => {
-            let lesson = lesson(&plan, &found, replay);
-            let (text, title) = (replay.script.clone(), lesson.entry.title.clone());
+            let (text, title) = (replay.script.clone(), title(&found));
             let on_workbench = move |_| {
                 let Ok(mut script) = script::parse(&text) else { return };
                 script.title.clone_from(&title);
@@ -46,7 +41,7 @@ pub(super) fn card(
                     class="button primary large"
                     type="button"
                     data-testid="replay"
-                    on:click=move |_| replayed.set(Some(lesson.clone()))
+                    on:click=move |_| search.open_replay()
                 >
                     "Replay on Durable Objects"
                     <Icon name="next" />
@@ -69,47 +64,50 @@ pub(super) fn card(
         <h2 class="serif">{format!("Counterexample in {n_steps} steps")}</h2>
         <div class="break-harm">{meanings}</div>
         <p class="soft small">{broken} "No shorter schedule " {shortest} "."</p>
+        <p data-testid="cause">{with_code(&cause)}</p>
         <ol class="break-steps" data-testid="schedule">{steps}</ol>
         {way}
     }
     .into_any()
 }
 
+fn title(found: &Found) -> String {
+    format!("Violated: {}", found.claims.join(", "))
+}
+
+/// Explains which disabled rules matter. `code` marks up a rule's name.
+fn cause(found: &Found, code: fn(&str) -> String) -> String {
+    let Some(rules) = &found.relevant_rules else { return String::new() };
+    if rules.is_empty() {
+        return "No disabled rule is to blame: these steps cause the violation with every rule enabled.".to_owned();
+    }
+    let setting = |rule: &String| match rule.as_str() {
+        "guard" => format!("{} accepts unclaimed tokens", code(rule)),
+        _ => format!("{} is disabled", code(rule)),
+    };
+    let settings = rules.iter().map(setting).collect::<Vec<_>>().join(" and ");
+    format!(
+        "Cause: {settings}. These steps violate the invariant even with every other rule enabled."
+    )
+}
+
 /// The schedule as the page of a lesson shows it. Its texts are the search's own, with
 /// nothing in them that a visitor wrote.
-fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
-    let (entries, part, how) = match plan {
-        Plan::Transfer(transfer) => (
-            transfer.rules.entries(),
+pub(super) fn lesson(plan: &Plan, sought: Option<&str>, found: &Found) -> Option<Lesson> {
+    let replay = found.replay.as_ref()?;
+    let (part, how) = match plan {
+        Plan::Transfer(_) | Plan::Silence(_) => (
             Part::TwoPhaseCommit,
             "Messages are held and alarms are suspended, so nothing happens between steps",
         ),
-        Plan::Lease(contest) => {
-            let resource = contest::RESOURCE_RULES;
-            let of_resource = contest.fence.entries().into_iter();
-            let of_resource = of_resource.filter(|(rule, _)| resource.contains(rule));
-            let all = contest.lease.entries().into_iter().chain(of_resource);
-            (
-                all.collect(),
-                Part::LeasesAndFences,
-                "Each request is sent at the step where it arrives, with the fencing token that \
-                 its client had when it created the request. Time advances only on the lease \
-                 authority's clock",
-            )
-        }
-        Plan::Silence(silence) => (
-            vec![("keep_promise", RuleValue::Switch(silence.keep_promise))],
-            Part::TwoPhaseCommit,
-            "Messages are held and alarms are suspended, so nothing happens between steps",
+        Plan::Lease(_) => (
+            Part::LeasesAndFences,
+            "Each request is sent at the step where it arrives, with the fencing token that its \
+             client had when it created the request. Time advances only on the lease authority's clock",
         ),
     };
-    let off = entries.into_iter().filter(|(_, value)| *value == RuleValue::Switch(false));
-    let off: Vec<_> = off.map(|(rule, _)| format!("<code>{rule}</code>")).collect();
-    let rules = if off.is_empty() {
-        "every rule on".to_owned()
-    } else {
-        format!("these rules off: {}", off.join(", "))
-    };
+    let rules = cause(found, |rule| format!("<code>{rule}</code>"));
+    let url = url(plan, sought).replace('&', "&amp;");
     let meanings = found.meanings.join(" ");
     // The log has no check for everything that the search looks at.
     let n_steps = replay.steps.len();
@@ -127,18 +125,13 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         variant_html: Vec::new(),
         predictions: Vec::new(),
     });
-    let again = if off.len() > 1 {
-        "with one of the rules enabled to see whether that rule is enough."
-    } else {
-        "with other rules disabled to look for a shorter counterexample."
-    };
-    Lesson {
+    Some(Lesson {
         then: None,
         measure: None,
         entry: Entry {
             number: 0,
             slug: String::new(),
-            title: format!("Violated: {}", found.claims.join(", ")),
+            title: title(found),
             part,
             summary: String::new(),
             minutes: 2,
@@ -156,9 +149,10 @@ fn lesson(plan: &Plan, found: &Found, replay: &Replay) -> Lesson {
         steps: steps.collect(),
         debrief_html: format!(
             "<p>{meanings}</p><p>No shorter schedule within the bounds causes this violation. <a \
-             href=\"/break\">Search again</a> {again}</p>"
+             href=\"{url}\">Search again</a> with \
+             different rules or bounds to look for another counterexample.</p>"
         ),
         sources: Vec::new(),
         script: replay.script.clone(),
-    }
+    })
 }

@@ -11,7 +11,7 @@ use web_sys::File;
 
 use super::opening::Opening;
 use super::turn::turn;
-use super::{Bench, title_of};
+use super::{Bench, reference, title_of};
 use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::break_it;
@@ -57,6 +57,8 @@ pub(super) fn Build(
         <p>
             "Select a client or Durable Object in the diagram to send requests or inject faults. \
              Your actions are recorded as a script."
+            " The clients here are built in. To use your own code, "
+            <a href="/labs">"connect your client"</a> "."
         </p>
         {move || place(bench)}
         {move || turn(bench, newest)}
@@ -177,11 +179,19 @@ fn Rules(bench: Bench) -> impl IntoView {
 fn Line(bench: Bench) -> impl IntoView {
     let text = RwSignal::new(String::new());
     let problem = RwSignal::new(None::<String>);
+    let shows_help = RwSignal::new(false);
     let on_submit = move |event: SubmitEvent| {
         event.prevent_default();
-        match parse_command(&bench.session.cast(), &text.get_untracked()) {
+        let input = text.get_untracked();
+        match parse_command(&bench.session.cast(), &input) {
             Ok(command) => {
                 bench.session.perform(command);
+                shows_help.set(false);
+                text.set(String::new());
+                problem.set(None);
+            }
+            Err(_) if reference::is_help(&input) => {
+                shows_help.set(true);
                 text.set(String::new());
                 problem.set(None);
             }
@@ -199,7 +209,7 @@ fn Line(bench: Bench) -> impl IntoView {
                     autocapitalize="off"
                     autocomplete="off"
                     spellcheck="false"
-                    placeholder="A acquire orders ttl=3s"
+                    placeholder="A acquire orders ttl=1min"
                     aria-invalid=move || problem.read().is_some().to_string()
                     prop:value=move || text.get()
                     on:input=move |event| text.set(event_target_value(&event))
@@ -208,6 +218,12 @@ fn Line(bench: Bench) -> impl IntoView {
             <button class="button small" type="submit">"Run"</button>
             {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{problem}</p> })}
         </form>
+        <div class="reference" aria-live="polite" data-testid="help">
+            <Show when=move || shows_help.get()>
+                <p class="small soft">"Example commands. The Script tab has the full reference."</p>
+                {reference::entries(reference::is_command)}
+            </Show>
+        </div>
     }
 }
 

@@ -2,10 +2,10 @@
 
 use leptos::html::Textarea;
 use leptos::prelude::*;
-use lessons::script::{REFERENCE, ScriptError, parse};
+use lessons::script::{ScriptError, parse};
 
-use super::Bench;
 use super::opening::without_questions;
+use super::{Bench, reference};
 
 /// The panel.
 #[component]
@@ -104,21 +104,7 @@ pub(super) fn Editor(bench: Bench) -> impl IntoView {
         </div>
         <details class="reference">
             <summary>"Script reference"</summary>
-            {REFERENCE
-                .map(|(heading, lines)| {
-                    let rows = lines.iter().map(|(line, meaning)| {
-                        view! {
-                            <dt><code>{*line}</code></dt>
-                            <dd class="small soft">{*meaning}</dd>
-                        }
-                    });
-                    view! {
-                        <h2>{heading}</h2>
-                        <dl>{rows.collect_view()}</dl>
-                    }
-                })
-                .into_iter()
-                .collect_view()}
+            {reference::entries(|_| true)}
         </details>
     }
 }

@@ -3,10 +3,11 @@
 
 use leptos::prelude::*;
 use lessons::runner::delivery;
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
 use super::Bench;
+use crate::components::with_code::with_code;
 use crate::playback::{Client, Playback, Scene};
 
 /// Where to find [`turn`].
@@ -32,7 +33,7 @@ pub(super) fn turn(bench: Bench, newest: Memo<Scene>) -> Option<AnyView> {
             let title = line.clone();
             let perform = move |_| session.perform_line(&line);
             view! {
-                {words}
+                {with_code(&words)}
                 " "
                 <button class="chip strong" type="button" data-testid="do-turn" title=title on:click=perform>
                     "Run"
@@ -46,87 +47,84 @@ pub(super) fn turn(bench: Bench, newest: Memo<Scene>) -> Option<AnyView> {
     Some(view! { <p class="card" id=TURN tabindex="-1"><b>"Your turn: "</b>{what}</p> }.into_any())
 }
 
-/// The next act on the way to a write by somebody who has lost the lease without knowing it. Nothing
-/// once that write has come, or in a scene without a lease and a store.
+/// The next step toward a stale write. `None` after that write, or without a lease and a resource.
+///
+/// Steps follow what each client believes, as the diagram does, rather than who holds the lease right
+/// now. A lease that expires while the user is reading therefore leads to the same stale write.
 fn next_act(scene: &Scene, log: &Playback) -> Option<Act> {
     let of_kind = |kind| scene.objects.iter().find(|one| one.node.object_kind() == Some(kind));
-    let (lease, store) = (&of_kind(ObjectKind::Lease)?.node, &of_kind(ObjectKind::Resource)?.node);
-    let granted = scene.lease(lease)?;
-    let has_written = |token: u64| {
-        log.events().any(|event| match &event.kind {
-            TraceKind::WriteApplied { token: own, .. }
-            | TraceKind::WriteRefused { presented: own, .. } => {
-                event.node == *store && own.get() == token
-            }
-            _ => false,
-        })
+    let (authority, resource) =
+        (&of_kind(ObjectKind::Lease)?.node, &of_kind(ObjectKind::Resource)?.node);
+    let grant = scene.lease(authority)?;
+    let is_held = grant.holder_at(scene.at_ms).is_some();
+    let token_of = |client: &Client| {
+        let belief = client.beliefs.iter().find(|belief| belief.lease == *authority);
+        belief.map(|belief| belief.token.get())
     };
-    let name = |client: &Client| client.node.name().to_owned();
-    let act = |words: String, line: String| Some(Act { words, line });
-    let (lease_name, store_name) = (lease.name(), store.name());
-    let believes = |client: &&Client| client.beliefs.iter().any(|belief| belief.lease == *lease);
-    let holder = granted.holder_at(scene.at_ms).map(|holder| holder.as_str().to_owned());
-    let paused = scene.clients.iter().find(|client| client.is_paused()).map(name);
-    let others = || scene.clients.iter().filter(|client| !client.is_paused());
+    let has_written = |token| has_written_since_grant(log, authority, resource, token);
+    let running = || scene.clients.iter().filter(|client| !client.is_paused());
+    let newest = running().find(|client| token_of(client) == Some(grant.token));
+    let newest = newest.map(|client| client.node.name());
+    let (lease, store) = (authority.name(), resource.name());
+    let act = |words, line| Some(Act { words, line });
+    let acquire = || {
+        let name = running().next()?.node.name();
+        act(
+            format!("Have {name} acquire lease `{lease}`."),
+            format!("{name} acquire {lease} ttl=1min"),
+        )
+    };
 
-    if let Some(paused) = paused {
-        return match holder {
-            Some(holder) if holder == paused => act(
-                format!(
-                    "{paused} still has {lease_name}, and knows nothing of its pause. Let its time run out."
-                ),
-                format!("wait until {lease_name} expires"),
+    if let Some(paused) = scene.clients.iter().find(|client| client.is_paused()) {
+        let name = paused.node.name();
+        return match (token_of(paused), newest) {
+            (None, _) => act(format!("{name} is paused. Resume it."), format!("resume {name}")),
+            (Some(token), _) if token == grant.token && is_held => act(
+                format!("{name} is paused and can't renew lease `{lease}`. Let the lease expire."),
+                format!("wait until {lease} expires"),
             ),
-            None => {
-                let next = others().map(name).next()?;
-                act(
-                    format!("nobody has {lease_name} any more. Let {next} take it."),
-                    format!("{next} acquire {lease_name} ttl=1min"),
-                )
-            }
-            Some(holder) if !has_written(granted.token) => act(
-                format!("{holder} has {lease_name} now. Let it write."),
-                format!("{holder} write {store_name} balance=20"),
+            (Some(token), _) if token == grant.token => acquire(),
+            (_, Some(next)) if !has_written(grant.token) => act(
+                format!("{next} took over with fencing token {}. Have it write.", grant.token),
+                format!("{next} write {store} balance=20"),
             ),
-            Some(_) => act(
-                format!("wake {paused}, which still believes that it has {lease_name}."),
-                format!("resume {paused}"),
+            _ => act(
+                format!("Resume {name}, which still believes it holds lease `{lease}`."),
+                format!("resume {name}"),
             ),
         };
     }
-    let misled =
-        others().filter(believes).find(|client| holder.as_deref() != Some(client.node.name()));
-    match (misled.map(name), holder) {
-        // It has shown what comes of it.
-        (None, _) if granted.token > 1 => None,
-        (Some(misled), _) => {
-            let mut after = log
-                .events()
-                .rev()
-                .take_while(|event| !matches!(&event.kind, TraceKind::ClientResumed { .. }));
-            let has_tried = after.any(|event| {
-                matches!(
-                    event.kind,
-                    TraceKind::WriteApplied { .. } | TraceKind::WriteRefused { .. }
-                )
-            });
-            (!has_tried).then(|| Act {
-                words: format!("{misled} still believes that it has {lease_name}. Let it write."),
-                line: format!("{misled} write {store_name} balance=10"),
-            })
-        }
-        (None, Some(holder)) => act(
-            format!("{holder} has {lease_name}. Pause it in the middle of its work."),
-            format!("pause {holder}"),
-        ),
-        (None, None) => {
-            let first = others().map(name).next()?;
-            act(
-                format!("let {first} take {lease_name}."),
-                format!("{first} acquire {lease_name} ttl=1min"),
-            )
-        }
+    let is_stale = |token| token != grant.token && !has_written(token);
+    if let Some(stale) = running().find(|client| token_of(client).is_some_and(is_stale)) {
+        let name = stale.node.name();
+        return act(
+            format!("{name} still believes it holds lease `{lease}`. Have it write."),
+            format!("{name} write {store} balance=10"),
+        );
     }
+    match newest {
+        _ if grant.token > 1 => None,
+        Some(name) => act(
+            format!("{name} acquired lease `{lease}`. Pause {name} before it writes."),
+            format!("pause {name}"),
+        ),
+        None if is_held => None,
+        None => acquire(),
+    }
+}
+
+/// Whether a write with `token` has reached the resource since the lease was last granted.
+fn has_written_since_grant(log: &Playback, lease: &NodeId, resource: &NodeId, token: u64) -> bool {
+    let mut recent = log.events().rev().take_while(|event| {
+        event.node != *lease || !matches!(event.kind, TraceKind::LeaseGranted { .. })
+    });
+    recent.any(|event| match &event.kind {
+        TraceKind::WriteApplied { token: used, .. }
+        | TraceKind::WriteRefused { presented: used, .. } => {
+            event.node == *resource && used.get() == token
+        }
+        _ => false,
+    })
 }
 
 #[cfg(test)]
@@ -136,23 +134,50 @@ mod tests {
     use super::*;
     use crate::test_logs::play;
 
-    #[test]
-    fn one_act_after_the_other_leads_to_a_write_that_comes_late() {
-        let mut script = "clients A B\nlease orders\nresource ledger\n\
-                          rules orders repaired\nrules ledger guard=at_least\n"
-            .to_owned();
-        let mut lines = Vec::new();
+    fn hint_after(commands: &str) -> Option<Act> {
+        let script = parse(&format!(
+            "clients A B\nlease orders\nresource ledger\nrules orders repaired\n\
+             rules ledger guard=at_least\nstep one \"One\"\nwait 1ms\n{commands}"
+        ))
+        .expect("a script");
+        let mut log = crate::session::log(&script, "");
+        play(script, "").events().cloned().for_each(|event| log.push(event));
+        next_act(&log.scene_at(log.len()), &log)
+    }
+
+    /// Follows the hints to the end, waiting for `delay` after each one.
+    fn follow_hints(delay: &str) -> Vec<String> {
+        let (mut commands, mut lines) = (String::new(), Vec::new());
         for _ in 0..12 {
-            let played = parse(&script).expect("a script");
-            // With what is declared and has done nothing yet.
-            let mut log = crate::session::log(&played, "");
-            play(played, "").events().cloned().for_each(|event| log.push(event));
-            let Some(act) = next_act(&log.scene_at(log.len()), &log) else { break };
-            script.push_str(&format!("step s{} \"Next\"\n  {}\n", lines.len(), act.line));
-            lines.push(act.line);
+            let Some(Act { line, .. }) = hint_after(&commands) else { break };
+            commands.push_str(&format!("{line}\nwait {delay}\n"));
+            lines.push(line);
         }
+        lines
+    }
+
+    #[test]
+    fn a_slow_reader_reaches_the_same_stale_write() {
+        let mut expected = follow_hints("1ms");
+        expected.retain(|line| !line.starts_with("wait until"));
+        assert_eq!(follow_hints("2min"), expected);
+    }
+
+    #[test]
+    fn a_hint_never_attributes_a_belief_that_the_client_does_not_have() {
+        let fenced = follow_hints("1ms").join("\n");
+        let never_held = "B acquire orders ttl=1min\nB write ledger balance=20";
+        let released = format!("A acquire orders ttl=1min\nA release orders\n{never_held}");
+        for commands in [&fenced, never_held, &released] {
+            let hint = hint_after(&format!("{commands}\npause A")).expect("a hint");
+            assert_eq!(hint.words, "A is paused. Resume it.", "{commands}");
+        }
+    }
+
+    #[test]
+    fn the_hints_lead_to_a_stale_write() {
         assert_eq!(
-            lines,
+            follow_hints("1ms"),
             [
                 "A acquire orders ttl=1min",
                 "pause A",

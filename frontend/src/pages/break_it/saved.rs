@@ -1,0 +1,59 @@
+//! Keeps a search result in its history entry, so that it survives Back, Forward and reload.
+
+use leptos::prelude::*;
+use search::Plan;
+use search::report::Asked;
+use serde::{Deserialize, Serialize};
+
+use super::{Search, State};
+use crate::pages::history;
+
+#[derive(Serialize, Deserialize)]
+struct Saved {
+    asked: Asked,
+    state: State,
+    took_ms: f64,
+    is_replaying: bool,
+}
+
+impl Search {
+    fn serialized(self) -> String {
+        let saved = Saved {
+            asked: self.asked(),
+            state: self.state.get_untracked(),
+            took_ms: self.took_ms.get_untracked(),
+            is_replaying: self.is_replaying.get_untracked(),
+        };
+        serde_json::to_string(&saved).unwrap_or_default()
+    }
+
+    /// Saves the result of a search that has ended. A failure is not kept: reloading clears it.
+    pub(super) fn save(self) {
+        if !matches!(*self.state.read_untracked(), State::Failed(_)) {
+            history::save(&self.serialized());
+        }
+    }
+
+    /// Opens the replay in a new history entry.
+    pub(super) fn open_replay(self) {
+        self.save();
+        self.is_replaying.set(true);
+        history::push(&self.serialized(), Some("#replay"));
+    }
+
+    /// Restores the current entry's result, together with the settings that produced it.
+    pub(super) fn restore(self) {
+        let saved = history::state().and_then(|text| serde_json::from_str::<Saved>(&text).ok());
+        let Some(saved) = saved else { return };
+        match saved.asked.plan {
+            Plan::Transfer(transfer) => self.transfer.set(transfer),
+            Plan::Lease(contest) => self.contest.set(contest),
+            Plan::Silence(silence) => self.silence.set(silence),
+        }
+        if saved.asked == self.asked() {
+            self.state.set(saved.state);
+            self.took_ms.set(saved.took_ms);
+            self.is_replaying.set(saved.is_replaying);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! History entries for views that replace a page without loading a new URL: replays and recordings.
+//!
+//! Back and Forward reload the page, which then restores itself from the URL and the entry's state.
+//! As with any other navigation, the reload also stops the old view's timers and connections.
+
+use std::cell::RefCell;
+
+use leptos::prelude::*;
+
+thread_local! {
+    /// The state of the entry that is on screen.
+    static SHOWN: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// The state saved in the current history entry.
+pub(super) fn state() -> Option<String> {
+    window().history().ok()?.state().ok()?.as_string()
+}
+
+/// Saves `state` in the current history entry.
+pub(super) fn save(state: &str) -> Option<()> {
+    SHOWN.set(Some(state.to_owned()));
+    window().history().ok()?.replace_state(&state.into(), "").ok()
+}
+
+/// Adds a history entry. Call [`save`] first, so that Back recognizes the entry it returns to.
+pub(super) fn push(state: &str, url: Option<&str>) -> Option<()> {
+    SHOWN.set(Some(state.to_owned()));
+    window().history().ok()?.push_state_with_url(&state.into(), "", url).ok()
+}
+
+/// Makes Back and Forward work between the entries of this page.
+pub(super) fn reload_on_traversal() {
+    SHOWN.set(state());
+    let handle = window_event_listener_untyped("popstate", |_| {
+        // Anchors such as the skip link create entries without state.
+        let target = state();
+        if target.is_some() && SHOWN.with_borrow(|shown| *shown != target) {
+            let _ = window().location().reload();
+        }
+    });
+    on_cleanup(move || handle.remove());
+}
