@@ -6,6 +6,7 @@
 //! Invariant: nothing else writes these signals.
 
 mod by_hand;
+pub(crate) mod divergence;
 pub(crate) mod open;
 mod run;
 pub(crate) mod steps;
@@ -15,12 +16,14 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 use leptos::prelude::*;
+use lessons::lesson::Lesson;
 use lessons::script::{Cast, Predict, Script};
 
 use crate::browser::storage::{self, Place};
 use crate::playback::Playback;
 
 pub(crate) use crate::client::watch::{Heading, Mode, Trouble, Watch};
+use divergence::{AnswerKey, Divergence};
 use run::Run;
 
 /// A handle to a run; cheap to copy.
@@ -46,8 +49,8 @@ pub(crate) struct Session {
     pub(crate) variant: RwSignal<String>,
     /// Steps that have been run, by the log.
     pub(crate) n_run: Memo<usize>,
-    /// Something has come out otherwise than the lesson tells: what it asks next may not fit.
-    pub(crate) strayed: RwSignal<bool>,
+    /// Where the run first differed from the lesson's script, according to the log.
+    pub(crate) divergence: Memo<Option<Divergence>>,
     /// The place in the run that was left for this one.
     pub(crate) before: RwSignal<Option<Place>>,
     /// Another script, or one that has grown: told whenever it is so.
@@ -82,6 +85,10 @@ struct Engine {
     is_led: bool,
     /// What is done by hand is written into the script.
     keeps_deeds: bool,
+    /// Set if the script belongs to a lesson.
+    answer_key: Option<AnswerKey>,
+    /// The variant that is the lesson's Part 2.
+    part_two: Option<String>,
 }
 
 impl Session {
@@ -98,6 +105,10 @@ impl Session {
             let ids = engine.with_value(|engine| step_ids(&engine.script, &variant.read()));
             watch.playback.with(|log| steps_in(log, &ids).len())
         });
+        let divergence = Memo::new(move |_| {
+            let ids = engine.with_value(|engine| step_ids(&engine.script, &variant.read()));
+            watch.playback.with(|log| divergence::find(log.events(), &steps_in(log, &ids)))
+        });
         let session = Self {
             watch,
             stepping: RwSignal::new(false),
@@ -109,13 +120,39 @@ impl Session {
             offered: RwSignal::new(false),
             variant,
             n_run,
-            strayed: RwSignal::new(false),
+            divergence,
             before: RwSignal::new(None),
             rewritten,
             engine,
         };
         watch.on_arrival(move || session.arrived());
         session
+    }
+
+    /// A run of a lesson's script, which is checked against the lesson's answers.
+    pub(crate) fn for_lesson(slug: &str, script: Script, lesson: &Lesson) -> Self {
+        let session = Self::new(slug, script);
+        session.engine.update_value(|engine| {
+            engine.answer_key = Some(divergence::answer_key(lesson));
+            engine.part_two = lesson.then.as_ref().map(|then| then.variant.clone());
+        });
+        session
+    }
+
+    /// Whether the current variant is the lesson's Part 2.
+    pub(crate) fn is_part_two(self) -> bool {
+        let variant = self.variant.get();
+        self.engine.with_value(|engine| engine.part_two == Some(variant))
+    }
+
+    /// Whether the run diverged from the script in this step or an earlier one.
+    pub(crate) fn has_diverged_by(self, step: usize) -> bool {
+        self.divergence.with(|found| found.as_ref().is_some_and(|found| found.step <= step))
+    }
+
+    /// The outcome that the right answer to this question predicts.
+    pub(crate) fn expected_outcome(self, question: &Predict) -> Option<String> {
+        self.engine.with_value(|engine| engine.answer_key.as_ref()?.get(&question.id).cloned())
     }
 
     /// The ids of the steps of the variant, in order.
@@ -145,10 +182,11 @@ impl Session {
         self.playback.with(|log| log.rest(end))
     }
 
-    /// The question before a step, from 1. None that has lost its premise.
+    /// The question before a step, from 1. Questions after a divergence are skipped.
     pub(crate) fn question(self, step: usize) -> Option<String> {
         let question = self.asked(step)?.id;
-        let is_open = !self.strayed.get() || self.answers.read().contains_key(&question);
+        let is_open =
+            !self.has_diverged_by(step - 1) || self.answers.read().contains_key(&question);
         is_open.then_some(question)
     }
 

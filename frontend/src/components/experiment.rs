@@ -14,6 +14,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
 use super::counted::{Counted, by_step};
+use super::with_code::with_code;
 use crate::playback::Playback;
 use crate::session::{Mode, Session, Trouble};
 
@@ -94,7 +95,7 @@ fn Experiment(given: Given) -> impl IntoView {
             >
                 {label}
             </button>
-            <p role="status">{state}</p>
+            <p role="status">{move || with_code(&state())}</p>
         </div>
     }
     .into_any()

@@ -17,7 +17,7 @@ pub(crate) fn Header(
 ) -> impl IntoView {
     view! {
         <a class="skip-link" href="#main">
-            "Skip to content"
+            "Skip to the content"
         </a>
         <header class="header">
             <a href="/" class="logo">

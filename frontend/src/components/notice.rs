@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::icon::Icon;
+use super::with_code::with_code;
 use crate::client::socket::Link;
 use crate::client::watch::{Mode, Trouble, Watch};
 
@@ -120,7 +121,7 @@ fn trouble_notice(watch: Watch, on_again: Callback<Option<usize>>, trouble: Trou
             <p>
                 <b>{head}</b>
                 " "
-                {text}
+                {with_code(&text)}
             </p>
             {button
                 .map(|(label, up_to)| {

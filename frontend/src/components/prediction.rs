@@ -6,6 +6,15 @@ use lessons::lesson::Prediction;
 use super::icon::Icon;
 use crate::session::steps::NO_GUESS;
 
+/// Whether a finished step can be used to grade its question.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Grading {
+    /// The run confirmed the lesson's answer.
+    Graded,
+    /// The run diverged from the script, so no option is marked right or wrong.
+    Ungraded,
+}
+
 /// A question before a step, and afterwards what each answer was worth.
 #[component]
 pub(crate) fn PredictionCard(
@@ -16,9 +25,9 @@ pub(crate) fn PredictionCard(
     /// The option chosen, once one is.
     #[prop(into)]
     chosen: Signal<Option<usize>>,
-    /// What happened, once it has: the outcome's word.
+    /// `None` until the step has run.
     #[prop(into)]
-    outcome: Signal<Option<String>>,
+    grading: Signal<Option<Grading>>,
     /// The reader has decided.
     #[prop(into)]
     on_answer: Callback<usize>,
@@ -26,14 +35,13 @@ pub(crate) fn PredictionCard(
     #[prop(default = "See what happens")]
     submit_label: &'static str,
 ) -> impl IntoView {
-    let options = StoredValue::new(prediction.options.clone());
-    let right = Memo::new(move |_| {
-        let outcome = outcome.get()?;
-        options.with_value(|options| Some(right_option(options, &outcome)))
-    });
+    let right_option = prediction.options.iter().position(|option| option.right);
+    let right = Memo::new(move |_| right_option.filter(|_| grading.get() == Some(Grading::Graded)));
+    let is_ungraded = move || grading.get() == Some(Grading::Ungraded);
     let n_options = prediction.options.len();
     let head = move || match (chosen.get(), right.get()) {
         (None, _) => "What will happen, and why?",
+        _ if is_ungraded() => "Not graded: the run diverged from the script",
         (Some(mine), None) if mine >= n_options => "Running…",
         (Some(mine), Some(_)) if mine >= n_options => "Answer",
         (Some(_), None) => "Your prediction",
@@ -55,7 +63,7 @@ pub(crate) fn PredictionCard(
         <form
             class="card prediction"
             data-testid="prediction"
-            data-state=move || match (chosen.get(), right.get()) {
+            data-state=move || match (chosen.get(), grading.get()) {
                 (None, _) => "open",
                 (Some(_), None) => "running",
                 _ => "answered",
@@ -168,14 +176,4 @@ fn verdict(state: &'static str) -> AnyView {
         .into_any(),
         _ => ().into_any(),
     }
-}
-
-/// The option that the run has proved right: of those that name what happened the one that
-/// also gives the right reason.
-fn right_option(options: &[lessons::lesson::PredictionOption], outcome: &str) -> usize {
-    let named = |wants_right: bool| {
-        options.iter().position(|one| one.outcome == outcome && (one.right || !wants_right))
-    };
-    let marked = options.iter().position(|one| one.right);
-    named(true).or_else(|| named(false)).or(marked).unwrap_or(0)
 }

@@ -4,6 +4,7 @@
 
 mod compare;
 mod crash_points;
+mod divergence_notice;
 mod edge;
 pub(super) mod figure;
 mod hold;
@@ -40,6 +41,7 @@ use crate::room::menu::RoomMenu;
 use crate::session::{Session, Trouble};
 
 use compare::Compare;
+use divergence_notice::DivergenceNotice;
 use figure::{Details, FOLDED, Figure};
 use prose::Prose;
 
@@ -125,7 +127,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
         Ok(script) => script,
         Err(error) => return missing(&format!("This lesson's script is invalid: {error}")),
     };
-    let session = Session::new(&slug, script);
+    let session = Session::for_lesson(&slug, script, &lesson);
     let room = use_context::<InRoom>();
     let is_led = room.is_some_and(|room| room.role == Role::Attendee);
     match (room, take_asked_step()) {
@@ -173,8 +175,11 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
         if session.trouble.get_untracked() == Some(Trouble::Elsewhere) {
             return session.resume_or_start();
         }
-        let before = || session.step.get_untracked().saturating_sub(1);
-        session.run_again(up_to.unwrap_or_else(before));
+        match (up_to, session.step.get_untracked()) {
+            (Some(0), _) => session.restart(),
+            (Some(up_to), _) => session.run_again(up_to),
+            (None, step) => session.run_again(step.saturating_sub(1)),
+        }
     });
     let asked = Arc::clone(&lesson);
     keys::listen(move |wish| match wish {
@@ -280,7 +285,10 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                 <Figure session=session chapters=chapters scene=scene newest=newest />
                 <Details session=session scene=scene newest=newest pane=pane narrow=narrow tray=tray />
             </main>
-            {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
+            <div class="lesson-notices">
+                <DivergenceNotice session is_attendee=is_led />
+                {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
+            </div>
             {match room {
                 Some(room) if is_led => view! { <AttendeeBar room session /> }.into_any(),
                 _ => {
@@ -347,7 +355,7 @@ fn chapters(session: Session, lesson: &Lesson) -> Memo<Vec<String>> {
                 .find(|(known, _)| known == id)
                 .map_or(id.clone(), |(_, title)| title.clone())
         };
-        ids.iter().map(title).chain(["Takeaways".to_owned()]).collect()
+        ids.iter().map(title).chain(["Key takeaways".to_owned()]).collect()
     })
 }
 

@@ -124,7 +124,7 @@ impl Session {
                 return;
             }
             // No server: the lab is out of reach, so the page plays by itself.
-            Err(_) => return self.start(Start::default()),
+            Err(_) => return self.restart(),
         };
         let log = driver.log().after(0);
         if log.len() <= 1 {
@@ -160,8 +160,25 @@ impl Session {
     pub(crate) fn start_over(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         let before = storage::place(&slug).filter(|place| place.step > 0);
-        self.run_again(0);
+        self.restart();
         self.before.set(before);
+    }
+
+    /// Returns to the introduction in a new lab. Part 2 restarts as Part 1, which is what the
+    /// introduction describes; any other variant stays selected.
+    pub(crate) fn restart(self) {
+        let is_part_two = untrack(|| self.is_part_two());
+        let variant = is_part_two.then(|| self.script().default_variant().to_owned());
+        self.start(Start { variant, ..Start::default() });
+    }
+
+    /// Fast-forwards a new lab to this step, and keeps the answers to earlier questions.
+    pub(crate) fn rerun_from(self, step: usize) {
+        let earlier: Vec<_> = untrack(|| (1..step).filter_map(|step| self.asked(step)).collect());
+        let mut answers = self.answers.get_untracked();
+        answers.retain(|id, _| earlier.iter().any(|question| question.id == *id));
+        self.start(Start { variant: None, up_to: step.saturating_sub(1), and_on: true });
+        self.answers.set(answers);
     }
 
     /// Goes back to the run that was left for a new one.
@@ -195,6 +212,5 @@ impl Session {
         self.pressed.set(false);
         self.playing.set(false);
         self.answers.set(Default::default());
-        self.strayed.set(false);
     }
 }

@@ -11,7 +11,7 @@ use futures_util::StreamExt as _;
 use futures_util::future::{AbortHandle, Either, abortable, select};
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
-use lessons::runner::{RunError, Runner, StepReport};
+use lessons::runner::{Check, RunError, Runner};
 use lessons::script::{Command, ObjectAct, parse_command};
 use protocol::control::{Alarm, Clock, Control, ControlReply};
 use protocol::ids::{NodeId, OffsetMs};
@@ -19,7 +19,7 @@ use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
 use super::steps::Press;
-use super::{Heading, Session, Trouble};
+use super::{Heading, Session, Trouble, divergence};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -124,7 +124,7 @@ impl Session {
     async fn do_step(self, runner: &mut Runner<LabDriver>) -> bool {
         // What is played in the page by choice is looked at afterwards, event by event.
         self.hurry(self.stays_in_page());
-        let done = runner.run_step().await;
+        let done = self.run_checked_step(runner).await;
         self.hurry(false);
         if !self.end_step(done).await {
             return false;
@@ -146,10 +146,10 @@ impl Session {
     }
 
     async fn do_steps(self, runner: &mut Runner<LabDriver>, n: usize, and_on: bool) -> bool {
-        let mut done = Ok(None);
+        let mut done = Ok(());
         self.hurry(true);
         for _ in 0..n {
-            done = runner.run_step().await;
+            done = self.run_checked_step(runner).await;
             if done.is_err() {
                 break;
             }
@@ -168,6 +168,35 @@ impl Session {
         true
     }
 
+    /// Runs the next step, and reports the first difference from the script.
+    async fn run_checked_step(self, runner: &mut Runner<LabDriver>) -> Result<(), RunError> {
+        let step = runner.next_step().cloned();
+        let question = step.as_ref().and_then(|step| step.prediction(runner.variant()));
+        let expected = question.and_then(|question| self.expected_outcome(question));
+        let done = runner.run_step().await;
+        let mismatch = match &done {
+            Ok(Some(report)) => divergence::mismatch(report, &self.cast(), expected.as_deref()),
+            // A step that failed before it began is still the next one, and has changed nothing.
+            Err(_) if runner.next_step() != step.as_ref() => {
+                Some("The step stopped before it finished.".to_owned())
+            }
+            _ => None,
+        };
+        if let Some(reason) = mismatch {
+            if self.engine.with_value(|engine| engine.answer_key.is_none()) {
+                self.trouble.set(Some(Trouble::Unexpected(reason)));
+            } else if self.divergence.with_untracked(Option::is_none) {
+                self.playing.set(false);
+                divergence::record(runner, &reason).await;
+            }
+        }
+        let lacks_store = |check: &Check| !check.met && check.found == "no_store";
+        if done?.is_some_and(|report| report.checks().any(lacks_store)) {
+            self.trouble.set(Some(Trouble::NoStore));
+        }
+        Ok(())
+    }
+
     fn hurry(self, hurries: bool) {
         if let Some(driver) = self.driver() {
             driver.set_hurry(hurries);
@@ -175,7 +204,7 @@ impl Session {
     }
 
     /// Shows what the step led to; false if the daily quota ended the run.
-    async fn end_step(self, done: Result<Option<StepReport>, RunError>) -> bool {
+    async fn end_step(self, done: Result<(), RunError>) -> bool {
         self.catch_up().await;
         let n_events = self.playback.with_untracked(Playback::len);
         self.engine.update_value(|engine| engine.told = n_events);
@@ -184,29 +213,11 @@ impl Session {
         if done.is_err() && self.driver().is_some_and(|driver| driver.is_used_up()) {
             return false;
         }
-        self.take_report(done);
-        true
-    }
-
-    fn take_report(self, done: Result<Option<StepReport>, RunError>) {
-        match done {
-            Ok(Some(report)) => {
-                if let Some(check) = report.checks().find(|check| !check.met) {
-                    let expected = check.expected.trim_start_matches("expect ");
-                    let expected = expected.trim_start_matches("-> ");
-                    self.strayed.set(true);
-                    self.trouble.set(Some(match check.found.as_str() {
-                        "no_store" => Trouble::NoStore,
-                        found => Trouble::Unexpected(format!("{expected}, and it is {found}")),
-                    }));
-                }
-            }
-            Ok(None) => {}
-            Err(error) => {
-                self.playing.set(false);
-                self.trouble.set(Some(Trouble::Failed(error.problem)));
-            }
+        if let Err(error) = done {
+            self.playing.set(false);
+            self.trouble.set(Some(Trouble::Failed(error.problem)));
         }
+        true
     }
 
     /// Does something by hand, now or as soon as what is under way has ended.

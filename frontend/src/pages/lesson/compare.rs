@@ -13,6 +13,7 @@ use protocol::trace::TraceKind;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::Dialog;
 use crate::components::stage::Stage;
+use crate::components::with_code::with_code;
 use crate::kinds;
 use crate::narration;
 use crate::session::Session;
@@ -118,7 +119,7 @@ fn steps(mine: Session, other: Session, lesson: &Lesson) -> Vec<AnyView> {
                 Some(own) => {
                     let lines = own.iter().enumerate().map(|(nth, text)| {
                         let is_same = other.as_ref().and_then(|other| other.get(nth)) == Some(text);
-                        view! { <li data-same=is_same.then_some("")>{text.clone()}</li> }
+                        view! { <li data-same=is_same.then_some("")>{with_code(text)}</li> }
                     });
                     view! { <ul>{lines.collect_view()}</ul> }.into_any()
                 }
@@ -161,7 +162,7 @@ fn told_by_step(session: Session) -> Vec<(String, Vec<String>)> {
             let (start, end) = (session.end_of_step(index), session.end_of_step(index + 1));
             let told = session.playback.with(|log| {
                 let events = (start..end).filter_map(|index| log.event(index));
-                events.filter(|event| tells(&event.kind)).map(narration::sentence).collect()
+                events.filter(|event| tells(&event.kind)).map(narration::marked).collect()
             });
             (id, told)
         })

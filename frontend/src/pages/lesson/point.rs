@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 
 use crate::narration;
-use crate::session::Session;
+use crate::session::{Session, divergence};
 
 /// Nothing while events are shown one after the other: each has its own sentence.
 pub(in crate::pages) fn point(session: Session) -> Option<String> {
@@ -25,8 +25,12 @@ pub(in crate::pages) fn point(session: Session) -> Option<String> {
     }
     let (from, to) = (session.end_of_step(step - 1), session.end_of_step(step));
     session.playback.with(|log| {
-        let index = log.point(from, to)?;
-        let sentence = log.event(index).map(narration::sentence)?;
+        let mut index = log.point(from, to)?;
+        // A divergence has its own notice.
+        if log.event(index).and_then(divergence::reason).is_some() {
+            index = log.point(from, index)?;
+        }
+        let sentence = log.event(index).map(narration::marked)?;
         Some(match narration::late(log, index) {
             Some(why) => format!("{sentence} {why}"),
             None => sentence,

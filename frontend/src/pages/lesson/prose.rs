@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast as _;
 
 use crate::browser::clipboard;
 use crate::browser::scroll;
-use crate::components::prediction::PredictionCard;
+use crate::components::prediction::{Grading, PredictionCard};
 use crate::pages::lesson::figure::PANES;
 use crate::pages::lesson::next;
 use crate::room::context::{InRoom, Role};
@@ -20,7 +20,7 @@ mod debrief;
 mod introduction;
 mod stretched;
 
-use aftermath::{Refusals, Violations, has_run, outcome_of};
+use aftermath::{Refusals, Violations, grading, has_run};
 use debrief::debrief;
 use introduction::introduction;
 use stretched::Stretched;
@@ -97,12 +97,13 @@ fn step_page(
     let Some(prose) = ids.get(step - 1).and_then(|id| lesson.step(id)) else {
         return ().into_any();
     };
+    let is_attendee = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
     // What was told, and how far the cursor had come. An event that comes late puts the end of
     // the step off for a moment; what was told stays, unless the reader goes back.
-    let told = Memo::new(move |before: Option<&Option<(usize, String)>>| {
+    let told = Memo::new(move |before: Option<&Option<(usize, Grading)>>| {
         let cursor = session.cursor.get();
-        let kept = || before?.clone().filter(|(from, _)| cursor >= *from && has_run(session, step));
-        outcome_of(session, step).map(|outcome| (cursor, outcome)).or_else(kept)
+        let kept = || before?.filter(|(from, _)| cursor >= *from && has_run(session, step));
+        grading(session, step, is_attendee).map(|outcome| (cursor, outcome)).or_else(kept)
     });
     let outcome = Memo::new(move |_| told.get().map(|(_, outcome)| outcome));
     let prediction = untrack(|| session.question(step)).and_then(|id| {
@@ -151,7 +152,7 @@ fn step_page(
                     prediction=prediction
                     picked=session.picked
                     chosen=chosen
-                    outcome=outcome
+                    grading=outcome
                     on_answer=answer
                     submit_label=if room.is_some() { "Vote" } else { "See what happens" }
                 />
@@ -183,7 +184,7 @@ fn step_page(
 }
 
 /// On a phone the verdict stands below the picture: a way there, once it has come.
-fn to_verdict(outcome: Memo<Option<String>>, narrow: RwSignal<bool>) -> impl IntoView {
+fn to_verdict(outcome: Memo<Option<Grading>>, narrow: RwSignal<bool>) -> impl IntoView {
     move || {
         (narrow.get() && outcome.get().is_some()).then(|| {
             view! {

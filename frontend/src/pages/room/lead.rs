@@ -44,7 +44,7 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
         let other_half = other_half
             .and_then(|then| lesson.variants.iter().find(|one| one.id == then.variant))
             .map(|one| one.title.clone());
-        let end = || other_half.clone().unwrap_or_else(|| "Takeaways".to_owned());
+        let end = || other_half.clone().unwrap_or_else(|| "Key takeaways".to_owned());
         let here = title(step).unwrap_or_else(end);
         let next = match title(step).and(title(step + 1)) {
             Some(next) => next,

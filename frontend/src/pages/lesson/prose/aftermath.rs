@@ -4,7 +4,9 @@ use leptos::prelude::*;
 use lessons::answer::answer;
 use protocol::invariant::Violation;
 
+use crate::components::prediction::Grading;
 use crate::components::rejection_card::RejectionCard;
+use crate::components::with_code::with_code;
 use crate::explain;
 use crate::session::Session;
 
@@ -14,13 +16,28 @@ pub(super) fn has_run(session: Session, step: usize) -> bool {
     n_run > step || (n_run == step && !session.stepping.get())
 }
 
-/// What answers the question of a step, once the cursor has seen it.
-pub(super) fn outcome_of(session: Session, step: usize) -> Option<String> {
+/// Whether a step's question can be graded; `None` until the step has been shown.
+pub(super) fn grading(session: Session, step: usize, is_attendee: bool) -> Option<Grading> {
     if !has_run(session, step) || session.cursor.get() < session.rest_of_step(step) {
         return None;
     }
-    let (asked, end) = (session.asked(step)?, session.end_of_step(step));
-    session.playback.with(|log| answer(&asked, log.events().take(end).rev()))
+    if session.has_diverged_by(step) {
+        return Some(Grading::Ungraded);
+    }
+    let question = session.asked(step)?;
+    let expected = session.expected_outcome(&question);
+    // A step's events include manual commands issued after it, which must not change the grade.
+    let ends = session.end_of_step(step - 1) + 1..=session.end_of_step(step);
+    let is_confirmed = session.playback.with(|log| {
+        ends.rev().any(|end| answer(&question, log.events().take(end).rev()) == expected)
+    });
+    match (is_confirmed, is_attendee) {
+        (true, _) => Some(Grading::Graded),
+        // The presenter may still be running the step.
+        (false, true) => None,
+        // No note was recorded: a reload interrupted the step, or an older release ran it.
+        (false, false) => Some(Grading::Ungraded),
+    }
 }
 
 /// The range of events of a step that the cursor has seen.
@@ -83,7 +100,7 @@ pub(super) fn Violations(session: Session, step: usize) -> impl IntoView {
         <For each=move || broken.get() key=|one| (one.0, one.1) let:one>
             <section class="card broken" data-testid="broken">
                 <h3>"Violated: " {one.1}</h3>
-                <p>{one.2.clone()}</p>
+                <p>{with_code(&one.2)}</p>
             </section>
         </For>
     }

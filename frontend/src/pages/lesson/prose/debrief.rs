@@ -6,6 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use lessons::case::Case;
 use lessons::catalogue::Entry;
+use lessons::citation::by_paper;
 use lessons::lesson::{Lesson, SecondHalf};
 use lessons::script;
 use protocol::ids::{NodeId, ObjectKind};
@@ -13,6 +14,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use crate::arrival::arrival;
 use crate::browser::storage::{self, Progress};
 use crate::client::api;
+use crate::components::case_link::citation;
 use crate::components::experiment;
 use crate::components::icon::Icon;
 use crate::components::with_code::with_code;
@@ -100,15 +102,18 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
         }
     });
     let sources = sources.collect_view();
-    let cases = lesson.cases.iter().map(|Case { number, source, says }| {
-        let address = format!("/claims#{number}");
-        view! { <li>{with_code(says)} " " <a href=address>{source.clone()}</a></li> }
+    let cases = lesson.cases.iter().map(|Case { source, says, .. }| {
+        view! { <li>{with_code(says)} " (" {citation(source)} ")"</li> }
     });
     let cases = cases.collect_view();
+    let papers: String = by_paper(&lesson.paper)
+        .into_iter()
+        .map(|(paper, sections)| format!("{} {sections}. ", paper.name))
+        .collect();
     let number = lesson.entry.number;
     view! {
         <div>
-            <p class="eyebrow">"Takeaways"</p>
+            <p class="eyebrow">"Key takeaways"</p>
             <h1 class="serif">{lesson.entry.title.clone()}</h1>
             <div
                 class="text"
@@ -170,7 +175,7 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
                     }
                 })}
             <p class="small soft">
-                {(!lesson.paper.is_empty()).then(|| format!("Based on: {}. ", lesson.paper.join(", ")))}
+                {papers}
                 <a href="/claims">"What the papers claim"</a>
                 "."
             </p>

@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use lessons::citation::by_paper;
 use lessons::lesson::Lesson;
 
 use crate::browser::storage;
+use crate::components::case_link::citation;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::next;
@@ -13,41 +15,19 @@ use crate::room::context::{InRoom, Role};
 use crate::session::open::Start;
 use crate::session::{Mode, Session, Trouble};
 
-/// One of the two papers, by the letter that a lesson names it with.
-struct Paper {
-    letter: &'static str,
-    title: &'static str,
-}
-
-const PAPERS: [Paper; 2] = [
-    Paper { letter: "L", title: "The Leader You Never Elected" },
-    Paper { letter: "C", title: "Coordinator Failure Domains in Durable-Object 2PC" },
-];
-
-impl Paper {
-    /// Its title and the sections that the lesson is about; `None` if it is about others.
-    fn cite(&self, cited: &[String]) -> Option<impl IntoView + use<>> {
-        let sections: Vec<_> = cited
-            .iter()
-            .filter(|one| one.split(' ').next() == Some(self.letter))
-            .cloned()
-            .collect();
-        (!sections.is_empty()).then(|| {
-            let sections = format!(" ({}): {}. ", self.letter, sections.join(", "));
-            view! { <cite>{self.title}</cite> {sections} }
-        })
-    }
-}
-
 pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let entry = &lesson.entry;
-    let papers = PAPERS.iter().filter_map(|paper| paper.cite(&lesson.paper)).collect_view();
+    let papers = by_paper(&lesson.paper).into_iter().map(|(paper, sections)| {
+        view! { {citation(paper.name)} ", " <cite>{paper.title}</cite> {format!(": {sections}. ")} }
+    });
+    let papers = papers.collect_view();
     let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
     let is_expired = move || session.trouble.get() == Some(Trouble::Expired);
     let is_starting = move || session.mode.get() == Mode::Starting && !is_expired();
     let label = move || match (is_expired(), is_starting()) {
         (true, _) => "Start in a new lab",
         (_, true) => "Setting up a lab…",
+        _ if session.is_part_two() => "Start Part 2",
         _ => "Start",
     };
     view! {
@@ -65,7 +45,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
                 disabled=is_starting
                 on:click=move |event| {
                     if is_expired() {
-                        session.run_again(0);
+                        session.restart();
                     } else {
                         // A key presses it without a click to count.
                         next::press_start(session, event.detail() > 0);

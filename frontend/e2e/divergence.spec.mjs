@@ -1,0 +1,204 @@
+// Runs that diverge from the lesson's script, and the ways back to it.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const PHONE = { viewport: { width: 390, height: 844 } };
+const PART_TWO = "/lessons/two-accounts-one-decision?rules=no-tombstone&step=silence";
+
+const notice = (page) => page.getByTestId("trouble");
+const grades = (page) => page.locator(".option:is([data-state=right], [data-state=wrong])");
+
+/** Calls `act` with the controls of one node in the "Inject faults" tray. */
+async function inject(page, node, act) {
+  await page.getByTestId("break").click();
+  const tray = page.getByTestId("tray");
+  await act(tray.getByRole("group", { name: node }));
+  await tray.getByRole("button", { name: "Close" }).click();
+}
+
+const crash = (page, node) =>
+  inject(page, node, async (row) => {
+    await row.getByLabel("stay down").check();
+    await row.getByRole("button", { name: "Crash", exact: true }).click();
+    await row.getByText(/^down/).waitFor();
+  });
+
+/** Opens Part 2 of the 2PC lesson and waits for its first step to finish. */
+async function openPartTwo(page) {
+  const lesson = new LessonPage(page);
+  await page.goto(PART_TWO);
+  await page.getByText("Step 1 of 3").waitFor();
+  await lesson.ready();
+  return lesson;
+}
+
+/** Runs "The paused holder" up to the question about A's stale write. */
+async function runToStaleWrite(lesson) {
+  for (let step = 1; step <= 3; step += 1) await lesson.run();
+}
+
+async function assertUngraded(page) {
+  await page.getByTestId("prediction").getByText("Not graded").waitFor();
+  assert.equal(await grades(page).count(), 0);
+}
+
+async function assertNoticeCoversNothing(page) {
+  await notice(page).evaluate((node) => Promise.all(node.getAnimations().map((one) => one.finished)));
+  const main = await page.getByRole("main").boundingBox();
+  const box = await notice(page).boundingBox();
+  assert.ok(box.y >= main.y + main.height - 1, "the notice is below the lesson");
+}
+
+for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
+  test(`a diverged run is not graded, even after a reload, until it is rerun (${device})`, () =>
+    browser.visit(options, async (page) => {
+      const lesson = await openPartTwo(page);
+      await crash(page, /gift/);
+      await lesson.predict(/votes yes/);
+      await assertUngraded(page);
+      const text = await notice(page).innerText();
+      assert.match(text, /Transaction gift at account alice should have been prepared, but there was no record of it/);
+      assert.match(text, /the text may not match/);
+      await assertNoticeCoversNothing(page);
+      await assertAccessible(page, "a diverged run");
+
+      await page.reload();
+      await assertUngraded(page);
+      assert.equal(await notice(page).innerText(), text);
+
+      await page.getByRole("button", { name: "Rerun from step 2" }).click();
+      await lesson.ready();
+      await lesson.answer(/votes yes/);
+      await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
+      assert.equal(await notice(page).count(), 0);
+    }));
+}
+
+test("questions after a divergence are skipped, even after a reload", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await lesson.run();
+    await lesson.run();
+    await inject(page, /^B$/, (row) =>
+      row.getByRole("group", { name: "next request" }).getByRole("button", { name: "Drop" }).click(),
+    );
+    await lesson.run();
+    await notice(page).waitFor();
+    await page.reload();
+    await lesson.ready();
+    await notice(page).getByRole("button", { name: "Dismiss" }).click();
+    await lesson.run();
+    assert.equal(await lesson.step(), 4);
+    assert.equal(await lesson.prediction.count(), 0);
+    await notice(page).waitFor();
+  }));
+
+test("a step that a fault stops is not graded", () =>
+  browser.visit({}, async (page) => {
+    const lesson = await openPartTwo(page);
+    await page.getByTestId("messages").getByRole("button", { name: /^Drop/ }).click();
+    await lesson.predict(/./);
+    await notice(page).getByText("The run stopped.").waitFor();
+    await assertUngraded(page);
+    await assertNoticeCoversNothing(page);
+    await page.reload();
+    await assertUngraded(page);
+    await page.getByRole("button", { name: "Rerun from step 2" }).waitFor();
+  }));
+
+test("a manual request after a step does not change its grade", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await runToStaleWrite(lesson);
+    await lesson.predict(/./);
+    const right = page.locator(".option[data-state=right]");
+    const before = await right.innerText();
+    await inject(page, /ledger/, async (row) => {
+      await row.getByRole("button", { name: /≥/ }).click();
+      await row.getByRole("button", { name: /≥/, pressed: true }).waitFor();
+    });
+    for (const client of [/^B$/, /^A$/]) {
+      await inject(page, client, (row) => row.getByRole("button", { name: /^Write/ }).click());
+    }
+    await lesson.rejection.waitFor();
+    await lesson.settled();
+    assert.equal(await right.innerText(), before);
+  }));
+
+test("attendees are told when the presenter's run diverges, and their votes are not graded", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await page.goto("/room");
+    await page.getByTestId("open-room").click();
+    await page.getByRole("button", { name: /The paused holder/ }).click();
+    await lesson.ready();
+    await runToStaleWrite(lesson);
+    await crash(page, /ledger/);
+    await lesson.ask();
+    await browser.visit(PHONE, async (attendee) => {
+      const voteAndRun = async () => {
+        await attendee.locator("[data-testid=badge][data-state=live]").waitFor({ state: "attached" });
+        await attendee.locator("[data-testid=prediction][data-state=open]").getByRole("radio").first().check();
+        await attendee.getByTestId("predict").click();
+        await page.getByText("1 of 1 have voted").waitFor();
+        await page.getByRole("button", { name: "Close voting" }).click();
+        await page.getByRole("button", { name: "See what happens" }).click();
+      };
+      await attendee.goto(page.url());
+      await voteAndRun();
+      await assertUngraded(page);
+      await assertUngraded(attendee);
+      await attendee.reload();
+      await assertUngraded(attendee);
+      await notice(attendee).getByText("The presenter can rerun that step").waitFor();
+      await assertNoticeCoversNothing(attendee);
+
+      await page.getByRole("button", { name: "Rerun from step 4" }).click();
+      await lesson.ready();
+      await notice(attendee).waitFor({ state: "detached" });
+      await voteAndRun();
+      await grades(attendee).first().waitFor();
+    });
+  }));
+
+async function assertStartsPartOne(lesson) {
+  await lesson.ready();
+  await lesson.run();
+  assert.equal(await lesson.stop(), "Step 1 of 7");
+}
+
+test("Start over in Part 2 returns to Part 1", () =>
+  browser.visit({}, async (page) => {
+    const lesson = await openPartTwo(page);
+    await lesson.runHalf();
+    await page.getByRole("button", { name: "Start over" }).click();
+    await assertStartsPartOne(lesson);
+  }));
+
+test("a lab that expired in Part 2 restarts at Part 1", () =>
+  browser.visit({ expectErrors: true }, async (page) => {
+    const lesson = await openPartTwo(page);
+    const { lab } = await page.evaluate(() => JSON.parse(localStorage["fencepost.place.two-accounts-one-decision"]));
+    await page.route(new RegExp(`/api/labs/${lab}`), (route) => route.fulfill({ status: 404 }));
+    await page.reload();
+    await notice(page).getByRole("button", { name: "Start in a new lab" }).click();
+    await assertStartsPartOne(lesson);
+  }));
+
+test("Start over keeps a variant that the learner chose", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-coordinator-dies");
+    const point = page.getByRole("button", { name: /^PREPARING/ });
+    await point.click();
+    await lesson.ready();
+    await lesson.run();
+    await page.getByRole("button", { name: "Start over" }).click();
+    assert.equal(await point.getAttribute("aria-pressed"), "true");
+  }));

@@ -1,0 +1,58 @@
+//! Tells the learner that the run has diverged from the script, and how to get back on it.
+
+use leptos::prelude::*;
+
+use crate::components::icon::Icon;
+use crate::components::with_code::with_code;
+use crate::session::divergence::Divergence;
+use crate::session::{Session, Trouble};
+
+/// Dismissing the notice hides it for the current step only, because later text may not match either.
+#[component]
+pub(super) fn DivergenceNotice(session: Session, is_attendee: bool) -> impl IntoView {
+    let is_dismissed = RwSignal::new(false);
+    Effect::new(move |_| {
+        session.step.track();
+        is_dismissed.set(false);
+    });
+    // These have their own notice and their own remedy.
+    let is_superseded = Memo::new(move |_| {
+        matches!(
+            *session.trouble.read(),
+            Some(Trouble::Failed(_) | Trouble::NoStore | Trouble::Elsewhere)
+        )
+    });
+    move || {
+        let Divergence { step, reason } = session.divergence.get()?;
+        if is_dismissed.get() || is_superseded.get() {
+            return None;
+        }
+        let remedy = match is_attendee {
+            true => "The presenter can rerun that step to get back on script.",
+            false => "To get back on script, rerun it in a new lab.",
+        };
+        Some(view! {
+            <div class="notice" data-kind="amber" role="status" data-testid="trouble">
+                <p>
+                    <b>{format!("This run diverged from the script at step {step}. ")}</b>
+                    {with_code(&reason)}
+                    " From that step on, the text may not match and answers are not graded. "
+                    {remedy}
+                </p>
+                {(!is_attendee).then(|| view! {
+                    <button class="button small" type="button" on:click=move |_| session.rerun_from(step)>
+                        {format!("Rerun from step {step}")}
+                    </button>
+                })}
+                <button
+                    class="icon-button"
+                    type="button"
+                    aria-label="Dismiss"
+                    on:click=move |_| is_dismissed.set(true)
+                >
+                    <Icon name="close" />
+                </button>
+            </div>
+        })
+    }
+}

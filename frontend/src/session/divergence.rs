@@ -1,0 +1,178 @@
+//! Detects when a run no longer matches its script, for example after an injected fault.
+//!
+//! Invariant: a lesson's first mismatch is recorded as a note in the lab's event log. Every view of
+//! the lab reads it from there, so a reloaded page and a room's attendees agree with the page that
+//! ran the step.
+
+use std::collections::BTreeMap;
+
+use lessons::driver::Driver;
+use lessons::lesson::Lesson;
+use lessons::runner::{Check, Runner, StepReport};
+use lessons::script::{Cast, Command, Expectation, parse_command};
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::{Remark, TraceEvent};
+
+/// Identifies the note. Stored logs contain this text, so it must not change.
+const NOTE_PREFIX: &str = "Off script. ";
+
+/// The first mismatch between a run and its script.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Divergence {
+    /// The step that exposed it, from 1.
+    pub(crate) step: usize,
+    /// A sentence for the learner, with names in backticks.
+    pub(crate) reason: String,
+}
+
+/// The outcome that the right answer predicts, by question id.
+pub(super) type AnswerKey = BTreeMap<String, String>;
+
+pub(super) fn answer_key(lesson: &Lesson) -> AnswerKey {
+    let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
+    questions
+        .filter_map(|question| {
+            let right = question.options.iter().find(|option| option.right)?;
+            Some((question.id.clone(), right.outcome.clone()))
+        })
+        .collect()
+}
+
+/// The recorded reason, if this event is a divergence note.
+pub(crate) fn reason(event: &TraceEvent) -> Option<&str> {
+    let Remark::Text(text) = event.kind.remark()? else { return None };
+    text.strip_prefix(NOTE_PREFIX)
+}
+
+/// Finds the first divergence note. `step_starts` holds the index of each step's first event.
+pub(super) fn find<'a>(
+    log: impl Iterator<Item = &'a TraceEvent>,
+    step_starts: &[usize],
+) -> Option<Divergence> {
+    log.enumerate().find_map(|(index, event)| {
+        let reason = reason(event)?.to_owned();
+        Some(Divergence { step: step_starts.partition_point(|start| *start < index), reason })
+    })
+}
+
+/// Appends a divergence note to the lab's log.
+pub(super) async fn record<D: Driver + 'static>(runner: &mut Runner<D>, reason: &str) {
+    let note = format!("{NOTE_PREFIX}{reason}");
+    // If sending fails, the runner keeps the note and sends it with its next request.
+    let _ = runner.perform(Command::Note(note)).await;
+}
+
+/// Describes a step's first failed check, or else an outcome that contradicts the right answer.
+pub(super) fn mismatch(report: &StepReport, cast: &Cast, answer: Option<&str>) -> Option<String> {
+    if let Some(check) = report.checks().find(|check| !check.met) {
+        return Some(describe(check, cast));
+    }
+    let (expected, found) = (answer?, report.answer.as_deref().unwrap_or("no reply"));
+    (expected != found)
+        .then(|| format!("The outcome should have been `{expected}`, but it was `{found}`."))
+}
+
+fn describe(check: &Check, cast: &Cast) -> String {
+    if check.found == "no_store" {
+        return "The external store did not respond.".to_owned();
+    }
+    let Ok(Command::Expect(expectation)) = parse_command(cast, &check.expected) else {
+        // A response check has the form `[variants] -> outcome field=value`.
+        let expected = check.expected.split_once("-> ").map_or(&*check.expected, |(_, rest)| rest);
+        return describe_response(expected, &check.found);
+    };
+    match expectation {
+        Expectation::AllHold => {
+            "Every invariant should have held, but one was violated.".to_owned()
+        }
+        Expectation::Holds(one) => {
+            format!("The invariant “{}” should have held, but it was violated.", one.label())
+        }
+        Expectation::Broken(one) => {
+            format!("The script expected a violation of “{}”, but there was none.", one.label())
+        }
+        Expectation::Field { object, field, value } => {
+            let found = check.found.split_once('=').map_or(&*check.found, |(_, found)| found);
+            let kind = object.object_kind().map_or("object", ObjectKind::as_str);
+            let object = format!("{kind} `{}`", object.name());
+            let is_transaction = |node: &NodeId| {
+                node.object_kind() == Some(ObjectKind::Transaction) && node.name() == field
+            };
+            let subject =
+                if cast.objects.iter().any(is_transaction) { "Transaction" } else { "Field" };
+            let found = match found {
+                "nothing" | "none" => "there was no record of it".to_owned(),
+                found => format!("it was `{found}`"),
+            };
+            format!("{subject} `{field}` at {object} should have been `{value}`, but {found}.")
+        }
+    }
+}
+
+/// Mentions a response's fields only if its outcome was the expected one.
+fn describe_response(expected: &str, found: &str) -> String {
+    let (outcome, fields) = expected.split_once(' ').unwrap_or((expected, ""));
+    let (found_outcome, found_fields) = found.split_once(' ').unwrap_or((found, ""));
+    if found.starts_with("no reply") || found_outcome == "silence" {
+        format!("The response should have been `{outcome}`, but none arrived.")
+    } else if outcome == found_outcome {
+        format!("The `{outcome}` response should have had `{fields}`, but it had `{found_fields}`.")
+    } else {
+        format!("The response should have been `{outcome}`, but it was `{found_outcome}`.")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use lessons::script::parse;
+    use lessons::sim_driver::{SimDriver, block_on};
+    use protocol::rules::Preset;
+
+    use super::*;
+
+    /// Opens an account, runs `lines` in the same step, and describes the mismatch.
+    fn mismatch_after(lines: &str, answer: Option<&str>) -> Option<String> {
+        let text = format!(
+            "clients A\naccount alice\ntransaction gift\nstep one \"One\"\npredict one\n\
+             A open alice balance=100\n{lines}"
+        );
+        let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
+        let mut runner = Runner::new(parse(&text).expect("a script"), driver);
+        let report = block_on(runner.run_step()).expect("it runs").expect("a step");
+        mismatch(&report, &runner.script().cast, answer)
+    }
+
+    #[test]
+    fn failed_checks_are_described_in_sentences() {
+        for (line, sentence) in [
+            (
+                "expect alice.gift=prepared",
+                "Transaction `gift` at account `alice` should have been `prepared`, but there was \
+                 no record of it.",
+            ),
+            (
+                "expect alice.balance=70",
+                "Field `balance` at account `alice` should have been `70`, but it was `100`.",
+            ),
+            ("-> aborted", "The response should have been `aborted`, but it was `opened`."),
+            (
+                "-> opened balance=70",
+                "The `opened` response should have had `balance=70`, but it had `balance=100`.",
+            ),
+            (
+                "expect broken agreement",
+                "The script expected a violation of “agreement”, but there was none.",
+            ),
+        ] {
+            assert_eq!(mismatch_after(line, None).as_deref(), Some(sentence));
+        }
+    }
+
+    #[test]
+    fn an_unexpected_outcome_is_a_mismatch_even_if_every_check_passes() {
+        assert_eq!(mismatch_after("", Some("opened")), None);
+        assert!(mismatch_after("", Some("aborted")).is_some());
+    }
+}
