@@ -50,7 +50,7 @@ const about = {
   engines,
   bin: { fencepost: "fencepost.mjs" },
   scripts: { start: "node fencepost.mjs", deploy: "wrangler deploy" },
-  dependencies: Object.fromEntries(["miniflare", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
+  dependencies: Object.fromEntries(["cross-spawn", "miniflare", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
 };
 writeFileSync(join(folder, "package.json"), `${JSON.stringify(about, null, 2)}\n`);
 // Wrangler leaves something open.

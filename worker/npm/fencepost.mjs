@@ -26,6 +26,7 @@ Usage: fencepost [COMMAND] [OPTIONS]
     --only CASE           Run only this case, after the baseline without faults
     --at URL              Use this deployment instead of a local server
     --seed N              Seed for the case with random faults (default: 1)
+    --start-timeout N     Seconds to wait for the client's first request (default: 20)
     --junit FILE          Write a JUnit XML report
 
   deploy                  Deploy to your Cloudflare account, or upgrade and keep existing labs
@@ -49,6 +50,7 @@ const TRIAL = {
   only: { type: "string" },
   at: { type: "string" },
   seed: { type: "string", default: "1" },
+  "start-timeout": { type: "string" },
   junit: { type: "string" },
 };
 const HELP = { help: { type: "boolean", default: false } };
@@ -60,11 +62,11 @@ const COMMANDS = {
   remove: [REMOVE, async (args) => (await import("./deploy.mjs")).remove(args)],
 };
 
-function checkNode() {
+function checkNode(code) {
   const needed = about.engines.node.replace(">=", "").split(".").map(Number);
   const [major, minor] = process.versions.node.split(".").map(Number);
   if (major < needed[0] || (major === needed[0] && minor < needed[1])) {
-    refuse(`Fencepost needs Node ${needed.join(".")} or newer, but found ${process.versions.node}. Upgrade at https://nodejs.org.`);
+    refuse(`Fencepost needs Node ${needed.join(".")} or newer, but found ${process.versions.node}. Upgrade at https://nodejs.org.`, code);
   }
 }
 
@@ -78,6 +80,8 @@ function readArgs(options, args, more = {}) {
 
 /** What comes after `--` is somebody else's command, whatever it looks like. */
 async function onTrial(args) {
+  // Node's default exit code for a crash is 1, which would mean that the client failed.
+  process.on("uncaughtException", (error) => refuse(`The trial could not continue. ${error.message}`, 3));
   const cut = args.includes("--") ? args.indexOf("--") : args.length;
   const { values, positionals } = readArgs(TRIAL, args.slice(0, cut), { allowPositionals: true, code: 3 });
   if (values.help) return console.log(USAGE);
@@ -85,8 +89,8 @@ async function onTrial(args) {
   return trial(positionals, values, args.slice(cut + 1), about.version);
 }
 
-checkNode();
 const [first = "", ...others] = process.argv.slice(2);
+checkNode(first === "trial" ? 3 : 1);
 const isServed = first === "" || first.startsWith("-");
 if (first === "trial") {
   await onTrial(others);

@@ -49,12 +49,12 @@ async function showForRoom(port) {
 }
 
 /** Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself. */
-export async function start({ port: asked, host = false, data, isQuiet = false }) {
+export async function start({ port: asked, host = false, data, isQuiet = false, errorCode = 1 }) {
   try {
     mkdirSync(data, { recursive: true });
     claim(data);
   } catch (error) {
-    refuse(`Cannot store labs in ${data} (${error.code}). Choose another folder with --data.`);
+    refuse(`Cannot store labs in ${data} (${error.code}). Choose another folder with --data.`, errorCode);
   }
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";

@@ -166,6 +166,8 @@ async function isOnTrial({ url }) {
     [["count"], 3, /Missing the command that starts your client/],
     [["count", "--only", "x", "--", "x"], 3, /Unknown case "x"\. Use one of: quiet, no-answer/],
     [["count", "--at", url, "--", "no-such-program"], 3, /Cannot start no-such-program: command not found/],
+    [["count", "--at", url, "--", "sh", "-c", "kill -KILL $$"], 2, /the client was terminated by SIGKILL/],
+    [["count", "--at", url, "--start-timeout", "0.1", "--", "sleep", "15"], 2, /increase `--start-timeout`/],
     // Without an address it starts a Fencepost of its own.
     [["count", "--", process.execPath, "-e", "0"], 2, /The lab received no requests, and the client exited with code 0/],
   ]) {

@@ -1,31 +1,16 @@
 // What one program on trial takes for the lab: a proxy on this machine, at which its requests go wrong.
 //
 // Invariant: what gets through is what the program said, and what it hears is what the lab answered,
-// byte for byte. Faults strike the n-th request of a kind, never a moment. The lab's log is told what
+// byte for byte, except for connection headers and the User-Agent.
+// Faults strike the n-th request of a kind, never a moment. The lab's log is told what
 // the program sent and heard, before whatever follows from it.
 
 import { once } from "node:events";
-import { createServer, request as askByHttp } from "node:http";
-import { request as askByHttps } from "node:https";
+import { createServer } from "node:http";
 
-const KINDS = {
-  leases: "lease",
-  resources: "resource",
-  shards: "shard",
-  accounts: "account",
-  transactions: "transaction",
-  servers: "server",
-  acceptors: "acceptor",
-  apiservers: "apiserver",
-};
-const OPERATION = new RegExp(`^/api/labs/[^/]+/(${Object.keys(KINDS).join("|")})/([^/?]+)/([^/?]+)$`);
-
-/** What an elector changes, and where that is in the lab. */
-const ELECTION = /^\/api\/labs\/[^/]+\/kubernetes\/apis\/[^?]+\/leases(\/([^/?]+))?$/;
-const API_SERVER = "apiserver/kubernetes";
-
-/** Headers that are about one connection, and those that would make an answer unreadable here. */
-const OF_CONNECTION = ["connection", "keep-alive", "transfer-encoding", "host", "accept-encoding", "content-length", "expect"];
+import { API_SERVER, classify, isWatch } from "./requests.mjs";
+import { objectIn, respond, send, watch } from "./upstream.mjs";
+import { Watchdog } from "./watchdog.mjs";
 
 /** So many events go along with a request; more are told by themselves. */
 const EVENTS_IN_HEADER = 20;
@@ -41,10 +26,12 @@ export class Door {
   counts = new Map();
   /** Whether a fault has struck. */
   hasStruck = false;
-  /** When the program last asked for something, or was answered. */
-  heardAt = Date.now();
+  watchdog = new Watchdog();
+  /** The first error that the client did not cause. It invalidates the case. */
+  failure;
   isExhausted = false;
 
+  #pending = new Set();
   #news = [];
   #lamport = 0;
   #ordinal = Date.now() * 1000;
@@ -77,6 +64,9 @@ export class Door {
   async close() {
     this.#server.close();
     this.#server.closeAllConnections();
+    if (this.failure) throw this.failure;
+    // The client may have given up on a server that stopped responding.
+    await Promise.all(this.#pending);
     await this.tell();
   }
 
@@ -103,25 +93,27 @@ export class Door {
   async #serve(request, response) {
     const chunks = [];
     for await (const chunk of request) chunks.push(chunk);
-    const asked = { method: request.method, url: request.url, headers: request.rawHeaders, body: Buffer.concat(chunks) };
-    this.heardAt = Date.now();
-    await this.#opened;
-    const answer = await this.#answer(asked);
-    this.heardAt = Date.now();
+    const asked = { method: request.method, url: request.url, headers: request.headers, body: Buffer.concat(chunks) };
+    const target = classify(asked, this.#leads);
+    const handle = async () => {
+      await this.#opened;
+      if (isWatch(asked)) return watch(this.lab.address, asked, response);
+      return target ? this.#answer(asked, target) : this.#forward(asked);
+    };
+    const answer = await this.watchdog.track(Boolean(target), handle).catch((error) => {
+      this.failure ??= error;
+      return CUT;
+    });
     if (answer === SILENCE) {
       await once(response, "close");
     } else if (answer === CUT) {
       response.destroy();
-    } else {
-      // A client that finds its connection cut later on might send the request again by itself.
-      const headers = [...kept(answer.headers), "content-length", String(answer.body.length), "connection", "close"];
-      response.writeHead(answer.status, headers).end(answer.body);
+    } else if (answer) {
+      respond(response, answer);
     }
   }
 
-  async #answer(asked) {
-    const { to, name, operation } = this.#read(asked) ?? {};
-    if (!to) return this.#forward(asked, []);
+  async #answer(asked, { to, name, operation }) {
     if (this.#n === REQUESTS_MAX) {
       this.isExhausted = true;
       return SILENCE;
@@ -132,12 +124,12 @@ export class Door {
     const call = { id: `${this.name}.${this.#began}.${this.#n}`, operation, kind: to.split("/")[0], to };
     const sent = objectIn(asked.body);
     const words = Object.entries(sent).filter(([, value]) => typeof value !== "object").map(([key, value]) => `${key}=${value}`);
-    this.note("request_sent", { to: call.to, operation, summary: [operation, name, ...words].join(" ").slice(0, 120) }, call.id);
+    this.note("request_sent", { to: call.to, operation, summary: [operation, name, ...words].join(" ").slice(0, 120).toWellFormed() }, call.id);
     const forward = async () => {
       if (this.#news.length > EVENTS_IN_HEADER) await this.tell();
       const events = this.#news.splice(0);
       const trace = { request: call.id, from: this.name, lamport: this.#lamport, is_handed_on: true, events };
-      const answer = await this.#forward(asked, ["fencepost-trace", ascii(JSON.stringify(trace))]);
+      const answer = await this.#forward(asked, { "fencepost-trace": ascii(JSON.stringify(trace)) });
       // A request that is refused has told the log nothing, perhaps. What is told twice counts once.
       if (answer.status >= 300) this.#news.unshift(...events);
       return answer;
@@ -149,19 +141,10 @@ export class Door {
     return answer;
   }
 
-  /** What a request is, if anything can go wrong with it; looking at a lease is none. */
-  #read({ method, url }) {
-    const [, kind, name, operation] = OPERATION.exec(url) ?? [];
-    if (method === "POST" && kind) return { to: `${KINDS[kind]}/${name}`, name, operation };
-    const [isElection, , lease = "lease"] = ELECTION.exec(url) ?? [];
-    if (!isElection || !["POST", "PUT", "PATCH"].includes(method)) return undefined;
-    return { to: API_SERVER, name: lease, operation: this.#leads ? "renew" : "acquire" };
-  }
-
   #noteAnswer({ id, to }, { status, body }) {
     const said = objectIn(body);
     if (to === API_SERVER && status < 300) {
-      this.#leads = true;
+      this.#leads ||= Boolean(said.spec?.holderIdentity);
       const summary = `stored, version ${said.metadata?.resourceVersion}`;
       return this.note("reply_received", { from: to, outcome: "stored", summary }, id);
     }
@@ -172,30 +155,10 @@ export class Door {
   }
 
   /** Hands a request on, with these headers more. */
-  async #forward({ method, url, headers, body }, more) {
-    const { protocol, hostname, port } = new URL(this.lab.address);
-    const ask = protocol === "https:" ? askByHttps : askByHttp;
-    const all = ["host", new URL(this.lab.address).host, ...kept(headers), ...more, "content-length", String(body.length)];
-    const request = ask({ method, path: url, hostname, port, headers: all });
-    request.end(body);
-    const [response] = await once(request, "response");
-    const chunks = [];
-    for await (const chunk of response) chunks.push(chunk);
-    return { status: response.statusCode, headers: response.rawHeaders, body: Buffer.concat(chunks) };
-  }
-}
-
-/** Names and values in turn, without those that are about the connection. */
-function kept(headers) {
-  return headers.filter((_, index) => !OF_CONNECTION.includes(headers[index - (index % 2)].toLowerCase()));
-}
-
-/** The object in a body; an empty one if there is none. */
-function objectIn(body) {
-  try {
-    return Object(JSON.parse(body.toString("utf8")));
-  } catch {
-    return {};
+  async #forward(asked, more = {}) {
+    const pending = send(this.lab.address, { ...asked, headers: { ...asked.headers, ...more } });
+    this.#pending.add(pending);
+    return pending.finally(() => this.#pending.delete(pending));
   }
 }
 

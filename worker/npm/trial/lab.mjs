@@ -1,10 +1,22 @@
 // A lab in which one case of a trial is played, and the other machine that works in it.
 
+import { TIMEOUT_MS, USER_AGENT, checkResponse, networkError, objectIn } from "./upstream.mjs";
+
 const HOUR_MS = 3_600_000;
 const PAGE = 5_000;
 
 /** Whose rounds are not the program's. */
 const ANOTHER = "another";
+
+/** Sends one of the trial's own requests. Throws if the server is not working. */
+export async function call(address, path, { headers, timeoutMs = TIMEOUT_MS, ...init } = {}) {
+  const failed = (error) => Promise.reject(networkError(address, error));
+  const all = { ...init, headers: { ...headers, "user-agent": USER_AGENT }, signal: AbortSignal.timeout(timeoutMs) };
+  const response = await fetch(address + path, all).catch(failed);
+  const body = Buffer.from(await response.arrayBuffer().catch(failed));
+  checkResponse(address, { status: response.status, headers: Object.fromEntries(response.headers), body });
+  return { status: response.status, text: body.toString(), json: objectIn(body) };
+}
 
 export class Lab {
   #offsetMs = 0;
@@ -12,9 +24,9 @@ export class Lab {
 
   /** Makes one at this address. */
   static async create(address) {
-    const answer = await fetch(`${address}/api/labs`, { method: "POST" });
-    if (answer.status !== 201) throw new Error(`Cannot create a lab at ${address}: ${await answer.text()}`);
-    return new Lab(address, (await answer.json()).lab);
+    const answer = await call(address, "/api/labs", { method: "POST" });
+    if (answer.status !== 201) throw new Error(`Cannot create a lab at ${address}: ${answer.text}`);
+    return new Lab(address, answer.json.lab);
   }
 
   /**
@@ -34,19 +46,23 @@ export class Lab {
 
   /** The configuration with which an elector takes the lab for a cluster, at another address. */
   async kubeconfig(address) {
-    const answer = await fetch(`${this.address}${this.path}/kubernetes/config`);
-    return (await answer.text()).replace(/server: .*/, `server: "${address}/kubernetes"`);
+    const answer = await call(this.address, `${this.path}/kubernetes/config`);
+    return answer.text.replace(/server: .*/, `server: "${address}/kubernetes"`);
   }
 
-  /** @returns {Promise<any>} the answer's body, whatever it says */
+  /** @returns {Promise<any>} the answer's body, which may be a rejection */
   async ask(path, body, method = "POST") {
     const headers = { "content-type": "application/json", "fencepost-from": ANOTHER };
-    const answer = await fetch(`${this.address}${this.path}${path && "/"}${path}`, {
+    const answer = await call(this.address, `${this.path}${path && "/"}${path}`, {
       method,
       headers,
       body: body === undefined ? undefined : JSON.stringify(body),
     });
-    return answer.json();
+    // With a fault or an event missing, the verdict would be wrong.
+    if (answer.status === 429 || (answer.status >= 300 && /^(events|objects)/.test(path))) {
+      throw new Error(`${this.address} returned HTTP ${answer.status} for ${method} ${path}: ${answer.json.detail}`);
+    }
+    return answer.json;
   }
 
   /** Everything that has happened; of each record what has changed. */
@@ -60,7 +76,8 @@ export class Lab {
   }
 
   forget() {
-    return fetch(this.address + this.path, { method: "DELETE" });
+    // Best effort: an idle lab deletes itself.
+    return call(this.address, this.path, { method: "DELETE" }).catch(() => {});
   }
 
   /** The lease runs out without anybody waiting for it: its authority's clock moves on. */

@@ -1,7 +1,10 @@
 // A program on trial, with all that it starts.
 
-import { spawn, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
+
+// Unlike Node's spawn, this can start .cmd programs such as npm on Windows.
+import { spawn } from "cross-spawn";
 
 const running = new Set();
 // Whatever ends this command, nothing of it goes on alone.
@@ -36,7 +39,7 @@ export class Program {
     this.#child = child;
     this.ended = new Promise((resolve) => {
       child.on("error", (error) => resolve({ error }));
-      child.on("exit", (code) => resolve({ code: this.#isKilled ? null : code }));
+      child.on("exit", (code, signal) => resolve(this.#isKilled ? { code: null, signal: null } : { code, signal }));
     });
     running.add(this);
   }
@@ -64,7 +67,7 @@ export class Program {
     this.#start();
   }
 
-  /** Its exit code; nothing if it had to be ended, since `isStuck` said so. */
+  /** Its exit code or signal; both are null if it was killed because `isStuck` said so. */
   async end(isStuck) {
     for (;;) {
       const { ended } = this;
@@ -75,7 +78,7 @@ export class Program {
         if (end.error) throw end.error;
         this.kill();
         closeSync(this.#output);
-        return end.code;
+        return end;
       }
       if (!end && isStuck()) {
         this.#isKilled = true;

@@ -1,6 +1,7 @@
 // What a trial tells: to people, to a pipeline, and in GitHub's own words.
 
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 
 const WORDS = { held: "passed      ", broke: "FAILED      ", proved_nothing: "inconclusive" };
 
@@ -22,7 +23,7 @@ const link = ({ page, verdict }) => `${page}#${verdict.proof[0]?.seq ?? ""}`.rep
 /** A failure, whole, with the command that repeats just this. Without a lab that stays, how to get one. */
 export function failure(result, again, whereToSee = link(result)) {
   const { one, verdict, printed } = result;
-  const hasFailed = verdict.proof.length === 0 || verdict.sentence.includes("exited with code");
+  const hasFailed = verdict.proof.length === 0 || /exited with code|terminated by/.test(verdict.sentence);
   const words = printed && hasFailed ? `\n\nLast lines of output:\n${printed.replace(/^/gm, "  ")}` : "";
   const when = capital(one.says);
   return `
@@ -43,22 +44,25 @@ export function summary(task, results, seconds) {
 }
 
 const escaped = (text) =>
-  text.replace(/[&<>"\n]/g, (one) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "\n": "&#10;" })[one]);
+  text.replace(/[&<>"\n]/g, (one) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "\n": "&#10;" })[one])
+    // XML cannot represent control characters, which a command's arguments may contain.
+    .replace(/[^\t\r -\ufffd]/g, "\ufffd");
 
 /** The form that pipelines read. */
-export function writeJunit(file, name, results, seconds) {
+export function writeJunit(file, name, results, seconds, replay) {
   const cases = results.map(({ one, verdict, seconds: took }) => {
     const begin = `    <testcase classname="fencepost.${name}" name="${escaped(one.says)}" time="${took.toFixed(2)}"`;
     if (verdict.outcome === "held") return `${begin}/>`;
     const message = `message="${escaped(verdict.sentence)}"`;
     const inner =
       verdict.outcome === "broke"
-        ? `<failure ${message}>${escaped(`${proof(verdict)}\n\nReplay: --only ${one.id}`)}</failure>`
+        ? `<failure ${message}>${escaped(`${proof(verdict)}\n\nReplay: ${replay(one)}`)}</failure>`
         : `<skipped ${message}/>`;
     return `${begin}>${inner}</testcase>`;
   });
   const n = (outcome) => results.filter(({ verdict }) => verdict.outcome === outcome).length;
   const counts = `tests="${results.length}" failures="${n("broke")}" skipped="${n("proved_nothing")}"`;
+  mkdirSync(dirname(file), { recursive: true });
   writeFileSync(
     file,
     `<?xml version="1.0" encoding="UTF-8"?>

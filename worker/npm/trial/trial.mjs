@@ -4,17 +4,20 @@
 // Invariant: the exit code is 0 only if every case proved that it did, and 1 only if one proved that it
 // did not. Whatever goes wrong with the trial itself is 3.
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 
 import { judgeOf } from "../player/player.js";
 import { refuse } from "../refuse.mjs";
 import { TASKS, casesOf, fitted, picker, settings, timesOf } from "./cases.mjs";
 import { Door } from "./door.mjs";
-import { Lab } from "./lab.mjs";
+import { describeExit, signalCode } from "./exit.mjs";
+import { Lab, call } from "./lab.mjs";
 import { Program } from "./program.mjs";
+import { launcher, replayCommand } from "./replay.mjs";
 import { annotation, failure, line, summary, writeJunit, writeRecording } from "./report.mjs";
+import { START_TIMEOUT_SECONDS } from "./watchdog.mjs";
 
 const USUAL = "http://127.0.0.1:8787";
 const AT_ONCE = 4;
@@ -46,17 +49,18 @@ For starter clients, run fencepost without a command and open /trial. For option
 
 /** The Fencepost that is played at: the one that is named, one of this version that runs here, or a new one. */
 async function playground(asked, version, folder) {
-  const healthOf = async (address) => (await fetch(`${address}/api/health`, { signal: AbortSignal.timeout(10_000) })).json();
+  const healthOf = async (address) => (await call(address, "/api/health", { timeoutMs: 10_000 })).json;
   if (asked) {
     const address = asked.replace(/\/+$/, "");
-    const health = await healthOf(address).catch(() => null);
-    if (!health?.version) fail(`No Fencepost server responded at ${address}. Set --at to the URL of its home page.`);
+    const missing = `No Fencepost server responded at ${address}. Set --at to the URL of its home page.`;
+    const health = await healthOf(address).catch((error) => fail(`${missing}\n${error.message}`));
+    if (!health.version) fail(missing);
     return { address, end: async () => {} };
   }
   const health = await healthOf(USUAL).catch(() => null);
   if (health?.version === version) return { address: USUAL, end: async () => {} };
   const { start } = await import("../serve.mjs");
-  const { url, end } = await start({ port: 0, data: join(folder, "labs"), isQuiet: true });
+  const { url, end } = await start({ port: 0, data: join(folder, "labs"), isQuiet: true, errorCode: 3 });
   return { address: url, end, isOwn: true };
 }
 
@@ -64,8 +68,8 @@ class Trial {
   /** What the program asked for in quiet times, by operation. */
   counts = new Map();
 
-  constructor(name, command, address, folder) {
-    Object.assign(this, { name, task: TASKS[name], command, address, folder });
+  constructor(name, command, address, folder, startMs) {
+    Object.assign(this, { name, task: TASKS[name], command, address, folder, startMs });
   }
 
   /** Plays one case in a lab of its own. */
@@ -96,16 +100,21 @@ class Trial {
     writeFileSync(kubeconfig, await lab.kubeconfig(address));
     const env = { ...settings(nTimes), LAB: address, NAME: name, KUBECONFIG: kubeconfig };
     const program = new Program(this.command, env, join(this.folder, `${one.id}-${name}.txt`));
-    door.restart = () => program.restart();
+    door.watchdog.reset();
+    door.restart = async () => {
+      await program.restart();
+      door.watchdog.reset();
+    };
     return { door, program };
   }
 
   async #end(one, { door, program }) {
     const patienceMs = one.isSilent ? SILENT_AFTER_MS : STUCK_AFTER_MS;
-    const code = await program.end(() => door.isExhausted || Date.now() > door.heardAt + patienceMs);
+    const timeouts = { startMs: this.startMs, idleMs: patienceMs };
+    const exit = await program.end(() => door.failure || door.isExhausted || door.watchdog.hasExpired(timeouts));
     const hasMet = door.hasStruck || !(one.fault || one.seed);
-    const text = code === null ? "killed by the trial" : `exited with code ${code}`;
-    door.note("noted", { text, program: { state: "ended", code, has_met: hasMet } });
+    const { code, text, outcome } = describeExit(exit, door.watchdog.hasStarted);
+    door.note("noted", { text, outcome, program: { state: "ended", code, has_met: hasMet } });
     await door.close();
   }
 }
@@ -125,20 +134,9 @@ async function* inOrder(items, work, nAtOnce) {
   for (const { promise } of done) yield await promise;
 }
 
-/** How somebody has called us: npx keeps what it was given beside what it has installed. */
-function asked() {
-  if (process.env.FENCEPOST_CALLED_AS) return process.env.FENCEPOST_CALLED_AS;
-  try {
-    const { _npx } = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package.json"), "utf8"));
-    return `npx ${relative(process.cwd(), _npx.packages[0]).replace(/^(?=[^./])/, "./")}`;
-  } catch {
-    return `node ${relative(process.cwd(), process.argv[1])}`;
-  }
-}
-
 /** Names what is wrong with the request itself. */
 function check(name, { only, seed }, command) {
-  if (!TASKS[name]) fail(`Unknown task "${name}". Use one of: ${Object.keys(TASKS).join(", ")}.\n\n${ABOUT}`);
+  if (!Object.hasOwn(TASKS, name)) fail(`Unknown task "${name}". Use one of: ${Object.keys(TASKS).join(", ")}.\n\n${ABOUT}`);
   if (command.length === 0) fail(`Missing the command that starts your client. For example: trial ${name} -- python3 worker.py`);
   const cases = casesOf(name, seed);
   const one = only === undefined ? undefined : cases.find(({ id }) => id === only);
@@ -148,16 +146,22 @@ function check(name, { only, seed }, command) {
 
 /** @param {string} version ours, to know a Fencepost of the same */
 export async function trial([name, ...more], options, command, version) {
+  if (!name && command.length > 0) fail(`Missing the task.\n\n${ABOUT}`);
   if (!name) return console.log(ABOUT);
   if (more.length > 0) fail(`Unexpected argument "${more.join(" ")}". Put your client's command after --.`);
   const { cases, one } = check(name, options, command);
+  const startMs = Number(options["start-timeout"] ?? START_TIMEOUT_SECONDS) * 1000;
+  if (!(startMs > 0)) fail(`Invalid --start-timeout "${options["start-timeout"]}". Use a positive number of seconds.`);
+  const replay = (failed) => replayCommand(name, failed, options, command);
   const folder = mkdtempSync(join(tmpdir(), "fencepost-trial-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  process.on("SIGINT", () => process.exit(130));
-  process.on("SIGTERM", () => process.exit(143));
+  // Clients have their own process groups, so only the exit handlers can stop them.
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP", process.platform === "win32" ? "SIGBREAK" : "SIGQUIT"]) {
+    process.on(signal, () => process.exit(signalCode(signal)));
+  }
   const began = Date.now();
   const place = await playground(options.at, version, folder);
-  const session = new Trial(name, command, place.address, folder);
+  const session = new Trial(name, command, place.address, folder, startMs);
   const results = [];
   const take = (result) => {
     results.push(result);
@@ -169,26 +173,32 @@ export async function trial([name, ...more], options, command, version) {
     take(quiet);
     if (quiet.verdict.outcome === "held" && one !== cases[0]) {
       const rest = (one ? [one] : cases.slice(1)).map((next) => fitted(next, session.counts)).filter(Boolean);
-      if (rest.length === 0) fail(`Your client never calls \`${one.operation}\`, so this case does not apply.`);
+      if (rest.length === 0 && one) fail(`Your client never calls \`${one.operation}\`, so this case does not apply.`);
+      if (rest.length === 0) fail("Your client never acquires or renews a lease, so no fault can be injected.");
       for await (const result of inOrder(rest, (next) => session.play(next), AT_ONCE)) take(result);
     }
   } catch (error) {
-    if (error.code === "ENOENT") fail(`Cannot start ${command[0]}: command not found.`);
-    if (error.code === "EACCES") fail(`Cannot start ${command[0]}: permission denied. Check that it is executable (chmod +x).`);
-    fail(`The trial could not continue: ${error.message}`);
+    const isSpawn = error.syscall?.startsWith("spawn");
+    if (isSpawn && error.code === "ENOENT") fail(`Cannot start ${command[0]}: command not found.`);
+    if (isSpawn && error.code === "EACCES") fail(`Cannot start ${command[0]}: permission denied. Check that it is executable (chmod +x).`);
+    fail(`The trial could not continue. ${error.message}`);
   }
   const seconds = (Date.now() - began) / 1000;
   const worst = ["broke", "proved_nothing"].map((outcome) => results.find(({ verdict }) => verdict.outcome === outcome));
   const first = worst.find(Boolean);
   const staysOpen = !place.isOwn || process.stdout.isTTY;
   if (first) {
-    const again = `${asked()} trial ${name} --only ${first.one.id} -- ${command.join(" ")}`;
-    const later = `start \`${asked()}\` in another terminal, then replay the case to get a link`;
+    const again = replay(first.one);
+    const later = `start \`${launcher()}\` in another terminal, then replay the case to get a link`;
     console.log(failure(first, again, staysOpen ? undefined : later));
   }
   if (options.junit) {
-    writeJunit(options.junit, name, results, seconds);
-    if (first) console.log(`  Recording  ${writeRecording(options.junit, first)} (open it at /labs on any Fencepost server)\n`);
+    try {
+      writeJunit(options.junit, name, results, seconds, replay);
+      if (first) console.log(`  Recording  ${writeRecording(options.junit, first)} (open it at /labs on any Fencepost server)`);
+    } catch (error) {
+      fail(`Cannot write the report: ${error.message}. Choose another path with --junit.`);
+    }
   }
   console.log(summary(session.task, results, seconds));
   if (first?.verdict.outcome === "broke" && process.env.GITHUB_ACTIONS) console.log(annotation(first));

@@ -7,7 +7,7 @@ use protocol::trace::TraceEvent;
 use protocol::trial::{Fact, Outcome, judge};
 
 /// What the program does, its log, how it went, and what it is told: the sentence and the proof.
-type Trial = (&'static str, &'static str, Outcome, &'static str);
+type Trial<'a> = (&'a str, &'a str, Outcome, &'a str);
 
 macro_rules! log {
     ($name:literal) => {
@@ -23,7 +23,7 @@ fn said(log: &str) -> (Outcome, String) {
     (verdict.outcome, lines.collect::<Vec<_>>().join("\n"))
 }
 
-fn check(trials: &[Trial]) {
+fn check(trials: &[Trial<'_>]) {
     for (name, log, outcome, expected) in trials {
         let (found, text) = said(log);
         assert_eq!(found, *outcome, "{name}: {text}");
@@ -42,7 +42,7 @@ fn trial(
     (name, log): (&'static str, &'static str),
     outcome: Outcome,
     expected: &'static str,
-) -> Trial {
+) -> Trial<'static> {
     (name, log, outcome, expected)
 }
 
@@ -128,4 +128,38 @@ fn without_a_trial_that_has_ended_there_is_no_verdict() {
     let events: Vec<TraceEvent> = serde_json::from_str(log).expect("events");
     assert_eq!(judge(&[]), None);
     assert_eq!(judge(&events[..events.len() / 2]), None, "it still runs");
+}
+
+/// Replaces how the client in a recorded log exited.
+fn with_exit(log: &str, code: Option<i64>, outcome: &str) -> String {
+    let mut events: Vec<serde_json::Value> = serde_json::from_str(log).expect("events");
+    let end = events.iter_mut().find(|event| event["program"]["state"] == "ended").expect("an end");
+    end["program"]["code"] = code.into();
+    end["outcome"] = outcome.into();
+    serde_json::to_string(&events).expect("JSON")
+}
+
+#[test]
+fn signals_and_slow_starts_are_not_reported_as_hangs() {
+    use Outcome::{Broke, ProvedNothing};
+    for ((name, log), code, cause, outcome, expected) in [
+        (log!("never-asks"), Some(139), "SIGSEGV", ProvedNothing, "by SIGSEGV … system log"),
+        (log!("dies"), Some(139), "SIGSEGV", Broke, "terminated by SIGSEGV before finishing"),
+        (log!("waits-for-ever"), Some(137), "SIGKILL", ProvedNothing, "SIGKILL … did not send"),
+        (log!("leads-on"), Some(137), "SIGKILL", Broke, "kept writing after its lease expired"),
+        (log!("never-asks"), None, "start_timeout", ProvedNothing, "increase `--start-timeout`"),
+        // A client that is slow to restart has already sent requests.
+        (log!("waits-for-ever"), None, "start_timeout", ProvedNothing, "`--start-timeout`"),
+    ] {
+        check(&[(name, &with_exit(log, code, cause), outcome, expected)]);
+    }
+}
+
+#[test]
+fn a_rate_limit_is_inconclusive_in_both_apis() {
+    let (name, log) = log!("sends-what-makes-no-sense");
+    for reason in ["429", "TooManyRequests"] {
+        let log = log.replace(r#""400""#, &format!("{reason:?}"));
+        check(&[(name, &log, Outcome::ProvedNothing, "reached a limit")]);
+    }
 }

@@ -25,13 +25,13 @@ const lease = (resourceVersion) => ({
 const end = performance.now() + Number(SECONDS) * 1000;
 let renewed = performance.now();
 let until = renewed + Number(TTL);
-let held = await ask("POST", leases, lease());
+let held = await ask("POST", `${leases}?timeout=5s`, lease());
 const mine = { lease: "job", token: Number(held.metadata.resourceVersion) };
 await ask("POST", `${LAB}/resources/ledger/claim`, mine);
 while (performance.now() < end) {
   if (performance.now() > renewed + Number(TTL) / 5) {
     renewed = performance.now();
-    const answer = await ask("PUT", `${leases}/job`, lease(held.metadata.resourceVersion));
+    const answer = await ask("PUT", `${leases}/job?timeout=5s`, lease(held.metadata.resourceVersion));
     if (answer) [held, until] = [answer, renewed + Number(TTL)];
   }
   if (process.argv[2] !== "on" && performance.now() > until - 200) break;

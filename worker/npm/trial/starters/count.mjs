@@ -3,21 +3,25 @@
 const { LAB, NAME, ROUNDS } = process.env;
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
+// Retries network errors and 5xx responses with exponential backoff. Exits on a 4xx.
 async function ask(path, body) {
-  for (;;) {
-    const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(5_000) };
-    const answer = await fetch(`${LAB}/${path}`, request).then((one) => (one.ok ? one.json() : null)).catch(() => null);
-    if (answer) return answer;
-    await pause(50); // no response, or 503: retry
+  for (let delay = 50; ; delay = Math.min(delay * 2, 5_000)) {
+    const headers = { "user-agent": "fencepost-starter" };
+    const request = { method: "POST", headers, body: JSON.stringify(body), signal: AbortSignal.timeout(5_000) };
+    const response = await fetch(`${LAB}/${path}`, request).catch(() => null);
+    const text = await response?.text().catch(() => null);
+    if (response?.status >= 400 && response.status < 500) {
+      console.error(`HTTP ${response.status}: ${text}`);
+      process.exit(1);
+    }
+    if (response?.ok && text) return JSON.parse(text);
+    await pause(delay);
   }
 }
 
 async function round() {
   const grant = await ask("leases/job/acquire", { holder: NAME, ttl_ms: 2000 });
-  if (grant.outcome !== "granted") {
-    await pause(100);
-    return false;
-  }
+  if (grant.outcome !== "granted") return false;
   const mine = { lease: "job", token: grant.token };
   if ((await ask("resources/ledger/claim", mine)).outcome !== "claimed") return false;
   const read = await ask("resources/ledger/read", { ...mine, key: "counter" });
@@ -28,4 +32,6 @@ async function round() {
   return outcome === "applied";
 }
 
-for (let done = 0; done < Number(ROUNDS); ) if (await round()) done += 1;
+for (let done = 0; done < Number(ROUNDS); done += 1) {
+  for (let delay = 100; !(await round()); delay = Math.min(delay * 2, 5_000)) await pause(delay);
+}

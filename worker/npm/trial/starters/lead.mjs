@@ -3,10 +3,25 @@
 const { LAB, NAME, TTL, SECONDS } = process.env;
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
+let delay = 50;
+
+// Sends one request. Backs off after a network error or 5xx response. Exits on a 4xx.
 async function ask(path, body) {
-  const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(5_000) };
-  const answer = await fetch(`${LAB}/${path}`, request).catch(() => null);
-  return answer?.ok ? answer.json() : { outcome: "no response" };
+  const headers = { "user-agent": "fencepost-starter" };
+  const request = { method: "POST", headers, body: JSON.stringify(body), signal: AbortSignal.timeout(5_000) };
+  const response = await fetch(`${LAB}/${path}`, request).catch(() => null);
+  const text = await response?.text().catch(() => null);
+  if (response?.status >= 400 && response.status < 500) {
+    console.error(`HTTP ${response.status}: ${text}`);
+    process.exit(1);
+  }
+  if (response?.ok && text) {
+    delay = 50;
+    return JSON.parse(text);
+  }
+  await pause(delay);
+  delay = Math.min(delay * 2, 5_000);
+  return { outcome: "no response" };
 }
 
 const end = performance.now() + Number(SECONDS) * 1000;

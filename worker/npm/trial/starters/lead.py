@@ -1,16 +1,26 @@
 # Holds a lease for SECONDS seconds and writes between renewals.
 # It has a deliberate bug: it keeps writing when renewals get no response.
-import json, os, time, urllib.request
+import json, os, sys, time, urllib.request
 
 LAB, NAME, TTL = os.environ["LAB"], os.environ["NAME"], int(os.environ["TTL"])
+delay = 0.05
 
 
 def ask(path, body):
+    # Sends one request. Backs off after a network error or 5xx response. Exits on a 4xx.
+    global delay
+    headers = {"User-Agent": "fencepost-starter"}
+    request = urllib.request.Request(f"{LAB}/{path}", json.dumps(body).encode(), headers)
     try:
-        request = urllib.request.Request(f"{LAB}/{path}", json.dumps(body).encode())
-        return json.load(urllib.request.urlopen(request, timeout=5))
-    except OSError:
-        return {"outcome": "no response"}
+        response = json.load(urllib.request.urlopen(request, timeout=5))
+        delay = 0.05
+        return response
+    except OSError as error:
+        if 400 <= getattr(error, "code", 0) < 500:
+            sys.exit(f"HTTP {error.code}: {error.read().decode()}")
+    time.sleep(delay)
+    delay = min(delay * 2, 5)
+    return {"outcome": "no response"}
 
 
 end = time.monotonic() + int(os.environ["SECONDS"])

@@ -1,5 +1,6 @@
 //! The log of a trial, read as calls: what each program asked, and what it heard.
 
+use core::fmt;
 use std::collections::BTreeMap;
 
 use super::{Task, Told};
@@ -31,10 +32,45 @@ pub(super) struct Call<'a> {
     pub(super) heard_seq: u64,
 }
 
+/// Why a client's process stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Exit<'a> {
+    Code(i64),
+    /// A signal that the trial did not send, such as `SIGSEGV`.
+    Signal(&'a str),
+    /// The trial killed it, because it sent no request after starting or restarting.
+    StartTimeout,
+    /// The trial killed it, because it was idle or sent too many requests.
+    Killed,
+}
+
+impl<'a> Exit<'a> {
+    fn new(code: Option<i64>, outcome: Option<&'a str>) -> Self {
+        match (code, outcome) {
+            (_, Some("start_timeout")) => Self::StartTimeout,
+            (_, Some(signal)) if signal.starts_with("SIG") => Self::Signal(signal),
+            (Some(code), _) => Self::Code(code),
+            (None, _) => Self::Killed,
+        }
+    }
+}
+
+/// Completes a sentence that starts with "The client".
+impl fmt::Display for Exit<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Code(code) => write!(f, "exited with code {code}"),
+            Self::Signal(signal) => write!(f, "was terminated by {signal}"),
+            Self::StartTimeout => f.write_str("was killed when the start timeout expired"),
+            Self::Killed => f.write_str("was killed by the trial"),
+        }
+    }
+}
+
 /// How a program ended.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct End {
-    pub(super) code: Option<i64>,
+pub(super) struct End<'a> {
+    pub(super) exit: Exit<'a>,
     pub(super) has_met: bool,
 }
 
@@ -44,7 +80,7 @@ pub(super) struct Trial<'a> {
     pub(super) task: Task,
     pub(super) n_times: u64,
     /// By the node of the program.
-    pub(super) ends: BTreeMap<&'a NodeId, End>,
+    pub(super) ends: BTreeMap<&'a NodeId, End<'a>>,
     pub(super) calls: Vec<Call<'a>>,
 }
 
@@ -60,8 +96,11 @@ impl<'a> Trial<'a> {
                     asked = Some((*task, *n_times));
                     ends.insert(&event.node, None);
                 }
-                TraceKind::Noted { program: Some(Told::Ended { code, has_met }), .. } => {
-                    ends.insert(&event.node, Some(End { code: *code, has_met: *has_met }));
+                TraceKind::Noted {
+                    program: Some(Told::Ended { code, has_met }), outcome, ..
+                } => {
+                    let exit = Exit::new(*code, outcome.as_deref());
+                    ends.insert(&event.node, Some(End { exit, has_met: *has_met }));
                 }
                 TraceKind::RequestSent { to, operation, .. } => {
                     let Some(request) = &event.request else { continue };
@@ -99,7 +138,7 @@ impl<'a> Trial<'a> {
 
     /// Whether every program says that it has done its work.
     pub(super) fn all_say_done(&self) -> bool {
-        self.ends.values().all(|end| end.code == Some(0))
+        self.ends.values().all(|end| end.exit == Exit::Code(0))
     }
 
     /// The program whose request led to an event; nothing if it was somebody else's.

@@ -1,14 +1,18 @@
 //! How programs end, and what that proves.
 
-use super::calls::{Call, Heard, Trial};
-use super::{Task, Verdict, fact};
+use super::calls::{Call, Exit, Heard, Trial};
+use super::{Outcome, Task, Verdict, fact};
 use crate::ids::NodeId;
 use crate::trace::TraceKind;
 
-/// What a lab says that is full, or has done enough for an hour.
-const TOO_MUCH: &str = "429";
-/// What it says of a request that makes no sense.
+/// Rate limit and quota errors, as an HTTP status and as a Kubernetes reason.
+const TOO_MUCH: [&str; 2] = ["429", "TooManyRequests"];
+/// Statuses of an invalid request.
 const MALFORMED: [&str; 4] = ["400", "404", "405", "413"];
+/// Signals that a process normally causes itself. Any other may come from outside, for example
+/// from the out-of-memory killer.
+const CRASH_SIGNALS: [&str; 7] =
+    ["SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGPIPE", "SIGSEGV", "SIGTRAP"];
 
 /// Answers after which a program may leave the work to somebody else.
 const REFUSALS: [&str; 9] = [
@@ -26,42 +30,65 @@ const REFUSALS: [&str; 9] = [
 /// Why neither can be said, if so.
 pub(super) fn proves_nothing(trial: &Trial<'_>) -> Option<Verdict> {
     if trial.calls.is_empty() {
-        return Some(Verdict::proved_nothing(
-            format!("The lab received no requests{}.", ended_with(trial)),
-            "Check that the client sends its requests to the URL in the `LAB` environment \
-             variable.",
-        ));
+        let exit = trial.ends.values().next()?.exit;
+        let sentence = format!("The lab received no requests, and the client {exit}.");
+        return Some(Verdict::proved_nothing(sentence, advice_for(exit)));
     }
-    if trial.calls.iter().any(|call| call.heard == Heard::Failure(TOO_MUCH)) {
+    if trial
+        .calls
+        .iter()
+        .any(|call| matches!(call.heard, Heard::Failure(reason) if TOO_MUCH.contains(&reason)))
+    {
         return Some(Verdict::proved_nothing(
             "The lab reached a limit (HTTP 429) before the client finished.".to_owned(),
             "Send fewer requests, and back off between retries.",
         ));
     }
     if trial.ends.values().all(|end| !end.has_met) {
-        return Some(Verdict::proved_nothing(
-            "No fault was injected, because the client never sent the targeted request.".to_owned(),
-            "",
-        ));
+        let exit = trial.ends.values().next()?.exit;
+        let sentence = format!(
+            "No fault was injected: the client {exit} before sending the targeted request."
+        );
+        return Some(Verdict::proved_nothing(sentence, ""));
     }
     None
 }
 
-fn ended_with(trial: &Trial<'_>) -> String {
-    let code = trial.ends.values().find_map(|end| end.code);
-    code.map_or_else(String::new, |code| format!(", and the client exited with code {code}"))
+/// What to check when a client stopped for a reason that the log does not explain.
+fn advice_for(exit: Exit<'_>) -> &'static str {
+    match exit {
+        Exit::StartTimeout => {
+            "If the client needs longer to send its first request, increase `--start-timeout`. \
+             Otherwise, check that it uses the URL in `LAB`."
+        }
+        Exit::Signal(_) => {
+            "The trial did not send this signal. Check the client's output and the system log."
+        }
+        Exit::Code(_) | Exit::Killed => {
+            "Check the client's output, and that it sends its requests to the URL in the `LAB` \
+             environment variable."
+        }
+    }
 }
 
-/// A program that did not come to its end.
+/// Judges the clients that did not exit successfully. A failure outranks an inconclusive result.
 pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
-    trial.ends.iter().find_map(|(node, end)| {
-        let last = trial.calls.iter().rfind(|call| call.by == *node)?;
-        match end.code {
-            Some(0) => None,
-            None => Some(never_ended(trial, node, last)),
-            Some(code) => gave_up(trial, last, code),
+    let verdicts = trial.ends.iter().filter_map(|(node, end)| {
+        let last = trial.calls.iter().rfind(|call| call.by == *node);
+        match (end.exit, last) {
+            (Exit::Code(0), _) => None,
+            (Exit::Killed, Some(last)) => Some(never_ended(trial, node, last)),
+            (Exit::Code(_), Some(last)) => gave_up(trial, last, end.exit),
+            (Exit::Signal(signal), Some(last)) if CRASH_SIGNALS.contains(&signal) => {
+                gave_up(trial, last, end.exit)
+            }
+            (exit, _) => {
+                let sentence = format!("{} {exit}.", trial.subject(node));
+                Some(Verdict::proved_nothing(sentence, advice_for(exit)))
+            }
         }
-    })
+    });
+    verdicts.min_by_key(|verdict| verdict.outcome != Outcome::Broke)
 }
 
 fn never_ended(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
@@ -106,9 +133,9 @@ fn same_again(call: &Call<'_>) -> &'static str {
 }
 
 /// With an error. That is a fair end when somebody else had been there first.
-fn gave_up(trial: &Trial<'_>, last: &Call<'_>, code: i64) -> Option<Verdict> {
+fn gave_up(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
     let who = trial.subject(last.by);
-    let sentence = format!("{who} exited with code {code} before finishing its task.");
+    let sentence = format!("{who} {exit} before finishing its task.");
     let asked = fact(last.seq, format!("{who} called `{}`.", last.operation));
     let (told, advice) = match last.heard {
         Heard::Failure(status) if MALFORMED.contains(&status) => (
@@ -133,7 +160,7 @@ fn gave_up(trial: &Trial<'_>, last: &Call<'_>, code: i64) -> Option<Verdict> {
             fact(last.heard_seq, "The lease was already held."),
             "Back off, then retry.".to_owned(),
         ),
-        Heard::Answer(_) if was_refused(trial, last.by) => return stopped(trial, last, code),
+        Heard::Answer(_) if was_refused(trial, last.by) => return stopped(trial, last, exit),
         Heard::Answer(outcome) => (
             fact(
                 last.heard_seq,
@@ -146,14 +173,14 @@ fn gave_up(trial: &Trial<'_>, last: &Call<'_>, code: i64) -> Option<Verdict> {
 }
 
 /// After a refusal whoever leads may stop: somebody else goes on. Work that was to be done is not done.
-fn stopped(trial: &Trial<'_>, last: &Call<'_>, code: i64) -> Option<Verdict> {
+fn stopped(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
     if trial.task == Task::Lead {
         return None;
     }
     let who = trial.subject(last.by);
     let verdict = Verdict::proved_nothing(
         format!(
-            "{who} exited with code {code} after a rejection, before finishing its task. It \
+            "{who} {exit} after a rejection, before finishing its task. It \
              stored no incorrect data."
         ),
         "Retry rejected work with new idempotency keys, so that this case can check that it is \
@@ -169,7 +196,7 @@ fn was_refused(trial: &Trial<'_>, node: &NodeId) -> bool {
 
 /// The promise was kept.
 pub(super) fn held(trial: &Trial<'_>) -> Verdict {
-    let stopped = trial.ends.values().any(|end| end.code != Some(0));
+    let stopped = trial.ends.values().any(|end| end.exit != Exit::Code(0));
     let sentence = match (stopped, trial.task) {
         (true, _) => "The client stopped on its own and stored no incorrect data.",
         (false, Task::Count) => "Each round was applied exactly once.",

@@ -1,0 +1,22 @@
+// Describes a client's exit for the event log. `Exit` in protocol/src/trial/calls.rs reads it back.
+
+import { constants } from "node:os";
+
+/**
+ * The shell's exit code for a process that a signal terminated.
+ *
+ * @param {NodeJS.Signals} signal
+ */
+export const signalCode = (signal) => 128 + (constants.signals[signal] ?? 0);
+
+/**
+ * @param {{ code: number | null, signal: NodeJS.Signals | null }} exit both null if the trial killed the client
+ * @param {boolean} hasStarted whether the process sent any request
+ * @returns {{ code: number | null, text: string, outcome?: string }}
+ */
+export function describeExit({ code, signal }, hasStarted) {
+  if (signal) return { code: signalCode(signal), text: `terminated by ${signal}`, outcome: signal };
+  if (code !== null) return { code, text: `exited with code ${code}` };
+  if (!hasStarted) return { code, text: "killed at the start timeout", outcome: "start_timeout" };
+  return { code, text: "killed by the trial" };
+}

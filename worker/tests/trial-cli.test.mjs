@@ -1,0 +1,133 @@
+// The `trial` command, with a mock server and a stub judge. packaged.mjs tests it with the real ones.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { after, test } from "node:test";
+
+import { TASKS } from "../npm/trial/cases.mjs";
+import { npxCommand, quote } from "../npm/trial/replay.mjs";
+import { launch, mockServer } from "./trial/mock.mjs";
+
+const LIMIT = { timeout: 60_000 };
+const root = resolve(import.meta.dirname, "../..");
+const cwd = mkdtempSync(join(tmpdir(), "fencepost-cli-"));
+const cli = join(cwd, "the package");
+after(() => rmSync(cwd, { recursive: true, force: true }));
+
+cpSync(join(root, "worker/npm"), cli, { recursive: true });
+for (const name of ["package.json", "node_modules"]) symlinkSync(join(root, name), join(cli, name));
+mkdirSync(join(cli, "player"));
+// The stub fails the case with random faults, and passes all others.
+writeFileSync(
+  join(cli, "player/player.js"),
+  `export const judgeOf = (log) =>
+    JSON.stringify({ outcome: log.includes("(seed ") ? "broke" : "held", sentence: "", proof: [], advice: "" });`,
+);
+
+const node = (script) => [process.execPath, "-e", script];
+const trial = (t, { url }, args, command, env) =>
+  launch(
+    t,
+    [process.execPath, join(cli, "fencepost.mjs"), "trial", ...args.split(" "), "--at", url, "--", ...command],
+    { cwd, env },
+  );
+const lastExit = ({ events }) => {
+  const { program, outcome } = events.findLast((event) => event.program?.state === "ended");
+  return [program.code, outcome];
+};
+
+test("--junit creates missing folders", LIMIT, async (t) => {
+  const { code, output } = await trial(t, await mockServer(t), "count --only quiet --junit a/b/t.xml", ["true"]).result;
+  assert.equal(code, 0, output);
+  assert.match(readFileSync(join(cwd, "a/b/t.xml"), "utf8"), /tests="1" failures="0"/);
+});
+
+for (const [args, message, env] of [
+  ["count --only quiet --junit .", /Cannot write the report: EISDIR/],
+  ["count --start-timeout soon", /Invalid --start-timeout "soon"/],
+  ["count", /could not continue.*mkdtemp/, { TMPDIR: join(cwd, "missing") }],
+  ["constructor", /Unknown task/],
+  ["--only quiet", /Missing the task/],
+  ["lead", /never acquires or renews a lease/],
+]) {
+  test(`a trial that cannot run exits 3: ${message.source}`, LIMIT, async (t) => {
+    const { code, output } = await trial(t, await mockServer(t), args, ["true"], env).result;
+    assert.match(output, message);
+    assert.equal(code, 3);
+  });
+}
+
+test("a firewall's response stops a retrying client and exits 3", LIMIT, async (t) => {
+  const server = await mockServer(
+    t,
+    ({ url }, response) => url.endsWith("/acquire") && response.writeHead(403).end("blocked"),
+  );
+  const client = [process.execPath, join(import.meta.dirname, "trial/repaired/count.mjs")];
+  const { code, output } = await trial(t, server, "count", client).result;
+  assert.match(output, /HTTP 403 .*blocked/);
+  assert.equal(code, 3);
+});
+
+test("the replay command reproduces the case, its options and its arguments", LIMIT, async (t) => {
+  const server = await mockServer(t);
+  const client = ["printf", "[%s]", "a b", "it's", "$HOME", "", "*"];
+  const first = await trial(t, server, "count --only many --seed=-7 --start-timeout 90 --junit r.xml", client).result;
+  const [, replay] = /Replay +(.*)/.exec(first.output);
+  assert.ok(replay.includes(`--only many --seed=-7 --at ${server.url} --start-timeout 90 -- `), replay);
+  assert.ok(readFileSync(join(cwd, "r.xml"), "utf8").includes(replay));
+  server.events.length = 0;
+  const env = { PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
+  const { code, output } = await launch(t, ["sh", "-c", replay], { cwd, env }).result;
+  assert.equal(code, 1, output);
+  for (const part of ["(seed -7)", "[a b][it's][$HOME][][*]", replay]) assert.ok(output.includes(part), output);
+});
+
+test("the replay command keeps package URLs, and quotes for Windows", () => {
+  assert.equal(npxCommand(resolve("a b/f.tgz")), "npx './a b/f.tgz'");
+  assert.equal(
+    npxCommand("git+https://example.test/f#release"),
+    "npx --allow-git=all 'git+https://example.test/f#release'",
+  );
+  assert.equal(quote('C:\\a "b"\\', "win32"), '"C:\\a \\"b\\"\\\\"');
+});
+
+test("death by signal is logged with the signal's name", LIMIT, async (t) => {
+  const server = await mockServer(t);
+  await trial(t, server, "count --only quiet", ["sh", "-c", "kill -KILL $$"]).result;
+  assert.deepEqual(lastExit(server), [137, "SIGKILL"]);
+});
+
+test("--start-timeout limits the wait for the first request", LIMIT, async (t) => {
+  const server = await mockServer(t);
+  await trial(t, server, "count --only quiet --start-timeout 0.1", ["sleep", "15"]).result;
+  assert.deepEqual(lastExit(server), [null, "start_timeout"]);
+});
+
+for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGQUIT: 131, SIGTERM: 143 })) {
+  test(`${signal} also stops the client`, LIMIT, async (t) => {
+    const connection = Promise.withResolvers();
+    const server = await mockServer(t, ({ url }, response) => {
+      if (url === "/alive") connection.resolve(response);
+      return url === "/alive";
+    });
+    // The client holds this connection open for as long as it runs.
+    const { child, result } = trial(t, server, "count", node(`fetch("${server.url}/alive")`));
+    const closed = once(await connection.promise, "close");
+    child.kill(signal);
+    assert.equal((await result).code, code);
+    await closed;
+  });
+}
+
+test("the manual lists every case and option", LIMIT, async (t) => {
+  const manual = readFileSync(join(root, "docs/cli.md"), "utf8");
+  const rows = Object.entries(TASKS).flatMap(([task, { cases }]) =>
+    cases.slice(1).map(({ id, says }) => `| \`${task}\` | \`${id}\` | ${says} |`),
+  );
+  assert.deepEqual(manual.toLowerCase().match(/^\| `\w+` \| `[\w-]+` \|.*/gm), rows);
+  const { output } = await launch(t, [process.execPath, join(cli, "fencepost.mjs"), "--help"]).result;
+  for (const option of output.match(/--[a-z-]+/g)) assert.ok(manual.includes(`\`${option}`), option);
+});
