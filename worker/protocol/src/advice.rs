@@ -1,11 +1,12 @@
-//! What a refusal means for whoever asked: what was stored, and what to do next.
+//! Explains a response in its `detail` field: what happened, and what to do next.
 //!
-//! It stands beside the answer as `detail`, for people. Programs go by the outcome.
+//! Invariant: an explanation states only what the request, the response and the active rules prove.
+//! If several causes are possible, it names them. Programs should use `outcome` instead.
 
 use crate::apiserver::ApiserverReply;
 use crate::fence::{FenceReply, Store, Write};
-use crate::ids::{FencingToken, Label, Name, TimestampMs};
-use crate::lease::{ForceRelease, LeaseReply, Release, Renew};
+use crate::ids::{Count, FencingToken, Label, Name, TimestampMs};
+use crate::lease::{Acquire, ForceRelease, LeaseReply, Release, Renew};
 use crate::loss::losses_before;
 use crate::object::{Reply, Request};
 use crate::rules::RuleValue;
@@ -15,16 +16,21 @@ use crate::transaction::acceptor::AcceptorReply;
 use crate::transaction::account::AccountReply;
 use crate::transaction::coordinator::TxnReply;
 
-const NEW_LAB: &str = "Nothing was stored. Start a fresh lab: POST /api/labs.";
+#[cfg(test)]
+mod tests;
 
-/// Where an answer comes from.
+const NEW_LAB: &str =
+    "Nothing was stored: this object has reached a limit. Create a new lab: POST /api/labs.";
+const START_OVER: &str = "Acquire the lease with a new `request_id`, then claim, read and write.";
+
+/// The state of the responding object.
 #[derive(Debug)]
 pub struct Answering<'a> {
-    /// The rules in force there.
+    /// The object's active rules.
     pub rules: &'a [(&'a str, RuleValue)],
-    /// The time by its own clock.
+    /// The time by the object's clock.
     pub clock_ms: u64,
-    /// No lease knows of the grant that was shown.
+    /// True if no lease has a record of the request's fencing token.
     pub has_unknown_grant: bool,
 }
 
@@ -39,26 +45,18 @@ impl Answering<'_> {
     }
 }
 
-/// What to say beside an answer; nothing when all is well.
+/// The explanation of a response, or `None` if it needs none.
 pub fn detail(request: &Request, reply: &Reply, answering: &Answering<'_>) -> Option<String> {
-    if let (Reply::Resource(FenceReply::Claimed { token }), true) =
-        (reply, answering.has_unknown_grant)
-    {
-        return Some(format!(
-            "It counts, and yet no lease of this name has granted token {token}: check both. \
-             Whoever holds the lease is locked out here until its token is higher."
-        ));
-    }
     match reply {
-        Reply::Lease(reply) => of_lease(request, reply, answering.clock_ms),
+        Reply::Lease(reply) => of_lease(request, reply, answering),
         Reply::Resource(reply) => of_resource(request, reply, answering),
         Reply::Shard(reply) => of_shard(reply),
         Reply::Account(reply) => of_account(reply),
-        Reply::Transaction(reply) => of_transaction(reply),
+        Reply::Transaction(reply) => of_transaction(reply, answering),
         Reply::Server(reply) => of_server(reply),
         Reply::Acceptor(AcceptorReply::StorageLost) => Some(
-            "It has lost what it kept, and does not vote any more: it could not tell what it has \
-             promised. Name another acceptor in the next transaction."
+            "This acceptor lost its storage, including its promises, so it no longer votes. Use \
+             another acceptor in the next transaction."
                 .to_owned(),
         ),
         Reply::Acceptor(_) => None,
@@ -70,116 +68,165 @@ fn seconds(ms: u64) -> String {
     format!("{} s", ms.div_ceil(100) as f64 / 10.0)
 }
 
-fn of_lease(request: &Request, reply: &LeaseReply, clock_ms: u64) -> Option<String> {
+fn of_lease(request: &Request, reply: &LeaseReply, from: &Answering<'_>) -> Option<String> {
+    let clock_ms = from.clock_ms;
+    let is_late = from.is_on("check_not_after")
+        && not_after_ms(request).is_some_and(|limit| limit < clock_ms);
     Some(match reply {
         LeaseReply::Granted { ttl_ms: 0, token, .. } => format!(
-            "This request was granted token {token}, and that grant is over: it lapsed or was \
-             given back. Do not write under it. Ask with a new `request_id`."
+            "This request was granted token {token} earlier, and that grant has ended. Do not \
+             write with it. Acquire again with a new `request_id`."
         ),
-        LeaseReply::Refused { holder, remaining_ms, .. } => format!(
-            "You do not hold the lease: after {holder}'s grant it can be free in {}. Ask again \
-             then, or queue with `wait_ms` and a `request_id`.",
-            seconds(*remaining_ms)
-        ),
-        LeaseReply::Queued { .. } => "You wait and hold nothing yet. Ask again with the same \
-             `request_id`, once a second or so, until you are granted or time out."
-            .to_owned(),
-        LeaseReply::Timeout if not_after_ms(request).is_some_and(|limit| limit < clock_ms) => {
+        LeaseReply::Refused { holder, remaining_ms, lock_delay } => {
+            let state = if *lock_delay { "blocked by the lock delay of" } else { "held by" };
+            let next = match request {
+                Request::Acquire(Acquire { wait_ms: None, .. }) if from.is_on("fifo_queue") => {
+                    "Retry then, or queue with `wait_ms` and a `request_id`."
+                }
+                _ => "Retry then.",
+            };
             format!(
-                "You hold nothing: by the authority's clock it is {clock_ms}, and your \
-                 `not_after_ms` had passed. If you have just made it, your clock is behind: ask \
-                 without it, or with a later one."
+                "The lease is {state} `{holder}` for another {}. {next}",
+                seconds(*remaining_ms)
             )
         }
-        LeaseReply::Timeout => "You hold nothing and do not wait any more. To try again, ask with \
-             a new `request_id`."
-            .to_owned(),
-        LeaseReply::Lost { current_token } | LeaseReply::NotHolder { current_token }
-            if was_before_loss(request, *current_token) =>
-        {
-            "The authority has lost what it had stored since then, and with it your grant. Stop \
-             writing. Acquire again with a new `request_id`, and do the whole round again: claim, \
-             read, write."
+        LeaseReply::Queued { .. } => {
+            "You are in the queue. Poll with the same `request_id`, about once a second, until \
+             the outcome is `granted` or `timeout`."
                 .to_owned()
         }
-        LeaseReply::Lost { current_token } => format!(
-            "Your grant is over; the last one has token {current_token}. Stop writing. Acquire \
-             again with a new `request_id`, and do the whole round again: claim, read, write."
+        LeaseReply::Timeout if is_late => format!(
+            "The request was not granted, and its `not_after_ms` has passed: the authority's \
+             clock reads {clock_ms}. If you just sent it, check for clock skew. Retry with a \
+             new `request_id` and a later deadline, or none."
         ),
-        LeaseReply::NotHolder { current_token } => format!(
-            "This grant had ended before, by its time or by force; the last one has token \
-             {current_token}. If you wrote near its end, send each write again under the same \
-             `write_id`: the answer says whether it is stored."
-        ),
+        LeaseReply::Timeout => {
+            "The request was not granted and is not in the queue. To try again, use a new \
+             `request_id`."
+                .to_owned()
+        }
+        LeaseReply::Lost { current_token } | LeaseReply::NotHolder { current_token } => {
+            rejected_token(request, current_token.get())?
+        }
         LeaseReply::Conflict { request_id } => in_use("request_id", request_id, "request"),
         LeaseReply::Exhausted | LeaseReply::TooManyIds { .. } => NEW_LAB.to_owned(),
         LeaseReply::Granted { .. } | LeaseReply::Released | LeaseReply::Left => return None,
     })
 }
 
-/// The time after which a request did not want to be granted.
 fn not_after_ms(request: &Request) -> Option<u64> {
     let Request::Acquire(acquire) = request else { return None };
     acquire.not_after_ms.map(TimestampMs::get)
 }
 
-/// Whether the grant that a request shows is older than what its authority has lost.
-fn was_before_loss(request: &Request, current: FencingToken) -> bool {
-    let token = match request {
-        Request::Renew(Renew { token, .. })
-        | Request::Release(Release { token })
-        | Request::ForceRelease(ForceRelease { token, .. }) => *token,
-        _ => return false,
+/// Explains a rejected renewal or release. `latest` is the authority's token counter.
+fn rejected_token(request: &Request, latest: u64) -> Option<String> {
+    let (token, is_renewal) = match request {
+        Request::Renew(Renew { token, .. }) => (token.get(), true),
+        Request::Release(Release { token }) | Request::ForceRelease(ForceRelease { token, .. }) => {
+            (token.get(), false)
+        }
+        _ => return None,
     };
-    losses_before(token.get()) < losses_before(current.get())
+    // The counter may have been reset, so a higher token does not prove that it was never granted.
+    Some(if token == 0 || token > latest {
+        format!(
+            "No such grant: this lease has no record of token {token}. Check the lease name and \
+             the token, and do not write with it."
+        )
+    } else if losses_before(token) < losses_before(latest) {
+        format!(
+            "The authority lost its storage and has no record of token {token}. Stop writing. \
+             {START_OVER}"
+        )
+    } else if is_renewal && token == latest {
+        format!(
+            "Token {token} is the latest, so either your `holder` or `nonce` does not match the \
+             grant, or the grant has ended. Renew with the same `holder` and `nonce` that you \
+             sent to `acquire`. If you did, stop writing and acquire again with a new \
+             `request_id`."
+        )
+    } else if is_renewal {
+        format!("Token {token} is stale: the latest is {latest}. Stop writing. {START_OVER}")
+    } else {
+        format!(
+            "Token {token} is not an active grant; the latest token is {latest}. If a write got \
+             no response, retry it with the same `write_id` to learn whether it was stored."
+        )
+    })
 }
 
-/// What to do where the fence of a lease is lost.
-fn after_loss(n_losses: u64, place: &str) -> String {
+/// Explains how to restore a fence after storage loss.
+fn after_loss(n_losses: u64, object: &str) -> String {
     format!(
-        "Nothing was changed: what was stored here is lost, and with it which grants have been here. \
-         Acquire the lease again, then claim {place} with the new token and `after_loss`: {n_losses}."
+        "Nothing was changed: {object} lost its storage, including its high-water marks. \
+         Acquire the lease again, then claim {object} with the new token and `after_loss`: \
+         {n_losses}."
     )
+}
+
+/// Reports the failed comparison. A fence cannot know whether the lease is still held: any client
+/// can raise the high-water mark, even with a token that was never granted.
+pub(crate) fn fenced(presented: FencingToken, high_water_mark: FencingToken) -> String {
+    if presented == high_water_mark {
+        format!(
+            "Token {presented} equals the high-water mark, and the `strict` guard requires a \
+             higher one."
+        )
+    } else {
+        format!("Token {presented} is below the high-water mark, {high_water_mark}.")
+    }
 }
 
 fn of_resource(request: &Request, reply: &FenceReply, from: &Answering<'_>) -> Option<String> {
     Some(match reply {
+        FenceReply::Claimed { token } if from.has_unknown_grant => format!(
+            "The claim succeeded, but no lease with this name has a record of token {token}. \
+             Check the name and the token: this claim can lock out a holder with a lower token."
+        ),
         FenceReply::Fenced { presented, high_water_mark } => {
-            let again = "Acquire again, and do the whole round again: claim, read, write.";
+            // With `atomic_write` off, an earlier attempt may be admitted but not yet stored.
+            let deduplicates = from.is_on("remember_write_ids") && from.is_on("atomic_write");
+            let unknown = "This request stored nothing, but an earlier attempt may have. Read the key \
+                 before you redo the work.";
             let next = match request {
-                Request::Write(Write { write_id: Some(_), .. }) if from.is_on("remember_write_ids") => {
-                    format!("Nothing is stored under this `write_id`. {again}")
+                Request::Write(_) if !deduplicates => unknown.to_owned(),
+                Request::Write(Write { write_id: None, .. }) => {
+                    format!("{unknown} Send a `write_id` with each write to detect duplicates.")
                 }
-                Request::Write(_) => "This request stored nothing, and an earlier copy of it may \
-                     have: read the key before you do it again. With a `write_id` on each write \
-                     the answer would say so."
-                    .to_owned(),
-                _ => format!("Nothing was changed. {again}"),
+                Request::Write(_) => {
+                    format!("No write with this `write_id` is recorded. {START_OVER}")
+                }
+                _ => format!("Nothing was changed. {START_OVER}"),
             };
-            format!("Token {high_water_mark} has been here, so grant {presented} is over. {next}")
+            format!("{} {next}", fenced(*presented, *high_water_mark))
+        }
+        FenceReply::NotClaimed { presented, .. } if presented.get() == 0 => {
+            format!("Nothing was stored: token 0 is never granted. {START_OVER}")
         }
         FenceReply::NotClaimed { presented, .. } => format!(
-            "Nothing was stored. Claim with token {presented} first, then read, then write: what \
-             you read before may have changed."
+            "Nothing was stored. Claim with token {presented} first, then read, then write. A \
+             value that you read before the claim may be stale."
         ),
         FenceReply::Gap { expected } => format!(
-            "Nothing was stored: the next write of this grant is number {expected}. Send that one \
-             first; one with a lower number has been applied."
+            "Nothing was stored: the next `seq` for this grant is {expected}. Send that write next."
         ),
-        FenceReply::Changed { .. } if from.has_bucket() => "Nothing was stored: the file has another \
-             content than the one that your value was worked out from. Read it again and work it out \
-             anew."
-            .to_owned(),
+        FenceReply::Changed { .. } if from.has_bucket() => {
+            "Nothing was stored: the file's content does not match the expected version. Read \
+             it again and recompute the value."
+                .to_owned()
+        }
         FenceReply::Changed { version } => changed(request, *version),
         FenceReply::StorageLost { n_losses } => after_loss(*n_losses, "the resource"),
         FenceReply::Conflict { write_id } => in_use("write_id", write_id, "write"),
         FenceReply::Full { .. } | FenceReply::TooManyIds { .. } => NEW_LAB.to_owned(),
-        FenceReply::NoStore { reason } => {
-            format!("{reason} Read the key before you write again: it may have been stored.")
+        FenceReply::NoStore { reason } if matches!(request, Request::Write(_)) => {
+            format!("{reason} The write may have been stored, so read the key before you retry.")
         }
-        FenceReply::Duplicate { .. } => "This write was stored when it came first, and is done. \
-             A new value needs a new `write_id`."
-            .to_owned(),
+        FenceReply::NoStore { reason } => reason.clone(),
+        FenceReply::Duplicate { .. } => {
+            "This write was already stored. Use a new `write_id` for a new write.".to_owned()
+        }
         FenceReply::Claimed { .. } | FenceReply::Applied { .. } | FenceReply::Value { .. } => {
             return None;
         }
@@ -187,27 +234,26 @@ fn of_resource(request: &Request, reply: &FenceReply, from: &Answering<'_>) -> O
 }
 
 fn changed(request: &Request, version: u64) -> String {
-    let asked = match request {
-        Request::Write(write) => write.if_version.map_or(0, crate::ids::Count::get),
-        _ => 0,
+    let expected = match request {
+        Request::Write(write) => write.if_version.map(Count::get),
+        _ => None,
     };
-    if asked > version {
-        return format!(
-            "Nothing was stored: the key has come to version {version} and never to {asked}. Send \
-             the `version` that a read of this key gave you."
-        );
-    }
+    let mismatch = expected.map(|expected| format!(", but `if_version` is {expected}"));
+    let next = if expected > Some(version) {
+        "Send the `version` that a read of this key returns."
+    } else {
+        "Read the key again and recompute the value."
+    };
     format!(
-        "Nothing was stored: the key is at version {version}, and your value was worked out from \
-         version {asked}. Read it again and work it out anew."
+        "Nothing was stored: the key is at version {version}{}. {next}",
+        mismatch.unwrap_or_default()
     )
 }
 
-fn in_use(member: &str, id: &Label, what: &str) -> String {
+fn in_use(field: &str, id: &Label, noun: &str) -> String {
     format!(
-        "Nothing was done: `{member}` {id} belongs to an earlier {what}. To ask about that one, \
-         send it unchanged. Another one needs a new id: something that nobody else has, and a \
-         number that goes up each time."
+        "Nothing was changed: `{field}` {id} was already used for a different {noun}. To retry \
+         that {noun}, send it unchanged. For a new one, use a unique ID, such as a UUID."
     )
 }
 
@@ -215,28 +261,30 @@ fn of_shard(reply: &ShardReply) -> Option<String> {
     Some(match reply {
         ShardReply::Conflict { op_id } => in_use("op_id", op_id, "operation"),
         ShardReply::Gap { expected } => format!(
-            "Nothing was done: the next operation of this client is number {expected}. Send that \
-             one first; one with a lower number has been applied."
+            "Nothing was changed: the next `seq` for this client is {expected}. Send that \
+             operation next."
         ),
         ShardReply::WrongEpoch { current } => format!(
-            "Nothing was done: this shard goes by map {current}. Fetch the new map, and send the \
-             operation to the shard that it names."
+            "Nothing was changed: this shard is at map epoch {current}. If your shard map is \
+             older, fetch the latest one and route by it. If yours is newer, the shard has not \
+             been opened at your epoch."
         ),
         ShardReply::OutOfRange { value, .. } => format!(
-            "Nothing was done: the sum cannot be stored without rounding. The key stays {value}."
+            "Nothing was changed: the sum is outside the safe integer range. The value is still \
+             {value}."
         ),
         ShardReply::StorageLost { n_losses } => format!(
-            "Nothing was done: what was stored here is lost, and with it which keys the shard serves. \
-             Fetch the newest map. If it names this shard, open it with `after_loss`: {n_losses}, the \
-             map's epoch and what is to be in it."
+            "Nothing was changed: the shard lost its storage and no longer knows which keys it \
+             serves. Fetch the latest shard map. If it lists this shard, open the shard with \
+             `after_loss`: {n_losses}, the map's epoch and the state to restore."
         ),
         ShardReply::Full { .. } | ShardReply::TooManyIds { .. } => NEW_LAB.to_owned(),
-        ShardReply::Duplicate { .. } => "This operation was applied when it came first, and is \
-             done. Another one needs a new `op_id`."
-            .to_owned(),
+        ShardReply::Duplicate { .. } => {
+            "This operation was already applied. Use a new `op_id` for a new operation.".to_owned()
+        }
         ShardReply::Busy { jobs_max } => format!(
-            "Nothing was taken: {jobs_max} callers wait already. Ask again when `work_done` is in \
-             the log, or ask another shard."
+            "The job was rejected: the shard already has {jobs_max} jobs. Retry after \
+             `work_done` appears in the event log, or use another shard."
         ),
         ShardReply::Applied { .. }
         | ShardReply::Begun
@@ -249,14 +297,16 @@ fn of_shard(reply: &ShardReply) -> Option<String> {
 fn of_account(reply: &AccountReply) -> Option<String> {
     Some(match reply {
         AccountReply::Conflict { decision } => {
-            format!("Nothing was changed: here the transaction had ended with {decision}.")
+            format!("Nothing was changed: the outcome at this account is already `{decision}`.")
         }
-        AccountReply::Unknown => "Nothing was changed: this account holds nothing for such a \
-             transaction. GET it, and look at `in_doubt`."
-            .to_owned(),
+        AccountReply::Unknown => {
+            "Nothing was changed: this account has no hold for that transaction. GET the \
+             account and check `in_doubt`."
+                .to_owned()
+        }
         AccountReply::Fenced { presented, high_water_mark } => format!(
-            "Nothing was changed. Token {high_water_mark} has been here, so grant {presented} is over: \
-             acquire again, and look what is left to do."
+            "{} Nothing was changed. Acquire the lease again, then check what work remains.",
+            fenced(*presented, *high_water_mark)
         ),
         AccountReply::StorageLost { n_losses } => after_loss(*n_losses, "the account"),
         AccountReply::Full { .. } => NEW_LAB.to_owned(),
@@ -267,64 +317,77 @@ fn of_account(reply: &AccountReply) -> Option<String> {
     })
 }
 
-fn of_transaction(reply: &TxnReply) -> Option<String> {
+fn of_transaction(reply: &TxnReply, from: &Answering<'_>) -> Option<String> {
+    let decides_once = from.is_on("write_once_decision");
+    let warning = "With `write_once_decision` off, a retry can reach a different decision.";
     Some(match reply {
         TxnReply::Aborted { reason, mixed } if mixed.is_empty() => {
-            let (word, account) = reason.split_once(": ").unwrap_or((reason, "an account"));
-            let next = match word {
-                "insufficient_funds" => format!("{account} has too little available"),
-                "not_opened" => {
-                    format!("{account} was never opened: POST …/accounts/{account}/open")
-                }
-                "fenced" => format!(
-                    "a newer grant of the lease has been at {account}, so yours is over: acquire \
-                     again, and look what is left to do"
-                ),
-                "storage_lost" => format!(
-                    "{account} has lost what it had stored, and with it which grants of the lease have \
-                     been there: acquire again, then POST …/accounts/{account}/claim"
-                ),
-                "vote_deadline" | "unreachable" => "an account did not answer in time".to_owned(),
-                _ => format!("{account} refused"),
+            let next = if decides_once {
+                "The decision is final. To try again, use a new transaction name."
+            } else {
+                warning
             };
-            format!(
-                "No money moved: {next}. This transaction stays aborted; to try again, use a new \
-                 name."
-            )
+            format!("The transaction aborted: {}. {next}", abort_cause(reason))
         }
         TxnReply::Committed { mixed, .. } | TxnReply::Aborted { mixed, .. }
             if !mixed.is_empty() =>
         {
             let names: Vec<_> = mixed.iter().map(Name::as_str).collect();
             format!(
-                "It ended otherwise at {}, by a person's word or without the coordinator: put that \
-                 right by hand.",
-                names.join(", ")
+                "The outcome at `{}` contradicts the coordinator's decision. Reconcile the \
+                 balances manually.",
+                names.join("`, `")
             )
         }
-        TxnReply::InDoubt { .. } => "Nothing is decided yet. Ask again with the same name and the \
-             same legs: it is not run twice."
-            .to_owned(),
-        TxnReply::Conflict { .. } => "Nothing was done: a name stands for one transaction. Use a \
-             new name for another one."
-            .to_owned(),
+        TxnReply::InDoubt { .. } => format!(
+            "The outcome is not known yet. Retry with the same name and legs. {}",
+            if decides_once { "The transaction will not run twice." } else { warning }
+        ),
+        TxnReply::Conflict { .. } => {
+            "Nothing was changed: this name was already used for a different transaction. Use a \
+             new name."
+                .to_owned()
+        }
         _ => return None,
     })
+}
+
+/// Describes an abort reason, which is either `code` or `code: account`.
+fn abort_cause(reason: &str) -> String {
+    match reason.split_once(": ").unwrap_or((reason, "")) {
+        ("vote_deadline", _) => "a vote did not arrive in time".to_owned(),
+        ("recovery", _) => "the coordinator recorded no cause".to_owned(),
+        (code, "") => format!("the reason is `{code}`"),
+        ("unreachable", account) => format!("account `{account}` could not be reached"),
+        ("insufficient_funds", account) => {
+            format!("account `{account}` has insufficient available funds")
+        }
+        ("not_opened", account) => {
+            format!("account `{account}` is not open. Open it with POST …/accounts/{account}/open")
+        }
+        ("fenced", account) => format!(
+            "account `{account}` has seen a higher fencing token. Acquire the lease again, then \
+             check what work remains"
+        ),
+        ("storage_lost", account) => format!(
+            "account `{account}` lost its storage, including its high-water marks. Acquire the \
+             lease again, then POST …/accounts/{account}/claim"
+        ),
+        (code, account) => format!("account `{account}` voted no (`{code}`)"),
+    }
 }
 
 fn of_apiserver(reply: &ApiserverReply) -> Option<String> {
     Some(match reply {
         ApiserverReply::Conflict { current } => format!(
-            "Nothing was stored: the lease has changed, and is at version {current}. Read it again, and \
-             see who leads."
+            "Nothing was changed: the request does not match the stored Lease (version \
+             {current}). Read the Lease again and check its holder."
         ),
         ApiserverReply::Exists => {
-            "Nothing was stored: there is such a lease. Read it, and see who leads.".to_owned()
+            "Nothing was stored: the Lease already exists. Read it and check its holder.".to_owned()
         }
         ApiserverReply::VersionNeeded => {
-            "Nothing was stored: say which `version` the update was made \
-             from, as the answer to your last request has it."
-                .to_owned()
+            "Nothing was stored: an update requires the `version` that you last read.".to_owned()
         }
         ApiserverReply::Full { .. } => NEW_LAB.to_owned(),
         ApiserverReply::Found { .. }
@@ -338,13 +401,13 @@ fn of_apiserver(reply: &ApiserverReply) -> Option<String> {
 fn of_server(reply: &ServerReply) -> Option<String> {
     Some(match reply {
         ServerReply::Taken { remaining_ms } => format!(
-            "Somebody has the lock for another {}. If you have asked with this `value` before and heard \
-             nothing, it may be you: unlock with it, and ask again.",
+            "The lock is held for another {}. If an earlier request with this `value` got no \
+             response, you may be the holder: unlock with that value, then retry.",
             seconds(*remaining_ms)
         ),
         ServerReply::NotYours => {
-            "Nothing was changed: the lock ran out, or is somebody else's. If you \
-             have unlocked it before and heard nothing, that has worked."
+            "Nothing was changed: the lock is not held with this `value`. It may have expired, \
+             or an earlier `unlock` may have succeeded."
                 .to_owned()
         }
         ServerReply::Locked { .. } | ServerReply::Unlocked => return None,
