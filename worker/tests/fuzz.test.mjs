@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { Lab, assertNumbered, assertProblem, serverForTests } from "./support.mjs";
 
+const KUBERNETES = "/api/labs/{lab}/kubernetes";
 const holder = serverForTests();
 const seed = Number(process.env.FUZZ_SEED ?? 20260420);
 const nRequests = Number(process.env.FUZZ_REQUESTS ?? 4000);
@@ -28,7 +29,8 @@ async function routesOf(server) {
   const { paths, components } = await (await server.fetch("/api/openapi.json")).json();
   const routes = [];
   for (const [path, methods] of Object.entries(paths)) {
-    if (!path.startsWith("/api/labs/{lab}")) continue;
+    // The Kubernetes paths have their own test below.
+    if (!path.startsWith("/api/labs/{lab}") || path.startsWith(KUBERNETES)) continue;
     for (const [method, { requestBody, parameters }] of Object.entries(methods)) {
       const { schema, example } = requestBody?.content["application/json"] ?? {};
       const members = Object.keys(components.schemas[schema?.$ref?.split("/").at(-1)]?.properties ?? {});
@@ -123,6 +125,54 @@ test(`${nRequests} malformed requests (seed ${seed})`, { timeout: 300_000 }, asy
   assert.deepEqual([other.record.lease.token, other.incarnation], [1, 1]);
   assertProblem(await lab.call("POST", "/leases/orders/acquire", "{"), 400);
   // Only the log of a runtime that has ended is whole.
+  await server.restart();
+  assert.doesNotMatch(server.log(), /panicked|Critical|code had hung/);
+});
+
+test(`malformed Kubernetes requests get a declared status (seed ${seed})`, { timeout: 300_000 }, async () => {
+  const { server } = holder;
+  const lab = await Lab.create(server);
+  const random = randomFrom(seed);
+  const pick = (list) => list[Math.floor(random() * list.length)];
+  const { paths } = await (await server.fetch("/api/openapi.json")).json();
+  const leases = "/kubernetes/apis/coordination.k8s.io/v1/namespaces/default/leases";
+  const create = (name) => lab.call("POST", leases, { metadata: { name }, spec: { holderIdentity: "a" } });
+  const queryValues = ["", "All", "true", "false", "1", "-1", "1e99", "%", "%00", "a=b", "a in (", "x".repeat(300)];
+  const statuses = new Set();
+
+  const send = async (template, method, { parameters, responses }, [type, { example } = {}]) => {
+    const name = (usual) => () => (random() < 0.1 ? pick(NAMES) : usual);
+    const path = template.replace("{lab}", lab.id).replace("{namespace}", name("default")).replace("{name}", name("jobs"));
+    const chosen = parameters.filter((parameter) => parameter.in === "query" && random() < 0.25);
+    const query = chosen.map((parameter) => `${parameter.name}=${pick(queryValues)}`);
+    if (type?.includes("apply") && random() < 0.8) query.push("fieldManager=fuzz");
+    let body = type && (example && random() < 0.8 ? JSON.stringify(mutate(random, example)) : pick(RAW));
+    if (type?.includes("protobuf")) body = `k8s\0${body}`;
+    const url = `${path}?${query.join("&")}`;
+    const label = `${method} ${url} ${type} ${body?.slice(0, 300)}`;
+    const headers = type ? { "content-type": type } : {};
+    const response = await server.fetch(url, { method, headers, body, signal: AbortSignal.timeout(90_000) });
+    statuses.add(response.status);
+    assert.ok(response.status < 500 && response.status in responses, `${response.status}: ${label}`);
+    // A successful watch stays open.
+    if (response.ok) return url.includes("watch=") ? response.body?.cancel() : response.text();
+    const { kind, code, message } = await response.json();
+    assert.deepEqual([kind, code, message?.length > 0], ["Status", response.status, true], label);
+  };
+  for (const [path, methods] of Object.entries(paths).filter(([path]) => path.startsWith(KUBERNETES))) {
+    for (const [method, operation] of Object.entries(methods)) {
+      for (const content of operation.requestBody ? Object.entries(operation.requestBody.content) : [[]]) {
+        for (let round = 0; round < (path.includes("/leases") ? nRequests / 500 : 1); round++) {
+          await create("jobs");
+          await Promise.all(Array.from({ length: 8 }, () => send(path, method.toUpperCase(), operation, content)));
+        }
+      }
+    }
+  }
+
+  for (const status of [200, 400, 409, 422]) assert.ok(statuses.has(status), `no request got ${status}`);
+  assert.equal((await create("fresh")).status, 201);
+  assertNumbered(await lab.log());
   await server.restart();
   assert.doesNotMatch(server.log(), /panicked|Critical|code had hung/);
 });

@@ -96,11 +96,11 @@ checked_name!(
 
 impl Name {
     /// The strings that an unset variable typically turns into.
-    const OF_NOTHING: [&str; 2] = ["null", "undefined"];
+    pub(crate) const RESERVED: [&str; 2] = ["null", "undefined"];
 
     /// Returns an error message if the name is reserved. Existing objects keep such names.
     pub fn problem(&self) -> Option<String> {
-        Self::OF_NOTHING.contains(&self.as_str()).then(|| {
+        Self::RESERVED.contains(&self.as_str()).then(|| {
             format!(
                 "`{self}` is a reserved name: check for an empty variable, or choose another name"
             )

@@ -1,329 +1,328 @@
-//! Every request that the API knows, with its summary and an example, by what it is about.
-//!
-//! Invariant: an example is a body that the types take.
+//! The endpoints of the state machines: one per operation, and one to inspect each kind of object.
 
 use serde_json::{Value as Json, json};
 
-use super::answers::{
-    About, CreateLab, Created, EventsPage, Forgotten, Health, Inspected, Opened, Recorded, Report,
-    Tables, Today, Waiting,
-};
-use super::{Endpoint, Paths, SWITCHING};
-use crate::control::{ControlReply, ControlWord, Delivery};
+use super::answers::Inspected;
+use super::{Api, Endpoint};
 use crate::ids::ObjectKind;
 use crate::object::Operation;
-use crate::room::RoomState;
 
-pub(super) fn labs(paths: &mut Paths) {
-    paths.get::<Health>("/api/health", "health", "Whether the server runs");
-    paths.get::<Json>("/api/openapi.json", "openapi", "This document");
-    paths.get::<Today>("/api/usage", "usage", "How much all labs of this copy have used today");
-    paths.add::<CreateLab, Created>(&Endpoint {
-        method: "post",
-        path: "/api/labs",
-        id: "create-lab",
-        summary: "Makes a lab",
-        example: Some(json!({ "tracing": true, "preset": "repaired" })),
-        status: 201,
-        problems: &[413],
-    });
-    paths.get::<About>(
-        "/api/labs/{lab}",
-        "inspect-lab",
-        "What the lab has and how much it has used",
-    );
-    paths.add::<(), Forgotten>(&Endpoint {
-        method: "delete",
-        path: "/api/labs/{lab}",
-        id: "delete-lab",
-        summary: "Deletes the lab and all of its objects",
-        example: None,
-        status: 200,
-        problems: &[],
-    });
-    let log = "The lab's log, in pages";
-    paths.get::<EventsPage>("/api/labs/{lab}/events?after=0&limit=500", "read-events", log);
-    paths.add::<(), ()>(&Endpoint {
-        method: "get",
-        path: "/api/labs/{lab}/socket?after=0",
-        id: "listen",
-        summary: "The lab's log over a WebSocket: text frames `{\"events\": [...]}`, first what was \
-                  after the number `after`, then what happens. `ping` is answered with `pong`",
-        example: None,
-        status: SWITCHING,
-        problems: &[426, 429],
-    });
-    paths.add::<Report, Recorded>(&Endpoint {
-        method: "post",
-        path: "/api/labs/{lab}/events",
-        id: "report-events",
-        summary: "Adds a client's own events to the log, each of them once however often it is sent",
-        example: Some(json!({ "events": [{
-            // A large `local_seq` would silence this client for whoever tries the example.
-            "at_ms": 1_767_225_600_000_u64, "node": "client/A", "lamport": 1, "local_seq": 1,
-            "kind": "client_paused",
-        }] })),
-        status: 200,
-        problems: &[413, 429],
-    });
+/// The handwritten documentation of an operation or a control.
+pub(super) struct Call {
+    pub(super) id: &'static str,
+    pub(super) summary: &'static str,
+    pub(super) description: &'static str,
+    /// See [`Endpoint::outcomes`].
+    pub(super) outcomes: &'static str,
+    pub(super) example: Json,
 }
 
-/// People who take a lesson together.
-pub(super) fn rooms(paths: &mut Paths) {
-    paths.add::<(), Opened>(&Endpoint {
-        method: "post",
-        path: "/api/rooms",
-        id: "open-room",
-        summary: "Opens a room, in which people take a lesson together",
-        example: None,
-        status: 201,
-        problems: &[],
-    });
-    paths.get::<RoomState>("/api/rooms/{code}", "inspect-room", "Where the room is");
-    paths.add::<(), ()>(&Endpoint {
-        method: "get",
-        path: "/api/rooms/{code}/socket",
-        id: "join-room",
-        summary: "A seat, over a WebSocket: the first message sits down, `{}` on a new one",
-        example: None,
-        status: SWITCHING,
-        problems: &[426, 429],
-    });
+impl Call {
+    pub(super) fn into_endpoint(self, route: &str, body: Json, reply: Json) -> Endpoint {
+        let has_fields = self.example != json!({});
+        Endpoint::new(route, self.id, self.summary, self.description)
+            .body(body, self.example)
+            .body_required(has_fields)
+            .returns(200, reply)
+            .outcomes(self.outcomes)
+    }
 }
 
-/// Each object as it is, and what can be asked of it.
-pub(super) fn objects(paths: &mut Paths) {
+pub(super) fn objects(api: &mut Api) {
     for kind in ObjectKind::ALL {
+        let (title, noun, name, description) = section(kind);
         let path = format!("/api/labs/{{lab}}/{}/{{name}}", kind.plural());
-        paths.get::<Inspected>(&path, &format!("inspect-{}", kind.as_str()), inspected(kind));
-    }
-    for operation in Operation::ALL {
-        paths.operation(*operation, described(*operation));
+        let mut endpoints = Vec::new();
+        for &operation in Operation::ALL.iter().filter(|operation| operation.kind() == kind) {
+            let (body, reply) = operation.schemas(&mut api.generator);
+            let route = format!("POST {path}/{}", operation.as_str());
+            let name = match operation {
+                Operation::ForceRelease => "reports",
+                Operation::Work => "8",
+                _ => name,
+            };
+            let endpoint = describe(operation).into_endpoint(&route, body.into(), reply.into());
+            endpoints.push(endpoint.example("{name}", name));
+        }
+        let inspect = Endpoint::new(
+            &format!("GET {path}"),
+            &format!("inspect-{}", kind.as_str()),
+            &format!("Inspect {noun}"),
+            "Returns the object's persisted state, rules and faults.",
+        );
+        endpoints.push(inspect.returns(200, api.schema::<Inspected>()).example("{name}", name));
+        api.section(title, description, endpoints);
     }
 }
 
-fn inspected(kind: ObjectKind) -> &'static str {
+/// The section's title, the noun for one object, its name in examples, and the introduction.
+fn section(kind: ObjectKind) -> (&'static str, &'static str, &'static str, &'static str) {
     match kind {
-        ObjectKind::Lease => "The lease as it is",
-        ObjectKind::Resource => "The resource as it is",
-        ObjectKind::Shard => "The shard as it is",
-        ObjectKind::Account => "The account as it is; `in_doubt` lists what it waits for",
-        ObjectKind::Transaction => {
-            "The transaction as it is; `in_doubt` lists the legs that have not acknowledged"
+        ObjectKind::Lease => (
+            "Leases",
+            "a lease",
+            "orders",
+            "A lease authority grants a lock with a TTL. Each grant has a fencing token.",
+        ),
+        ObjectKind::Resource => (
+            "Fenced resources",
+            "a resource",
+            "ledger",
+            "A resource stores integers by key and rejects stale fencing tokens.",
+        ),
+        ObjectKind::Shard => {
+            ("Shards", "a shard", "7", "A shard is the single writer for a set of keys.")
         }
-        ObjectKind::Server => "The lock server as it is",
-        ObjectKind::Acceptor => "The acceptor as it is, with the votes that it keeps",
-        ObjectKind::Apiserver => "The API server as it is, with its leases",
+        ObjectKind::Account => (
+            "Accounts",
+            "an account",
+            "a",
+            "An account holds a balance and is a participant in two-phase commit.",
+        ),
+        ObjectKind::Transaction => (
+            "Transactions",
+            "a transaction",
+            "t1",
+            "Each transaction has its own coordinator. Its name is its idempotency key.",
+        ),
+        ObjectKind::Server => (
+            "Lock servers",
+            "a lock server",
+            "s1",
+            "Lock servers are independent. For a quorum lock, a client locks a majority of them.",
+        ),
+        ObjectKind::Acceptor => (
+            "Acceptors",
+            "an acceptor",
+            "p1",
+            "Acceptors store the participants' votes in Paxos Commit.",
+        ),
+        ObjectKind::Apiserver => (
+            "API servers",
+            "an API server",
+            "cluster",
+            "An API server stores Leases. The one named `kubernetes` backs the Kubernetes API.",
+        ),
     }
 }
 
-/// The id of an operation, what it does, and an example of its body.
-fn described(operation: Operation) -> (&'static str, &'static str, Json) {
+fn describe(operation: Operation) -> Call {
     match operation {
-        Operation::Acquire => (
-            "acquire",
-            "Asks for the lease. Ask again with the same `request_id` to learn what became of a request",
-            json!({ "holder": "A", "ttl_ms": 60_000, "request_id": "A-1" }),
-        ),
-        Operation::Leave => (
-            "leave",
-            "Gives up waiting. A lease that was granted in that very moment is given back",
-            json!({ "holder": "A", "request_id": "A-1" }),
-        ),
-        Operation::Renew => (
-            "renew",
-            "Asks for more time under the same token",
-            json!({ "holder": "A", "token": 1, "ttl_ms": 60_000 }),
-        ),
-        Operation::Release => {
-            let summary = "Gives the lease back; an old token changes nothing. Sent again, it says what \
-                           the first one did";
-            ("release", summary, json!({ "token": 1 }))
-        }
-        Operation::ForceRelease => (
-            "force-release",
-            "Takes the lease from its holder; the reason goes into the log",
-            json!({ "token": 1, "reason": "the holder's machine is gone" }),
-        ),
-        Operation::Claim => (
-            "claim",
-            "Raises the fence to a grant's token, before its first read or write",
-            json!({ "lease": "orders", "token": 1 }),
-        ),
-        Operation::Write => (
-            "write",
-            "Stores a value, unless a newer grant has been here or the key is not what was read",
-            json!({
-                "lease": "orders", "token": 1, "key": "balance", "value": 95,
-                "write_id": "A-1-1", "if_version": 0,
+        Operation::Acquire => Call {
+            id: "acquire",
+            summary: "Acquire a lease",
+            description: "Grants the lease if it is free. Retry with the same `request_id` to \
+             learn the outcome of an earlier attempt.",
+            outcomes: "granted refused queued timeout conflict exhausted too_many_ids",
+            example: json!({ "holder": "A", "ttl_ms": 600_000, "request_id": "A-1" }),
+        },
+        Operation::Renew => Call {
+            id: "renew",
+            summary: "Renew a lease",
+            description: "Extends the grant and keeps its token. With `renew_proves_grant` off, \
+             this call behaves like `acquire` and has its outcomes.",
+            outcomes: "granted lost",
+            example: json!({ "holder": "A", "token": 1, "ttl_ms": 600_000 }),
+        },
+        Operation::Leave => Call {
+            id: "leave",
+            summary: "Leave the queue",
+            description: "Cancels a request. If it was granted in the meantime, releases the \
+             lease.",
+            outcomes: "left conflict",
+            example: json!({ "holder": "B", "request_id": "B-1" }),
+        },
+        Operation::Release => Call {
+            id: "release",
+            summary: "Release a lease",
+            description: "Ends the grant. A retry gets the original response.",
+            outcomes: "released not_holder",
+            example: json!({ "token": 1 }),
+        },
+        Operation::ForceRelease => Call {
+            id: "force-release",
+            summary: "Revoke a lease",
+            description: "Ends another client's grant and logs the reason.",
+            outcomes: "released not_holder",
+            example: json!({ "token": 1, "reason": "the holder crashed" }),
+        },
+        Operation::Claim => Call {
+            id: "claim",
+            summary: "Claim a resource",
+            description: "Raises the high-water mark to your token. Claim before you read or \
+             write.",
+            outcomes: "claimed fenced storage_lost full",
+            example: json!({ "lease": "orders", "token": 1 }),
+        },
+        Operation::Write => Call {
+            id: "write",
+            summary: "Write a value",
+            description: "Stores a value, unless the token is stale or the key's version has \
+             changed.",
+            outcomes: "applied duplicate fenced not_claimed changed gap conflict storage_lost \
+             no_store full too_many_ids",
+            example: json!({
+                "lease": "orders", "token": 1, "key": "balance", "value": 95, "write_id": "A-1-1",
+                "if_version": 0,
             }),
-        ),
-        Operation::Read => (
-            "read",
-            "Reads a value; with a token, only if no newer grant has been here, and nothing of an \
-             older one gets in after it",
-            json!({ "lease": "orders", "token": 1, "key": "balance" }),
-        ),
-        Operation::Apply => (
-            "apply",
-            "Applies an operation and numbers it",
-            json!({ "op": { "type": "add", "key": "stock", "amount": -1 }, "op_id": "o1" }),
-        ),
-        Operation::Work => (
-            "work",
-            "Adds 1 to a key so many times, each of which keeps the shard busy: to see how much one \
-             object can do. Answers at once",
-            json!({ "key": "done", "n": 10, "each_ms": 100 }),
-        ),
-        Operation::Seal => (
-            "seal",
-            "Stops the shard and hands out its state, so that its keys can move",
-            json!({ "map_epoch": 1 }),
-        ),
-        Operation::Open => (
-            "open",
-            "Opens the shard under a map",
-            json!({ "map_epoch": 1, "state": { "stock": 7 } }),
-        ),
-        Operation::OpenAccount => {
-            ("open-account", "Opens the account with this much in it", json!({ "balance": 100 }))
-        }
-        Operation::ClaimAccount => (
-            "claim-account",
-            "Shuts out older grants of a lease, before its holder looks what is left to do",
-            json!({ "lease": "orders", "token": 1 }),
-        ),
-        Operation::ResolveHold => (
-            "resolve-hold",
-            "Decides by hand for an account in doubt; that it was by hand, and why, is kept",
-            json!({ "transaction": "t1", "decision": "abort", "reason": "the coordinator is gone" }),
-        ),
-        Operation::Run => (
-            "run",
-            "Runs the transaction, or tells what became of it. Answers when the decision is durable",
-            json!({ "legs": [{ "account": "a", "delta": -30 }, { "account": "b", "delta": 30 }] }),
-        ),
-        Operation::Recover => ("recover", "Does now what the alarm would do", json!({})),
-        Operation::ResolveLeg => (
-            "resolve-leg",
-            "Tells one account in doubt what to do, by hand",
-            json!({ "account": "a", "decision": "abort", "reason": "the customer called" }),
-        ),
-        Operation::WriteOff => (
-            "write-off",
-            "Waits no longer for an account that is gone for good, once the decision has missed it",
-            json!({ "account": "a", "reason": "its disk is lost" }),
-        ),
-        Operation::Forget => (
-            "forget",
-            "Lets the accounts forget a transaction that all of them have acknowledged",
-            json!({}),
-        ),
-        Operation::Lock => (
-            "lock",
-            "Takes the lock under a value that only the caller knows",
-            json!({ "value": "A-1", "ttl_ms": 60_000 }),
-        ),
-        Operation::Unlock => ("unlock", "Ends the caller's lock", json!({ "value": "A-1" })),
-        Operation::ReadVotes => (
-            "votes",
-            "The votes of a transaction that this acceptor keeps. What a majority keeps decides",
-            json!({ "transaction": "t1" }),
-        ),
-        Operation::GetLease => (
-            "get-lease",
-            "Reads a lease. Electors ask at `/api/labs/{lab}/kubernetes`, in the words of Kubernetes",
-            json!({ "name": "jobs" }),
-        ),
-        Operation::ListLeases => ("list-leases", "Reads all leases", json!({})),
-        Operation::PutLease => (
-            "put-lease",
-            "Makes a lease, or updates it from the version that was read",
-            json!({
-                "name": "jobs", "version": 0,
-                "spec": { "holderIdentity": "a", "leaseDurationSeconds": 15 },
+        },
+        Operation::Read => Call {
+            id: "read",
+            summary: "Read a value",
+            description: "Returns a value and its version. A read with a stale token is \
+             rejected, and a read with a newer token also claims the resource.",
+            outcomes: "value fenced storage_lost no_store full",
+            example: json!({ "lease": "orders", "token": 1, "key": "balance" }),
+        },
+        Operation::Apply => Call {
+            id: "apply",
+            summary: "Apply an operation",
+            description: "Sets or adds to a key, and assigns the operation a sequence number.",
+            outcomes: "applied duplicate conflict gap wrong_epoch sealed out_of_range \
+             storage_lost full too_many_ids",
+            example: json!({
+                "op": { "type": "add", "key": "stock", "amount": 7 }, "op_id": "o1",
             }),
-        ),
-        Operation::DeleteLease => ("delete-lease", "Deletes a lease", json!({ "name": "jobs" })),
-    }
-}
-
-fn outbox(paths: &mut Paths) {
-    paths.add::<Delivery, ControlReply>(&Endpoint {
-        method: "put",
-        path: "/api/labs/{lab}/delivery",
-        id: "set-delivery",
-        summary: "How messages between objects leave: `auto`, or `manual` and by hand",
-        example: Some(json!({ "mode": "manual" })),
-        status: 200,
-        problems: &[413],
-    });
-    paths.get::<Waiting>(
-        "/api/labs/{lab}/objects/{kind}/{name}/outbox",
-        "read-outbox",
-        "The messages that have not been delivered",
-    );
-    for (word, summary) in [
-        ("deliver", "Lets a waiting message leave"),
-        ("drop", "Throws a waiting message away"),
-        ("duplicate", "Makes a second copy of a waiting message"),
-    ] {
-        paths.add::<(), ControlReply>(&Endpoint {
-            method: "post",
-            path: &format!("/api/labs/{{lab}}/objects/{{kind}}/{{name}}/outbox/{{id}}/{word}"),
-            id: &format!("{word}-message"),
-            summary,
-            example: None,
-            status: 200,
-            problems: &[429],
-        });
-    }
-}
-
-pub(super) fn controls(paths: &mut Paths) {
-    outbox(paths);
-    paths.get::<Tables>(
-        "/api/labs/{lab}/objects/{kind}/{name}/tables",
-        "read-tables",
-        "The object's own SQLite rows",
-    );
-    for word in ControlWord::ALL {
-        paths.control(word, described_control(word));
-    }
-}
-
-/// The id of a control, what it does, and an example of its body.
-fn described_control(word: ControlWord) -> (&'static str, &'static str, Json) {
-    match word {
-        ControlWord::Rules => (
-            "set-rules",
-            "Changes the object's rules: a preset first, then single ones",
-            json!({ "preset": "published", "set": { "fifo_queue": true } }),
-        ),
-        ControlWord::Crash => (
-            "crash",
-            "Crashes the object, now or at a point of its next step",
-            json!({ "at": "after_persist", "stay_down": false }),
-        ),
-        ControlWord::Restart => ("restart", "Starts an object that stays down", json!({})),
-        ControlWord::Clock => {
-            ("set-clock", "Moves the object's clock", json!({ "offset_ms": 5_000 }))
-        }
-        ControlWord::Faults => (
-            "set-faults",
-            "Puts faults in place; they replace those that were there. This one loses the answer to \
-             A's next `acquire`. On a resource, `{\"message\": \"write\", \"reply\": true, \"action\": \
-             \"drop\", \"times\": 1, \"then\": \"takeover\"}` stores the next write, loses its answer \
-             and lets somebody else take the lease",
-            json!([{ "message": "acquire", "from": "A", "action": "drop", "reply": true, "times": 1 }]),
-        ),
-        ControlWord::Fault => (
-            "add-fault",
-            "Puts one more fault in place, beside those that are not used up",
-            json!({ "message": "acquire", "from": "A", "action": "unreachable", "times": 1 }),
-        ),
-        ControlWord::Alarm => {
-            ("alarm", "Rings the alarm, or holds it", json!({ "action": "fire" }))
-        }
+        },
+        Operation::Work => Call {
+            id: "work",
+            summary: "Simulate load",
+            description: "Increments a key `n` times, keeping the shard busy for each \
+             increment. Responds immediately. Use it to explore one object's throughput.",
+            outcomes: "begun queued busy sealed out_of_range full",
+            example: json!({ "key": "done", "n": 10, "each_ms": 100 }),
+        },
+        Operation::Seal => Call {
+            id: "seal",
+            summary: "Seal a shard",
+            description: "Stops accepting operations and returns the state to migrate.",
+            outcomes: "sealed wrong_epoch storage_lost",
+            example: json!({ "map_epoch": 1 }),
+        },
+        Operation::Open => Call {
+            id: "open",
+            summary: "Open a shard",
+            description: "Starts accepting operations at a map epoch, optionally with migrated \
+             state.",
+            outcomes: "opened wrong_epoch storage_lost full",
+            example: json!({ "map_epoch": 2, "state": { "stock": 7 } }),
+        },
+        Operation::OpenAccount => Call {
+            id: "open-account",
+            summary: "Open an account",
+            description: "Sets the opening balance. Has no effect on an open account.",
+            outcomes: "opened already",
+            example: json!({ "balance": 100 }),
+        },
+        Operation::ClaimAccount => Call {
+            id: "claim-account",
+            summary: "Claim an account",
+            description: "Fences off older grants. Claim before you check what work remains.",
+            outcomes: "claimed fenced storage_lost full",
+            example: json!({ "lease": "orders", "token": 1 }),
+        },
+        Operation::ResolveHold => Call {
+            id: "resolve-hold",
+            summary: "Resolve an in-doubt hold",
+            description: "Applies and records a heuristic decision without the coordinator.",
+            outcomes: "resolved already conflict unknown",
+            example: json!({
+                "transaction": "stuck", "decision": "abort", "reason": "coordinator is down",
+            }),
+        },
+        Operation::Run => Call {
+            id: "run",
+            summary: "Run a transaction",
+            description: "Transfers money atomically, and responds once the decision is \
+             durable. The deltas must be nonzero and sum to 0. A retry returns the outcome.",
+            outcomes: "committed aborted in_doubt conflict refused",
+            example: json!({
+                "legs": [{ "account": "a", "delta": -30 }, { "account": "b", "delta": 30 }],
+            }),
+        },
+        Operation::Recover => Call {
+            id: "recover",
+            summary: "Recover a transaction",
+            description: "Runs recovery now instead of waiting for the alarm.",
+            outcomes: "recovering committed aborted refused",
+            example: json!({}),
+        },
+        Operation::ResolveLeg => Call {
+            id: "resolve-leg",
+            summary: "Send a heuristic decision",
+            description: "Tells one participant to commit or abort. The coordinator's own \
+             decision does not change.",
+            outcomes: "resolving refused",
+            example: json!({
+                "account": "a", "decision": "commit", "reason": "customer called",
+            }),
+        },
+        Operation::WriteOff => Call {
+            id: "write-off",
+            summary: "Write off a participant",
+            description: "Stops waiting for a permanently failed participant. Rejected unless \
+             the decision has failed to reach that participant.",
+            outcomes: "written_off refused",
+            example: json!({ "account": "a", "reason": "disk failure" }),
+        },
+        Operation::Forget => Call {
+            id: "forget",
+            summary: "Forget a transaction",
+            description: "Lets the participants discard a transaction that all have acknowledged.",
+            outcomes: "forgotten refused",
+            example: json!({}),
+        },
+        Operation::Lock => Call {
+            id: "lock",
+            summary: "Lock a server",
+            description: "Takes the lock with a unique value that only you know.",
+            outcomes: "locked taken",
+            example: json!({ "value": "A-1", "ttl_ms": 600_000 }),
+        },
+        Operation::Unlock => Call {
+            id: "unlock",
+            summary: "Unlock a server",
+            description: "Releases the lock if the value matches.",
+            outcomes: "unlocked not_yours",
+            example: json!({ "value": "A-1" }),
+        },
+        Operation::ReadVotes => Call {
+            id: "votes",
+            summary: "Read accepted votes",
+            description: "Returns this acceptor's votes for a transaction. The outcome depends \
+             on what a majority has accepted.",
+            outcomes: "kept nothing storage_lost",
+            example: json!({ "transaction": "t1" }),
+        },
+        Operation::GetLease => Call {
+            id: "get-lease",
+            summary: "Get a stored Lease",
+            description: "Returns one Lease.",
+            outcomes: "found missing",
+            example: json!({ "name": "jobs" }),
+        },
+        Operation::ListLeases => Call {
+            id: "list-leases",
+            summary: "List stored Leases",
+            description: "Returns all Leases, or those in one namespace.",
+            outcomes: "listed",
+            example: json!({}),
+        },
+        Operation::PutLease => Call {
+            id: "put-lease",
+            summary: "Store a Lease",
+            description: "Creates a Lease, or updates it with compare-and-swap on `version`.",
+            outcomes: "stored exists conflict version_needed full",
+            example: json!({
+                "name": "jobs", "version": 0, "spec": { "holderIdentity": "a" },
+            }),
+        },
+        Operation::DeleteLease => Call {
+            id: "delete-lease",
+            summary: "Delete a stored Lease",
+            description: "Deletes one Lease.",
+            outcomes: "deleted missing conflict",
+            example: json!({ "name": "jobs" }),
+        },
     }
 }

@@ -1,12 +1,17 @@
+use std::collections::BTreeSet;
+
 use serde::de::DeserializeSeed as _;
 
 use super::*;
 use crate::control::{
-    Alarm, AlarmAction, Clock, Control, Crash, Delivery, Fault, FaultAction, OutboxAction,
+    Alarm, AlarmAction, Clock, Control, ControlWord, Crash, Delivery, Fault, FaultAction,
+    OutboxAction,
 };
 use crate::event::{CrashPoint, DeliveryMode};
-use crate::ids::NodeId;
+use crate::ids::{NodeId, ObjectKind, OffsetMs};
+use crate::object::Operation;
 use crate::rules::Preset;
+use crate::transaction::message::Message;
 
 #[test]
 fn every_reference_leads_somewhere() {
@@ -41,7 +46,7 @@ fn every_operation_has_an_id_of_its_own_and_an_example() {
     let paths = document["paths"].as_object().expect("paths");
     let operations: Vec<&Json> =
         paths.values().flat_map(|path| path.as_object().expect("methods").values()).collect();
-    assert_eq!(operations.len(), 60);
+    assert_eq!(operations.len(), 76);
     let mut ids: Vec<_> = operations.iter().map(|one| one["operationId"].as_str()).collect();
     ids.sort_unstable();
     ids.dedup();
@@ -117,7 +122,7 @@ fn ranges_and_patterns_are_those_of_the_types() {
     assert_eq!(schemas["VoteWithinMs"]["minimum"], 100);
     assert_eq!(schemas["VoteWithinMs"]["maximum"], 600_000);
     let legs = &schemas["Legs"];
-    assert_eq!((&legs["minItems"], &legs["maxItems"]), (&json!(1), &json!(16)), "{legs}");
+    assert_eq!((&legs["minItems"], &legs["maxItems"]), (&json!(2), &json!(16)), "{legs}");
     for reason in [&schemas["Reason"], &schemas["ForceRelease"]["properties"]["reason"]] {
         let length = (&reason["minLength"], &reason["maxLength"]);
         assert_eq!(length, (&json!(1), &json!(200)), "{reason}");
@@ -147,11 +152,71 @@ fn the_socket_is_an_operation() {
 }
 
 #[test]
-fn whatever_asks_an_object_may_meet_one_that_crashes() {
+fn quota_and_server_errors_are_declared() {
     for (path, methods) in document()["paths"].as_object().expect("paths") {
+        let calls_an_object =
+            !["/api/health", "/api/usage", "/api/openapi.json"].contains(&&**path);
         for operation in methods.as_object().expect("methods").values() {
-            let is_declared = operation["responses"]["503"].is_object();
-            assert_eq!(is_declared, path.contains("{name}"), "{path}");
+            let declares = |status: &str| operation["responses"][status].is_object();
+            assert!(declares("500"), "{path}");
+            assert_eq!(declares("503") && declares("429"), calls_an_object, "{path}");
         }
+    }
+}
+
+#[test]
+fn the_calls_list_exactly_the_outcomes_of_their_response_types() {
+    let document = document();
+    let (mut listed, mut declared) = (BTreeSet::new(), BTreeSet::new());
+    for methods in document["paths"].as_object().expect("paths").values() {
+        for operation in methods.as_object().expect("methods").values() {
+            let Some(outcomes) = operation["x-outcomes"].as_array() else { continue };
+            let reply = &operation["responses"]["200"]["content"]["application/json"]["schema"];
+            let reply = &reply["$ref"].as_str().expect("a reference")[1..];
+            listed.extend(outcomes.iter().map(|outcome| (reply, outcome.as_str())));
+            for variant in document.pointer(reply).unwrap()["oneOf"].as_array().unwrap() {
+                declared.insert((reply, variant["properties"]["outcome"]["const"].as_str()));
+            }
+        }
+    }
+    let difference: Vec<_> = listed.symmetric_difference(&declared).collect();
+    assert!(difference.is_empty(), "update `outcomes` for {difference:?}");
+}
+
+#[test]
+fn schemas_match_the_servers_validation() {
+    let schemas = &document()["components"]["schemas"];
+    for (pointer, expected) in [
+        ("/CreateLab/properties/tracing/type", json!("boolean")),
+        ("/Claim/properties/token/minimum", json!(1)),
+        ("/Run/properties/token/minimum", json!(1)),
+        ("/ClientEvent/required", json!(["at_ms", "node", "lamport", "local_seq"])),
+        ("/OperationMs/minimum", json!(1)),
+        ("/OperationCount/maximum", json!(20)),
+        ("/Leg/properties/delta/not/const", json!(0)),
+        ("/Fault/properties/times/maximum", json!(u32::MAX)),
+        ("/GetLease/properties/namespace/pattern", json!("^[a-z0-9.-]{1,253}$")),
+        ("/Open/properties/state/propertyNames", reference("Label")),
+        ("/RulesUpdate/properties/set/additionalProperties", json!(false)),
+    ] {
+        assert_eq!(schemas.pointer(pointer), Some(&expected), "{pointer}");
+    }
+    let messages = schemas["Fault"]["properties"]["message"]["enum"].as_array().unwrap();
+    for kind in ObjectKind::ALL {
+        for message in [Message::sent_by(kind), Message::answered_by(kind), &["*"]].concat() {
+            assert!(messages.contains(&json!(message)), "{message}");
+        }
+    }
+    for (name, field, dependency) in [
+        ("Acquire", "wait_ms", "request_id"),
+        ("Read", "token", "lease"),
+        ("Run", "lease", "token"),
+        ("Apply", "client", "seq"),
+        ("Apply", "seq", "client"),
+    ] {
+        let is_rule = |rule: &Json| {
+            rule["if"]["required"][0] == field && rule["then"]["required"][0] == dependency
+        };
+        assert!(schemas[name]["allOf"].as_array().unwrap().iter().any(is_rule), "{name}.{field}");
     }
 }
