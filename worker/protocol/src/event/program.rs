@@ -32,7 +32,7 @@ pub enum Told {
     },
     /// The program exited.
     Ended {
-        /// The exit code; `null` if the program was killed.
+        /// The exit code, or 128 + N after signal N; `null` if the trial stopped the program.
         code: Option<i64>,
         /// Whether the test case's fault was triggered.
         has_met: bool,
