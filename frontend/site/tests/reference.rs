@@ -5,6 +5,9 @@
 use std::fs;
 use std::path::Path;
 
+#[path = "reference/api.rs"]
+mod api;
+
 /// Compares the named sections of a page in `docs/` with their generated Markdown.
 fn assert_current(page: &str, sections: &[(&str, String)]) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(page);
@@ -21,4 +24,9 @@ fn assert_current(page: &str, sections: &[(&str, String)]) {
     } else {
         assert!(stored == current, "docs/{page} is stale: run this test with UPDATE_GOLDEN=1");
     }
+}
+
+#[test]
+fn the_api_reference_is_current() {
+    assert_current("http-api.md", &[("api", api::reference())]);
 }

@@ -1,0 +1,67 @@
+//! Renders each call's curl example with its expected result.
+//!
+//! The examples run in page order in one lab. `worker/tests/docs.test.mjs` checks the results.
+
+use serde_json::Value as Json;
+
+use super::text;
+
+pub(super) fn render(operation: &Json, status: &str) -> String {
+    let id = text(&operation["operationId"]);
+    let curl = text(&operation["x-codeSamples"][0]["source"]);
+    let curl = curl.replace(" -H ", " \\\n  -H ").replace(" -d ", " \\\n  -d ");
+    let capture = |variable: &str, field: &str| {
+        format!("{variable}=$({curl} |\n  sed 's/.*\"{field}\":\"\\([^\"]*\\)\".*/\\1/')")
+    };
+    let command = match id {
+        "create-lab" => capture("LAB", "lab"),
+        "open-room" => capture("CODE", "code"),
+        _ => curl,
+    };
+    let outcome = match id {
+        // These depend on whether the last ACK has arrived.
+        "recover" => "committed or recovering",
+        "forget" => "forgotten or refused",
+        "write-off" => "refused",
+        "votes" => "nothing",
+        "get-lease" => "missing",
+        _ => text(&operation["x-outcomes"][0]),
+    };
+    let result = format!("# {status} {outcome}");
+    format!("```sh\n{}{command}\n{}\n```", setup(id).trim_start(), result.trim_end())
+}
+
+/// Commands that prepare the state for an example, using the page's `post` function.
+fn setup(id: &str) -> &'static str {
+    match id {
+        "force-release" => {
+            r#"
+post leases/reports/acquire '{"holder":"B","ttl_ms":600000}'
+"#
+        }
+        "resolve-hold" => {
+            r#"
+# Crash a coordinator before it decides, which leaves both accounts in doubt.
+post accounts/b/open '{"balance":100}'
+post objects/transaction/stuck/crash '{"at":"before_decision","stay_down":true}'
+post transactions/stuck/run '{"legs":[{"account":"a","delta":-5},{"account":"b","delta":5}],"vote_within_ms":60000}'
+# 503 crashed
+"#
+        }
+        "run" => {
+            r#"
+post accounts/a/open '{"balance":100}'
+post accounts/b/open '{"balance":100}'
+"#
+        }
+        "read-outbox" => {
+            r#"
+# Hold a transaction's COMMIT messages.
+post objects/transaction/t2/fault '{"message":"commit","action":"hold"}'
+post transactions/t2/run '{"legs":[{"account":"a","delta":-5},{"account":"b","delta":5}],"vote_within_ms":60000}'
+# 200 committed
+"#
+        }
+        _ => "",
+    }
+}
