@@ -177,7 +177,7 @@ fn a_mistake_is_reported_with_its_line_and_what_to_do() {
         ("A run orders alice-30 bob+30", "orders is no transaction"),
         ("A resolve bob t1=abort", "reason: give a reason of 1 to 200 characters"),
         ("A run t1 alice-5 bob+5 acceptors=north", "use 3 acceptors"),
-        ("A run t1 alice-5 bob+5 acceptors=north,south,north", "acceptor north is named twice"),
+        ("A run t1 alice-5 bob+5 acceptors=north,south,north", "acceptor north is listed twice"),
         ("A run t1 alice-5 bob+5 acceptors=north,south,bob", "bob is no acceptor"),
         ("A run t1 alice-5 bob+5 three-phase acceptors=north,south,west", "leave one of them out"),
         ("A resolve ledger t1=abort reason=x", "only a hold can be resolved"),
