@@ -7,6 +7,18 @@ use std::path::Path;
 
 #[path = "reference/api.rs"]
 mod api;
+#[path = "reference/examples.rs"]
+mod examples;
+#[path = "reference/limits.rs"]
+mod limits;
+#[path = "reference/markdown.rs"]
+mod markdown;
+#[path = "reference/rules.rs"]
+mod rules;
+#[path = "reference/script.rs"]
+mod script;
+#[path = "reference/source.rs"]
+mod source;
 
 /// Compares the named sections of a page in `docs/` with their generated Markdown.
 fn assert_current(page: &str, sections: &[(&str, String)]) {
@@ -20,7 +32,10 @@ fn assert_current(page: &str, sections: &[(&str, String)]) {
         current.replace_range(start..end, &format!("\n\n{}\n\n", markdown.trim()));
     }
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(path, current).unwrap();
+        // Replace the page atomically, because other tests read it concurrently.
+        let temporary = path.with_extension("tmp");
+        fs::write(&temporary, current).unwrap();
+        fs::rename(temporary, path).unwrap();
     } else {
         assert!(stored == current, "docs/{page} is stale: run this test with UPDATE_GOLDEN=1");
     }
@@ -29,4 +44,33 @@ fn assert_current(page: &str, sections: &[(&str, String)]) {
 #[test]
 fn the_api_reference_is_current() {
     assert_current("http-api.md", &[("api", api::reference())]);
+}
+
+#[test]
+fn the_script_reference_is_current() {
+    let sections = [
+        ("examples", script::examples()),
+        ("crash_points", script::crash_points()),
+        ("messages", script::messages()),
+    ];
+    assert_current("script-language.md", &sections);
+}
+
+#[test]
+fn the_rules_and_invariants_are_current() {
+    let sections = [("rules", rules::rules()), ("invariants", rules::invariants())];
+    assert_current("rules-and-invariants.md", &sections);
+}
+
+#[test]
+fn the_limits_are_current() {
+    let sections = [
+        ("labs", limits::labs()),
+        ("settings", limits::settings()),
+        ("requests", limits::requests()),
+        ("objects", limits::objects()),
+        ("rooms", limits::rooms()),
+        ("sandbox", limits::sandbox()),
+    ];
+    assert_current("limits.md", &sections);
 }

@@ -1,0 +1,118 @@
+//! Renders the tables in `docs/limits.md`.
+
+use protocol::control::{self, Fault};
+use protocol::ids::{self, OffsetMs, TtlMs, VoteWithinMs, WaitMs};
+use protocol::transaction::{self, account};
+use protocol::{apiserver, fence, lease, room, shard};
+
+use crate::markdown::table;
+use crate::source::{constant, read};
+
+pub(crate) fn labs() -> String {
+    limits([
+        ("Events in the log", count(worker("lab/events.rs", "EVENTS_MAX"))),
+        (
+            "Objects, excluding finished transactions",
+            count(worker("lab/registry.rs", "OBJECTS_MAX")),
+        ),
+        ("Objects in total", count(worker("lab/registry.rs", "OBJECTS_HARD_MAX"))),
+        ("WebSockets with the secret lab ID", count(worker("lab/sockets.rs", "SOCKETS_MAX"))),
+        ("WebSockets with the read-only ID", count(worker("lab/sockets.rs", "VIEWERS_MAX"))),
+    ])
+}
+
+pub(crate) fn settings() -> String {
+    let config = read("worker/wrangler.toml");
+    let rate = config.lines().find_map(|line| line.strip_prefix("LAB_REQUESTS_PER_HOUR = "));
+    let rate = rate.expect("a rate limit in wrangler.toml").trim_matches('"');
+    let default = |name| duration(worker("runtime/settings.rs", name));
+    let rows = [
+        ("LAB_REQUESTS_PER_HOUR", count(rate), "Requests per lab, including calls between objects"),
+        ("LAB_REST_MS", default("DORMANT_AFTER_MS"), "Idle time until a lab suspends its alarms"),
+        ("LAB_IDLE_MS", default("IDLE_MS"), "Idle time until a lab or room is deleted"),
+    ];
+    let rows = rows.map(|(name, value, meaning)| [format!("`{name}`"), value, meaning.to_owned()]);
+    table(["Variable", "Default", "Meaning"], rows)
+}
+
+pub(crate) fn requests() -> String {
+    let range = |min, max| format!("{} to {}", duration(min), duration(max));
+    limits([
+        ("Request body, in bytes", count(worker("http/request.rs", "BODY_BYTES_MAX"))),
+        ("Characters in a name or label", count(ids::NAME_LENGTH_MAX)),
+        ("Largest token, value or balance", count(ids::MAX_SAFE_INTEGER)),
+        ("Lease TTL", range(TtlMs::MIN, TtlMs::MAX)),
+        ("Queue wait or lock delay", duration(WaitMs::MAX)),
+        ("Vote timeout", range(VoteWithinMs::MIN, VoteWithinMs::MAX)),
+        ("Legs per transaction", count(transaction::LEGS_MAX)),
+        ("Active faults per object", count(control::FAULTS_MAX)),
+        ("Injected delay", duration(Fault::DELAY_MAX_MS)),
+        ("Clock skew, in either direction", duration(OffsetMs::MAX.unsigned_abs())),
+        ("Events per page of the log", count(worker("lab/dispatch.rs", "PAGE_EVENTS_MAX"))),
+    ])
+}
+
+pub(crate) fn objects() -> String {
+    let private = |file, name| count(constant(&format!("worker/protocol/src/{file}"), name));
+    limits([
+        ("Idempotency keys per object", private("known.rs", "IDS_MAX")),
+        ("Queued requests per lease", count(lease::WAITERS_MAX)),
+        ("Keys per resource or shard", count(fence::KEYS_MAX)),
+        ("Fences per resource", count(fence::SCOPES_MAX)),
+        ("Clients with sequence numbers per shard", count(shard::CLIENTS_MAX)),
+        ("Queued jobs per shard", private("shard/work.rs", "JOBS_MAX")),
+        ("In-doubt or heuristically resolved transactions per account", count(account::HOLDS_MAX)),
+        ("Leases per Kubernetes API server", count(apiserver::LEASES_MAX)),
+        ("Messages in an object's outbox", private("host/network.rs", "OUTBOX_MAX")),
+    ])
+}
+
+pub(crate) fn rooms() -> String {
+    let socket = |name| worker("room/sockets.rs", name);
+    let window = duration(socket("RATE_LIMIT_WINDOW_MS"));
+    let own_labs = constant("frontend/src/room/attendee.rs", "OWN_LABS_MAX");
+    limits([
+        ("Attendees", count(room::SEATS_MAX)),
+        ("Room size up to which **Try it yourself** uses Durable Objects", count(own_labs)),
+        ("Raised hands", count(constant("worker/protocol/src/room/machine.rs", "HANDS_MAX"))),
+        ("Message size, in bytes", count(socket("MESSAGE_BYTES_MAX"))),
+        ("Messages per connection", format!("{} per {window}", socket("RATE_LIMIT_MESSAGES"))),
+    ])
+}
+
+pub(crate) fn sandbox() -> String {
+    let sharing = |file, name| count(constant(&format!("frontend/src/sharing/{file}"), name));
+    limits([
+        ("Script in a link, in bytes", sharing("link.rs", "SCRIPT_MAX")),
+        ("Compressed script in a link, in characters", sharing("link.rs", "LETTERS_MAX")),
+        ("Link length without a warning, in characters", sharing("link.rs", "LENGTH_SAFE")),
+        ("Imported file, in bytes", sharing("file.rs", "SIZE_MAX")),
+        ("Lines in a Mermaid export", sharing("mermaid.rs", "LINES_MAX")),
+        ("`wait until` a field, with no new events", duration(lessons::script::WAIT_FIELD_MAX_MS)),
+    ])
+}
+
+fn worker(file: &str, name: &str) -> u64 {
+    constant(&format!("worker/src/{file}"), name)
+}
+
+fn limits<const N: usize>(rows: [(&str, String); N]) -> String {
+    table(["Limit", "Value"], rows.map(|(name, value)| [name.to_owned(), value]))
+}
+
+/// Adds thousands separators.
+fn count(number: impl ToString) -> String {
+    let digits = number.to_string();
+    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
+    groups.collect::<Vec<_>>().join(",")
+}
+
+/// Formats milliseconds in the largest unit that gives a whole number.
+fn duration(ms: u64) -> String {
+    let units = [("day", 86_400_000), ("hour", 3_600_000), ("minute", 60_000), ("second", 1_000)];
+    match units.into_iter().find(|(_, size)| ms.is_multiple_of(*size)) {
+        Some((unit, size)) if ms == size => format!("1 {unit}"),
+        Some((unit, size)) => format!("{} {unit}s", ms / size),
+        None => format!("{ms} ms"),
+    }
+}
