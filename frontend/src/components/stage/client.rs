@@ -109,7 +109,7 @@ fn card(scene: &Scene, client: &Client, now_ms: f64, width: f64, note_room: f64)
         _ if client.clock_offset_ms != 0 => Some((clock_off(client.clock_offset_ms), "note fault")),
         (_, Some((at_ms, paused_ms))) if now.saturating_sub(at_ms) < 6000 => {
             let long = format!(
-                "resumed {} ago after {}",
+                "resumed {} ago · {} pause",
                 span(now.saturating_sub(at_ms)),
                 span(paused_ms)
             );

@@ -141,6 +141,8 @@ fn progress(record: &Transaction, leg: &TxnLeg, is_typed: bool) -> (&'static str
         (false, false) => match record.votes.get(&leg.account) {
             Some(Vote::Yes) => ("voted yes", "acked"),
             Some(Vote::No(_)) => ("voted no", "mixed"),
+            // A crash loses the votes, but PRECOMMIT is logged only if all were yes.
+            None if record.phase == Phase::Precommit => ("voted yes", "acked"),
             None => ("vote due", "waits"),
         },
     }
