@@ -24,8 +24,9 @@ export async function mockServer(t, handle = () => false) {
 
 /** Starts a process that is stopped when the test ends. */
 export function launch(t, [file, ...args], { env, cwd } = {}) {
-  const child = spawn(file, args, { cwd, env: { ...process.env, no_proxy: "127.0.0.1", ...env } });
-  t.after(() => child.kill());
+  const child = spawn(file, args, { cwd, detached: true, env: { ...process.env, no_proxy: "127.0.0.1", ...env } });
+  // Signal the process group, so that a shell script leaves no subshell behind.
+  t.after(() => child.exitCode ?? child.signalCode ?? process.kill(-child.pid));
   const ended = Promise.all([once(child, "exit"), text(child.stdout), text(child.stderr)]);
   return { child, result: ended.then(([[code], stdout, stderr]) => ({ code, output: stdout + stderr })) };
 }
