@@ -155,7 +155,7 @@ test("two electors lead at once, and the page says so at the write that proves i
     await ask("resources/ledger/claim", { lease: "job", token: Number(second) });
     await ask("resources/ledger/write", { lease: "job", token: Number(first), key: "n", value: 1 });
     await page.getByRole("tab", { name: "Results" }).click();
-    await page.getByText(/Two lead: host-1 still works, and host-2 has led since version 2/).waitFor();
+    await page.getByText(/A write from former leader host-1 arrived after host-2 took over at version 2/).waitFor();
     await page.getByRole("button", { name: /client host-1, may still act as leader/ }).or(page.getByLabel(/host-1, may still act as leader/)).first().waitFor();
   }));
 

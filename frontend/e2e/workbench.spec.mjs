@@ -73,7 +73,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await page.getByRole("button", { name: "Skip to expiry" }).click();
     await page.getByRole("button", { name: /^lease orders: free/ }).waitFor();
     await bench.act("C acquire orders ttl=10min", /token 2/);
-    await bench.act("C claim ledger", /token 2/);
+    await bench.act("C claim ledger", /rejects tokens below 2/);
     await bench.act("resume A", /A resumes/);
     await bench.act("A write ledger balance=5", /rejected/);
     await assertAccessible(page, "a scene");

@@ -142,8 +142,8 @@ pub(super) fn lesson(plan: &Plan, sought: Option<&str>, found: &Found) -> Option
         cases: Vec::new(),
         claims: Vec::new(),
         intro_html: format!(
-            "<p>The model checker found a counterexample. {meanings}</p><p>{rules}</p><p>Select \
-             Next to run each step on real Durable Objects. {how}.</p>"
+            "<p>The model checker found a counterexample. {meanings}</p><p>{rules}</p><p>Each \
+             step runs on real Durable Objects. {how}.</p>"
         ),
         variants: Vec::new(),
         steps: steps.collect(),

@@ -35,12 +35,16 @@ pub fn replay(
     let mut actions = schedule.iter().peekable();
     while let Some(action) = actions.next() {
         let id = (schedule.len() - actions.len()).to_string();
-        replay.begin(id, &capitalized(&action.to_string()), action.meaning());
         let lines = walk.lines(plan, callers, action);
         let before = walk.state.rounds();
         let mut lands = false;
         walk.go(plan, action);
         let half_done = (0..plan.n_transactions()).find(|txn| walk.state.is_half_done(*txn));
+        let mut title = capitalized(&action.to_string());
+        if half_done.is_some() && matches!(actions.peek(), Some(Action::Crash(_))) {
+            title.push_str(", then the coordinator crashes between two writes");
+        }
+        replay.begin(id, &title, action.meaning());
         if let Some(txn) = half_done {
             match actions.next() {
                 // The crash comes by itself, between the two writes.

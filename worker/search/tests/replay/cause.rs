@@ -30,15 +30,18 @@ fn each_violation_of_the_papers_2pc_has_its_own_cause() {
     assert_eq!(relevant(paper, "stability"), ["write_once_decision"]);
     // A failed call forces an abort, and the crash falls between that decision and its alarm.
     assert_eq!(relevant(paper, "termination"), ["alarm_with_preparing", "atomic_phase_and_alarm"]);
-    let crash_only = Transfer { bounds: Bounds { failures: 0, ..paper.bounds }, ..paper };
-    assert_eq!(relevant(crash_only, "termination"), ["alarm_with_preparing"]);
+    let report = advance(&mut explorer(paper, Some("termination")), &paper, STATES_MAX);
+    let Report::Broken(found) = report else { panic!("{report:?}") };
+    assert!(found.steps.iter().any(|step| step.ends_with("crashes between two writes")));
+    let rules = TwoPhaseRules { atomic_phase_and_alarm: true, ..paper.rules };
+    assert_eq!(relevant(Transfer { rules, ..paper }, "termination"), ["alarm_with_preparing"]);
 }
 
 #[test]
 fn lease_rules_and_the_guard_are_both_considered() {
     let paper = Contest { lease: LeaseRules::published(), ..contest(Story::Write) };
     assert_eq!(relevant(paper, "one grant per request"), ["holder_has_nonce", "remember_requests"]);
-    let fence = FenceRules { guard: Guard::None, atomic_write: false, ..FenceRules::repaired() };
+    let fence = FenceRules { guard: Guard::None, check_version: false, ..FenceRules::repaired() };
     assert_eq!(relevant(Contest { fence, ..contest(Story::Write) }, "no stale writes"), ["guard"]);
 }
 
