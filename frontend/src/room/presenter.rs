@@ -78,7 +78,14 @@ impl InRoom {
             let Some(shown) = shown.get() else { return };
             let told = seat.state.with_untracked(|state| state.as_ref()?.shown.clone());
             if told.as_ref() != Some(&shown) {
+                // The room keeps a finished step's poll closed, so a rerun has to reopen it.
+                let is_rerun = told.is_some_and(|told| told.question.is_none())
+                    && untrack(|| seat.poll())
+                        .is_some_and(|poll| Some(poll.question) == shown.question);
                 seat.send(&Said::Show(shown));
+                if is_rerun {
+                    seat.send(&Said::VoteAgain);
+                }
             }
         });
     }
