@@ -259,7 +259,7 @@ fn syntax_error(subject: &str, text: &str, error: &serde_json::Error) -> String 
     let (line, column) = (error.line(), error.column());
     let message = error.to_string();
     let what = if error.classify() == Category::Eof {
-        "unexpected end of input"
+        "the input ends too early"
     } else if message.starts_with("number out of range") {
         "number out of range"
     } else if message.starts_with("recursion limit") {
@@ -486,7 +486,7 @@ mod tests {
             ("", "The body is empty: send JSON"),
             (
                 "{",
-                "The body is not valid JSON: unexpected end of input at line 1, column 1, near `{`",
+                "The body is not valid JSON: the input ends too early at line 1, column 1, near `{`",
             ),
             (
                 "{'holder':'A'}",
