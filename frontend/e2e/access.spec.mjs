@@ -26,7 +26,7 @@ for (const colorScheme of ["light", "dark"]) {
       for (let step = 1; step <= 3; step += 1) await lesson.run();
       await lesson.ask();
       await assertAccessible(page, "question");
-      await lesson.answer(/compares the write with nothing/);
+      await lesson.answer(/doesn't check incoming writes/);
       await assertAccessible(page, "verdict");
       for (const tab of ["Source", "Transcript"]) {
         await page.getByRole("tab", { name: tab }).click();
@@ -72,9 +72,9 @@ test("a lesson can be taken with the keyboard alone, and the focus is seen", () 
     await page.keyboard.press("End");
     await lesson.settled();
     await page.keyboard.press("?");
-    await page.getByRole("dialog", { name: "Keys" }).waitFor();
+    await page.getByRole("dialog", { name: "Shortcuts" }).waitFor();
     await page.keyboard.press("Escape");
-    await page.getByRole("dialog", { name: "Keys" }).waitFor({ state: "hidden" });
+    await page.getByRole("dialog", { name: "Shortcuts" }).waitFor({ state: "hidden" });
     for (let presses = 0; presses < 9 && !(await lesson.debrief.isVisible()); presses += 1) {
       await page.keyboard.press("ArrowRight");
       await lesson.settled();
@@ -126,7 +126,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     assert.equal(await isWide(), false);
     await lesson.runToEnd();
     assert.equal(await isWide(), false);
-    for (const tab of ["Tables", "Source", "Transcript", "Lanes"]) {
+    for (const tab of ["Tables", "Source", "Transcript", "Timeline"]) {
       await page.getByRole("tab", { name: tab }).click();
       assert.equal(await isWide(), false, tab);
     }
@@ -138,7 +138,7 @@ test("on a phone words come before the stage, and what came of it after", () =>
   browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page) => {
     const lesson = new LessonPage(page);
     const top = async (locator) => (await locator.boundingBox()).y;
-    const stage = page.getByRole("region", { name: "Stage" });
+    const stage = page.getByRole("region", { name: "Diagram" });
     await lesson.open("the-paused-holder");
     for (let step = 1; step <= 3; step += 1) {
       await lesson.run();
@@ -149,7 +149,7 @@ test("on a phone words come before the stage, and what came of it after", () =>
     assert.ok((await top(lesson.prediction)) < (await top(stage)), "the question comes first");
     await assertAccessible(page, "question");
     const movesAtOnce = await page.evaluate(() => {
-      const top = () => document.querySelector("[aria-label=Stage]").getBoundingClientRect().top;
+      const top = () => document.querySelector("[aria-label=Diagram]").getBoundingClientRect().top;
       const question = document.getElementById("question");
       const before = top();
       question.toggleAttribute("data-answered", true);
@@ -158,10 +158,10 @@ test("on a phone words come before the stage, and what came of it after", () =>
       return after < before;
     });
     assert.ok(movesAtOnce, "with reduced motion nothing stays at its old place for a frame");
-    await lesson.answer(/compares the write with nothing/);
+    await lesson.answer(/doesn't check incoming writes/);
     // What happens comes into sight.
     await page.waitForFunction(() => {
-      const { top } = document.querySelector("[aria-label=Stage]").getBoundingClientRect();
+      const { top } = document.querySelector("[aria-label=Diagram]").getBoundingClientRect();
       return top >= 0 && top < 120;
     });
     assert.ok((await top(lesson.prediction)) > (await top(stage)), "and the verdict below it");

@@ -28,8 +28,11 @@ test("a lesson says in words which cases it is about, and each can be looked up"
     const lesson = new LessonPage(page);
     await lesson.open("the-fence");
     await lesson.runToEnd();
-    await page.getByText("is refused at one place and writes at another").waitFor();
-    await page.getByRole("link", { name: "OptimalBits/bull #1416" }).click();
+    await page.getByText("is rejected on one code path, but still writes through another").waitFor();
+    const source = page.getByRole("link", { name: "OptimalBits/bull#1416" });
+    assert.equal(await source.getAttribute("href"), "https://github.com/OptimalBits/bull/issues/1416");
+    await page.goto("/claims#FC-07");
+    await page.locator("#shell").waitFor({ state: "detached" });
     const found = page.getByRole("listitem").filter({ hasText: "FC-07" });
     await found.waitFor();
     assert.equal(new URL(page.url()).hash, "#FC-07");
@@ -56,12 +59,12 @@ test("a late payment changes no row in the lab's own table, as often as it is tr
     const button = experiment.getByRole("button");
     await button.focus();
     assert.deepEqual(await said(), ["…", "UPDATE 1", "…", "UPDATE 1", "…", "UPDATE 0"]);
-    for (const name of ["Pause the job", "Once more"]) {
+    for (const name of ["Pause the job", "Run again"]) {
       assert.equal(await button.innerText(), name);
       await page.keyboard.press("Enter");
       await experiment.getByRole("button", { name: "Running…" }).waitFor();
-      await experiment.getByText("That is what the table has just said.").waitFor();
-      const rows = ["1 row changed", "UPDATE 1", "1 row changed", "UPDATE 1", "no row changed", "UPDATE 0"];
+      await experiment.getByText("These results came from the lab's table just now.").waitFor();
+      const rows = ["1 row changed", "UPDATE 1", "1 row changed", "UPDATE 1", "0 rows changed", "UPDATE 0"];
       assert.deepEqual(await said(), rows);
     }
     await assertAccessible(page, "an experiment in a text");
@@ -71,8 +74,8 @@ test("a link of an earlier release finds the step where it is today", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     for (const [link, path, heading] of [
-      ["somebody-elses-store?rules=plain&step=file", "/lessons/a-file-in-a-bucket", "A writes to the bucket"],
-      ["the-lease?rules=forgotten&step=alarm", "/lessons/the-lease", "B asks"],
+      ["somebody-elses-store?rules=plain&step=file", "/lessons/a-file-in-a-bucket", "A sends a conditional write"],
+      ["the-lease?rules=forgotten&step=alarm", "/lessons/the-lease", "B requests the expired lease"],
     ]) {
       await page.goto(`/lessons/${link}`);
       await page.getByRole("heading", { level: 1, name: heading }).waitFor();
@@ -97,7 +100,7 @@ test("a statement is copied as it is printed, with the keyboard too", () =>
     await lesson.debrief.getByRole("button", { name: "Copy", exact: true }).nth(2).focus();
     await page.keyboard.press("Enter");
     await lesson.debrief.getByRole("status").filter({ hasText: "Copied" }).waitFor();
-    assert.match(await copied(), /^WITH me AS \(\n  SELECT 1 FROM lease\n[^]*\nFROM new WHERE id = 'main';$/);
+    assert.match(await copied(), /^WITH me AS \(\n  SELECT 1 FROM lease\n[^]*\nFROM new\nWHERE owner = 'shop' AND key = 'balance';$/);
     await assertAccessible(page, "the end of a lesson with SQL");
   }));
 
@@ -113,7 +116,7 @@ test("where the browser has no clipboard, a statement has no button", () =>
 
 for (const [slug, start, rows, last] of [
   ["blast-radius", "Run the eight cases", 8, /not committed/],
-  ["one-hot-key", "Measure it", 5, /^16\s+\d+$/],
+  ["one-hot-key", "Measure throughput", 5, /^16\s+\d+$/],
 ]) {
   test(`what is counted in ${slug} is counted on real objects`, () =>
     browser.visit({}, async (page) => {

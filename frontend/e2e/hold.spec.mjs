@@ -9,15 +9,15 @@ const browser = browserForTests();
 
 /** The control with this name in the picture. */
 function inPicture(page, name) {
-  return page.getByRole("region", { name: "Stage" }).getByRole("button", { name });
+  return page.getByRole("region", { name: "Diagram" }).getByRole("button", { name });
 }
 
-/** Up to the step "Alice is told", which begins with a letter. */
+/** Up to the step "Alice receives COMMIT", which begins with a letter. */
 async function untilAliceIsTold(page) {
   const lesson = new LessonPage(page);
   await lesson.open("two-accounts-one-decision");
   await lesson.run();
-  await lesson.predict(/because nobody has told him/);
+  await lesson.predict(/because he hasn't received the decision/);
   return lesson;
 }
 
@@ -25,14 +25,14 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
   browser.visit({}, async (page) => {
     const lesson = await untilAliceIsTold(page);
     await lesson.goOn();
-    assert.equal(await lesson.heading(), "Alice is told");
+    assert.equal(await lesson.heading(), "Alice receives COMMIT");
     assert.ok(await lesson.waitsForHand());
 
-    const letter = inPicture(page, /^commit from rent to alice/);
+    const letter = inPicture(page, /^COMMIT from rent to alice/);
     await letter.focus();
     await page.keyboard.press("Enter");
     const menu = page.getByTestId("menu");
-    assert.deepEqual(await menu.getByRole("button").allInnerTexts(), ["Deliver", "Drop", "Twice"]);
+    assert.deepEqual(await menu.getByRole("button").allInnerTexts(), ["Deliver", "Drop", "Duplicate"]);
     await assertAccessible(page, "a letter's menu");
     await page.keyboard.press("Escape");
     await menu.waitFor({ state: "detached" });
@@ -42,13 +42,13 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
     await page.keyboard.press("Enter");
     await letter.waitFor({ state: "detached" });
     await lesson.settled();
-    assert.match(await page.getByTestId("money").innerText(), /alice 70 \+ bob 100/);
+    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$100/);
     await page.waitForFunction(() => document.activeElement.matches(".letter-hold"));
 
     // The step has run by that: the next press goes on, and the one after delivers.
     await lesson.run();
-    assert.equal(await lesson.heading(), "Bob is told");
-    assert.match(await page.getByTestId("money").innerText(), /alice 70 \+ bob 130/);
+    assert.equal(await lesson.heading(), "Bob receives COMMIT");
+    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$130/);
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
 
@@ -56,7 +56,7 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
   browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page) => {
     const lesson = await untilAliceIsTold(page);
     await lesson.goOn();
-    const letter = inPicture(page, /^commit from rent to alice/);
+    const letter = inPicture(page, /^COMMIT from rent to alice/);
     await page.waitForFunction(() => {
       const { top, bottom } = document.querySelector(".letter-hold").getBoundingClientRect();
       return top >= 0 && bottom <= innerHeight;
@@ -65,7 +65,7 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
     await page.getByTestId("menu").getByRole("button", { name: /^Deliver/ }).tap();
     await letter.waitFor({ state: "detached" });
     await lesson.settled();
-    assert.match(await page.getByTestId("money").innerText(), /alice 70/);
+    assert.match(await page.getByTestId("money").innerText(), /alice \$70/);
   }));
 
 test("a client is paused where it stands, and a picture that is only looked at has no control", () =>
@@ -91,9 +91,9 @@ test("Escape closes the list of keys, and the presentation goes on", () =>
     await lesson.run();
     await page.keyboard.press("p");
     // Without a question the picture says what the step is about.
-    await page.getByRole("heading", { name: "B works, alone" }).waitFor();
+    await page.getByRole("heading", { name: "B writes under the lease" }).waitFor();
     await page.keyboard.press("?");
-    const keys = page.getByRole("dialog", { name: "Keys" });
+    const keys = page.getByRole("dialog", { name: "Shortcuts" });
     await keys.waitFor();
     await page.keyboard.press("Escape");
     await keys.waitFor({ state: "hidden" });
@@ -110,15 +110,15 @@ test("the length at which a pause breaks it is found in the page, and is the sam
     const edge = page.getByTestId("edge");
     const slider = edge.getByRole("slider");
     await slider.fill("1500");
-    await edge.getByText(/the lease is still A's/).waitFor();
+    await edge.getByText(/A still holds the lease/).waitFor();
     await slider.fill("3000");
-    await edge.getByText(/B's 20 are gone/).waitFor();
-    await edge.getByRole("button", { name: "With a fence" }).click();
-    await edge.getByText(/the fence refuses A's write/).waitFor();
+    await edge.getByText(/B's \$20 is lost/).waitFor();
+    await edge.getByRole("button", { name: "Fencing on" }).click();
+    await edge.getByText(/the fence rejected A's write/).waitFor();
     await assertAccessible(page, "the slider");
 
-    await edge.getByRole("button", { name: "The same on real objects" }).click();
+    await edge.getByRole("button", { name: "Run on Durable Objects" }).click();
     const live = page.getByTestId("edge-live");
     await live.waitFor();
-    assert.match(await live.innerText(), /the fence refuses A's write/);
+    assert.match(await live.innerText(), /the fence rejected A's write/);
   }));

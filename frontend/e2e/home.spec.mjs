@@ -11,9 +11,9 @@ test("the paused holder destroys B's work, and the fence saves it", () =>
   browser.visit({}, async (page) => {
     const home = new HomePage(page);
     await home.open();
-    assert.match(await home.play(), /B's 20 are gone/);
+    assert.match(await home.play(), /B's \$20 is gone/);
     assert.match(await home.badge.innerText(), /LIVE/);
-    await page.getByRole("button", { name: "Again, with the fence on" }).click();
+    await page.getByRole("button", { name: "Run again with fencing" }).click();
     assert.match(await home.play(), /Fenced/);
   }));
 
@@ -22,7 +22,7 @@ test("the story goes on by Enter alone", () =>
     const home = new HomePage(page);
     await home.open();
     await page.getByRole("button", { name: /Pause A/ }).focus();
-    for (const next of [/Let B in/, /Wake A/, /Again, with the fence on/, /Pause A/]) {
+    for (const next of [/Let B take over/, /Resume A/, /Run again with fencing/, /Pause A/]) {
       await page.keyboard.press("Enter");
       const button = page.getByRole("button", { name: next });
       await button.and(page.locator(":focus")).waitFor();
@@ -81,7 +81,7 @@ test("without a server the same machines run in the page, and the badge says so"
     await page.route("**/api/**", (route) => route.abort());
     const home = new HomePage(page);
     await home.open();
-    assert.match(await home.play(), /B's 20 are gone/);
+    assert.match(await home.play(), /B's \$20 is gone/);
     assert.match(await home.badge.innerText(), /SIMULATED/);
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
@@ -92,7 +92,7 @@ test("without a server the same machines run in the page, and the badge says so"
 test("an address that leads nowhere says so", () =>
   browser.visit({ expectErrors: true }, async (page) => {
     await page.goto("/lessons/99-nothing");
-    await page.getByRole("heading", { name: /no lesson of this name/ }).waitFor();
+    await page.getByRole("heading", { name: /no lesson at this URL/ }).waitFor();
     await page.goto("/nowhere");
-    await page.getByRole("heading", { name: /nothing at this address/ }).waitFor();
+    await page.getByRole("heading", { name: /no page at this URL/ }).waitFor();
   }));

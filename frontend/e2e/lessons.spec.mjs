@@ -14,7 +14,7 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     assert.match(await lesson.badge.innerText(), /LIVE/);
 
     await lesson.run();
-    assert.equal(await lesson.heading(), "B works, alone");
+    assert.equal(await lesson.heading(), "B writes under the lease");
     await lesson.run();
     await lesson.run();
     assert.match(await lesson.tables(), /balance\s+120/);
@@ -22,15 +22,15 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     // The decisive step waits for a prediction.
     await lesson.ask();
     assert.match(await lesson.tables(), /balance\s+120/);
-    await lesson.answer(/because A's lease is over/);
+    await lesson.answer(/because A's lease has expired/);
     assert.equal(await page.evaluate(() => document.activeElement.id), "question");
-    assert.match(await lesson.prediction.innerText(), /You predicted something else/i);
-    assert.match(await lesson.prediction.innerText(), /B's 20 are gone/);
+    assert.match(await lesson.prediction.innerText(), /^Not quite/i);
+    assert.match(await lesson.prediction.innerText(), /B's \$20 is gone/);
     assert.match(await lesson.tables(), /balance\s+(changed:\s+)?95/);
     // Bringing the verdict into sight has moved its own column and nothing else.
     assert.equal(await page.evaluate(() => document.querySelector(".lesson-page").scrollTop), 0);
     assert.ok((await lesson.broken.count()) >= 2);
-    assert.match((await lesson.broken.allInnerTexts()).join(" "), /no lost update/);
+    assert.match((await lesson.broken.allInnerTexts()).join(" "), /no lost updates/);
 
     await lesson.run();
     await lesson.run();
@@ -38,11 +38,11 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     // The same script, one rule changed, from where it matters.
     await lesson.otherHalf("With a fence");
     assert.equal(await lesson.step(), 4);
-    await lesson.answer(/because 2 is lower than 3/);
-    assert.match(await lesson.prediction.innerText(), /You predicted it/i);
+    await lesson.answer(/because token 2 is lower than 3/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
     await lesson.rejection.waitFor();
     const card = await lesson.rejection.innerText();
-    assert.match(card, /Fenced by ledger/);
+    assert.match(card, /Fenced by resource ledger/);
     assert.match(card, /95/);
     assert.equal(await lesson.broken.count(), 0);
     assert.match(await lesson.tables(), /balance\s+120/);
@@ -59,18 +59,18 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     await lesson.run();
     await lesson.predict(/./);
     await lesson.rejection.first().waitFor();
-    assert.match(await lesson.rejection.first().innerText(), /Fenced by ledger/);
+    assert.match(await lesson.rejection.first().innerText(), /Fenced by resource ledger/);
     // The picture rests on the refusal, not on the bookkeeping after it.
     const caption = page.locator(".stage-caption");
-    await caption.getByText(/refused/).waitFor();
+    await caption.getByText(/rejected/).waitFor();
     await page.waitForTimeout(3_500);
-    assert.match(await caption.innerText(), /refused/);
+    assert.match(await caption.innerText(), /rejected/);
     assert.match(await lesson.badge.innerText(), /LIVE/);
     // The transcript has opened at the cursor.
     await lesson.transcript();
     const here = page.locator("#panel-transcript [aria-current=step]");
     await here.waitFor();
-    assert.match(await here.innerText(), /refused/);
+    assert.match(await here.innerText(), /rejected/);
     const [row, pane] = [await here.boundingBox(), await page.locator("#panel-transcript").boundingBox()];
     assert.ok(row.y >= pane.y && row.y + row.height <= pane.y + pane.height, "in sight");
     // So has the source, with the line that decided in its middle.
@@ -90,10 +90,10 @@ test("the stale write gets in before the first write, and a claim closes the gap
     const lesson = new LessonPage(page);
     await lesson.open("before-the-first-write");
     for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/the mark is still 1/);
-    assert.match(await lesson.broken.first().innerText(), /no older effect/);
-    await lesson.predict(/because 3 is above 2/);
-    assert.match(await lesson.broken.first().innerText(), /no lost update/);
+    await lesson.predict(/the high-water mark is still 1/);
+    assert.match(await lesson.broken.first().innerText(), /no stale writes/);
+    await lesson.predict(/because token 3 is higher than 2/);
+    assert.match(await lesson.broken.first().innerText(), /no lost updates/);
     await lesson.run();
     await lesson.otherHalf("Claim first");
     await lesson.runToEnd();
@@ -109,7 +109,7 @@ test("back shows the recording, and says so; end returns to the lab", () =>
     await lesson.open("the-paused-holder");
     await lesson.run();
     await lesson.run();
-    const sent = async () => (await lesson.transcript()).filter((line) => / asks /.test(line));
+    const sent = async () => (await lesson.transcript()).filter((line) => / sends a request to /.test(line));
     const sentOnce = await sent();
     assert.ok(sentOnce.length > 0);
     await lesson.back.click();
@@ -132,14 +132,14 @@ test("a fault by hand reaches the real object", () =>
     await page.getByTestId("break").click();
     const tray = page.getByTestId("tray");
     await tray.getByRole("button", { name: "Pause A" }).click();
-    await tray.getByRole("button", { name: "Wake A" }).waitFor();
+    await tray.getByRole("button", { name: "Resume A", exact: true }).waitFor();
     await tray.getByRole("group", { name: "lease · orders" }).getByRole("button", { name: "Crash" }).click();
     await page.keyboard.press("Escape");
     await tray.waitFor({ state: "detached" });
     await page.waitForFunction(() => /crashed/i.test(document.body.innerText));
     const lines = await lesson.transcript();
     assert.ok(lines.some((line) => /A .*(pause|stop)/i.test(line)), lines.join("\n"));
-    assert.ok(lines.some((line) => /orders lease.*crash/i.test(line)), lines.join("\n"));
+    assert.ok(lines.some((line) => /lease orders.*crash/i.test(line)), lines.join("\n"));
   }));
 
 test("compare runs the other setting in a lab of its own", () =>
@@ -147,15 +147,15 @@ test("compare runs the other setting in a lab of its own", () =>
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
     for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/compares the write with nothing/);
+    await lesson.predict(/doesn't check incoming writes/);
     await page.getByTestId("compare").click();
     const dialog = page.getByRole("dialog", { name: "Compare" });
-    await dialog.getByText(/Marked is what came out differently/).waitFor();
+    await dialog.getByText(/Differences are highlighted/).waitFor();
     for (const side of ["No fence", "With a fence"]) await dialog.getByRole("region", { name: side }).waitFor();
     const marked = await dialog.locator(".compare-steps ul li:not([data-same])").allInnerTexts();
     assert.equal(marked.length, 2, marked.join("\n"));
-    assert.match(marked[0], /A hears from the ledger: applied/);
-    assert.match(marked[1], /A hears from the ledger: fenced/);
+    assert.match(marked[0], /Client A gets a response from resource ledger: applied/);
+    assert.match(marked[1], /Client A gets a response from resource ledger: fenced/);
     await page.keyboard.press("Escape");
     await dialog.waitFor({ state: "hidden" });
   }));
@@ -165,7 +165,7 @@ test("before a room, two keys lead through a whole lesson, its questions and its
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
     await page.keyboard.press("p");
-    const stage = page.getByRole("region", { name: "Stage" });
+    const stage = page.getByRole("region", { name: "Diagram" });
     let least = Infinity;
     for (let presses = 0; presses < 60 && !(await lesson.debrief.isVisible()); presses += 1) {
       await page.keyboard.press("PageDown");
@@ -179,7 +179,7 @@ test("before a room, two keys lead through a whole lesson, its questions and its
       await page.keyboard.press("PageUp");
       await lesson.settled();
     }
-    assert.match(await lesson.prediction.innerText(), /This happened/i);
+    assert.match(await lesson.prediction.innerText(), /^Answer/i);
   }));
 
 test("a run that was left for a new one can be taken up again", () =>
@@ -207,13 +207,13 @@ test("two electors lead at once, and one of three numbers keeps them apart", () 
     await lesson.open("two-leaders");
     await lesson.run();
     await lesson.run();
-    await lesson.predict(/its work goes on for a while/);
-    await lesson.predict(/both numbers are 1/);
-    assert.match(await lesson.prediction.innerText(), /You predicted it/i);
+    await lesson.predict(/keeps working for a while/);
+    await lesson.predict(/A and B have the same token/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
     assert.match(await lesson.tables(), /balance\s+(changed:\s+)?95/);
     await lesson.runHalf();
-    await lesson.otherHalf("The number: the first version, kept");
-    await lesson.answer(/B began to lead with a higher version/);
+    await lesson.otherHalf("Token: the version at election");
+    await lesson.answer(/B was elected at a higher version/);
     await lesson.rejection.waitFor();
     assert.match(await lesson.tables(), /balance\s+120/);
   }));

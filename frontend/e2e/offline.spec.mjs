@@ -55,6 +55,6 @@ test("a page whose program was missing while a release spread starts by itself",
       return n_missing-- > 0 ? route.fulfill({ status: 404 }) : route.continue();
     });
     await page.goto("/labs");
-    await page.getByRole("button", { name: "Make a lab" }).waitFor();
+    await page.getByRole("button", { name: "Create a lab" }).waitFor();
   });
 });

@@ -157,7 +157,7 @@ test("when the day is used up the lesson goes on in the page, from the same step
     );
     await lesson.answer(/./);
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
-    assert.match(await page.getByTestId("trouble").innerText(), /labs again from \d\d:\d\d on/);
+    assert.match(await page.getByTestId("trouble").innerText(), /daily quota\. It resets at \d\d:\d\d\./);
     assert.equal(await lesson.step(), step);
     await lesson.runToEnd();
   }));
@@ -207,7 +207,7 @@ test("an expired lab is said to be expired, and one button gives a fresh one", (
     await page.reload();
     const trouble = page.getByTestId("trouble");
     await trouble.getByText("This lab has expired.").waitFor();
-    await trouble.getByRole("button", { name: "Start in a fresh lab" }).click();
+    await trouble.getByRole("button", { name: "Start in a new lab" }).click();
     await lesson.ready();
     await lesson.run();
     assert.notEqual(await lab(page), old);
@@ -230,10 +230,10 @@ test("a lesson in two tabs goes on in one of them, and either can be it", () =>
     assert.equal(await second.step(), 1);
     await second.run();
     const notice = page.getByTestId("trouble");
-    await notice.getByText(/goes on in another tab/).waitFor();
-    await notice.getByRole("button", { name: "Go on here" }).click();
+    await notice.getByText(/is running in another tab/).waitFor();
+    await notice.getByRole("button", { name: "Continue here" }).click();
     await page.getByText("Step 2 of 5").waitFor();
     await first.run();
     assert.equal(await first.step(), 3);
-    await other.getByText(/goes on in another tab/).waitFor();
+    await other.getByText(/is running in another tab/).waitFor();
   }));

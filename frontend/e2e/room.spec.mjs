@@ -21,7 +21,7 @@ const sit = (address, act, options = {}) =>
 async function withRoom(act) {
   await sit("/room", async (page) => {
     await page.getByTestId("open-room").click();
-    await page.getByRole("heading", { name: "Which lesson?" }).waitFor();
+    await page.getByRole("heading", { name: "Choose a lesson" }).waitFor();
     const address = page.url();
     assert.match(address, /\/room\/[a-z]{6}$/, "the key has left the address");
     const lesson = new LessonPage(page);
@@ -54,24 +54,24 @@ test("all see the driver's step and vote, nobody sees how until the vote is clos
       await phone.getByTestId("follow-bar").waitFor();
       for (let step = 1; step <= 3; step += 1) await lesson.run();
       await lesson.next.click();
-      await phone.getByRole("heading", { name: "A wakes and writes" }).waitFor();
+      await phone.getByRole("heading", { name: "A resumes and writes" }).waitFor();
       await page.getByText("0 of 1 have voted").waitFor();
-      await phone.getByRole("radio", { name: /It stores 95/ }).check();
+      await phone.getByRole("radio", { name: /It stores \$95/ }).check();
       await phone.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
       assert.equal(await page.getByTestId("split").count(), 0);
       await assertAccessible(phone, "a seat that has voted");
 
-      await page.getByRole("button", { name: "Close the vote" }).click();
+      await page.getByRole("button", { name: "Close voting" }).click();
       await phone.getByTestId("split").waitFor();
       await page.getByRole("button", { name: "See what happens" }).click();
-      await phone.getByText("You predicted it").waitFor();
-      await phone.getByRole("region", { name: "Stage" }).getByText("stored: balance = 95").waitFor();
+      await phone.getByText("Correct", { exact: true }).waitFor();
+      await phone.getByRole("region", { name: "Diagram" }).getByText("stored: balance = 95").waitFor();
 
       // Whoever slept, or comes late, is where the room is.
       await phone.reload();
-      await phone.getByText("You predicted it").waitFor();
-      await sit(address, (late) => late.getByText("This happened", { exact: true }).waitFor());
+      await phone.getByText("Correct", { exact: true }).waitFor();
+      await sit(address, (late) => late.getByText("Answer", { exact: true }).waitFor());
     }, narrow);
   }));
 
@@ -102,7 +102,7 @@ test("one steps out into a lab of one's own at that step, and is called back", (
       }
 
       await page.getByTestId("room").click();
-      await page.getByRole("button", { name: "Bring everyone here" }).click();
+      await page.getByRole("button", { name: "Bring everyone back" }).click();
       await other.getByTestId("follow-bar").waitFor();
     });
   }));
@@ -112,10 +112,10 @@ test("driving is handed over in two clicks, and led from another page", () =>
     await drive();
     await lesson.run();
     await sit(address, async (other) => {
-      await other.getByRole("button", { name: "Raise a hand" }).click();
+      await other.getByRole("button", { name: "Raise hand" }).click();
       await page.getByTestId("room").click();
       await assertAccessible(page, "the room's sheet");
-      await page.getByRole("button", { name: /^Hand over to/ }).click();
+      await page.getByRole("button", { name: /^Make .+ the presenter$/ }).click();
       await other.getByTestId("next").waitFor();
       await page.getByTestId("follow-bar").waitFor();
       const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
@@ -135,14 +135,14 @@ test("whoever leads from a phone gets through both halves and on to the next les
     await sit(`${address}/lead#${key}`, async (leader) => {
       const next = leader.getByRole("button", { name: "Next", exact: true });
       const title = () => page.locator(".prose h1").innerText();
-      for (const wanted of ["With a fence", "Before the first write"]) {
+      for (const wanted of ["With a fence", "Before the first write: claims"]) {
         for (let presses = 0; presses < 40 && (await title()) !== wanted; presses += 1) {
           await next.click();
           await lesson.settled();
         }
         assert.equal(await title(), wanted);
       }
-      await leader.getByText(/^\d+ Before the first write$/).waitFor();
+      await leader.getByText(/^\d+ Before the first write: claims$/).waitFor();
       assert.match(page.url(), /\/room\//, "the room goes along");
     });
   }));
@@ -151,12 +151,12 @@ test("somebody acts as a client from another page, and nobody else does", () =>
   withRoom(async ({ page, drive, address }) => {
     await drive();
     await sit(address, async (other) => {
-      await other.getByRole("button", { name: "Raise a hand" }).click();
+      await other.getByRole("button", { name: "Raise hand" }).click();
       await page.getByTestId("room").click();
-      await page.getByRole("button", { name: /acts as A$/ }).click();
+      await page.getByRole("button", { name: /control client A$/ }).click();
       const part = other.getByTestId("part");
       await part.getByRole("button", { name: /Acquire/ }).first().click();
-      const stage = page.getByRole("region", { name: "Stage" });
+      const stage = page.getByRole("region", { name: "Diagram" });
       await stage.getByText("holds orders").waitFor();
       await part.getByTestId("pause-A").click();
       await stage.getByText(/^paused/).waitFor();
@@ -171,31 +171,31 @@ test("the plan of whoever leads follows the room, and a seat takes home what it 
       await leader.getByRole("button", { name: /^20 minutes/ }).click();
       await leader.getByTestId("schedule").getByText(/Minute 0 of 20 · A job/).waitFor();
       await drive();
-      await leader.getByTestId("schedule").getByText(/The paused holder until 15/).waitFor();
+      await leader.getByTestId("schedule").getByText(/The paused holder: stale writes until minute 15/).waitFor();
       await assertAccessible(leader, "the leader's page");
     });
     await sit(address, async (seat) => {
       for (let step = 1; step <= 3; step += 1) await lesson.run();
       await lesson.next.click();
-      await seat.getByRole("radio", { name: /It stores 95/ }).check();
+      await seat.getByRole("radio", { name: /It stores \$95/ }).check();
       await seat.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
       await seat.goto(`${address}/notes`);
-      await seat.getByText("You predicted it").waitFor();
+      await seat.getByText("You chose the lesson's answer").waitFor();
       await assertAccessible(seat, "what one takes home");
       const download = seat.waitForEvent("download");
-      await seat.getByRole("button", { name: "Save as a file" }).click();
+      await seat.getByRole("button", { name: "Download notes" }).click();
       assert.equal((await download).suggestedFilename(), "fencepost.html");
     });
   }));
 
 test("a wrong code, and a room that does not exist, say what to do", () =>
   sit("/room", async (page) => {
-    await page.getByLabel(/code of six letters/).fill("aaa aaa");
-    await page.getByRole("button", { name: "Come in" }).click();
-    await page.getByRole("alert").getByText(/letters/).waitFor();
+    await page.getByLabel(/Six-letter room code/).fill("aaa aaa");
+    await page.getByRole("button", { name: "Join" }).click();
+    await page.getByRole("alert").getByText(/Check the code/).waitFor();
     await page.goto(`${baseURL}/room/aaaaaa`);
-    await page.getByRole("heading", { name: "There is no such room" }).waitFor();
+    await page.getByRole("heading", { name: "Room not found" }).waitFor();
     await assertAccessible(page, "no such room");
     // The browser reports each 404.
   }, { expectErrors: true }));

@@ -67,7 +67,8 @@ test("every address answers with its text", async () => {
       ...options.flatMap((option) => [option.text_html, option.explanation_html]),
     ];
     for (const text of texts) assert.ok(page.includes(text), `${slug} lacks: ${text}`);
-    assert.match(page, new RegExp(`<title>${number || ""} ?${title} · Fencepost</title>`));
+    const unescaped = page.replace(/&gt;|&#62;/g, ">");
+    assert.match(unescaped, new RegExp(`<title>${number || ""} ?${title} · Fencepost</title>`));
     assert.match(page, /<meta property="og:description" content="[^"]{20,}"/);
   }
 });
@@ -95,12 +96,12 @@ test("without scripts a lesson is an article, and the first page leads to it", (
     // Locators by text pass over it.
     assert.match(await page.locator("noscript p").innerText(), /needs JavaScript/);
     assert.equal(await page.getByRole("button").count(), 0, "nothing to press that does nothing");
-    await page.getByRole("link", { name: "The paused holder", exact: true }).click();
-    await page.getByRole("heading", { name: "A wakes and writes" }).first().waitFor();
-    await page.getByText("What happens", { exact: true }).first().click();
-    await page.getByText("B's 20 are gone", { exact: false }).first().waitFor();
+    await page.getByRole("link", { name: "The paused holder: stale writes", exact: true }).click();
+    await page.getByRole("heading", { name: "A resumes and writes" }).first().waitFor();
+    await page.getByText("Show the answer", { exact: true }).first().click();
+    await page.getByText("B's $20 is gone", { exact: false }).first().waitFor();
     await page.getByRole("link", { name: /^Next lesson/ }).click();
-    await page.getByRole("heading", { level: 1, name: "The fence" }).waitFor();
+    await page.getByRole("heading", { level: 1, name: "The fence: fencing tokens" }).waitFor();
   }));
 
 test("a press on the first page is kept until the program runs", () =>
@@ -109,7 +110,7 @@ test("a press on the first page is kept until the program runs", () =>
     const home = new HomePage(page);
     await home.open();
     await page.getByRole("button", { name: "On", exact: true }).click();
-    await page.getByText("admits no token below").waitFor();
+    await page.getByText("rejects tokens below the highest").waitFor();
     await home.pauseA();
     letCome();
     await replaced(page);
@@ -122,7 +123,7 @@ test("whoever has scrolled by the time the program is there is not torn away", (
   browser.visit({}, async (page) => {
     const letCome = await holdProgram(page);
     await page.goto("/lessons/the-paused-holder");
-    const heading = page.getByRole("heading", { name: "The world goes on" });
+    const heading = page.getByRole("heading", { name: "B takes over" });
     await heading.scrollIntoViewIfNeeded();
     const place = await heading.boundingBox();
     letCome();
@@ -139,9 +140,9 @@ test("whoever has scrolled by the time the program is there is not torn away", (
   }));
 
 for (const [what, prevent, says] of [
-  ["is blocked", (page) => page.route("**/*.wasm", (route) => route.abort()), /did not arrive/],
-  ["is not there", (page) => page.route("**/app-*.js", (route) => route.fulfill({ status: 404 })), /did not arrive/],
-  ["is cut off", (page) => page.route("**/*.wasm", (route) => cut(route)), /did not arrive/],
+  ["is blocked", (page) => page.route("**/*.wasm", (route) => route.abort()), /failed to load/],
+  ["is not there", (page) => page.route("**/app-*.js", (route) => route.fulfill({ status: 404 })), /failed to load/],
+  ["is cut off", (page) => page.route("**/*.wasm", (route) => cut(route)), /failed to load/],
   ["needs what the browser lacks", (page) => page.addInitScript("delete globalThis.WebAssembly"), /needs WebAssembly/],
 ]) {
   test(`the text stays and says what is missing when the program ${what}`, () =>
@@ -149,7 +150,7 @@ for (const [what, prevent, says] of [
       await prevent(page);
       await page.goto("/lessons/the-paused-holder");
       assert.match(await page.getByRole("alert").innerText(), says);
-      await page.getByRole("heading", { level: 1, name: "The paused holder" }).waitFor();
+      await page.getByRole("heading", { level: 1, name: "The paused holder: stale writes" }).waitFor();
       assert.equal(await page.getByRole("button").count(), 0);
     }));
 }
@@ -165,9 +166,9 @@ test("printed, a lesson is its text", () =>
     await new LessonPage(page).open("the-paused-holder");
     await page.emulateMedia({ media: "print" });
     await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
-    await page.getByRole("heading", { name: "What to take away" }).waitFor();
+    await page.getByRole("heading", { name: "Key takeaways" }).waitFor();
     // What a question is answered with is open on paper.
-    assert.ok(await page.getByText("B's 20 are gone").first().isVisible());
+    assert.ok(await page.getByText("B's $20 is gone").first().isVisible());
     assert.equal(await page.getByTestId("next").isVisible(), false);
     await page.evaluate(() => dispatchEvent(new Event("afterprint")));
     await page.getByTestId("next").waitFor();

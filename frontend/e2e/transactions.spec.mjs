@@ -11,30 +11,30 @@ for (const colorScheme of ["light", "dark"]) {
   test(`in doubt after a yes, and out of it by the alarm (${colorScheme})`, () =>
     browser.visit({ colorScheme }, async (page) => {
       const lesson = new LessonPage(page);
-      const stage = page.getByRole("region", { name: "Stage" });
+      const stage = page.getByRole("region", { name: "Diagram" });
       const money = page.getByTestId("money");
       await lesson.open("the-coordinator-dies");
       await page.evaluate(countVerdictsTakenBack);
-      await money.getByText(/alice 100 \+ bob 100 \+ carol 100 = 300/).waitFor();
+      await money.getByText(/alice \$100 \+ bob \$100 \+ carol \$100 = \$300/).waitFor();
 
       // It dies with its decision on disk: both wait, and it is drawn so.
       await lesson.run();
-      assert.match(await stage.innerText(), /COMMIT · on disk/);
-      assert.match(await stage.innerText(), /alice\s+in doubt\s+70 available\s+30 reserved\s+waits for rent/);
+      assert.match(await stage.innerText(), /COMMIT · logged/);
+      assert.match(await stage.innerText(), /alice\s+in doubt\s+\$70 available\s+\$30 reserved\s+blocked on rent/);
       await assertAccessible(page, "in doubt");
 
-      await lesson.predict(/because after a yes she may not decide alone/);
-      assert.match(await lesson.prediction.innerText(), /You predicted it/i);
+      await lesson.predict(/because she can't decide alone after voting yes/);
+      assert.match(await lesson.prediction.innerText(), /^Correct/i);
 
-      await lesson.predict(/It goes through, because 100 are there/);
-      assert.match(await lesson.prediction.innerText(), /You predicted something else/i);
-      assert.match(await lesson.rejection.innerText(), /No from alice/i);
-      assert.match(await lesson.rejection.innerText(), /overdrawn by 10/);
+      await lesson.predict(/It commits, because her balance is \$100/);
+      assert.match(await lesson.prediction.innerText(), /^Not quite/i);
+      assert.match(await lesson.rejection.innerText(), /Participant alice votes no/i);
+      assert.match(await lesson.rejection.innerText(), /overdrawn by \$10/);
 
-      await lesson.predict(/because COMMIT is on disk/);
-      assert.match(await lesson.prediction.innerText(), /You predicted it/i);
+      await lesson.predict(/because COMMIT is in the log/);
+      assert.match(await lesson.prediction.innerText(), /^Correct/i);
       assert.match(await stage.innerText(), /COMMIT · done/);
-      assert.match(await money.innerText(), /alice 70 \+ bob 130 \+ carol 100 = 300/);
+      assert.match(await money.innerText(), /alice \$70 \+ bob \$130 \+ carol \$100 = \$300/);
 
       await lesson.run();
       assert.equal(await lesson.broken.count(), 0);
@@ -68,26 +68,26 @@ test("a decision made twice loses money, and made once does not", () =>
     await lesson.run();
     await lesson.run();
     // Alice has paid, Bob has not been told: the line says that this is not over.
-    assert.match(await money.innerText(), /alice 50 \+ bob 100 = 150/);
-    assert.match(await money.innerText(), /\+50 is decided and still to be carried out/);
+    assert.match(await money.innerText(), /alice \$50 \+ bob \$100 = \$150/);
+    assert.match(await money.innerText(), /\+\$50 committed but not yet applied/);
 
-    await lesson.predict(/because the coordinator asks everybody anew/);
-    assert.match(await lesson.prediction.innerText(), /You predicted it/i);
-    assert.match(await money.innerText(), /50 lost: they were opened with 200/);
+    await lesson.predict(/because a new PREPARE fails to reach Bob/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
+    assert.match(await money.innerText(), /\$50 lost: the total was \$200/);
     assert.match((await lesson.broken.allInnerTexts()).join(" "), /money/i);
 
     await lesson.run();
-    await lesson.predict(/ABORT, written over COMMIT/);
+    await lesson.predict(/ABORT, because the slower request writes last/);
     await lesson.run();
     await lesson.run();
 
     // The same schedule under the rule.
-    await lesson.otherHalf("A decision is written once");
-    await lesson.answer(/because that is what is on disk/);
-    assert.match(await lesson.prediction.innerText(), /You predicted it/i);
-    assert.match(await money.innerText(), /alice 50 \+ bob 150 = 200/);
+    await lesson.otherHalf("Write-once decision");
+    await lesson.answer(/because that decision is in the log/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
+    assert.match(await money.innerText(), /alice \$50 \+ bob \$150 = \$200/);
     await lesson.run();
-    await lesson.predict(/DONE, with a commit/);
+    await lesson.predict(/DONE_COMMIT, because the requests share a decision/);
     await lesson.run();
     assert.equal(await lesson.broken.count(), 0);
     await lesson.run();
@@ -97,13 +97,13 @@ test("a decision made twice loses money, and made once does not", () =>
 test("the moment of the crash is chosen in a picture, and decides who is in doubt", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    const stage = page.getByRole("region", { name: "Stage" });
+    const stage = page.getByRole("region", { name: "Diagram" });
     await lesson.open("the-coordinator-dies");
-    const points = page.getByRole("group", { name: "Where the coordinator dies" });
-    assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "The decision is written");
-    await points.getByRole("button", { name: "PREPARING is written" }).click();
+    const points = page.getByRole("group", { name: "Where the coordinator crashes" });
+    assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "The decision is logged");
+    await points.getByRole("button", { name: "PREPARING is logged" }).click();
     await lesson.ready();
-    assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "PREPARING is written");
+    assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "PREPARING is logged");
     await lesson.run();
     assert.match(await stage.innerText(), /PREPARING · undecided/);
     assert.doesNotMatch(await stage.innerText(), /in doubt/);
@@ -117,16 +117,16 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
     const lesson = new LessonPage(page);
     await lesson.open("the-coordinator-dies");
     await page.getByTestId("break").click();
-    const alice = page.getByTestId("tray").getByRole("group", { name: /account · alice/ });
+    const alice = page.getByTestId("tray").getByRole("group", { name: /participant · alice/ });
     await alice.getByRole("group", { name: "next message" }).getByRole("button", { name: "Hold" }).click();
-    await alice.getByText("faults set").waitFor();
+    await alice.getByText("faults active").waitFor();
     await page.keyboard.press("Escape");
     await lesson.next.click();
-    const deliver = page.getByTestId("messages").getByRole("button", { name: "Deliver: yes from alice to rent" });
+    const deliver = page.getByTestId("messages").getByRole("button", { name: "Deliver: YES from alice to rent" });
     await deliver.click();
     await deliver.waitFor({ state: "detached" });
     // The coordinator gives votes a second. Whoever needs longer has let it decide without hers.
-    await page.getByRole("region", { name: "Stage" }).getByText(/(COMMIT|ABORT) · on disk/).waitFor();
+    await page.getByRole("region", { name: "Diagram" }).getByText(/(COMMIT|ABORT) · logged/).waitFor();
   }));
 
 test("a letter that one delivers oneself is not asked for again by the next step", () =>
@@ -135,10 +135,10 @@ test("a letter that one delivers oneself is not asked for again by the next step
     await lesson.open("two-accounts-one-decision");
     await lesson.run();
     const waiting = page.getByTestId("messages");
-    await waiting.getByRole("button", { name: "Deliver: prepare +30 from rent to bob" }).click();
-    await waiting.getByRole("button", { name: "Deliver: yes from bob to rent" }).waitFor();
-    await lesson.predict(/because nobody has told him/);
-    assert.match(await lesson.prediction.innerText(), /You predicted it/i);
+    await waiting.getByRole("button", { name: "Deliver: PREPARE +$30 from rent to bob" }).click();
+    await waiting.getByRole("button", { name: "Deliver: YES from bob to rent" }).waitFor();
+    await lesson.predict(/because he hasn't received the decision/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
     await lesson.run();
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
@@ -146,14 +146,14 @@ test("a letter that one delivers oneself is not asked for again by the next step
 test("prepare, vote and commit are seen on their way, and who is told hears it between two steps", () =>
   browser.visit({ reducedMotion: "no-preference" }, async (page) => {
     const lesson = new LessonPage(page);
-    const stage = page.getByRole("region", { name: "Stage" });
+    const stage = page.getByRole("region", { name: "Diagram" });
     await lesson.open("the-coordinator-dies");
     await lesson.next.click();
-    for (const words of ["prepare -30", "prepare +30", "yes"]) {
+    for (const words of ["PREPARE -$30", "PREPARE +$30", "YES"]) {
       await stage.locator(".message").getByText(words, { exact: true }).first().waitFor();
     }
-    await stage.getByText("no answer", { exact: true }).waitFor();
+    await stage.getByText("no reply", { exact: true }).waitFor();
     // It died before they left: they are with it, and on no way.
-    await stage.getByText("not sent yet", { exact: true }).first().waitFor();
-    assert.equal(await stage.locator(".message").getByText("commit", { exact: true }).count(), 0);
+    await stage.getByText("not sent", { exact: true }).first().waitFor();
+    assert.equal(await stage.locator(".message").getByText("COMMIT", { exact: true }).count(), 0);
   }));

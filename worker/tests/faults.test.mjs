@@ -241,7 +241,7 @@ test("an object that is down does not ring, and catches up when it is restarted"
   const socket = await lab.socket();
   const { expires_at_ms } = await lab.acquire({ holder: "A", ttl_ms: 300 });
   await lab.control("lease/orders", "crash", { at: "now", stay_down: true });
-  const refused = { outcome: "refused", reason: "it is down and stays down: restart it first" };
+  const refused = { outcome: "refused", reason: "the Durable Object is down: restart it first" };
   assert.deepEqual(await lab.control("lease/orders", "crash", { at: "now" }), refused);
   assert.deepEqual(await lab.control("lease/orders", "alarm", { action: "fire" }), refused);
   await untilTime(expires_at_ms + 200);

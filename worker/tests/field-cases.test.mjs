@@ -43,7 +43,7 @@ test("an id is known however many came after it", async () => {
   });
   const again = await one.acquire({ holder: "A", request_id: "first" });
   assert.deepEqual([again.outcome, again.token, again.ttl_ms], ["granted", first.token, 0]);
-  assert.match(again.detail, /that grant is over/);
+  assert.match(again.detail, /that grant has ended/);
   assert.equal((await one.ask("leases/orders/release", { token: first.token })).outcome, "released");
 });
 
@@ -57,7 +57,7 @@ test("a repeated release says what the first one did", async () => {
   await untilTime(lapses.expires_at_ms);
   const late = await one.ask("leases/orders/release", { token: lapses.token });
   assert.equal(late.outcome, "not_holder");
-  assert.match(late.detail, /had ended before/);
+  assert.match(late.detail, /is not an active grant/);
 });
 
 test("a new holder's read closes the fence", async () => {
@@ -104,8 +104,8 @@ test("a write depends on what was read", async () => {
   await ask("claim", 2, { key: undefined });
   const stale = await ask("write", 2, { value: 110, if_version: version });
   assert.deepEqual([stale.outcome, stale.version], ["changed", 2]);
-  assert.match(stale.detail, /Read it again/);
-  assert.match((await ask("write", 2, { value: 110, if_version: 9 })).detail, /never to 9/);
+  assert.match(stale.detail, /Read the key again/);
+  assert.match((await ask("write", 2, { value: 110, if_version: 9 })).detail, /is 9\. Send the `version`/);
   assert.equal((await ask("write", 2, { value: 160, if_version: 2 })).outcome, "applied");
 });
 
@@ -117,7 +117,7 @@ test("a transfer by somebody whose lease has ended is refused", async () => {
   assert.equal((await run("by-b", 2)).outcome, "committed");
   const late = await run("by-a", 1);
   assert.deepEqual([late.outcome, late.reason.split(":")[0]], ["aborted", "fenced"]);
-  assert.match(late.detail, /newer grant/);
+  assert.match(late.detail, /has seen a higher fencing token/);
   assert.equal((await one.inspect("accounts/a")).record.account.balance, 70);
   const other = { legs: legs("a", "b", 30), lease: "other", token: 3 };
   assert.equal((await one.ask("transactions/by-b/run", other)).outcome, "conflict");
@@ -184,7 +184,7 @@ for (const store of ["table", "bucket"]) {
     const { body: first } = await write(100, "w0");
     await one.control("resource/db", "fault", { message: "write", reply: true, action: "drop", times: 1 });
     const read = { if_version: first.version };
-    assertProblem(await write(110, "w1", read), 503, /ask again with the same id/);
+    assertProblem(await write(110, "w1", read), 503, /Retry with the same idempotency key/);
     assert.equal((await write(110, "w1", read)).body.outcome, "duplicate");
     assert.equal((await write(120, "w2")).body.outcome, "applied");
     // It lies over nothing that came later, with a version or without.
@@ -259,6 +259,6 @@ test("an account is closed to older grants before one looks at it", async () => 
 test("a log says so when it is read from a number that it has not reached", async () => {
   const one = await lab();
   const { body } = await one.call("GET", "/events?after=900");
-  assert.match(body.detail, /ends at 1, so there is nothing after 900/);
+  assert.match(body.detail, /ends at 1, so there are no events after 900/);
   assert.equal((await one.call("GET", "/events?after=1")).body.detail, undefined);
 });

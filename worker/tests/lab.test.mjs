@@ -93,9 +93,9 @@ test("whoever has a lab's other name looks on, and does nothing", async () => {
     ["GET", "/leases/orders", undefined],
     ["PUT", "/objects/lease/orders/faults", []],
   ]) {
-    assertProblem(await shown.call(method, path, body), 403, /Make one of your own/);
+    assertProblem(await shown.call(method, path, body), 403, /create your own lab/);
   }
-  assertProblem(await call(holder.server, "GET", `/api/labs/${"0".repeat(64)}`), 404, /never made/);
+  assertProblem(await call(holder.server, "GET", `/api/labs/${"0".repeat(64)}`), 404, /never existed/);
 });
 
 test("a lab that asks without end stops for the hour, and the others go on", async () => {
@@ -103,7 +103,7 @@ test("a lab that asks without end stops for the hour, and the others go on", asy
   const ask = (lab) => lab.call("POST", "/leases/orders/acquire", { holder: "A", ttl_ms: 1000 });
   let refused;
   await until(async () => (refused = await ask(busy)).status !== 200, "the limit");
-  assertProblem(refused, 429, /until the next full hour; other labs go on/);
+  assertProblem(refused, 429, /until the start of the next hour\. Other labs are not affected/);
   assert.equal(refused.body.until_ms % 3_600_000, 0);
   assert.equal((await ask(other)).status, 200);
   assert.equal((await busy.call("GET", "")).status, 200, "it can still be looked at");
@@ -148,8 +148,8 @@ test("a lab that was never made has nothing and stores nothing", async () => {
 
 test("an object that was never used is unknown, and looking at it does not make it", async () => {
   const lab = await Lab.create(holder.server);
-  assertProblem(await lab.call("GET", "/leases/orders"), 404, /no lease\/orders/);
-  assertProblem(await lab.call("GET", "/objects/shard/7/tables"), 404, /no shard\/7/);
+  assertProblem(await lab.call("GET", "/leases/orders"), 404, /no object `lease\/orders`/);
+  assertProblem(await lab.call("GET", "/objects/shard/7/tables"), 404, /no object `shard\/7`/);
   assertProblem(await lab.call("POST", "/leases/orders/acquire", { holder: "A" }), 400);
   assertProblem(await lab.call("GET", "/leases/orders"), 404);
   assert.deepEqual((await lab.inspect()).objects, []);
@@ -252,11 +252,11 @@ test("a log has 20,000 events, then everything that adds to it is refused", { ti
     for (let n = 0; n < 400; n += 1) client.note("client_paused");
     answer = await lab.call("POST", "/events", { events: client.unreported });
   } while (answer.status === 200);
-  assertProblem(answer, 429, /as many events.*POST \/api\/labs/);
+  assertProblem(answer, 429, /event log is full.*POST \/api\/labs/);
   // The object learns it with the first request, which still counts.
   assert.equal((await lab.acquire({ holder: "B" })).outcome, "refused");
   const refused = await lab.call("POST", "/leases/orders/acquire", { holder: "B", ttl_ms: 1000 });
-  assertProblem(refused, 429, /as many events/);
+  assertProblem(refused, 429, /event log is full/);
   assertProblem(await lab.call("POST", "/objects/lease/orders/crash", { at: "now" }), 429);
   // Looking is still possible.
   assert.equal((await lab.inspect("leases/orders")).record.lease.token, 1);

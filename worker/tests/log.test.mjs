@@ -144,13 +144,13 @@ test("a client speaks for nobody else", async () => {
   const lab = await newLab();
   const event = { at_ms: 1, node: "client/A", lamport: 1, local_seq: 1, kind: "client_paused" };
   for (const [change, detail] of [
-    [{ node: "lease/orders" }, /objects report for themselves/],
+    [{ node: "lease/orders" }, /Objects report their own events/],
     [{ node: "lab" }, /noted/],
-    [{ kind: "restarted", incarnation: 5 }, /happens to clients/],
+    [{ kind: "restarted", incarnation: 5 }, /a client cannot report this kind of event/],
     [{ kind: "nonsense" }, /`events\[0\].kind` is "nonsense": use `request_sent`/],
     [{ local_seq: -1 }, /./],
-    [{ local_seq: 2 ** 53 }, /end at/],
-    [{ lamport: 2 ** 53 - 1 }, /end at/],
+    [{ local_seq: 2 ** 53 }, /`local_seq` is \d+: use a whole number from 0 to/],
+    [{ lamport: 2 ** 53 - 1 }, /`lamport` is \d+: use a whole number from 0 to/],
     [{ node: "client/a b" }, /is not a name/],
   ]) {
     const events = [{ ...event, ...change }];

@@ -33,9 +33,9 @@ test("a claim for a grant that never was counts, and is told", async () => {
   await one.acquire({ holder: "A" });
   const misspelt = await one.ask("resources/ledger/claim", { lease: "order", token: 1 });
   assert.equal(misspelt.outcome, "claimed");
-  assert.match(misspelt.detail, /no lease of this name has granted token 1/);
+  assert.match(misspelt.detail, /no lease with this name has a record of token 1/);
   const made_up = await one.ask("resources/ledger/claim", { lease: "orders", token: 7 });
-  assert.match(made_up.detail, /locked out/);
+  assert.match(made_up.detail, /can lock out a holder/);
   const claims = at(await one.log(), "resource/ledger");
   assert.deepEqual(claims.map((event) => event.is_unknown), [true, true]);
   assert.equal((await one.inspect()).objects.length, 2, "asking makes no lease");
@@ -50,7 +50,7 @@ test("calls get lost, doubled and late, and nobody can tell what became of a los
   await one.ask("resources/ledger/claim", { lease: "orders", token: 1 });
 
   await fault({ action: "drop" });
-  const lost = assertProblem(await send(write(1, { write_id: "w1" })), 503, /Nobody knows/);
+  const lost = assertProblem(await send(write(1, { write_id: "w1" })), 503, /may or may not have taken effect/);
   await fault({ action: "drop", reply: true });
   assert.deepEqual(assertProblem(await send(write(2, { write_id: "w2" })), 503), lost);
   assert.equal((await send(write(1, { write_id: "w1" }))).body.outcome, "applied");
@@ -80,7 +80,7 @@ test("a directed case: the write is stored, its answer lost, and somebody else t
   assert.equal((await one.ask("resources/ledger/write", write)).outcome, "duplicate");
   const without = await one.ask("resources/ledger/write", { ...write, write_id: undefined });
   assert.equal(without.outcome, "fenced");
-  assert.match(without.detail, /an earlier copy of it may have/);
+  assert.match(without.detail, /an earlier attempt may have/);
 });
 
 test("the same, and somebody else has been there before the caller hears anything", async () => {
@@ -102,7 +102,7 @@ test("a crash waits for the call and the caller that it is meant for", async () 
   assertProblem(await one.call("POST", "/leases/orders/release", { token: 1 }), 503, /crashed/);
   assert.equal((await one.ask("leases/orders/release", { token: 1 })).outcome, "released");
   const nothing = { at: "after_persist", message: "write" };
-  assertProblem(await one.call("POST", "/objects/lease/orders/crash", nothing), 400, /is asked/);
+  assertProblem(await one.call("POST", "/objects/lease/orders/crash", nothing), 400, /that this object receives/);
 });
 
 test("bodies are read as people's tools send them", async () => {

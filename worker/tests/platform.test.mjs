@@ -99,7 +99,7 @@ const trouble = (what) => call(server, "POST", "/trouble", what);
 
 /** The answer says that the day is over, and when the next one begins. */
 function assertUsedUp(answer) {
-  const { type, until_ms } = assertProblem(answer, 429, /midnight UTC/);
+  const { type, until_ms } = assertProblem(answer, 429, /resets at 00:00 UTC/);
   assert.equal(type, "urn:fencepost:problem:used-up");
   assert.equal(until_ms % 86_400_000, 0);
   assert.ok(until_ms > Date.now() && until_ms <= Date.now() + 86_400_000);
@@ -125,7 +125,7 @@ test("what may be asked twice is, and the rest is said to be interrupted", async
   }
   await trouble({ calls: [UPDATED] });
   const answer = await lab.call("POST", "/leases/orders/acquire", { holder: "A", ttl_ms: 1_000 });
-  assert.equal(assertProblem(answer, 503, /same id/).type, "urn:fencepost:problem:interrupted");
+  assert.equal(assertProblem(answer, 503, /same idempotency key/).type, "urn:fencepost:problem:interrupted");
   await trouble({ calls: [null, UPDATED] });
   assert.equal((await lab.acquire({ holder: "A" })).outcome, "granted", "the object asks its lab again");
 });

@@ -31,8 +31,8 @@ test("a number out of range is refused with the range", async () => {
   ]) {
     await refused("/leases/orders/acquire", { ...ACQUIRE, ...change }, detail);
   }
-  await refused("/leases/orders/acquire", '{"holder":"A","ttl_ms":1e400}', /a number is too large/);
-  await refused("/leases/orders/acquire", '{"holder":"A","ttl_ms":NaN}', /no JSON: it cannot be read/);
+  await refused("/leases/orders/acquire", '{"holder":"A","ttl_ms":1e400}', /number out of range/);
+  await refused("/leases/orders/acquire", '{"holder":"A","ttl_ms":NaN}', /not valid JSON: syntax error/);
   await refused("/resources/ledger/claim", { lease: "orders", token: -1 }, /`token`/);
   await refused("/resources/ledger/claim", { lease: "Orders", token: 1 }, /`lease`.*a-z 0-9/);
   const write = { lease: "orders", token: 1, key: "a", value: 2 ** 53 };
@@ -45,18 +45,18 @@ test("a number out of range is refused with the range", async () => {
 });
 
 test("missing, unknown and doubled members are refused by name", async () => {
-  await refused("/leases/orders/acquire", { ttl_ms: 1000 }, /`holder` is missing: use a string, 1 to 64/);
-  await refused("/leases/orders/acquire", { ...ACQUIRE, ttl: 5 }, /`ttl` is unknown: use `holder`.*`ttl_ms`/);
-  await refused("/leases/orders/acquire", '{"holder":"A","holder":"B","ttl_ms":1000}', /`holder` is given twice/);
+  await refused("/leases/orders/acquire", { ttl_ms: 1000 }, /`holder` is missing: use a string \(1 to 64/);
+  await refused("/leases/orders/acquire", { ...ACQUIRE, ttl: 5 }, /`ttl` is not a known field: use `holder`.*`ttl_ms`/);
+  await refused("/leases/orders/acquire", '{"holder":"A","holder":"B","ttl_ms":1000}', /`holder` appears twice/);
   await refused("/leases/orders/acquire", { ...ACQUIRE, holder: "" }, /`holder`.*1 to 64/);
   await refused("/leases/orders/acquire", { ...ACQUIRE, holder: "x".repeat(65) }, /`holder`/);
   await refused("/leases/orders/acquire", { ...ACQUIRE, holder: "Ä" }, /`holder`/);
   await refused("/shards/7/apply", { op: { type: "remove", key: "a" } }, /`op.type` is "remove": use `put` or `add`/);
-  await refused("/shards/7/apply", { op: { type: "put", key: "a", value: 1, more: 1 } }, /`op.more` is unknown/);
+  await refused("/shards/7/apply", { op: { type: "put", key: "a", value: 1, more: 1 } }, /`op.more` is not a known field/);
   await refused("/objects/lease/orders/crash", { at: "later" }, /`at` is "later": use `now`/);
   await refused("/objects/lease/orders/clock", { offset_ms: 31_536_000_001 }, /`offset_ms`/);
   await refused("/objects/lease/orders/alarm", { action: "sing" }, /`action`/);
-  await refused("/objects/lease/orders/restart", { now: true }, /`now` is unknown/);
+  await refused("/objects/lease/orders/restart", { now: true }, /`now` is not a known field/);
   await refused("/objects/lease/orders/faults", [{ message: "claim", action: "unreachable" }], /`\[0\].message` is "claim": use `acquire`/);
   await refused("/objects/lease/orders/faults", [{ message: "*", action: "slow_store" }], /delay_ms/);
   await refused("/objects/lease/orders/faults", [{ message: "*", action: "unreachable", times: 0 }], /times/);
@@ -78,7 +78,7 @@ test("a fault that could never fire is refused, with who sends the message", asy
   await refused("/objects/account/y/fault", hold("commit"), /^`message` is "commit", which a transaction sends: use `vote`/);
   await refused("/objects/transaction/u/fault", hold("run"), /^`message` is "run": use `prepare`/);
   await refused("/objects/transaction/u/faults", [hold("prepare", { reply: true })], /which an account answers: use `inquire`/);
-  await refused("/objects/lease/a/fault", hold("acquire"), /^a lease sends nothing to other objects/);
+  await refused("/objects/lease/a/fault", hold("acquire"), /^this lease sends no messages to hold/);
   await refused("/objects/account/y/fault", { message: "vote", action: "unreachable" }, /^`message` is "vote": use `open`, `claim`, `resolve`, `prepare`/);
 });
 
@@ -157,7 +157,7 @@ const BODIES = [
 
 test("every refusal is in the words of the request, and says what to use", async () => {
   const lab = await newLab();
-  const rust = /serde|struct|enum|variant|expected|invalid type|i64|u64|sequence|floating|line \d+ column/;
+  const rust = /serde|struct|enum|variant|\bexpected|invalid type|i64|u64|sequence|floating|line \d+ column/;
   for (const [path, body] of BODIES) {
     const text = JSON.stringify(body);
     const wrong = ["null", "[]", "7", '"x"', "{}", text.slice(0, -3), `${text}x`, text.replace("{", '{"more":1,')];
@@ -166,7 +166,7 @@ test("every refusal is in the words of the request, and says what to use", async
     }
     for (const one of wrong) {
       const answer = await lab.call("POST", path, one);
-      const { detail } = assertProblem(answer, 400, /: (use|send) |no JSON/);
+      const { detail } = assertProblem(answer, 400, /: (use|send) |not valid JSON/);
       assert.doesNotMatch(detail, rust, `${path} ${one}`);
     }
   }

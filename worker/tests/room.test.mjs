@@ -114,14 +114,14 @@ test("what is not for a seat to say has no effect", async () => {
   leader.say(shown(4, "stale"));
   await until(() => seat.room.poll, "the question");
   const before = await room.inspect();
-  await seat.isRefused(shown(1), /drives/);
-  await seat.isRefused("close", /leads/);
-  await seat.isRefused({ drive: seat.seat }, /leads/);
+  await seat.isRefused(shown(1), /Ask for the presenter role/);
+  await seat.isRefused("close", /Only the presenter/);
+  await seat.isRefused({ drive: seat.seat }, /Only the presenter/);
   await seat.isRefused({ vote: { question: "stale", answer: 7 } }, /3 answers/);
-  await seat.isRefused({ vote: { question: "<b>", answer: 0 } }, /makes no sense/);
-  await seat.isRefused({ dance: true }, /makes no sense/);
-  await leader.isRefused({ vote: { question: "stale", answer: 0 } }, /wall/);
-  await leader.isRefused({ drive: 99 }, /no seat 99/);
+  await seat.isRefused({ vote: { question: "<b>", answer: 0 } }, /Invalid message/);
+  await seat.isRefused({ dance: true }, /Invalid message/);
+  await leader.isRefused({ vote: { question: "stale", answer: 0 } }, /can't vote while you are presenting/);
+  await leader.isRefused({ drive: 99 }, /no attendee 99/);
   assert.deepEqual(await room.inspect(), before);
   seat.say({ vote: { question: "x".repeat(10_000), answer: 0 } });
   await until(() => seat.closed, "an end");
@@ -184,7 +184,7 @@ test("nobody loses a seat, a vote or the place when the runtime dies", async () 
 
 test("a code that is wrong leads nowhere", async () => {
   for (const code of ["abcdef", "ABCDEF", "abc", "abcde1"]) {
-    assertProblem(await call(holder.server, "GET", `/api/rooms/${code}`), 404, /letters/);
+    assertProblem(await call(holder.server, "GET", `/api/rooms/${code}`), 404, /Check the code/);
   }
   const room = await TestRoom.open();
   assertProblem(await call(holder.server, "GET", `/api/rooms/${room.code}/socket`), 426);

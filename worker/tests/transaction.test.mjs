@@ -172,7 +172,7 @@ test("by hand: resolve is recorded, mixed is reported, forget waits for everybod
   const running = run(early);
   await until(async () => (await early.call("GET", "/transactions/t")).status === 200, "the transaction");
   const refused = await early.ask("transactions/t/forget", {});
-  assert.deepEqual(refused, { outcome: "refused", reason: "nothing is decided yet: wait, or recover it" });
+  assert.deepEqual(refused, { outcome: "refused", reason: "no decision yet: wait, or recover the transaction" });
   await early.call("PUT", "/delivery", { mode: "auto" });
   assert.equal((await running).body.outcome, "committed");
   await until(isDone(early, "t"));
@@ -186,7 +186,7 @@ test("bad legs are refused before anything is written", async () => {
     [[], /0 legs: use 1 to 16/],
     [many, /17 legs/],
     [[{ account: "a", delta: -5 }], /add up to -5/],
-    [[{ account: "a", delta: 0 }, { account: "b", delta: 0 }], /is 0/],
+    [[{ account: "a", delta: 0 }, { account: "b", delta: 0 }], /has delta 0/],
     [[{ account: "a", delta: -0.5 }, { account: "b", delta: 0.5 }], /delta/],
     [[{ account: "a", delta: "-5" }, { account: "b", delta: "5" }], /delta/],
     [[{ account: "a", delta: -(2 ** 53) }, { account: "b", delta: 2 ** 53 }], /`legs\[0\].delta`.*to 9007199254740991/],
@@ -196,7 +196,7 @@ test("bad legs are refused before anything is written", async () => {
   }
   assert.equal((await lab.call("GET", "/transactions/bad")).status, 404, "no object came to be");
   const twice = [{ account: "a", delta: -5 }, { account: "a", delta: -5 }, { account: "b", delta: 10 }];
-  assert.deepEqual((await run(lab, "twice", twice)).body, { outcome: "refused", reason: "a has two legs: add them up" });
+  assert.deepEqual((await run(lab, "twice", twice)).body, { outcome: "refused", reason: "a has two legs: combine them into one" });
   const unopened = await run(lab, "u", [{ account: "a", delta: -5 }, { account: "zed", delta: 5 }]);
   assert.deepEqual(unopened.body, { outcome: "aborted", reason: "not_opened: zed" });
   assertProblem(await lab.call("POST", "/objects/account/a/crash", { at: "after_decision" }), 400, /transaction/);

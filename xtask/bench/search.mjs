@@ -17,7 +17,7 @@ try {
   const page = await browser.newPage();
   await page.goto(`${process.env.FENCEPOST_URL}/break`);
   await page.getByTestId("search").click();
-  const line = page.getByText(/states in [\d.]+ s, /);
+  const line = page.getByText(/states in [\d.]+ s in your browser/);
   await line.waitFor({ timeout: 300_000 });
   const [, states, seconds] = /([\d,]+) states in ([\d.]+) s/.exec(await line.innerText());
   console.log(JSON.stringify({ n_states: Number(states.replaceAll(",", "")), seconds: Number(seconds) }));
