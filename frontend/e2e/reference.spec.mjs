@@ -1,0 +1,108 @@
+// Tests the reference material: the glossary, docs, citations, SQL download and article anchors.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+
+/** Readers may have bookmarked these anchors, so they must survive a renamed heading. */
+const RELEASED_ANCHORS = {
+  "/electors": ["try-yours", "what-came-of-the-usual-ones", "the-number-to-compare", "on-trial"],
+  "/in-our-system": [
+    "a-nightly-job-starts-on-two-machines",
+    "we-lock-in-the-database-already",
+    "workers-take-jobs-from-a-queue",
+    "a-payment-goes-through-two-services",
+    "the-steps-take-hours-or-wait-for-people",
+    "one-of-several-servers-leads",
+    "shops-and-phones-go-on-without-a-network",
+    "many-machines-must-agree-on-one-thing",
+    "two-at-once-would-only-be-a-waste",
+  ],
+  "/trial": [
+    "count-each-round-counts-once",
+    "pay-each-order-is-paid-once",
+    "lead-stop-when-your-time-is-over",
+    "what-it-tells-you",
+    "in-a-pipeline",
+  ],
+};
+
+/** Opens a page and waits until the wasm bundle has replaced the prerendered HTML. */
+async function openApp(page, path) {
+  await page.goto(path);
+  await page.locator("#shell").waitFor({ state: "detached" });
+}
+
+for (const path of ["/glossary", "/docs", "/docs/cli"]) {
+  test(`${path} is accessible, fits a phone and requests no wasm`, () =>
+    browser.visit({}, async (page) => {
+      const wasmRequests = [];
+      page.on("request", (request) => {
+        if (new URL(request.url()).pathname.endsWith(".wasm")) wasmRequests.push(request.url());
+      });
+      const response = await page.goto(path);
+      assert.equal(response.status(), 200);
+      await page.getByRole("heading", { level: 1 }).waitFor();
+      await assertAccessible(page, "on a desktop");
+
+      await page.setViewportSize({ width: 390, height: 844 });
+      await assertAccessible(page, "on a phone");
+      const overflow = await page.evaluate(async () => {
+        await document.fonts.ready;
+        return document.documentElement.scrollWidth - document.documentElement.clientWidth;
+      });
+      assert.equal(overflow, 0, "horizontal overflow in pixels");
+      assert.deepEqual(wasmRequests, []);
+    }));
+}
+
+test("a glossary link opens the lesson step that teaches the term", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/glossary");
+    await page.locator("#stale-write").getByRole("link").click();
+    await page.getByRole("heading", { level: 1, name: "A resumes and writes" }).waitFor();
+    const lesson = new LessonPage(page);
+    await lesson.ready();
+    assert.equal(new URL(page.url()).pathname, "/lessons/the-paused-holder");
+    assert.equal(await lesson.step(), 4);
+  }));
+
+test("/claims links an incident to its external source", () =>
+  browser.visit({}, async (page) => {
+    await openApp(page, "/claims");
+    const link = page.locator("#FC-07").getByRole("link", { name: "OptimalBits/bull#1416" });
+    assert.equal(await link.getAttribute("href"), "https://github.com/OptimalBits/bull/issues/1416");
+  }));
+
+test("the link to fencepost.sql downloads the file", () =>
+  browser.visit({}, async (page) => {
+    await openApp(page, "/in-our-system");
+    const link = page.getByRole("link", { name: "fencepost.sql" });
+    const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
+    assert.equal(download.suggestedFilename(), "fencepost.sql");
+    const expected = await readFile(new URL("../../assets/fencepost.sql", import.meta.url), "utf8");
+    assert.equal(await readFile(await download.path(), "utf8"), expected);
+  }));
+
+test("every source link in /docs/architecture returns 200", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/docs/architecture");
+    const urls = await page.locator("main a[href^='/source/']").evaluateAll((links) => links.map((link) => link.href));
+    assert.ok(urls.length > 0, "the page links to source files");
+    for (const url of new Set(urls)) {
+      const response = await page.request.get(url);
+      assert.equal(response.status(), 200, url);
+    }
+  }));
+
+for (const [path, anchors] of Object.entries(RELEASED_ANCHORS)) {
+  test(`${path} keeps its released anchors`, () =>
+    browser.visit({}, async (page) => {
+      await openApp(page, path);
+      for (const anchor of anchors) await page.locator(`h2#${anchor}`).waitFor();
+    }));
+}
