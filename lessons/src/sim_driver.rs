@@ -9,6 +9,7 @@ use std::cell::{Ref, RefCell};
 use std::collections::BTreeSet;
 use std::future::poll_fn;
 use std::pin::pin;
+use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use protocol::control::{Control, ControlReply};
@@ -28,7 +29,7 @@ pub const LATENCY_MS: u64 = 12;
 pub struct SimDriver {
     world: RefCell<World>,
     wakes_ms: RefCell<BTreeSet<u64>>,
-    latency_ms: u64,
+    latency_ms: Rc<dyn Fn() -> u64>,
 }
 
 impl SimDriver {
@@ -37,13 +38,21 @@ impl SimDriver {
         Self {
             world: RefCell::new(World::new(start_ms, preset)),
             wakes_ms: RefCell::default(),
-            latency_ms: LATENCY_MS,
+            latency_ms: Rc::new(|| LATENCY_MS),
         }
     }
 
     /// The same with messages that take this long one way, in ms.
     pub fn with_latency_ms(mut self, latency_ms: u64) -> Self {
-        self.latency_ms = latency_ms;
+        self.latency_ms = Rc::new(move || latency_ms);
+        self
+    }
+
+    /// Calls `latency_ms` for every request, response and message between objects.
+    pub fn with_jitter(mut self, latency_ms: impl Fn() -> u64 + 'static) -> Self {
+        self.latency_ms = Rc::new(latency_ms);
+        let shared = Rc::clone(&self.latency_ms);
+        self.world.get_mut().set_latency(move || shared());
         self
     }
 
@@ -70,12 +79,12 @@ impl Driver for SimDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.sleep(self.latency_ms).await;
+        self.sleep((self.latency_ms)()).await;
         let ticket = self.world.borrow_mut().submit(to, envelope, request.clone());
         let answer =
             poll_fn(|_| self.world.borrow().answer(ticket).map_or(Poll::Pending, Poll::Ready));
         let answer = answer.await;
-        self.sleep(self.latency_ms).await;
+        self.sleep((self.latency_ms)()).await;
         Ok(answer)
     }
 

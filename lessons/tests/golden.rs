@@ -6,6 +6,7 @@
 
 mod transcript;
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -144,6 +145,37 @@ fn a_reader_may_think_as_long_as_she_likes() {
             assert!(problems.is_empty(), "\n{}", problems.join("\n"));
         }
     }
+}
+
+/// Returns a seeded sequence of latencies from 1 to `max_ms`.
+fn jitter(seed: u64, max_ms: u64) -> impl Fn() -> u64 {
+    let state = Cell::new(seed);
+    move || {
+        state.set(state.get().wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1));
+        1 + (state.get() >> 33) % max_ms
+    }
+}
+
+#[test]
+fn no_script_depends_on_message_order_or_latency() {
+    let mut problems = BTreeMap::new();
+    for (name, script) in scripts() {
+        for variant in variants(&script) {
+            for (seed, max_ms) in (0..60).zip([10, 50, 150].into_iter().cycle()) {
+                let driver = SimDriver::new(START_MS, script.preset(&variant));
+                let driver = Rc::new(driver.with_jitter(jitter(seed, max_ms)));
+                let mut runner = Runner::with_variant(script.clone(), &variant, driver);
+                let first_problem = match block_on(runner.run_to_end()) {
+                    Ok(reports) => complaints(&name, &variant, &reports).into_iter().next(),
+                    Err(error) => Some(format!("{name} [{variant}] {error}")),
+                };
+                if let Some(problem) = first_problem {
+                    problems.entry(problem).or_insert(format!("seed {seed}, up to {max_ms} ms"));
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
 }
 
 #[test]

@@ -60,6 +60,8 @@ pub struct World {
     transit: Vec<Transit>,
     delivery: DeliveryMode,
     n_tickets: u64,
+    /// Returns the latency of the next message between objects.
+    latency_ms: Box<dyn FnMut() -> u64>,
     /// What is not in the lab's own objects.
     stores: Memory,
 }
@@ -94,10 +96,17 @@ impl World {
             transit: Vec::new(),
             delivery: DeliveryMode::Auto,
             n_tickets: 0,
+            latency_ms: Box::new(|| LATENCY_MS),
             stores: Memory::default(),
         };
         world.note(start_ms, TraceKind::LabCreated);
         world
+    }
+
+    /// Calls `latency_ms` for each message between objects, instead of using [`LATENCY_MS`].
+    /// Messages with different latencies can arrive out of order.
+    pub fn set_latency(&mut self, latency_ms: impl FnMut() -> u64 + 'static) {
+        self.latency_ms = Box::new(latency_ms);
     }
 
     /// The time, in ms since 1970.
@@ -285,9 +294,10 @@ impl World {
             self.answers.insert(ticket, answer);
         }
         self.answers.extend(done.answers);
-        let (at_ms, from) = (self.now_ms + LATENCY_MS, node);
-        let parting = done.parting.into_iter();
-        self.transit.extend(parting.map(|message| Transit { at_ms, from: from.clone(), message }));
+        for message in done.parting {
+            let at_ms = self.now_ms + (self.latency_ms)();
+            self.transit.push(Transit { at_ms, from: node.clone(), message });
+        }
         if let Some(delay_ms) = done.deferred_ms {
             let at_ms = self.now_ms + delay_ms;
             self.pending.push(Pending { at_ms, ticket, node: node.clone() });
@@ -312,10 +322,10 @@ impl World {
     fn let_leave(&mut self) -> bool {
         let (now_ms, n_before) = (self.now_ms, self.transit.len());
         for (node, object) in &mut self.objects {
-            let at_ms = now_ms + LATENCY_MS;
-            let leaving = object.take_ready(now_ms).into_iter();
-            let transit = |message| Transit { at_ms, from: node.clone(), message };
-            self.transit.extend(leaving.map(transit));
+            for message in object.take_ready(now_ms) {
+                let at_ms = now_ms + (self.latency_ms)();
+                self.transit.push(Transit { at_ms, from: node.clone(), message });
+            }
         }
         self.transit.len() > n_before
     }
