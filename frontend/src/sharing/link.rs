@@ -131,6 +131,9 @@ fn cut_off(how_much: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
 
     #[test]
@@ -156,5 +159,31 @@ mod tests {
         }
         let lesson = Parts::read("#lesson=the-fence&variant=strict&step=stale").expect("a lesson");
         assert_eq!(lesson.lesson.as_deref(), Some("the-fence"));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            cases: 1_000,
+            rng_seed: RngSeed::Fixed(1),
+            failure_persistence: None,
+            ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn a_payload_is_read_whole_or_not_at_all(payload in "[\\w-]{1,20}", length in 0..40_usize) {
+            let read = Parts::read(&format!("#step=1&deflate={length}.{payload}"));
+            let read = read.ok().and_then(|parts| parts.letters);
+            prop_assert_eq!(read.as_deref(), payload.get(..length));
+        }
+
+        #[test]
+        fn any_fragment_names_a_scenario_or_is_rejected(
+            fragment in "#(lesson|variant|step|deflate)(=[0-9]{0,22}\\.?\\PC{0,6}|&deflate|&){0,5}"
+        ) {
+            match Parts::read(&fragment) {
+                Ok(parts) => prop_assert!(parts.lesson.is_some() || parts.letters.is_some()),
+                Err(error) => prop_assert!(error.contains("link"), "{error}"),
+            }
+        }
     }
 }

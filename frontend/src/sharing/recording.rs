@@ -60,7 +60,13 @@ pub(crate) fn write<'a>(title: &str, events: impl Iterator<Item = &'a TraceEvent
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
+    use crate::client::watch::PRESET;
+    use crate::playback::Playback;
+    use crate::test_logs::lesson;
 
     const EVENT: &str =
         r#"{"seq":1,"at_ms":1,"node":"lab","lamport":1,"local_seq":1,"kind":"lab_created"}"#;
@@ -82,5 +88,59 @@ mod tests {
         says(&file(1, "{}"), "damaged");
         says(&file(1, ""), "events are missing");
         says(&file(1, &EVENT.replace(r#""seq":1,"at"#, r#""seq":2,"at"#)), "events are missing");
+    }
+
+    /// A lesson's recording, with one field or table cell replaced by another JSON value.
+    fn mutated_recording() -> impl Strategy<Value = String> {
+        let files = [("the-paused-holder", "strict"), ("two-accounts-one-decision", "repaired")];
+        let files = files.map(|(slug, variant)| {
+            let mut writers = std::collections::BTreeMap::<_, protocol::trace::Told>::new();
+            let log = lesson(slug, variant);
+            let events = log
+                .events()
+                .map(|event| writers.entry(event.node.clone()).or_default().write(event));
+            let file = write(slug, events.collect::<Vec<_>>().iter());
+            serde_json::from_str::<serde_json::Value>(&file).unwrap()
+        });
+        let path = prop::collection::vec(any::<prop::sample::Index>(), 2..8);
+        let value = r#"null|true|\[\]|\{\}|0|-?[1-9][0-9]{0,18}|"(lab|client/A|account/x|é|)""#;
+        (0..files.len(), path, value).prop_map(move |(file, path, value)| {
+            let mut file = files[file].clone();
+            let target = path.iter().fold(&mut file["events"], |json, index| {
+                let key = json
+                    .as_object()
+                    .and_then(|fields| fields.keys().nth(index.index(fields.len().max(1))));
+                match (key.cloned(), json.as_array().map_or(0, Vec::len)) {
+                    (Some(key), _) => &mut json[key],
+                    (None, 0) => json,
+                    (None, length) => &mut json[index.index(length)],
+                }
+            });
+            *target = serde_json::from_str(&value).unwrap();
+            file.to_string()
+        })
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            cases: 500,
+            rng_seed: RngSeed::Fixed(1),
+            failure_persistence: None,
+            ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn a_damaged_recording_is_rejected_or_plays(file in mutated_recording()) {
+            match read(&file) {
+                Err(error) => prop_assert!(error.starts_with("This recording is"), "{error}"),
+                Ok(recording) => {
+                    let saved = write(&recording.title, recording.events.iter());
+                    prop_assert_eq!(&read(&saved).unwrap(), &recording);
+                    let mut playback = Playback::new(PRESET);
+                    recording.events.into_iter().for_each(|event| playback.push(event));
+                    playback.scene_at(playback.len());
+                }
+            }
+        }
     }
 }

@@ -1,0 +1,52 @@
+//! Property tests of the script parser, which reads text from links, files and the sandbox.
+#![cfg(feature = "publish")]
+
+use lessons::publish::SOURCES;
+use lessons::script::{decode, parse};
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+use proptest::test_runner::RngSeed;
+
+/// A lesson's script with one word replaced, extended or given a new value.
+fn mutated_script() -> impl Strategy<Value = String> {
+    let word =
+        prop_oneof!["[-+]?[0-9]{1,21}(ms|s|min|h)?", "[a-cA=.|>#\\[\\]\"“”é+ -]{0,5}", "\\PC{0,4}"];
+    (select(SOURCES), any::<Index>(), word, 0..3_usize).prop_map(|(source, index, new, mode)| {
+        let mut words: Vec<_> =
+            source.script.split_inclusive([' ', '\n']).map(String::from).collect();
+        let word = index.get_mut(&mut words);
+        let end = word.trim_end().len();
+        let start = [0, end, word.find('=').map_or(0, |at| at + 1)][mode];
+        word.replace_range(start..end, &new);
+        words.concat()
+    })
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: 3_000,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn a_script_is_rejected_or_survives_printing(text in mutated_script()) {
+        match parse(&text) {
+            Ok(script) => {
+                let printed = script.to_string();
+                prop_assert_eq!(parse(&printed).map(|again| again.to_string()), Ok(printed));
+            }
+            Err(error) => prop_assert!(error.line <= text.lines().count(), "{error}"),
+        }
+    }
+
+    #[test]
+    fn utf8_and_utf16_decode_to_the_same_text(text in "\\PC{0,40}") {
+        let marked = format!("\u{feff}{text}");
+        let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect();
+        for file in [marked.as_bytes().to_vec(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
+            prop_assert_eq!(decode(&file), Ok(text.clone()));
+        }
+    }
+}
