@@ -7,7 +7,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
-use crate::runner::record_word;
+use crate::fact::record_word;
 use crate::script::Predict;
 
 /// The answer: the value of the field that the script names, or else the last thing that a client

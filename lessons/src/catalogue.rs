@@ -37,8 +37,8 @@ impl Entry {
     /// Where it stands, and how long it takes: above its title.
     pub fn place(&self) -> String {
         match self.number {
-            0 if self.slug.is_empty() => "Found by the search".to_owned(),
-            0 => format!("Beside the course · about {} min", self.minutes),
+            0 if self.slug.is_empty() => "Found by the model checker".to_owned(),
+            0 => format!("Extra lesson · about {} min", self.minutes),
             number => format!("Lesson {number} · about {} min", self.minutes),
         }
     }
@@ -71,7 +71,7 @@ impl Part {
     pub fn title(self) -> &'static str {
         match self {
             Self::LeasesAndFences => "Leases and fences",
-            Self::TheWorldOutside => "The world outside",
+            Self::TheWorldOutside => "Clocks, networks and external systems",
             Self::TwoPhaseCommit => "Two-phase commit",
         }
     }

@@ -142,9 +142,9 @@ impl Outcome {
     pub fn summary(&self) -> String {
         match self {
             Self::Reply(reply) => reply.summary(),
-            Self::Unavailable(word) => format!("no answer: {word}"),
-            Self::Silence => "no answer".to_owned(),
-            Self::NoRoute => "no way through".to_owned(),
+            Self::Unavailable(word) => format!("no response: {word}"),
+            Self::Silence => "no response".to_owned(),
+            Self::NoRoute => "no route".to_owned(),
             Self::Checked(word) => format!("by its own clock: {word}"),
             Self::Counted { tally, .. } => tally.to_string(),
         }
@@ -289,11 +289,12 @@ impl Client {
                 seconds if seconds > 120 => format!("{} min", seconds / 60),
                 seconds => format!("{seconds} s"),
             };
-            let text = format!("by its {timepiece}, {lease} is {}'s for {left} more", self.name);
+            let text =
+                format!("by its {timepiece}, {} holds lease {lease} for another {left}", self.name);
             self.find_out(now_ms, text, "valid");
             return Outcome::Checked("valid");
         }
-        let summary = format!("its lease on {lease} is over by its {timepiece}");
+        let summary = format!("lease {lease} has expired by its {timepiece}");
         self.push(now_ms, None, TraceKind::ClientRefrained { summary });
         self.give_up(now_ms, lease, "deadline");
         Outcome::Checked("expired")

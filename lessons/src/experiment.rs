@@ -11,9 +11,9 @@ pub const ATTRIBUTE: &str = "data-experiment";
 /// What stands above the lab's answers.
 pub const LAB: &str = "The lab's D1 table";
 /// What stands above those of PostgreSQL.
-pub const POSTGRES: &str = "PostgreSQL, in the tests";
+pub const POSTGRES: &str = "PostgreSQL (recorded)";
 /// Beside the button, until it has been pressed.
-pub const READY: &str = "It runs on real objects, and writes to a real D1 table.";
+pub const READY: &str = "Runs on real Durable Objects and writes to a real D1 table.";
 
 /// One of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -20,6 +20,7 @@ pub mod driver;
 pub mod client;
 pub mod runner;
 pub mod answer;
+mod fact;
 pub mod sim_driver;
 pub mod lesson;
 pub mod scene;

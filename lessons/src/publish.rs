@@ -14,6 +14,7 @@ mod glossary;
 mod markdown;
 mod page;
 mod plans;
+mod simulate;
 
 use core::fmt;
 
@@ -240,7 +241,8 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     lesson.cases = cases::chosen(&cases, &page.front.cases, &mut problems);
     problems.extend(check::structure(&script, &page));
     problems.extend(check::behavior(&script, &mut lesson));
-    problems.extend(lesson.measure.iter().flat_map(|measure| check::plays("measure", measure)));
+    problems
+        .extend(lesson.measure.iter().flat_map(|measure| simulate::problems("measure", measure)));
     if problems.is_empty() { Ok(lesson) } else { Err(problems) }
 }
 

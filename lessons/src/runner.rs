@@ -50,7 +50,6 @@ use crate::driver::{Answer, Driver, DriverError};
 use crate::script::{Act, Command, Line, ObjectAct, Script, Step};
 
 pub use checks::Check;
-pub(crate) use checks::record_word;
 pub use report::{CommandReport, RunError, StepReport};
 
 use by_hand::Kept;
@@ -372,7 +371,7 @@ impl<D: Driver + 'static> Runner<D> {
             Command::Pause(client) => {
                 let now_ms = self.driver.now_ms();
                 if !self.client_mut(client)?.pause(now_ms) {
-                    return Err(format!("{client} is paused already: wake it first"));
+                    return Err(format!("{client} is already paused: resume it first"));
                 }
             }
             Command::Resume(client) => self.resume(client)?,
@@ -384,7 +383,8 @@ impl<D: Driver + 'static> Runner<D> {
             Command::Wait(ms) => self.sleep(*ms).await,
             Command::WaitExpiry(lease) => {
                 let until_ms = self.expiries_ms.get(lease).copied();
-                let until_ms = until_ms.ok_or("nobody was granted it yet: acquire it first")?;
+                let until_ms =
+                    until_ms.ok_or("the lease has never been granted: acquire it first")?;
                 let until_ms = until_ms + EXPIRY_MARGIN_MS;
                 self.sleep(until_ms.saturating_sub(self.driver.now_ms())).await;
             }
@@ -403,7 +403,7 @@ impl<D: Driver + 'static> Runner<D> {
         start: bool,
     ) -> Result<Option<Outcome>, String> {
         if self.client_mut(client)?.paused_since_ms().is_some() {
-            return Err(format!("{client} is paused and does nothing: wake it first"));
+            return Err(format!("{client} is paused: resume it first"));
         }
         self.flush(Some(client)).await?;
         if let Act::Check { lease, by_stopwatch } = act {
@@ -442,7 +442,7 @@ impl<D: Driver + 'static> Runner<D> {
 
     fn send(&mut self, client: &Label, act: &Act) -> Result<u64, String> {
         let desk = self.desk(client)?;
-        let (to, request) = desk.request(act)?.ok_or("this is no request")?;
+        let (to, request) = desk.request(act)?.ok_or("this command is not a request")?;
         self.send_request(client, to, request)
     }
 
@@ -463,12 +463,13 @@ impl<D: Driver + 'static> Runner<D> {
 
     async fn finish(&mut self, client: &Label) -> Result<Outcome, String> {
         if self.client_mut(client)?.paused_since_ms().is_some() {
-            return Err(format!("{client} is paused and reads no reply: wake it first"));
+            return Err(format!("{client} is paused and cannot read a response: resume it first"));
         }
         let oldest = self.flights.iter().find(|flight| flight.client == *client);
         let id = oldest.map(|flight| flight.id);
-        let id =
-            id.ok_or_else(|| format!("{client} has started nothing: start {client} write …"))?;
+        let id = id.ok_or_else(|| {
+            format!("{client} has no request in progress: first use start {client} write …")
+        })?;
         self.landing(id).await
     }
 
@@ -489,7 +490,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     fn desk(&self, client: &Label) -> Result<Desk<'_>, String> {
-        let client = self.clients.get(client).ok_or_else(|| format!("{client} is no client"))?;
+        let client = self.clients.get(client).ok_or_else(|| format!("{client} is not a client"))?;
         Ok(Desk {
             cast: &self.script.cast,
             clients: &self.clients,
@@ -505,7 +506,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     fn client_mut(&mut self, name: &Label) -> Result<&mut Client, String> {
-        self.clients.get_mut(name).ok_or_else(|| format!("{name} is no client"))
+        self.clients.get_mut(name).ok_or_else(|| format!("{name} is not a client"))
     }
 
     async fn sleep(&mut self, ms: u64) {
@@ -537,7 +538,7 @@ impl<D: Driver + 'static> Runner<D> {
                 self.poll_flights(context);
                 let index = self.flights.iter().position(|flight| flight.id == id);
                 let Some(index) = index else {
-                    return Poll::Ready(Err("this request is gone".to_owned()));
+                    return Poll::Ready(Err("this request is no longer in progress".to_owned()));
                 };
                 if let Some(outcome) = self.flights[index].landed.take() {
                     self.flights.remove(index);

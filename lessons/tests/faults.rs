@@ -63,7 +63,7 @@ fn a_paused_client_reads_its_reply_when_it_resumes() {
 fn a_paused_client_does_nothing() {
     let error = run("pause A\nA acquire orders ttl=1h\n").err().unwrap();
     assert_eq!(error.line, 7);
-    assert!(error.problem.contains("wake it first"), "{error}");
+    assert!(error.problem.contains("resume it first"), "{error}");
 }
 
 #[test]
@@ -314,7 +314,10 @@ fn a_letter_that_a_person_has_delivered_is_not_asked_for_again() {
         block_on(runner.perform(command)).expect("it waits");
         match block_on(runner.run_step()) {
             Ok(report) => assert!(goes_on && report.is_some_and(|one| one.is_as_expected())),
-            Err(error) => assert!(!goes_on && error.problem.contains("otherwise"), "{error}"),
+            Err(error) => assert!(
+                !goes_on && error.problem.contains("already delivered or dropped"),
+                "{error}"
+            ),
         }
     }
 }

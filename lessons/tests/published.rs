@@ -145,9 +145,9 @@ fn a_broken_lesson_is_refused_with_everything_that_is_wrong() {
         "the script has no step other",
         "add ## step others",
         "wakes: 0 answers are right",
-        "lesson:99 leads nowhere",
+        "lesson:99 is a broken link",
         "cases.toml has no Z9",
-        "source:worker/protocol/src/fence.rs#admits leads nowhere",
+        "source:worker/protocol/src/fence.rs#admits is a broken link",
     ] {
         assert!(problems.contains(expected), "{expected} is not in\n{problems}");
     }

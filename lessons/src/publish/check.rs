@@ -3,13 +3,12 @@
 use std::rc::Rc;
 
 use super::page::{Page, Question};
+use super::simulate::START_MS;
 use crate::driver::Driver as _;
 use crate::lesson::{Lesson, SecondHalf};
-use crate::runner::{Check, Runner, StepReport};
-use crate::script::{Predict, Script, Step, parse};
+use crate::runner::{Runner, StepReport};
+use crate::script::{Predict, Script, Step};
 use crate::sim_driver::{SimDriver, block_on};
-
-const START_MS: u64 = 1_700_000_000_000;
 
 /// What is missing or too much, collected.
 #[derive(Default)]
@@ -23,21 +22,21 @@ impl Found {
     }
 }
 
-fn said(text: &str) -> bool {
+fn has_text(text: &str) -> bool {
     !text.trim().is_empty()
 }
 
 /// Whether prose and script speak of the same things.
 pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
     let mut found = Found::default();
-    found.demand(said(&page.intro), || "say what there is to see, above the first ##".to_owned());
-    found.demand(said(&page.debrief), || "add ## debrief".to_owned());
+    found.demand(has_text(&page.intro), || "add an introduction above the first ##".to_owned());
+    found.demand(has_text(&page.debrief), || "add ## debrief".to_owned());
     found.demand(!page.sources.is_empty(), || "add ## sources".to_owned());
     found.demand(!script.variants.is_empty(), || "the script has no variants".to_owned());
     for variant in &script.variants {
         let id = &variant.id;
         let text = page.variants.get(id);
-        found.demand(text.is_some_and(|text| said(text)), || format!("add ## variant {id}"));
+        found.demand(text.is_some_and(|text| has_text(text)), || format!("add ## variant {id}"));
     }
     let is_variant = |id: &String| script.variants.iter().any(|variant| variant.id == *id);
     for id in page.variants.keys() {
@@ -47,7 +46,7 @@ pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
         let is_there = script.steps_of(variant).any(|step| step.id == *from);
         let is_other = is_variant(variant) && *variant != script.default_variant();
         found.demand(is_there && is_other, || {
-            format!("then: {variant} is no other variant with a step {from}")
+            format!("then: {variant} must be a non-default variant with a step {from}")
         });
     }
     for id in page.steps.keys() {
@@ -60,7 +59,7 @@ pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
             found.demand(false, || format!("add ## step {id}"));
             continue;
         };
-        found.demand(said(&prose.text), || format!("step {id}: say something in every variant"));
+        found.demand(has_text(&prose.text), || format!("step {id}: add text above the first ###"));
         for variant in prose.in_variant.keys() {
             found.demand(is_variant(variant), || format!("step {id}: no variant {variant}"));
         }
@@ -79,7 +78,7 @@ fn questions(step: &Step, questions: &[Question], found: &mut Found) {
         let name = &question.id;
         let is_asked = step.predicts.iter().any(|asked| asked.id == *name);
         found.demand(is_asked, || format!("step {id}: the script does not ask {name}"));
-        found.demand(said(&question.text), || format!("{name}: ask something"));
+        found.demand(has_text(&question.text), || format!("{name}: add the question's text"));
         let n_options = question.options.len();
         found.demand((3..=4).contains(&n_options), || {
             format!("{name}: give 3 or 4 answers, not {n_options}")
@@ -87,11 +86,15 @@ fn questions(step: &Step, questions: &[Question], found: &mut Found) {
         let n_right = question.options.iter().filter(|option| option.right).count();
         found.demand(n_right == 1, || format!("{name}: {n_right} answers are right"));
         for option in &question.options {
-            let whole = said(&option.text) && said(&option.explanation);
-            found.demand(whole, || format!("{name}: say why, below: {}", option.text));
+            let whole = has_text(&option.text) && has_text(&option.explanation);
+            found.demand(whole, || {
+                format!("{name}: add an indented explanation below: {}", option.text)
+            });
             // Whoever has chosen another one reads it, too.
             let praises = option.explanation.starts_with("Right");
-            found.demand(!praises, || format!("{name}: say why, not that it is right"));
+            found.demand(!praises, || {
+                format!("{name}: explain the answer without starting with \"Right\"")
+            });
         }
     }
 }
@@ -116,26 +119,6 @@ pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
         if let Some(prose) = prose {
             prose.live_seconds = u32::try_from(waited_ms.div_ceil(1_000)).unwrap_or(u32::MAX);
         }
-    }
-    found.0
-}
-
-/// Whether a script that is no lesson's does what it expects; `name` is what a problem begins with.
-pub(super) fn plays(name: &str, text: &str) -> Vec<String> {
-    let mut found = Found::default();
-    let script = match parse(text) {
-        Ok(script) => script,
-        Err(error) => return vec![format!("{name}: {error}")],
-    };
-    let driver = Rc::new(SimDriver::new(START_MS, script.preset(script.default_variant())));
-    match block_on(Runner::new(script, driver).run_to_end()) {
-        Ok(reports) => {
-            for check in reports.iter().flat_map(StepReport::checks) {
-                let Check { line, expected, found: came, met } = check;
-                found.demand(*met, || format!("{name}: line {line}: {expected} but {came}"));
-            }
-        }
-        Err(error) => found.0.push(format!("{name}: {error}")),
     }
     found.0
 }

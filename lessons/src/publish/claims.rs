@@ -37,7 +37,7 @@ fn problem(claim: &Claim, lessons: &[Lesson]) -> Option<String> {
         return is_shown.then(|| format!("{id}: name lesson, variant and step"));
     };
     if !is_shown {
-        return Some(format!("{id}: it is not shown, and has a lesson"));
+        return Some(format!("{id}: a not_shown claim cannot name a lesson"));
     }
     let Some(lesson) = lessons.iter().find(|one| one.entry.slug == *slug) else {
         return Some(format!("{id}: there is no lesson {slug}"));

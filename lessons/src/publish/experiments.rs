@@ -9,7 +9,7 @@
 //!
 //! Below the name stands what PostgreSQL said, a line for each step of the script.
 
-use super::check;
+use super::simulate;
 use crate::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
 use crate::script::parse;
 
@@ -26,7 +26,7 @@ pub(super) fn html(name: &str, answers: &str) -> Result<String, String> {
         let n_steps = script.steps.len();
         return Err(format!("experiment {name}: write {n_steps} answers, one for each step"));
     }
-    let problems = check::plays(&format!("experiment {name}"), text);
+    let problems = simulate::problems(&format!("experiment {name}"), text);
     if !problems.is_empty() {
         return Err(problems.join("\n"));
     }

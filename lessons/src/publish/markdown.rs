@@ -183,7 +183,7 @@ impl Links {
                     }
                 }
                 Event::Html(text) | Event::InlineHtml(text) => {
-                    self.problems.push(format!("take out the HTML: {}", text.trim()));
+                    self.problems.push(format!("remove the raw HTML: {}", text.trim()));
                     continue;
                 }
                 // One sentence a line is how the source is written, not how it is set.
@@ -221,7 +221,7 @@ impl Links {
             Some((file.to_owned(), anchor.to_owned(), line_of(text, anchor)?))
         });
         if found.is_none() {
-            self.problems.push(format!("source:{target} leads nowhere"));
+            self.problems.push(format!("source:{target} is a broken link"));
         }
         found
     }
@@ -252,7 +252,7 @@ impl Links {
         match url.strip_prefix("lesson:").filter(|slug| self.slugs.contains(slug)) {
             Some(slug) => format!("/lessons/{slug}"),
             None => {
-                self.problems.push(format!("{url} leads nowhere"));
+                self.problems.push(format!("{url} is a broken link"));
                 String::new()
             }
         }

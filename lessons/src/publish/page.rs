@@ -238,7 +238,9 @@ impl Front {
             then: then.transpose()?,
             in_an_hour,
             title: take("title")?.to_owned(),
-            part: take("part")?.parse().map_err(|_| "part: use leases_and_fences")?,
+            part: take("part")?.parse().map_err(
+                |_| "part: use leases_and_fences, the_world_outside or two_phase_commit",
+            )?,
             summary: take("summary")?.to_owned(),
             minutes: number(take("minutes")?)?,
             paper: list(take("paper")?),

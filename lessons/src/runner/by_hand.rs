@@ -43,7 +43,7 @@ impl<D: Driver + 'static> Runner<D> {
         let is_taken = cast.objects.iter().any(|one| one.name() == node.name())
             || cast.clients.iter().any(|one| one.as_str() == node.name());
         if is_taken {
-            return Err(format!("there is a {} already: choose another name", node.name()));
+            return Err(format!("{} already exists: choose another name", node.name()));
         }
         match &node {
             NodeId::Client(name) => {
@@ -62,7 +62,7 @@ impl<D: Driver + 'static> Runner<D> {
                 // With its rules it is on the stage from the beginning.
                 self.script.setup.push(line(Command::Object(node, ObjectAct::Rules(rules))));
             }
-            NodeId::Lab => return Err("there is one lab".to_owned()),
+            NodeId::Lab => return Err("a scenario cannot have a second lab".to_owned()),
         }
         Ok(())
     }

@@ -155,7 +155,7 @@ impl<D: Driver + 'static> Runner<D> {
             _ => {
                 let (summary, to) = (one.summary, one.to.name().to_owned());
                 Err(format!(
-                    "this step needs the letter `{summary}` to {to}, and you have dealt with it otherwise"
+                    "this step needs the message `{summary}` to {to}, which you already delivered or dropped"
                 ))
             }
         }
@@ -176,7 +176,7 @@ impl<D: Driver + 'static> Runner<D> {
                 };
                 let all: Vec<_> = all.iter().map(name).collect();
                 let all = if all.is_empty() { "nothing".to_owned() } else { all.join(", ") };
-                return Err(format!("no such message waits; what waits: {all}"));
+                return Err(format!("no such message is pending; pending messages: {all}"));
             }
             self.await_news(give_up_ms, AGAIN_MS).await;
         }

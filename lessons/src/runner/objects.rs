@@ -15,7 +15,9 @@ pub(super) fn control_of(act: &ObjectAct) -> Result<Control, String> {
             Control::Clock(Clock { offset_ms })
         }
         ObjectAct::Fault(fault) => Control::AddFault(fault.clone()),
-        ObjectAct::Waiting { .. } => return Err("this is done to a message".to_owned()),
+        ObjectAct::Waiting { .. } => {
+            return Err("this command applies only to a message".to_owned());
+        }
         ObjectAct::Heal => Control::Faults(Vec::new()),
         ObjectAct::Alarm(action) => Control::Alarm(Alarm { action: *action }),
     })

@@ -100,7 +100,9 @@ impl Desk<'_> {
                 let seq = seq.map(count).transpose()?;
                 let if_version = if *is_conditional {
                     let version = self.client.version(&key);
-                    Some(count(version.ok_or_else(|| format!("let it read {key} first"))?)?)
+                    Some(count(
+                        version.ok_or_else(|| format!("the client must read {key} first"))?,
+                    )?)
                 } else {
                     None
                 };
@@ -173,7 +175,9 @@ impl Desk<'_> {
             Term::Token(client) | Term::Read(client, _) => self.clients.get(client)?.known(term),
         };
         value.evaluate(known).map_err(|term| {
-            format!("{term} is not known yet: let the client acquire, or read the key, first")
+            format!(
+                "{term} is not known yet: the client must first acquire the lease or read the key"
+            )
         })
     }
 
@@ -183,7 +187,7 @@ impl Desk<'_> {
 
     fn under(&self, under: &Under) -> Result<(Name, FencingToken), String> {
         let lease = under.lease.as_ref().or_else(|| self.cast.only_lease());
-        let lease = lease.ok_or("say under which lease: lease=orders")?;
+        let lease = lease.ok_or("specify the lease: lease=orders")?;
         Ok((lease.clone(), self.token(lease, under.token.as_ref())?))
     }
 
@@ -193,13 +197,13 @@ impl Desk<'_> {
             return self
                 .client
                 .token(lease)
-                .ok_or_else(|| format!("{name} was never granted {lease}: let it acquire first"));
+                .ok_or_else(|| format!("{name} was never granted {lease}: acquire it first"));
         };
         let number = u64::try_from(self.number(value)?);
         number
             .ok()
             .and_then(|number| number.try_into().ok())
-            .ok_or_else(|| format!("{value} is no token: use a whole number from 0 on"))
+            .ok_or_else(|| format!("{value} is not a token: use a whole number, 0 or greater"))
     }
 }
 

@@ -97,7 +97,7 @@ fn parse_only(script: &Script, words: &mut Words<'_>) -> Parsed<Only> {
             let known: Vec<_> = script.variants.iter().map(|one| one.id.as_str()).collect();
             let known = if known.is_empty() { "none yet".to_owned() } else { known.join(", ") };
             return Err(
-                words.error(format!("[{id}] is no variant of this script (known: {known})"))
+                words.error(format!("[{id}] is not a variant of this script (known: {known})"))
             );
         }
     }
@@ -106,7 +106,7 @@ fn parse_only(script: &Script, words: &mut Words<'_>) -> Parsed<Only> {
 
 fn parse_title(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
     words.next("title")?;
-    let title = words.next("what it shows, in quotation marks: title \"Two at once\"")?;
+    let title = words.next("the title, in quotation marks: title \"Two at once\"")?;
     words.finish()?;
     script.title = title;
     Ok(())
@@ -114,11 +114,11 @@ fn parse_title(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
 
 fn parse_variant(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
     words.next("variant")?;
-    let id = words.next("a word for the variant: variant strict \"The paper's fence\"")?;
-    let title = words.next("what the page shall call it, in quotation marks")?;
+    let id = words.next("the variant's ID: variant strict \"The paper's fence\"")?;
+    let title = words.next("the variant's title, in quotation marks")?;
     words.finish()?;
     if script.variants.iter().any(|variant| variant.id == id) {
-        return Err(words.error(format!("there is a variant {id} already: choose another word")));
+        return Err(words.error(format!("variant {id} already exists: choose another ID")));
     }
     script.variants.push(Variant { id, title });
     Ok(())
@@ -132,7 +132,7 @@ fn parse_declaration(cast: &mut Cast, words: &mut Words<'_>) -> Parsed<()> {
         words.next("a name")?;
         n_declared += 1;
         if is_name(&declared, &name) {
-            return Err(words.error(format!("{name} is declared already: choose another name")));
+            return Err(words.error(format!("{name} is already declared: choose another name")));
         }
         match ObjectKind::from_word(&what) {
             None => declared.clients.push(label(words, name)?),
@@ -161,11 +161,11 @@ fn parse_machine(script: &mut Script, only: Only, words: &mut Words<'_>) -> Pars
 
 fn parse_step(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<()> {
     words.next("step")?;
-    let id = words.next("a word for the step: step stale \"A wakes and writes\"")?;
-    let title = words.next("what the bar shall show, in quotation marks")?;
+    let id = words.next("the step's ID: step stale \"A wakes and writes\"")?;
+    let title = words.next("the step's title, in quotation marks")?;
     words.finish()?;
     if script.steps.iter().any(|step| step.id == id) {
-        return Err(words.error(format!("there is a step {id} already: choose another word")));
+        return Err(words.error(format!("step {id} already exists: choose another ID")));
     }
     let number = words.number;
     script.steps.push(Step { number, id, title, only, predicts: Vec::new(), lines: Vec::new() });
@@ -174,14 +174,14 @@ fn parse_step(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<
 
 fn parse_predict(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<()> {
     words.next("predict")?;
-    let id = words.next("the word of the question")?;
+    let id = words.next("the question's ID")?;
     let by = if words.take("by") { Some(parse_place(&script.cast, words)?) } else { None };
     words.finish()?;
     let Some(step) = script.steps.last_mut() else {
-        return Err(words.error("put it into a step"));
+        return Err(words.error("move this line into a step"));
     };
     if !step.lines.is_empty() {
-        return Err(words.error("ask before anything happens: move it up, right below `step`"));
+        return Err(words.error("`predict` must come first: move it directly below `step`"));
     }
     step.predicts.push(Predict { only, id, by });
     Ok(())
@@ -253,7 +253,7 @@ fn parse_in(cast: &Cast, words: &mut Words<'_>) -> Parsed<Command> {
         "delivery" if words.take("auto") => Command::Delivery(DeliveryMode::Auto),
         "delivery" => return Err(words.error("write: delivery manual, or delivery auto")),
         "wait" if words.take("until") => parse_wait_until(cast, words)?,
-        "wait" => Command::Wait(duration(words, "how long: wait 500ms")?),
+        "wait" => Command::Wait(duration(words, "a duration: wait 500ms")?),
         "expect" => Command::Expect(parse_expectation(cast, words)?),
         "note" => Command::Note(words.next("the text, in quotation marks")?),
         name if cast.clients.iter().any(|client| client.as_str() == name) => {
@@ -305,8 +305,8 @@ fn parse_message(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Comma
     let fault = match (verb, is_request) {
         ("drop", true) => MessageFault::DropRequest,
         ("drop", false) => MessageFault::DropReply,
-        ("delay", true) => MessageFault::DelayRequest(duration(words, "how long: 800ms")?),
-        ("delay", false) => MessageFault::DelayReply(duration(words, "how long: 800ms")?),
+        ("delay", true) => MessageFault::DelayRequest(duration(words, "a duration: 800ms")?),
+        ("delay", false) => MessageFault::DelayReply(duration(words, "a duration: 800ms")?),
         ("duplicate", true) => MessageFault::DuplicateRequest,
         _ => return Err(words.error(problem)),
     };
@@ -353,7 +353,7 @@ fn parse_field(
 
 fn parse_place(cast: &Cast, words: &mut Words<'_>) -> Parsed<(NodeId, String)> {
     let example = "predict told by bob.balance";
-    let word = words.next(&format!("where the answer will be: {example}"))?;
+    let word = words.next(&format!("the field that holds the answer: {example}"))?;
     let place = word.split_once('.');
     let Some((name, field)) = place else { return Err(words.error(format!("write: {example}"))) };
     let object = find_object(cast, name).cloned();
@@ -398,7 +398,7 @@ fn optional_label(words: &mut Words<'_>, name: &str) -> Parsed<Option<Label>> {
 fn optional_number(words: &mut Words<'_>, name: &str) -> Parsed<Option<u64>> {
     let Some(text) = words.named(name) else { return Ok(None) };
     let number = text.parse().ok().filter(|n| *n <= protocol::ids::MAX_SAFE_INTEGER);
-    let problem = || words.error(format!("{name}={text}: use a whole number from 0 on"));
+    let problem = || words.error(format!("{name}={text}: use a whole number, 0 or greater"));
     number.map(Some).ok_or_else(problem)
 }
 
@@ -465,7 +465,9 @@ fn undeclared<'a>(
 ) -> ScriptError {
     let near = meant(name, known);
     let near = near.map_or(String::new(), |near| format!("use {near}, or "));
-    words.error(format!("{name} is no {what}: {near}declare it above with `{declares} {name}`"))
+    words.error(format!(
+        "{name} is not a declared {what}: {near}declare it above with `{declares} {name}`"
+    ))
 }
 
 /// The known word that somebody most likely meant, if one is near enough.

@@ -5,12 +5,12 @@
 pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
     let utf_16 = |read: fn([u8; 2]) -> u16, bytes: &[u8]| {
         let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]])).collect();
-        String::from_utf16(&units).map_err(|_| "This text is damaged: save it as UTF-8.")
+        String::from_utf16(&units).map_err(|_| "This file is not valid UTF-16. Save it as UTF-8.")
     };
     match bytes {
         [0xff, 0xfe, rest @ ..] => utf_16(u16::from_le_bytes, rest),
         [0xfe, 0xff, rest @ ..] => utf_16(u16::from_be_bytes, rest),
-        _ if bytes.contains(&0) => Err("This file is no text."),
+        _ if bytes.contains(&0) => Err("This is not a text file."),
         _ => Ok(match core::str::from_utf8(bytes) {
             Ok(text) => text.trim_start_matches('\u{feff}').to_owned(),
             Err(_) => bytes.iter().copied().map(of_windows).collect(),
@@ -127,7 +127,7 @@ mod tests {
             assert_eq!(decode(&file).as_deref(), Ok(SCRIPT));
         }
         assert_eq!(decode(b"note \x93hi\x94").as_deref(), Ok("note \"hi\""));
-        assert!(decode(b"\x89PNG\r\n\x1a\n\0\0").unwrap_err().contains("no text"));
+        assert!(decode(b"\x89PNG\r\n\x1a\n\0\0").unwrap_err().contains("not a text file"));
     }
 
     #[test]

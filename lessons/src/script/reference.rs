@@ -1,61 +1,64 @@
-//! Every kind of line that a script can have, by example: what the workbench shows to who writes one.
+//! An example of each kind of script line, for the sandbox's help and the manual.
 
-/// A heading, and the lines below it with what they mean. In this order they are one script.
+/// Sections of example lines with descriptions. In this order, the lines parse as one script.
 pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
     (
-        "First of all",
+        "Declarations",
         &[
-            ("title \"Two at once\"", "what it shows"),
-            ("clients A B", "who takes part"),
+            ("title \"Two at once\"", "the scenario's title"),
+            ("clients A B", "declares the clients"),
             (
                 "lease orders",
-                "or resource, shard, account, transaction, server, acceptor, apiserver",
+                "also resource, shard, account, transaction, server, acceptor, apiserver",
             ),
-            ("resource ledger", "a store with a fence"),
-            ("account alice bob", "for transfers"),
-            ("transaction rent", "a transfer, with its coordinator"),
-            ("rules ledger repaired guard=at_least", "or published: the papers' own code"),
-            ("step one \"A asks\"", "what happens at one press of Next"),
+            ("resource ledger", "a fenced resource"),
+            ("account alice bob", "2PC participants"),
+            ("transaction rent", "a 2PC coordinator for one transfer"),
+            (
+                "rules ledger repaired guard=at_least",
+                "sets rules; published is the paper's version",
+            ),
+            ("step one \"A acquires\"", "starts a step, which runs on one press of Next"),
         ],
     ),
     (
-        "What a client does",
+        "Client requests",
         &[
-            ("A acquire orders ttl=2s", "also renew, release; await asks again while it is queued"),
-            ("A claim ledger", "no older token gets in from now on"),
-            ("A read ledger balance", ""),
-            ("A write ledger balance=A.balance+20", "what A has read, and 20 more"),
-            ("A write ledger balance=5 id=w1 if=read", "once only, and if nobody else has written"),
-            ("A open alice balance=100", ""),
-            ("start A run rent alice-30 bob+30", "start: without waiting for the answer"),
-            ("finish A", "waits for it now"),
+            ("A acquire orders ttl=2s", "also renew, release; await polls while queued"),
+            ("A claim ledger", "fences all older tokens"),
+            ("A read ledger balance", "reads a key into A.balance"),
+            ("A write ledger balance=A.balance+20", "the value that A read, plus 20"),
+            ("A write ledger balance=5 id=w1 if=read", "idempotency key and compare-and-swap"),
+            ("A open alice balance=100", "opens an account"),
+            ("start A run rent alice-30 bob+30", "sends without waiting for the response"),
+            ("finish A", "waits for that response"),
         ],
     ),
     (
-        "What goes wrong with clients",
+        "Client faults",
         &[
-            ("pause A", "it notices nothing"),
-            ("resume A", ""),
-            ("clock A -1h", "its clock is set wrong; 0 puts it right"),
-            ("drop request from A", "the next one; also delay … 2s, duplicate"),
-            ("drop reply to A", "it is done, and A does not hear of it"),
+            ("pause A", "a process pause"),
+            ("resume A", "ends the pause"),
+            ("clock A -1h", "skews the clock; 0 resets it"),
+            ("drop request from A", "drops the next request; also delay … 2s, duplicate"),
+            ("drop reply to A", "the request runs, but its response is lost"),
         ],
     ),
     (
-        "What goes wrong with objects",
+        "Object faults",
         &[
             ("crash orders at now", "also before_persist, after_persist, after_send"),
-            ("crash rent at after_decision and stay down", "a coordinator has points of its own"),
-            ("restart rent", ""),
-            ("unreachable ledger times=1", "the next call only; heal ledger ends it"),
-            ("clock orders +10s", ""),
+            ("crash rent at after_decision and stay down", "coordinators have extra crash points"),
+            ("restart rent", "restarts a crashed object"),
+            ("unreachable ledger times=1", "fails the next call; heal ledger clears faults"),
+            ("clock orders +10s", "skews the object's clock"),
             ("alarm orders suppress", "or fire, resume"),
         ],
     ),
     (
-        "Letters between objects",
+        "Messages between objects",
         &[
-            ("delivery manual", "each waits for you; delivery auto"),
+            ("delivery manual", "holds every message until delivery auto"),
             ("hold rent prepare to=alice", "also drop, delay … 2s, duplicate"),
             ("deliver rent prepare to=alice", "also drop waiting, duplicate waiting"),
         ],
@@ -63,19 +66,19 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
     (
         "Time",
         &[
-            ("wait 500ms", ""),
-            ("wait until orders expires", ""),
-            ("wait until rent.phase=done_commit", "for what an object has stored"),
+            ("wait 500ms", "units: ms, s, min, h"),
+            ("wait until orders expires", "waits for the lease to expire"),
+            ("wait until rent.phase=done_commit", "waits for a stored value"),
         ],
     ),
     (
-        "What must be so",
+        "Assertions",
         &[
-            ("A acquire orders ttl=2s", ""),
-            ("-> granted token=1", "the answer to the line above"),
-            ("expect ledger.balance=120", "what is stored"),
-            ("expect broken no_lost_update", "or holds; or: expect all invariants hold"),
-            ("note \"Here it turns\"", "a line in the log"),
+            ("A acquire orders ttl=2s", "any request"),
+            ("-> granted token=1", "checks the response to the line above"),
+            ("expect ledger.balance=120", "checks a stored value"),
+            ("expect broken no_lost_update", "also expect holds, expect all invariants hold"),
+            ("note \"B takes over\"", "adds a note to the event log"),
         ],
     ),
 ];

@@ -119,7 +119,7 @@ const UNITS: [(&str, u64); 4] = [("ms", 1), ("min", 60_000), ("h", 3_600_000), (
 
 /// Reads a length of time, in ms: `800ms`, `2s`, `1.5s`, `10min`, `1h`.
 pub fn parse_duration(text: &str) -> Result<u64, String> {
-    let bad = || format!("{text:?} is not a length of time: use 800ms, 2s, 10min or 1h");
+    let bad = || format!("{text:?} is not a duration: use 800ms, 2s, 10min or 1h");
     let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').ok_or_else(bad)?;
     let (number, unit) = text.split_at(digits);
     let (_, unit_ms) = UNITS.into_iter().find(|(name, _)| *name == unit).ok_or_else(bad)?;

@@ -97,7 +97,7 @@ impl<'a> Words<'a> {
     pub(super) fn finish(&self) -> Result<(), ScriptError> {
         match self.peek() {
             None => Ok(()),
-            Some(word) => Err(self.error(format!("{word:?} does not belong here: take it out"))),
+            Some(word) => Err(self.error(format!("{word:?} is not expected here: remove it"))),
         }
     }
 

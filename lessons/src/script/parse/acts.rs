@@ -17,7 +17,7 @@ const ACTS: &str = "acquire, await, renew, release, force-release, check, elect,
      write, apply, seal, open, run, recover, resolve or forget; or through a gateway";
 
 pub(super) fn parse_act(cast: &Cast, words: &mut Words<'_>) -> Parsed<Act> {
-    let verb = words.next(&format!("what the client does: {ACTS}"))?;
+    let verb = words.next(&format!("a client action: {ACTS}"))?;
     Ok(match verb.as_str() {
         "elect" => {
             let lease = object_of(cast, ObjectKind::Apiserver, words)?;
@@ -84,11 +84,11 @@ fn parse_lease_act(cast: &Cast, verb: &str, lease: Name, words: &mut Words<'_>) 
         _ => {
             let token = token(words)?;
             let Some(token) = token else {
-                return Err(words.error("say which grant, so that no other is ended: token=1"));
+                return Err(words.error("specify the grant to release: token=1"));
             };
             let reason = words.named("reason");
             let Some(reason) = reason else {
-                return Err(words.error("say why, for the log: reason=\"A does not answer\""));
+                return Err(words.error("give a reason for the log: reason=\"A does not answer\""));
             };
             Act::ForceRelease { lease, token, reason }
         }
@@ -129,15 +129,16 @@ fn parse_under(cast: &Cast, words: &mut Words<'_>) -> Parsed<Under> {
     let lease = lease.transpose()?;
     let token = words.named("token").map(|text| value(cast, words, &text)).transpose()?;
     if lease.is_none() && cast.only_lease().is_none() {
-        return Err(words.error("say under which lease: lease=orders"));
+        return Err(words.error("specify the lease: lease=orders"));
     }
     Ok(Under { lease, token })
 }
 
 fn parse_shard_act(cast: &Cast, verb: &str, shard: Name, words: &mut Words<'_>) -> Parsed<Act> {
     let map_epoch = optional_number(words, "epoch")?;
-    let needed =
-        |words: &Words<'_>| map_epoch.ok_or_else(|| words.error("say under which map: epoch=2"));
+    let needed = |words: &Words<'_>| {
+        map_epoch.ok_or_else(|| words.error("specify the shard map's epoch: epoch=2"))
+    };
     Ok(match verb {
         "apply" => {
             let id = optional_label(words, "id")?;
@@ -166,7 +167,7 @@ fn parse_ask(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Act> {
     let operation = object.object_kind().and_then(|kind| Operation::find(kind, verb));
     let Some(operation) = operation else {
         let (name, kind) = (object.name(), first.kind().as_str());
-        return Err(words.error(format!("{name} is no {kind}: only a {kind} can {verb}")));
+        return Err(words.error(format!("{name} cannot {verb}: use an object of kind {kind}")));
     };
     let members = words.pairs("balance=100")?.into_iter();
     let members = members.map(|(name, value)| {
@@ -175,7 +176,7 @@ fn parse_ask(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Act> {
     });
     let request = operation.deserialize(Json::Object(members.collect()));
     let request =
-        request.map_err(|bad| words.error(format!("{bad} (write members as name=value)")))?;
+        request.map_err(|bad| words.error(format!("{bad} (write fields as name=value)")))?;
     Ok(Act::Ask { object, request })
 }
 
@@ -233,9 +234,13 @@ fn parse_resolve(cast: &Cast, words: &mut Words<'_>) -> Parsed<Act> {
     let other = match object.object_kind() {
         Some(ObjectKind::Account) => ObjectKind::Transaction,
         Some(ObjectKind::Transaction) => ObjectKind::Account,
-        _ => return Err(words.error(format!("only a hold can be resolved: {example}"))),
+        _ => {
+            return Err(words.error(format!(
+                "only a participant's prepared transaction can be resolved: {example}"
+            )));
+        }
     };
-    let word = words.next(&format!("what to do: {example}"))?;
+    let word = words.next(&format!("the decision: {example}"))?;
     let Some((about, decision)) = word.split_once('=') else {
         return Err(words.error(format!("write: {example}")));
     };
@@ -254,7 +259,7 @@ fn optional_wait(words: &mut Words<'_>, name: &str) -> Parsed<Option<WaitMs>> {
 
 fn ttl(words: &mut Words<'_>) -> Parsed<protocol::ids::TtlMs> {
     let text = words.named("ttl");
-    let text = text.ok_or_else(|| words.error("say how long the lease is to last: ttl=2s"))?;
+    let text = text.ok_or_else(|| words.error("specify the lease's TTL: ttl=2s"))?;
     let ms = parse_duration(&text).map_err(|problem| words.error(problem))?;
     ms.try_into().map_err(|problem| words.error(format!("ttl in ms: {problem}")))
 }

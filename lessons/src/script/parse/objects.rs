@@ -25,7 +25,7 @@ pub(super) fn parse_object_act(
             let stay_down = words.take_all(&["and", "stay", "down"]);
             let mut at = CrashPoint::Now;
             if words.take("at") {
-                at = words.next("the point")?.parse().map_err(|_| {
+                at = words.next("the crash point")?.parse().map_err(|_| {
                     let points: Vec<_> = CrashPoint::ALL.iter().map(|at| at.as_str()).collect();
                     words.error(format!("use one of {}", points.join(", ")))
                 })?;
@@ -34,7 +34,7 @@ pub(super) fn parse_object_act(
             let mut message = None;
             if words.take("on") {
                 let operation =
-                    words.next("what is asked: crash orders at after_persist on acquire")?;
+                    words.next("the operation: crash orders at after_persist on acquire")?;
                 message = Some(label(words, operation)?);
             }
             let is_lost = words.take_all(&["and", "lose", "storage"]);
@@ -58,7 +58,7 @@ pub(super) fn parse_object_act(
         "deliver" | "drop waiting" | "duplicate waiting" => parse_waiting(cast, verb, words)?,
         "heal" => ObjectAct::Heal,
         _ => {
-            let word = words.next("what: suppress, resume or fire")?;
+            let word = words.next("an action: suppress, resume or fire")?;
             let problem = |_| words.error(format!("{word:?}: use suppress, resume or fire"));
             ObjectAct::Alarm(word.parse().map_err(problem)?)
         }
@@ -93,7 +93,7 @@ fn parse_rules(object: &NodeId, words: &mut Words<'_>) -> Parsed<RulesUpdate> {
 }
 
 pub(super) fn parse_offset(words: &mut Words<'_>) -> Parsed<i64> {
-    let text = words.next("by how much: +1h, -1h or 0")?;
+    let text = words.next("an offset: +1h, -1h or 0")?;
     if text == "0" {
         return Ok(0);
     }
@@ -103,7 +103,7 @@ pub(super) fn parse_offset(words: &mut Words<'_>) -> Parsed<i64> {
     };
     let offset = parse_duration(rest).ok().and_then(|ms| i64::try_from(ms).ok());
     let offset = offset.map(|ms| sign * ms).filter(|ms| OffsetMs::try_from(*ms).is_ok());
-    offset.ok_or_else(|| words.error("say by how much, with a sign: +1h, -1h or 0"))
+    offset.ok_or_else(|| words.error("give the offset with a sign: +1h, -1h or 0"))
 }
 
 /// Who asks: a client, or an object that sends messages.
@@ -119,7 +119,7 @@ fn parse_times(words: &mut Words<'_>) -> Parsed<Option<u32>> {
     let number = optional_number(words, "times")?;
     let times = number.map(|n| u32::try_from(n).ok().filter(|n| *n > 0));
     match times {
-        Some(None) => Err(words.error("use a number from 1 on: times=2")),
+        Some(None) => Err(words.error("use a number, 1 or greater: times=2")),
         times => Ok(times.flatten()),
     }
 }
@@ -139,9 +139,9 @@ fn messages() -> Vec<&'static str> {
 fn parse_kind_of_message(words: &mut Words<'_>) -> Parsed<String> {
     let messages = messages();
     let known = messages.join(", ");
-    let word = words.next(&format!("which message: {known}, or *"))?;
+    let word = words.next(&format!("the message type: {known}, or *"))?;
     if word != "*" && !messages.contains(&word.as_str()) {
-        return Err(words.error(format!("{word:?} is no message: use {known}, or *")));
+        return Err(words.error(format!("{word:?} is not a message type: use {known}, or *")));
     }
     Ok(word)
 }
@@ -149,7 +149,7 @@ fn parse_kind_of_message(words: &mut Words<'_>) -> Parsed<String> {
 fn parse_to(cast: &Cast, words: &mut Words<'_>) -> Parsed<Option<Name>> {
     let Some(text) = words.named("to") else { return Ok(None) };
     let found = find_object(cast, &text);
-    let problem = || words.error(format!("to={text}: it is no object declared above"));
+    let problem = || words.error(format!("to={text}: no such object is declared above"));
     match found.ok_or_else(problem)? {
         NodeId::Object(_, name) => Ok(Some(name.clone())),
         NodeId::Client(_) | NodeId::Lab => Err(problem()),
@@ -165,16 +165,16 @@ fn parse_fault(
     let (from, times) = (parse_from(cast, words)?, parse_times(words)?);
     let to = parse_to(cast, words)?.map(|name| label(words, name.to_string())).transpose()?;
     let then = words.named("then").map(|word| word.parse::<Then>()).transpose();
-    let then = then.map_err(|_| words.error("what follows can only be then=takeover"))?;
+    let then = then.map_err(|_| words.error("unknown value of `then`: use then=takeover"))?;
     let reply = words.flag("reply");
     let message = match action {
         FaultAction::Unreachable if words.is_empty() => "*".to_owned(),
         FaultAction::SlowStore => words.next("the operation: slow ledger write 600ms")?,
-        _ => words.next("which message: drop t1 commit, drop ledger write, or * for all")?,
+        _ => words.next("the message type: drop t1 commit, drop ledger write, or * for all")?,
     };
     let delay_ms = match action {
-        FaultAction::SlowStore => Some(duration(words, "how long: slow ledger write 600ms")?),
-        FaultAction::Delay => Some(duration(words, "how long: delay t1 commit 300ms")?),
+        FaultAction::SlowStore => Some(duration(words, "a duration: slow ledger write 600ms")?),
+        FaultAction::Delay => Some(duration(words, "a duration: delay t1 commit 300ms")?),
         _ => None,
     };
     let fault = Fault { message, from, to, reply, action, delay_ms, times, then };
