@@ -39,7 +39,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
     build::prepare(project, profile)?.install(project, profile)?;
     let mut server = server::start(project, profile, port)?;
     progress::line(&format!(
-        "\n  serving on http://127.0.0.1:{port} after {} (Ctrl-C ends it{})\n",
+        "\n  serving on http://127.0.0.1:{port} after {} (Ctrl-C to stop{})\n",
         progress::seconds(started_at.elapsed()),
         if watch { "; watching for changes" } else { "" }
     ));
@@ -48,7 +48,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
         sleep(EVERY);
         process::stop_here_if_interrupted();
         if let Some(status) = server.try_wait()? {
-            bail!("the server ended ({status}); it says why above");
+            bail!("the server exited ({status}); see the output above");
         }
         if !watch {
             continue;
@@ -60,7 +60,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
         seen = now;
         match build::prepare(project, profile) {
             Err(error) => {
-                progress::line(&format!("  ✗ {error:#}; still serving the build before it"));
+                progress::line(&format!("  ✗ {error:#}; still serving the previous build"));
             }
             Ok(prepared) if prepared.is_new() => {
                 server.end();

@@ -18,6 +18,7 @@ mod progress;
 mod project;
 mod release;
 mod report;
+mod runtime;
 mod setup;
 mod smoke;
 mod test;

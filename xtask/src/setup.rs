@@ -125,7 +125,7 @@ fn missing_room(project: &Project) -> Option<String> {
     (free_gb < FIRST_BUILD_GB).then(|| {
         format!(
             "{free_gb} GB are free where this clone is, and the first build needs \
-             {FIRST_BUILD_GB}: make room, or clone to another disk"
+             {FIRST_BUILD_GB}: free some space, or clone to another disk"
         )
     })
 }
@@ -136,13 +136,12 @@ fn ask_npm_registry(project: &Project) -> Result<()> {
     command.args(["view", "binaryen", "name", "--fetch-retries=1", "--fetch-timeout=15000"]);
     // So that the second try does not wait for ten seconds.
     command.args(["--fetch-retry-mintimeout=1000", "--prefer-online"]);
-    let outcome = progress::attempt(project, "ask the npm registry", &mut command)?;
+    let outcome = progress::attempt(project, "check the npm registry", &mut command)?;
     if outcome.success {
         return Ok(());
     }
     bail!(
-        "the npm registry does not answer: look at the network, the proxy or ~/.npmrc, then \
-         start again ({})",
+        "the npm registry is unreachable: check the network, the proxy and ~/.npmrc, then retry ({})",
         report::gist(&outcome.output, 1)
     )
 }
@@ -178,7 +177,7 @@ fn fetch_crates(project: &Project) -> Result<()> {
     let outcome = progress::attempt(project, "fetch the crates", &mut command)?;
     if !outcome.success {
         bail!(
-            "the crates cannot be fetched: look at the network or the proxy, then start again \
+            "the crates cannot be fetched: check the network and the proxy, then retry \
              ({})",
             report::gist(&outcome.output, 1)
         );

@@ -24,16 +24,19 @@ use std::sync::Mutex;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result, anyhow, bail};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use lessons::former_names;
 use lessons::publish::{SOURCES, Source};
-use lessons::runner::{RunError, Runner};
+use lessons::runner::Runner;
 use lessons::script::{Script, decode, parse};
 use lessons::sim_driver::block_on;
 
+use crate::build;
 use crate::progress;
-use crate::project::Project;
+use crate::project::{Profile, Project};
 use crate::report::Report;
+use crate::runtime::TestServer;
+use crate::setup;
 use cost::{Cost, Costs};
 use driver::HttpDriver;
 use lab::Lab;
@@ -48,7 +51,17 @@ const THREADS: usize = 4;
 #[derive(clap::Args)]
 pub(crate) struct Options {
     /// The deployment's URL
-    url: String,
+    #[arg(required_unless_present_any = ["evict", "latency"], conflicts_with_all = ["evict", "latency", "dev"])]
+    url: Option<String>,
+    /// Use a local runtime, and evict idle Durable Objects after each step
+    #[arg(long)]
+    evict: bool,
+    /// Use a local runtime with one isolate per class, network latency and clock skew
+    #[arg(long)]
+    latency: bool,
+    /// Run the development build on the local runtime
+    #[arg(long)]
+    dev: bool,
     /// Run one lesson, given by number or slug
     #[arg(long, value_name = "NAME", conflicts_with = "script")]
     lesson: Option<String>,
@@ -98,17 +111,26 @@ struct Done {
 }
 
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
-    if tls::is_needed(&options.url) {
-        return tls::run(project);
+    match &options.url {
+        Some(url) if tls::is_needed(url) => tls::run(project),
+        Some(url) => run_against(url.trim_end_matches('/'), options),
+        None => {
+            let profile = Profile::from_release_flag(!options.dev);
+            setup::ensure(project)?;
+            build::prepare(project, profile)?.install(project, profile)?;
+            let server = TestServer::start_harness(project, profile, options.latency)?;
+            run_against(server.url(), options)
+        }
     }
-    let url = options.url.trim_end_matches('/');
-    let think = Duration::from_secs(options.think.into());
+}
+
+fn run_against(url: &str, options: &Options) -> Result<()> {
     let mut jobs = options.script.as_deref().map_or_else(jobs, jobs_of_file)?;
     if let Some(lesson) = &options.lesson {
         let names: Vec<String> = jobs.iter().map(Job::name).collect();
         jobs.retain(|job| job.is_called(lesson));
         if jobs.is_empty() {
-            bail!("no lesson is called `{lesson}`; there are\n  {}", names.join("\n  "));
+            bail!("unknown lesson `{lesson}`; choose one of\n  {}", names.join("\n  "));
         }
     }
     if !lab::has_bucket(url)? {
@@ -120,10 +142,10 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     let costs = Mutex::new(Costs::default());
     thread::scope(|scope| {
         // Whoever thinks needs no processor.
-        for _ in 0..if think.is_zero() { THREADS } else { n_jobs } {
+        for _ in 0..if options.think == 0 { THREADS } else { n_jobs } {
             scope.spawn(|| {
                 while let Some(job) = next(&queue) {
-                    let done = play(url, &job, think);
+                    let done = play(url, &job, options);
                     if let (Ok(done), Ok(mut costs), Some(source)) =
                         (&done, costs.lock(), job.source)
                     {
@@ -145,7 +167,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     }
     progress::line(&format!("{} passed, {n_failed} failed", n_jobs - n_failed));
     if n_failed > 0 {
-        bail!("{url} does not do what the scripts expect");
+        bail!("some scripts failed against {url}");
     }
     Ok(())
 }
@@ -197,18 +219,23 @@ fn next(queue: &Mutex<VecDeque<Job>>) -> Option<Job> {
     queue.lock().ok()?.pop_front()
 }
 
-fn play(url: &str, job: &Job, think: Duration) -> Result<Done> {
+fn play(url: &str, job: &Job, options: &Options) -> Result<Done> {
     let started_at = Instant::now();
     let lab = Lab::create(url, job.script.preset(&job.variant))?;
     let driver = Rc::new(HttpDriver::new(lab.clone()));
     let mut runner = Runner::with_variant(job.script.clone(), &job.variant, driver);
     let reports = block_on(async {
         let mut reports = Vec::new();
+        let mut n_evicted = 0;
         while let Some(report) = runner.run_step().await? {
             reports.push(report);
-            thread::sleep(think);
+            thread::sleep(Duration::from_secs(options.think.into()));
+            if options.evict {
+                n_evicted += lab.evict()?;
+            }
         }
-        Ok::<_, RunError>(reports)
+        ensure!(!options.evict || n_evicted > 0, "no object was evicted");
+        Ok(reports)
     });
     let cost = lab.cost();
     let deleted = lab.delete();

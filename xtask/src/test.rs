@@ -8,7 +8,6 @@
 mod javascript;
 mod node;
 mod rust;
-pub(crate) mod server;
 
 use std::process::Command;
 use std::time::Instant;
@@ -23,12 +22,12 @@ use crate::project::{Profile, Project};
 use crate::release::deploy;
 use crate::release::package;
 use crate::report::Report;
+use crate::runtime::TestServer;
 use crate::setup;
 use crate::setup::chromium;
 use crate::setup::postgres;
 use crate::smoke;
 use crate::test::node::NodeTests;
-use crate::test::server::TestServer;
 
 type Run = fn(&Context<'_>) -> Result<Report>;
 
@@ -54,15 +53,15 @@ const STAGES: &[Stage] = &[
     check("format", "the code is formatted", format),
     check("lint", "clippy, oxlint, prettier and tsc", lint),
     tests("unit", "unit and integration tests", unit),
-    tests("model", "every state of the machines", model),
+    tests("model", "exhaustive model checks", model),
     tests("golden", "every lesson's script in the simulator", golden),
     tests("docs", "the examples in the documentation", docs),
     tests("gate", "what each crate may depend on", gate),
-    check("build", "release build within its sizes", build_release),
+    check("build", "release build and size budgets", build_release),
     check("deploy", "wrangler accepts the build", dry_run),
     tests("worker", "the Worker on the real runtime", worker),
     tests("live", "every lesson's script on the real runtime", live),
-    tests("browser", "the page, as a person uses it", browser),
+    tests("browser", "the site in a browser", browser),
 ];
 
 /// Lists the stages for `test --help`.
@@ -132,12 +131,14 @@ pub(crate) fn test(
         total += report;
     }
     let all = progress::seconds(started_at.elapsed());
-    progress::line(&format!("\n{all} in all: {}", times.join(" · ")));
+    progress::line(&format!("\n{all} total: {}", times.join(" · ")));
     if !recap.is_empty() {
         progress::line(&format!("\n{}", recap.trim_end()));
     }
     if !total.failures.is_empty() {
-        progress::line("\none test alone: cargo xtask test --only STAGE --test 'PART OF ITS NAME'");
+        progress::line(
+            "\nto run one test: cargo xtask test --only STAGE --test 'PART OF ITS NAME'",
+        );
     }
     if total == Report::default() {
         bail!("no test has `{}` in its name", filter.unwrap_or_default());
@@ -159,7 +160,7 @@ fn choose(only: Option<&str>, needs_names: bool) -> Result<Vec<&'static Stage>> 
     for name in &wanted {
         let known: Vec<&str> = STAGES.iter().map(|stage| stage.name).collect();
         if !known.contains(name) {
-            bail!("there is no stage `{name}`; there are {}", known.join(", "));
+            bail!("unknown stage `{name}`; choose from {}", known.join(", "));
         }
     }
     let is_chosen = |stage: &&Stage| {
@@ -257,14 +258,30 @@ fn worker(context: &Context<'_>) -> Result<Report> {
 
 fn live(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
-    let (label, filter) = ("lesson scripts", context.filter);
     let server = TestServer::start(context.project, context.profile)?;
-    // Through cargo, not by our own path: an earlier stage may have linked xtask anew, and
-    // the file that this process was started from is gone then.
+    let mut report = run_smoke(context, "lesson scripts", &[server.url()], context.filter)?;
+    drop(server);
+    // The golden stage covers reordering for every lesson. One lesson here tests the option itself.
+    let one_lesson = context.filter.or(Some("the-decision-you-make-twice"));
+    for (mode, lesson) in [("--evict", context.filter), ("--latency", one_lesson)] {
+        let args: &[&str] =
+            if context.profile == Profile::Dev { &[mode, "--dev"] } else { &[mode] };
+        report += run_smoke(context, &format!("lesson scripts with {mode}"), args, lesson)?;
+    }
+    Ok(report)
+}
+
+fn run_smoke(
+    context: &Context<'_>,
+    label: &str,
+    args: &[&str],
+    lesson: Option<&str>,
+) -> Result<Report> {
+    // Runs through cargo, because an earlier stage may have relinked this executable.
     let mut command = context.project.cargo();
-    command.args(["run", "--quiet", "--package", "xtask", "--", "smoke", server.url()]);
-    if let Some(filter) = filter {
-        command.args(["--lesson", filter]);
+    command.args(["run", "--quiet", "--package", "xtask", "--", "smoke"]).args(args);
+    if let Some(lesson) = lesson {
+        command.args(["--lesson", lesson]);
     }
     let outcome = progress::attempt(context.project, label, &mut command)?;
     if !outcome.success {

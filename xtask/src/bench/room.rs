@@ -32,7 +32,7 @@ struct Measured {
 
 /// Prints a line for each size.
 pub(super) fn run(project: &Project, servers: &Servers) -> Result<()> {
-    progress::line("a room: 200 seats, then 1,000");
+    progress::line("a room: 200 attendees, then 1,000");
     let [ours, rival] = servers.addresses();
     let mut command = project.command("node");
     command.arg(project.path("xtask/bench/room.mjs")).args([ours, rival]).args(SIZES);
@@ -41,7 +41,7 @@ pub(super) fn run(project: &Project, servers: &Servers) -> Result<()> {
     let stdout = group.child().stdout.take().context("node has no output")?;
     println!(
         "\n{:<10} {:>10} {:>18} {:>18} {:>18} {:>7}",
-        "seats", "all in, s", "floor p50/p95 ms", "step p50/p95 ms", "lab p50/p95 ms", "ratio"
+        "seats", "joined, s", "no-op p50/p95 ms", "step p50/p95 ms", "lab p50/p95 ms", "ratio"
     );
     let mut n_lines = 0;
     for line in BufReader::new(stdout).lines() {
@@ -58,8 +58,8 @@ pub(super) fn run(project: &Project, servers: &Servers) -> Result<()> {
         n_lines += 1;
     }
     if n_lines < SIZES.len() {
-        bail!("the room was not measured to its end; node says why above");
+        bail!("the room benchmark did not finish; see the output above");
     }
-    println!("\nratio: the p95 of a step against the floor's, in the same run.");
+    println!("\nratio: a step's p95 relative to the no-op object's, in the same run.");
     Ok(())
 }

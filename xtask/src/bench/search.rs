@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use crate::progress;
 use crate::project::{Profile, Project};
+use crate::runtime::TestServer;
 use crate::setup::chromium;
-use crate::test::server::TestServer;
 
 /// What a run of the search says of itself.
 #[derive(Clone, Copy, Debug, Deserialize)]

@@ -38,9 +38,9 @@ impl Servers {
         let mut line = String::new();
         BufReader::new(stdout).read_line(&mut line)?;
         let addresses: Value = serde_json::from_str(&line)
-            .context("the servers of the bench did not start; they say why above")?;
+            .context("the servers of the bench did not start; see the output above")?;
         let address = |name: &str| -> Result<String> {
-            let text = addresses[name].as_str().context("serve.mjs prints no address")?;
+            let text = addresses[name].as_str().context("serve.mjs printed no URL")?;
             Ok(text.trim_end_matches('/').to_owned())
         };
         Ok(Self { ours: address("ours")?, rival: address("rival")?, _group: group })
@@ -66,12 +66,7 @@ impl Servers {
         let target =
             |name, group, clients, expected| Target { name, group, clients, expected, pause };
         let mut targets = vec![
-            target(
-                "floor: an object that does nothing",
-                "floor",
-                rival("nothing", "{}"),
-                "nothing",
-            ),
+            target("a no-op object", "floor", rival("nothing", "{}"), "nothing"),
             // What a request costs before a machine has done anything.
             target(
                 "a read, which stores nothing · tracing off",
@@ -86,7 +81,7 @@ impl Servers {
                 "\"granted\":true",
             ),
             target(
-                "acquire · the same, and a log is told",
+                "acquire · the same, with an event log",
                 "acquire",
                 rival("acquire-and-tell", r#"{"candidate":"A","ttlMs":60000}"#),
                 "\"granted\":true",
@@ -110,7 +105,7 @@ impl Servers {
                 "applied",
             ),
             target(
-                "fenced write · the same, and a log is told",
+                "fenced write · the same, with an event log",
                 "write",
                 rival("write-and-tell", r#"{"key":"balance","token":{n},"value":{n}}"#),
                 "applied",
@@ -128,7 +123,7 @@ impl Servers {
                 "applied",
             ),
             target(
-                "claimed write with a write id · repaired, tracing on",
+                "claimed write, idempotency key · repaired, tracing on",
                 "write",
                 repaired.clients(
                     "resources",

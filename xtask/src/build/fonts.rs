@@ -94,7 +94,7 @@ fn subsets(project: &Project, names: &BTreeMap<String, Option<String>>) -> Resul
         .context("could not run node")?;
     child.stdin.take().context("node has no input")?.write_all(order.to_string().as_bytes())?;
     if !child.wait()?.success() {
-        bail!("the fonts could not be cut down; the lines above say why");
+        bail!("font subsetting failed; see the output above");
     }
     stamp.write()?;
     Ok(folder)

@@ -67,10 +67,10 @@ pub(crate) fn report(project: &Project) -> Result<()> {
         sizes.first_lesson_brotli_bytes / 1000
     ));
     if sizes.worker_gzip_bytes > WORKER_GZIP_BYTES_MAX {
-        bail!("the Worker is past its size limit");
+        bail!("the Worker exceeds its size budget");
     }
     if sizes.first_load_brotli_bytes > FIRST_LOAD_BROTLI_BYTES_MAX {
-        bail!("the first load of the page is past its size limit");
+        bail!("the first load of the page exceeds its size budget");
     }
     Ok(())
 }

@@ -22,7 +22,7 @@ pub(crate) fn check_port(port: u16) -> Result<()> {
     if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_err() {
         bail!(
             "port {port} is in use, perhaps by another `cargo xtask dev`: \
-             end that, or pass --port N"
+             stop it, or pass --port N"
         );
     }
     Ok(())
@@ -44,13 +44,13 @@ pub(crate) fn start(project: &Project, profile: Profile, port: u16) -> Result<Gr
     let started_at = Instant::now();
     loop {
         if let Some(status) = group.try_wait()? {
-            bail!("the runtime ended before it served anything ({status}); it says why above");
+            bail!("the runtime exited during startup ({status}); see the output above");
         }
         if answers(port) {
             return Ok(group);
         }
         if started_at.elapsed() > READY_WITHIN {
-            bail!("the runtime does not answer on port {port} after {READY_WITHIN:?}");
+            bail!("the runtime did not respond on port {port} after {READY_WITHIN:?}");
         }
         sleep(Duration::from_millis(50));
     }

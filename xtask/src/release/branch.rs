@@ -16,9 +16,9 @@ use crate::project::Project;
 pub(crate) fn commit(project: &Project, folder: &Path, branch: &str) -> Result<()> {
     let name = format!("refs/heads/{branch}");
     git(project, &["check-ref-format", &name])
-        .with_context(|| format!("`{branch}` is no name for a branch"))?;
+        .with_context(|| format!("`{branch}` is not a valid branch name"))?;
     let current = git(project, &["symbolic-ref", "--quiet", "HEAD"]).unwrap_or_default();
-    ensure!(current != name, "{branch} is checked out here: choose a branch of its own");
+    ensure!(current != name, "{branch} is checked out here: choose another branch");
 
     let place = project.scratch("release-index");
     install::remove(&place)?;
@@ -35,7 +35,7 @@ pub(crate) fn commit(project: &Project, folder: &Path, branch: &str) -> Result<(
     if let Some(parent) = &parent
         && git(project, &["rev-parse", &format!("{parent}^{{tree}}")])? == tree
     {
-        progress::line(&format!("{branch} has it already"));
+        progress::line(&format!("{branch} is already up to date"));
         return Ok(());
     }
     let source = git(project, &["rev-parse", "--short", "HEAD"])?;
@@ -49,7 +49,7 @@ pub(crate) fn commit(project: &Project, folder: &Path, branch: &str) -> Result<(
     git(project, &["update-ref", &name, &commit, parent.as_deref().unwrap_or_default()])?;
     let address = project.path("");
     progress::line(&format!(
-        "{branch} has it now\nnpx --allow-git=all 'git+file://{}#{branch}'",
+        "committed the package to {branch}\nnpx --allow-git=all 'git+file://{}#{branch}'",
         address.display().to_string().trim_end_matches('/')
     ));
     Ok(())
@@ -108,7 +108,8 @@ mod tests {
         assert_eq!(run("ls-tree --name-only release").unwrap(), "package.json");
         assert_eq!((run("status --porcelain").unwrap(), run("rev-parse HEAD").unwrap()), before);
 
-        for (name, why) in [("main", "is checked out here"), ("a..b", "is no name for a branch")] {
+        for (name, why) in [("main", "is checked out here"), ("a..b", "is not a valid branch name")]
+        {
             let refused = commit(&project, &folder, name).unwrap_err();
             assert!(format!("{refused:#}").contains(why), "{refused:#}");
         }

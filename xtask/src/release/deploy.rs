@@ -29,7 +29,7 @@ pub(crate) fn deploy(project: &Project, args: &[String]) -> Result<()> {
         deploy
     };
     if !deploy.stdin(Stdio::inherit()).status().context("could not run node")?.success() {
-        bail!("it is not deployed; it says why above");
+        bail!("the deployment failed; see the output above");
     }
     Ok(())
 }
@@ -43,7 +43,7 @@ pub(crate) fn wrangler(project: &Project, args: &[String]) -> Result<()> {
     }
     let status = command.args(args).stdin(Stdio::inherit()).status();
     if !status.context("could not run node")?.success() {
-        bail!("wrangler {} failed; it says why above", args.join(" "));
+        bail!("wrangler {} failed; see the output above", args.join(" "));
     }
     Ok(())
 }

@@ -15,7 +15,7 @@ pub(crate) fn install(project: &Project, package: &str, variable: &str) -> Resul
     if !Uid::effective().is_root() || !Path::new("/usr/bin/apt-get").is_file() {
         bail!(
             "no {package}: install it (Debian: `sudo apt-get install {package}`) \
-             or set {variable} to its place"
+             or set {variable} to its path"
         );
     }
     for args in [&["update"][..], &["install", "--yes", "--no-install-recommends", package]] {

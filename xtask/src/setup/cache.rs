@@ -68,7 +68,7 @@ pub(crate) fn folder() -> Result<PathBuf> {
         (Some(cache), _) => PathBuf::from(cache),
         (None, Some(home)) => PathBuf::from(home).join(".cache"),
         (None, None) => {
-            bail!("neither XDG_CACHE_HOME nor HOME is set: there is no place for the tools")
+            bail!("neither XDG_CACHE_HOME nor HOME is set: set one to choose the tool cache")
         }
     };
     Ok(base.join("fencepost/tools"))

@@ -33,7 +33,7 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
         // Its package has no program in it, only a pointer to the snap.
         bail!(
             "no Chromium, and Ubuntu has it as a snap only: run `snap install chromium`, or set CHROMIUM \
-             to the place of a Chromium or Chrome"
+             to the path of Chromium or Chrome"
         );
     }
     apt::install(project, "chromium", "CHROMIUM")?;

@@ -40,8 +40,7 @@ impl Costs {
         let share = |each: f64, free: f64| each * LEARNERS / free * 100.0;
         format!(
             "an hour of the costliest lessons: {requests:.0} requests, {rows:.0} rows and \
-             {awake_s:.0} s awake a learner; {LEARNERS} learners use {:.0} %, {:.0} % and {:.0} % of \
-             a free day",
+             {awake_s:.0} s active per learner; {LEARNERS} learners use {:.0} %, {:.0} % and {:.0} % of the free daily quotas",
             share(requests, FREE_DAY),
             share(rows, FREE_DAY),
             share(awake_s, FREE_AWAKE_S),
@@ -77,8 +76,8 @@ mod tests {
         costs.add("middling", 30, cost(90));
         assert_eq!(
             costs.summary(),
-            "an hour of the costliest lessons: 12 requests, 310 rows and 240 s awake a learner; 40 \
-             learners use 0 %, 12 % and 9 % of a free day"
+            "an hour of the costliest lessons: 12 requests, 310 rows and 240 s active per learner; 40 \
+             learners use 0 %, 12 % and 9 % of the free daily quotas"
         );
     }
 }

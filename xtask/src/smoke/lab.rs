@@ -64,9 +64,9 @@ impl Lab {
         let mut lab =
             Self { agent: agent(server), url: format!("{server}/api/labs"), created_at_ms: 0 };
         let made = lab.post("", &json!({ "preset": preset }), None)?.expect(201)?;
-        let name = made["lab"].as_str().context("no `lab` in the answer")?;
+        let name = made["lab"].as_str().context("no `lab` in the response")?;
         lab.url = format!("{}/{name}", lab.url);
-        lab.created_at_ms = made["now_ms"].as_u64().context("no `now_ms` in the answer")?;
+        lab.created_at_ms = made["now_ms"].as_u64().context("no `now_ms` in the response")?;
         Ok(lab)
     }
 
@@ -74,6 +74,12 @@ impl Lab {
     pub(super) fn cost(&self) -> Result<Cost> {
         let body = Heard::read(self.agent.get(&self.url).call()?)?.expect(200)?;
         serde_json::from_value(body["usage"].clone()).context("a lab without its usage")
+    }
+
+    /// Evicts the lab and its idle objects, and returns their number. Only the harness has this route.
+    pub(super) fn evict(&self) -> Result<u64> {
+        let body = self.ask("POST", "/evict", String::new(), None)?.expect(200)?;
+        body["evicted"].as_u64().context("the response has no `evicted`")
     }
 
     pub(super) fn delete(&self) -> Result<()> {
@@ -123,7 +129,7 @@ impl Lab {
             if body["more"].as_bool() != Some(true) {
                 return Ok(log);
             }
-            after = body["next_after"].as_u64().context("no `next_after` in the answer")?;
+            after = body["next_after"].as_u64().context("no `next_after` in the response")?;
         }
     }
 

@@ -49,7 +49,7 @@ impl NodeTests<'_> {
         prepare: impl FnOnce(&mut Command),
     ) -> Result<bool> {
         let Failure { name, file, .. } = failure;
-        let label = format!("again, alone: {name}");
+        let label = format!("rerun: {name}");
         let files = file.as_ref().map_or_else(|| self.files(), |file| Ok(vec![file.into()]))?;
         // A file that could not even be read has failed under its own name.
         let is_file = file.as_ref().is_some_and(|file| file.ends_with(name.as_str()));

@@ -1,5 +1,4 @@
-//! A runtime for the tests that need one from outside: worker/server.mjs,
-//! on a free port, with a state of its own that starts empty.
+//! A temporary local runtime, on a free port and with empty storage.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
@@ -18,11 +17,26 @@ pub(crate) struct TestServer {
 
 impl TestServer {
     pub(crate) fn start(project: &Project, profile: Profile) -> Result<Self> {
+        Self::spawn(project, profile, "worker/server.mjs", &[])
+    }
+
+    /// Starts a runtime that can evict objects on request, optionally with network latency.
+    pub(crate) fn start_harness(
+        project: &Project,
+        profile: Profile,
+        latency: bool,
+    ) -> Result<Self> {
+        let args: &[&str] = if latency { &["--latency"] } else { &[] };
+        Self::spawn(project, profile, "worker/tests/harness/server.mjs", args)
+    }
+
+    fn spawn(project: &Project, profile: Profile, script: &str, args: &[&str]) -> Result<Self> {
         let state = project.scratch("test-state");
         install::remove(&state)?;
         let mut command = project.command("node");
         command
-            .arg(project.path("worker/server.mjs"))
+            .arg(project.path(script))
+            .args(args)
             .arg("--persist")
             .arg(&state)
             .env("FENCEPOST_PROFILE", profile.name())
@@ -33,7 +47,7 @@ impl TestServer {
         let mut lines = BufReader::new(stdout);
         lines.read_line(&mut first_line)?;
         let Some(url) = first_line.trim().strip_prefix("listening on ") else {
-            bail!("the test server did not start; it says why above");
+            bail!("the test server did not start; see the output above");
         };
         let url = url.to_owned();
         // Keep reading, or a server that logs would block on a full pipe.
