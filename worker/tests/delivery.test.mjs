@@ -86,7 +86,11 @@ test("what was delivered by hand stays delivered, over a long sleep and a SIGKIL
   await holder.server.kill();
   await holder.server.restart();
   const left = [await waiting("transaction/t"), await waiting("account/a")].flat();
-  assert.ok(left.every((one) => one.held), "nothing that has left leaves again");
+  assert.deepEqual(
+    left.map(({ to, held }) => ({ to, held })),
+    [{ to: "account/b", held: true }, { to: "transaction/t", held: true }],
+    "exactly the undelivered COMMIT and ACK survive the restart",
+  );
   const delivered = (await lab.log()).filter((event) => event.kind === "message_delivered");
   assert.equal(new Set(delivered.map((event) => event.request)).size, delivered.length, "each arrived once");
 });

@@ -10,11 +10,12 @@ import { Lab, UNHURRIED, serverForTests, until } from "./support.mjs";
 const REST_MS = 3_000;
 
 const holder = serverForTests({ LAB_REST_MS: String(REST_MS) });
+const impatient = serverForTests({ LAB_REST_MS: "500" });
 
 /** The alarms that objects of this class have set, read from the runtime's own table: asking the
  * objects would be use. */
-function alarms(className) {
-  const path = join(holder.server.persist, "do", `fencepost-${className}`, "metadata.sqlite");
+function alarms(className, { server } = holder) {
+  const path = join(server.persist, "do", `fencepost-${className}`, "metadata.sqlite");
   const database = new DatabaseSync(path, { readOnly: true });
   try {
     return database.prepare("SELECT COUNT(*) AS n FROM _cf_ALARM").get().n;
@@ -47,15 +48,14 @@ test("accounts in doubt stop asking when nobody is there, and the next request w
 });
 
 test("a page that shows the lab keeps it going", async () => {
-  const lab = await Lab.create(holder.server);
-  await inDoubt(lab);
+  const lab = await Lab.create(impatient.server);
   const socket = await lab.socket();
-  const asked = () => socket.events.filter((event) => event.kind === "decision_inquired").length;
-  const n = asked();
-  const since = Date.now();
-  await until(() => Date.now() > since + REST_MS && asked() > n + 1, "them to ask on");
+  await inDoubt(lab);
+  // The first inquiry comes after the idle limit. In a dormant lab, it would also be the last.
+  const inquiries = (node) => socket.events.filter((event) => event.kind === "decision_inquired" && event.node === node);
+  await until(() => ["account/alice", "account/bob"].every((node) => inquiries(node).length >= 2), "second inquiries");
   socket.close();
-  await until(() => alarms("Account") === 0, "both accounts to rest behind the page");
+  await until(() => alarms("Account", impatient) === 0, "both accounts to rest behind the page");
   await lab.call("DELETE", "");
 });
 

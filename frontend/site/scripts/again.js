@@ -12,7 +12,7 @@ async function again() {
   else if (missing.length > 0) giveUp();
 }
 
-/** The page's text says that the program did not come (frontend/index.html). */
+/** The page's text says that the program did not come (frontend/site/templates/layout.html). */
 const giveUp = () => document.getElementById("shell")?.setAttribute("data-state", "failed");
 
 // Before the program has started, the page's text stands there and waits for it (shell.js).

@@ -1,7 +1,7 @@
 // What cannot wait for the program, on every page and before anything is drawn: the colors that the
 // reader has chosen, room for what the program adds, and a press on the first page.
 
-// As frontend/src/storage.rs keeps it.
+// As frontend/src/browser/storage.rs keeps it.
 try {
   const theme = JSON.parse(localStorage.getItem("fencepost.theme"));
   if (theme) document.documentElement.dataset.theme = theme;

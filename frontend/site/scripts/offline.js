@@ -1,5 +1,5 @@
 // Lets the pages work without a network, all of them once one has been open. `cargo xtask` puts in
-// the names of the files (xtask/src/pages.rs).
+// the names of the files (frontend/site/src/service_worker.rs).
 //
 // Invariant: with a network nobody is given an old page. Names with a hash never change, so they come
 // from here; everything else is asked for first. The API is never answered from here.

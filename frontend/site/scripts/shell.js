@@ -1,7 +1,7 @@
 // The text that stands in a page before its program runs, and how it makes way.
 //
 // Invariant: eyes, keys and screen readers have the text or the program, never both. What the program
-// has mounted is hidden as long as #shell stands before it (frontend/index.html).
+// has mounted is hidden as long as #shell stands before it (frontend/site/templates/layout.html).
 
 const shell = document.getElementById("shell");
 const { page } = shell?.dataset ?? {};

@@ -25,7 +25,7 @@ const HEAD: f64 = 40.0;
 /// Above coordinators on one machine: its frame, with a word in it.
 const MACHINE_HEAD: f64 = 20.0;
 const COORDINATOR: (f64, f64) = (186.0, 116.0);
-const ACCOUNT: (f64, f64) = (194.0, 90.0);
+const ACCOUNT: (f64, f64) = (208.0, 90.0);
 /// Height of a coordinator that is done, where there are more than two: its decision, no more.
 const DONE_HEIGHT: f64 = 62.0;
 
