@@ -4,7 +4,7 @@
 //! processor time.
 
 use search::Report;
-use search::report::Asked;
+use search::report::{Asked, ExplainedReport};
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 
@@ -23,7 +23,7 @@ impl Searching {
     /// is told to `on_report`.
     pub(crate) fn start(
         asked: &Asked,
-        on_report: impl Fn(Result<Report, String>) + Clone + 'static,
+        on_report: impl Fn(Result<ExplainedReport, String>) + Clone + 'static,
     ) -> Result<Self, String> {
         let asked = serde_json::to_string(asked).map_err(|error| error.to_string())?;
         let options = WorkerOptions::new();
@@ -39,7 +39,7 @@ impl Searching {
             move |event: MessageEvent| {
                 let text = event.data().as_string().unwrap_or_default();
                 match serde_json::from_str(&text) {
-                    Ok(Report::Ready) => {
+                    Ok(ExplainedReport { report: Report::Ready, .. }) => {
                         let _ = worker.post_message(&JsValue::from_str(&asked));
                     }
                     Ok(report) => tell(Ok(report)),

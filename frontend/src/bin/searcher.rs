@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use js_sys::Reflect;
 use search::Plan;
-use search::report::{Asked, Replayed, Report, advance, explorer};
+use search::report::{Asked, ExplainedReport, Replayed, Report, advance_explained, explorer};
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
@@ -35,17 +35,17 @@ fn main() {
     });
     scope.set_onmessage(Some(on_plan.as_ref().unchecked_ref()));
     on_plan.forget();
-    tell(&scope, &Report::Ready);
+    tell(&scope, &Report::Ready.into());
 }
 
 fn search<W: Replayed + Copy>(scope: &DedicatedWorkerGlobalScope, plan: W, promise: Option<&str>) {
     let mut explorer = explorer(plan, promise);
     let mut told_at_ms = now_ms();
     loop {
-        let report = advance(&mut explorer, &plan, STATES_AT_ONCE);
-        let is_over = !matches!(report, Report::Searching(_));
+        let explained = advance_explained(&mut explorer, &plan, STATES_AT_ONCE);
+        let is_over = !matches!(explained.report, Report::Searching(_));
         if is_over || now_ms() - told_at_ms > TELL_EVERY.as_secs_f64() * 1_000.0 {
-            tell(scope, &report);
+            tell(scope, &explained);
             told_at_ms = now_ms();
         }
         if is_over {
@@ -54,7 +54,7 @@ fn search<W: Replayed + Copy>(scope: &DedicatedWorkerGlobalScope, plan: W, promi
     }
 }
 
-fn tell(scope: &DedicatedWorkerGlobalScope, report: &Report) {
+fn tell(scope: &DedicatedWorkerGlobalScope, report: &ExplainedReport) {
     let text = serde_json::to_string(report).unwrap_or_default();
     // Fails only for values that cannot be cloned; a string can.
     let _ = scope.post_message(&text.into());

@@ -14,7 +14,7 @@ mod silence;
 use leptos::prelude::*;
 use search::explorer::Progress;
 use search::lease::contest::Contest;
-use search::report::{Asked, Found, STATES_MAX};
+use search::report::{Asked, ExplainedReport, Found, STATES_MAX};
 use search::silence::Silence;
 use search::{Plan, Report, Transfer};
 use serde::{Deserialize, Serialize};
@@ -36,7 +36,10 @@ enum State {
     Searching(Progress),
     Clean(Progress),
     GaveUp(Progress),
-    Broken(Found),
+    Broken {
+        found: Found,
+        relevant_rules: Option<Vec<String>>,
+    },
     Failed(String),
 }
 
@@ -118,14 +121,16 @@ impl Search {
         }
     }
 
-    fn take(self, report: Result<Report, String>) {
+    fn take(self, report: Result<ExplainedReport, String>) {
         self.took_ms.set(uptime_ms() - self.began_ms.get_untracked());
         let state = match report {
-            Ok(Report::Ready) => return,
-            Ok(Report::Searching(progress)) => State::Searching(progress),
-            Ok(Report::Clean(progress)) => State::Clean(progress),
-            Ok(Report::GaveUp(progress)) => State::GaveUp(progress),
-            Ok(Report::Broken(found)) => State::Broken(found),
+            Ok(ExplainedReport { report, relevant_rules, .. }) => match report {
+                Report::Ready => return,
+                Report::Searching(progress) => State::Searching(progress),
+                Report::Clean(progress) => State::Clean(progress),
+                Report::GaveUp(progress) => State::GaveUp(progress),
+                Report::Broken(found) => State::Broken { found, relevant_rules },
+            },
             Err(problem) => State::Failed(problem),
         };
         let is_over = !matches!(state, State::Searching(_));
@@ -167,7 +172,9 @@ pub(crate) fn BreakPage() -> impl IntoView {
         now
     });
     let replay = move || match search.state.get() {
-        State::Broken(found) => found::lesson(&search.plan(), search.promise.get(), &found),
+        State::Broken { found, relevant_rules } => {
+            found::lesson(&search.plan(), search.promise.get(), &found, relevant_rules.as_deref())
+        }
         _ => None,
     };
     move || match search.is_replaying.get().then(|| untrack(replay)).flatten() {
@@ -311,7 +318,7 @@ fn result(search: Search) -> AnyView {
         State::Searching(_) => "searching",
         State::Clean(_) => "clean",
         State::GaveUp(_) => "gave-up",
-        State::Broken(_) => "broken",
+        State::Broken { .. } => "broken",
         State::Failed(_) => "failed",
     };
     let broken =
@@ -361,7 +368,9 @@ fn result(search: Search) -> AnyView {
             </p>
         }
         .into_any(),
-        State::Broken(found) => found::card(search, found),
+        State::Broken { found, relevant_rules } => {
+            found::card(search, found, relevant_rules.as_deref())
+        }
         State::Failed(problem) => view! {
             <div class="notice inline" data-kind="red" role="alert">
                 <p><b>"The search failed."</b> " " {problem}</p>
@@ -402,7 +411,7 @@ fn searching(search: Search, progress: Progress) -> AnyView {
 fn speed(search: Search) -> AnyView {
     let n_states = match search.state.get() {
         State::Clean(progress) | State::GaveUp(progress) => progress.n_states,
-        State::Broken(found) => found.progress.n_states,
+        State::Broken { found, .. } => found.progress.n_states,
         _ => 0,
     };
     let seconds = search.took_ms.get() / 1_000.0;

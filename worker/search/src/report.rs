@@ -168,14 +168,52 @@ pub struct Found {
     pub replay: Option<Replay>,
     /// Why there is no replay.
     pub why_not: Option<String>,
-    /// See [`Replayed::relevant_rules`].
+}
+
+/// A [`Report`] with the cause of its counterexample.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ExplainedReport {
+    /// The search's progress or verdict.
+    pub report: Report,
+    /// See [`Replayed::relevant_rules`]. `None` unless the report is [`Report::Broken`].
     pub relevant_rules: Option<Vec<String>>,
 }
 
-/// Goes on for so many states; the verdict as a report, once there is one.
+impl From<Report> for ExplainedReport {
+    fn from(report: Report) -> Self {
+        Self { report, relevant_rules: None }
+    }
+}
+
+/// Explores up to `n_states` more states, and reports the progress or the verdict.
 pub fn advance<W: Replayed>(explorer: &mut Explorer<W>, plan: &W, n_states: usize) -> Report {
     let verdict = explorer.advance(n_states);
-    let progress = explorer.progress();
+    to_report(plan, verdict, explorer.progress())
+}
+
+/// Like [`advance`], but also identifies the disabled rules that cause a counterexample.
+pub fn advance_explained<W: Replayed>(
+    explorer: &mut Explorer<W>,
+    plan: &W,
+    n_states: usize,
+) -> ExplainedReport {
+    let verdict = explorer.advance(n_states);
+    let rules = match &verdict {
+        Some(Verdict::Broken { claims, schedule }) => plan.relevant_rules(claims, schedule),
+        _ => None,
+    };
+    ExplainedReport {
+        report: to_report(plan, verdict, explorer.progress()),
+        relevant_rules: rules.map(|rules| rules.into_iter().map(str::to_owned).collect()),
+    }
+}
+
+fn to_report<W: Replayed>(
+    plan: &W,
+    verdict: Option<Verdict<W::Claim, W::Action>>,
+    progress: Progress,
+) -> Report {
     match verdict {
         Some(Verdict::Clean) => Report::Clean(progress),
         None if progress.n_states >= STATES_MAX => Report::GaveUp(progress),
@@ -196,9 +234,6 @@ pub fn advance<W: Replayed>(explorer: &mut Explorer<W>, plan: &W, n_states: usiz
                 steps,
                 replay,
                 why_not,
-                relevant_rules: plan
-                    .relevant_rules(&claims, &schedule)
-                    .map(|rules| rules.into_iter().map(str::to_owned).collect()),
             })
         }
     }

@@ -15,9 +15,9 @@ use crate::pages::go_to;
 use crate::sharing::link;
 
 /// The schedule, and the way to the objects.
-pub(super) fn card(search: Search, found: Found) -> AnyView {
+pub(super) fn card(search: Search, found: Found, relevant_rules: Option<&[String]>) -> AnyView {
     let sought = search.promise.get_untracked();
-    let cause = cause(&found, |rule| format!("`{rule}`"));
+    let cause = cause(relevant_rules, |rule| format!("`{rule}`"));
     let n_steps = found.steps.len();
     let broken = format!("{}. ", title(&found));
     let shortest =
@@ -76,8 +76,8 @@ fn title(found: &Found) -> String {
 }
 
 /// Explains which disabled rules matter. `code` marks up a rule's name.
-fn cause(found: &Found, code: fn(&str) -> String) -> String {
-    let Some(rules) = &found.relevant_rules else { return String::new() };
+fn cause(relevant_rules: Option<&[String]>, code: fn(&str) -> String) -> String {
+    let Some(rules) = relevant_rules else { return String::new() };
     if rules.is_empty() {
         return "No disabled rule is to blame: these steps cause the violation with every rule enabled.".to_owned();
     }
@@ -93,7 +93,12 @@ fn cause(found: &Found, code: fn(&str) -> String) -> String {
 
 /// The schedule as the page of a lesson shows it. Its texts are the search's own, with
 /// nothing in them that a visitor wrote.
-pub(super) fn lesson(plan: &Plan, sought: Option<&str>, found: &Found) -> Option<Lesson> {
+pub(super) fn lesson(
+    plan: &Plan,
+    sought: Option<&str>,
+    found: &Found,
+    relevant_rules: Option<&[String]>,
+) -> Option<Lesson> {
     let replay = found.replay.as_ref()?;
     let (part, how) = match plan {
         Plan::Transfer(_) | Plan::Silence(_) => (
@@ -106,7 +111,7 @@ pub(super) fn lesson(plan: &Plan, sought: Option<&str>, found: &Found) -> Option
              client had when it created the request. Time advances only on the lease authority's clock",
         ),
     };
-    let rules = cause(found, |rule| format!("<code>{rule}</code>"));
+    let rules = cause(relevant_rules, |rule| format!("<code>{rule}</code>"));
     let url = url(plan, sought).replace('&', "&amp;");
     let meanings = found.meanings.join(" ");
     // The log has no check for everything that the search looks at.

@@ -5,15 +5,24 @@ use protocol::lease::LeaseRules;
 use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
 use search::lease::contest::{Contest, Story};
-use search::report::{Replayed, Report, STATES_MAX, advance, explorer};
+use search::report::{Found, Replayed, Report, STATES_MAX, advance, advance_explained, explorer};
 use search::silence::{Protocol, Silence, Times};
 use search::{Also, Bounds, Transfer};
 
 use crate::lease::contest;
 
 fn relevant<W: Replayed + Copy>(world: W, invariant: &str) -> Vec<String> {
-    match advance(&mut explorer(world, Some(invariant)), &world, STATES_MAX) {
-        Report::Broken(found) => found.relevant_rules.expect("the rules are computed"),
+    let explained = advance_explained(&mut explorer(world, Some(invariant)), &world, STATES_MAX);
+    match explained.report {
+        // Lists every field, because adding one to `Found` would break downstream code.
+        Report::Broken(Found {
+            progress: _,
+            claims: _,
+            meanings: _,
+            steps: _,
+            replay: _,
+            why_not: _,
+        }) => explained.relevant_rules.expect("the rules are computed"),
         report => panic!("{report:?}"),
     }
 }
