@@ -1,7 +1,6 @@
-//! From the program of the first page to the whole one, on the same page.
+//! Switches from the home bundle to the app bundle without a page load.
 //!
-//! Invariant: there is always one of them on the page: the first one goes when the whole one
-//! has mounted, and stays when that could not be loaded.
+//! Invariant: the home page stays mounted until the app has mounted, or if the app fails to load.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -10,7 +9,7 @@ use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(inline_js = "export const load = () => import('/app.js');")]
 extern "C" {
-    /// Loads the whole program, which mounts itself before this ends.
+    /// Loads the app bundle, which mounts itself before this resolves.
     #[wasm_bindgen(catch)]
     async fn load() -> Result<JsValue, JsValue>;
 }
@@ -19,13 +18,13 @@ thread_local! {
     static MOUNTED: RefCell<Option<Box<dyn Any>>> = const { RefCell::new(None) };
 }
 
-/// Keeps what has been mounted until the whole program takes over.
+/// Keeps the home page mounted until the app takes over.
 pub(crate) fn keep(mounted: impl Any) {
     MOUNTED.with(|kept| *kept.borrow_mut() = Some(Box::new(mounted)));
 }
 
-/// Lets the whole program take over.
-pub(crate) async fn to_whole_program() -> Result<(), JsValue> {
+/// Loads the app bundle, then unmounts the home page.
+pub(crate) async fn to_app_bundle() -> Result<(), JsValue> {
     load().await?;
     let mounted = MOUNTED.with(|kept| kept.borrow_mut().take());
     drop(mounted);

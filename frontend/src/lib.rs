@@ -1,23 +1,20 @@
-//! The page: draws the log of a lab and lets a learner act in it.
+//! The web front end: renders a lab's event log and lets the learner act on the lab.
 //!
-//! It owns no protocol rule: what it shows comes from `protocol`'s events, and what it
-//! computes ("without this rule") it lets `protocol`'s machines compute.
+//! It contains no protocol logic. Events and what-if results come from the `protocol` crate.
 //!
-//! Reading order: `playback` (the log, and what it looks like at a cursor) is plain Rust,
-//! as are `diagram`, `narration` and `explain`. `kinds` has a file for each kind of object,
-//! with all that is special to it. `watch` is the one place with ground state, to which `session`
-//! adds a lesson's; `live`, `socket` and `api` reach the lab, whose events come in by one door
-//! (`live::log`); `pages` and `components` draw.
+//! Start with `playback`, which derives the state at a cursor from the log. Like `diagram`,
+//! `narration` and `explain`, it is plain Rust. `kinds` has one file per object kind. `client`
+//! connects to a lab, `client::watch` holds its reactive state, and `session` adds a lesson's
+//! state. `browser` wraps browser APIs. `pages` and `components` render.
 //!
-//! There are two programs of pages: [`mount_first`] is all that the first page needs, [`mount`] is
-//! everything. What both need and only one has is handed in, as a property or a context, so that
-//! the linker leaves it out of the other.
+//! Pages ship in two wasm bundles: [`mount_first`] starts the small home bundle, and [`mount`]
+//! starts the full app. Code specific to one bundle is injected through props or context, so that
+//! the linker can drop it from the other.
 #![allow(
     unreachable_pub,
     reason = "the component macro makes a public struct of properties for every component"
 )]
-// A page is one deep type where views keep theirs, which is everywhere but in the browser
-// (.cargo/config.toml).
+// Views are deeply nested types in native builds, which do not erase them (see .cargo/config.toml).
 #![recursion_limit = "256"]
 
 mod app;
@@ -46,21 +43,21 @@ mod wording;
 
 pub use player::play;
 
-/// Puts the page that the address names on the document's body.
+/// Mounts the full app, which renders the page for the current URL.
 pub fn mount() {
-    say_panics();
+    log_panics();
     leptos::mount::mount_to_body(app::App);
 }
 
-/// Puts the first page there, without what only the others need.
+/// Mounts only the home page.
 pub fn mount_first() {
-    say_panics();
+    log_panics();
     let Some(body) = web_sys::window().and_then(|window| window.document()?.body()) else { return };
     hand_over::keep(leptos::mount::mount_to(body, app::FirstApp));
 }
 
-fn say_panics() {
-    // Without this a mistake in the page would be the one word "unreachable".
+fn log_panics() {
+    // Without a hook, a wasm panic is reported only as "unreachable".
     std::panic::set_hook(Box::new(|panic| {
         web_sys::console::error_1(&panic.to_string().into());
     }));

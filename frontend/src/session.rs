@@ -22,7 +22,7 @@ use lessons::script::{Cast, Predict, Script};
 use crate::browser::storage::{self, Place};
 use crate::playback::Playback;
 
-pub(crate) use crate::client::watch::{Heading, Mode, Trouble, Watch};
+pub(crate) use crate::client::watch::{Heading, LabError, Mode, Watch};
 use divergence::{AnswerKey, Divergence};
 use run::Run;
 
@@ -249,7 +249,7 @@ impl Session {
         let handle = window_event_listener(leptos::ev::storage, move |_| {
             let kept = storage::place(&slug);
             if kept.is_some() && self.place().is_some() && kept != self.place() {
-                self.trouble.set(Some(Trouble::Elsewhere));
+                self.lab_error.set(Some(LabError::Elsewhere));
             }
         });
         on_cleanup(move || handle.remove());

@@ -1,27 +1,27 @@
-//! The clipboard, for what readers take along.
+//! Copying text to the clipboard.
 
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Clipboard, Element, MouseEvent};
 
-/// How long it is said that a statement was copied.
-const SAID_MS: u32 = 5_000;
+/// How long the copy status stays visible.
+const STATUS_MS: u32 = 5_000;
 
-/// A page that did not come over HTTPS, or from this machine, has none.
+/// The Clipboard API exists only in secure contexts (HTTPS or localhost).
 fn clipboard() -> Option<Clipboard> {
     let clipboard = web_sys::window()?.navigator().clipboard();
     (!clipboard.is_undefined()).then_some(clipboard)
 }
 
-/// `data-clipboard` of a text: without it no statement in it has a button.
+/// The `data-clipboard` attribute, which enables the Copy buttons inside an element.
 pub(crate) fn mark() -> Option<&'static str> {
     clipboard().map(|_| "")
 }
 
-/// Copies a text, and tells what became of it.
+/// Copies the text and returns a status message.
 pub(crate) fn copy(text: &str) -> impl Future<Output = &'static str> + use<> {
-    // Not in the future: some browsers allow it only while they handle the click.
+    // Start outside the future: some browsers allow the write only during the click handler.
     let writing = clipboard().map(|clipboard| JsFuture::from(clipboard.write_text(text)));
     async move {
         let is_copied = match writing {
@@ -32,11 +32,10 @@ pub(crate) fn copy(text: &str) -> impl Future<Output = &'static str> + use<> {
     }
 }
 
-/// Copies the statement whose button was clicked, if it was one.
+/// Handles a click on a code block's Copy button.
 ///
-/// The HTML of a text was made at build time, so its buttons cannot listen themselves: the
-/// element around the text does.
-pub(crate) fn copy_statement(event: &MouseEvent) {
+/// Uses event delegation, because HTML generated at build time has no listeners.
+pub(crate) fn copy_code_block(event: &MouseEvent) {
     let clicked = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let block = clicked.and_then(|button| button.closest("button").ok()??.closest(".sql").ok()?);
     let part = |selector| block.as_ref()?.query_selector(selector).ok()?;
@@ -44,7 +43,7 @@ pub(crate) fn copy_statement(event: &MouseEvent) {
     let copying = copy(statement.text_content().unwrap_or_default().trim_end());
     spawn_local(async move {
         status.set_text_content(Some(copying.await));
-        TimeoutFuture::new(SAID_MS).await;
+        TimeoutFuture::new(STATUS_MS).await;
         status.set_text_content(None);
     });
 }

@@ -1,10 +1,9 @@
-//! Where the keyboard is: what is pressed goes away or is switched off, and the next thing to press
-//! gets the focus.
+//! Keyboard focus management, for when the focused control is removed or disabled.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
-/// Moves the focus to the element with this id, and leaves the page where it is.
+/// Focuses the element with this id without scrolling.
 pub(crate) fn focus_in_place(id: &str) {
     let element = document().get_element_by_id(id);
     if let Some(element) = element.and_then(|one| one.dyn_into::<web_sys::HtmlElement>().ok()) {
@@ -17,14 +16,14 @@ pub(crate) fn focus_in_place(id: &str) {
 /// Moves the focus to the element with this id.
 pub(crate) fn focus(id: &str) {
     let Some(element) = document().get_element_by_id(id) else { return };
-    // What can be taken hold of in the picture is a control, too.
+    // SVG elements in the diagram are focusable too.
     let _ = match element.dyn_ref::<web_sys::SvgElement>() {
         Some(drawn) => drawn.focus(),
         None => element.dyn_ref::<web_sys::HtmlElement>().map_or(Ok(()), |one| one.focus()),
     };
 }
 
-/// Whether what had the focus has gone away or was switched off.
+/// Whether no control has the focus.
 pub(crate) fn is_lost() -> bool {
     document().active_element().is_none_or(|element| element.tag_name() == "BODY")
 }

@@ -1,18 +1,16 @@
-//! What the browser says of the reader's screen: sizes, and whether motion is welcome.
+//! Element sizes and the reduced-motion preference.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
-/// Whether the reader asked for less motion.
 pub(crate) fn prefers_reduced_motion() -> bool {
     let query = "(prefers-reduced-motion: reduce)";
     let asked = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
     asked.is_some_and(|query| query.matches())
 }
 
-/// Calls back with the size of the element, now and whenever it changes, until the owner
-/// is gone.
+/// Reports the element's size now and on every resize, until the reactive owner is disposed.
 pub(crate) fn watch_size(element: &web_sys::Element, on_size: impl Fn(f64, f64) + 'static) {
     let watched = element.clone();
     let callback = Closure::<dyn FnMut()>::new(move || {
@@ -22,19 +20,19 @@ pub(crate) fn watch_size(element: &web_sys::Element, on_size: impl Fn(f64, f64) 
         return;
     };
     observer.observe(element);
-    let kept = send_wrapper((observer, callback));
-    on_cleanup(move || kept.with(|(observer, _)| observer.disconnect()));
+    let stored = send_wrapper((observer, callback));
+    on_cleanup(move || stored.with(|(observer, _)| observer.disconnect()));
 }
 
-/// A value of the page's one thread, for a cleanup that has to be `Send`.
-struct OfThisThread<T: 'static>(StoredValue<T, LocalStorage>);
+/// Wraps a non-`Send` value for `on_cleanup`, which requires `Send`.
+struct SendWrapper<T: 'static>(StoredValue<T, LocalStorage>);
 
-impl<T: 'static> OfThisThread<T> {
+impl<T: 'static> SendWrapper<T> {
     fn with(&self, act: impl FnOnce(&T)) {
         self.0.try_with_value(act);
     }
 }
 
-fn send_wrapper<T: 'static>(value: T) -> OfThisThread<T> {
-    OfThisThread(StoredValue::new_local(value))
+fn send_wrapper<T: 'static>(value: T) -> SendWrapper<T> {
+    SendWrapper(StoredValue::new_local(value))
 }

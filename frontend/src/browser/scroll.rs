@@ -1,5 +1,5 @@
-//! Brings one line of a list into view inside its own box, and leaves the page where it
-//! is: `scrollIntoView` would move the page too.
+//! Scrolling helpers. Most move only the nearest scroll container, whereas `scrollIntoView` also
+//! moves the page.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -10,40 +10,44 @@ use crate::browser::screen::prefers_reduced_motion;
 /// Space kept free above and below, in pixels.
 const MARGIN: f64 = 44.0;
 
-/// Scrolls the box around `list` so that what the selector finds in it can be seen.
+/// Scrolls the container of `list` until the element matching `selector` is visible.
 pub(crate) fn into_view(list: &Element, selector: &str) {
-    scroll_to(list, selector, |room, line| {
-        let above = line.top() - room.top() - MARGIN;
-        let below = line.bottom() - room.bottom() + MARGIN;
+    scroll_to(list, selector, |container, line| {
+        let above = line.top() - container.top() - MARGIN;
+        let below = line.bottom() - container.bottom() + MARGIN;
         if above < 0.0 { above } else { below.max(0.0) }
     });
 }
 
-/// Scrolls the box around `list` so that what the selector finds in it is in the middle.
+/// Centers the element matching `selector` in the container of `list`.
 pub(crate) fn to_middle(list: &Element, selector: &str) {
-    scroll_to(list, selector, |room, line| line.top() - room.top() - room.height() / 2.0);
+    scroll_to(list, selector, |container, line| {
+        line.top() - container.top() - container.height() / 2.0
+    });
 }
 
-/// Scrolls by what `distance` makes of the places of the box and of what is wanted in it.
+/// Scrolls by `distance(container, target)`.
 fn scroll_to(list: &Element, selector: &str, distance: fn(&DomRect, &DomRect) -> f64) {
-    let Ok(Some(wanted)) = list.query_selector(selector) else { return };
-    // On a phone it has no box of its own, and the page stays with what is being read.
+    let Ok(Some(target)) = list.query_selector(selector) else { return };
+    // On a phone the container is the whole page, and scrolling it would interrupt the reader.
     let Some(scroller) = scroller_of(list).filter(|one| one.id() != "main") else { return };
-    let (room, line) = (scroller.get_bounding_client_rect(), wanted.get_bounding_client_rect());
-    // Without a height it is folded away, and has no place.
+    let (container, line) =
+        (scroller.get_bounding_client_rect(), target.get_bounding_client_rect());
+    // A collapsed element has no position.
     if line.height() > 0.0 {
-        scroller.set_scroll_top(scroller.scroll_top() + distance(&room, &line) as i32);
+        scroller.set_scroll_top(scroller.scroll_top() + distance(&container, &line) as i32);
     }
 }
 
-/// Scrolls so that the box around `element` begins with it, or the page if that is the box.
+/// Scrolls `element` to the top of its container, or of the page if it has none.
 pub(crate) fn begin_with(element: &Element) {
     let Some(scroller) = scroller_of(element) else {
         element.scroll_into_view();
         return;
     };
-    let (room, wanted) = (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
-    let by = wanted.top() - room.top() - MARGIN / 2.0;
+    let (container, target) =
+        (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
+    let by = target.top() - container.top() - MARGIN / 2.0;
     let options = web_sys::ScrollToOptions::new();
     options.set_top(f64::from(scroller.scroll_top()) + by);
     if !prefers_reduced_motion() {
@@ -52,16 +56,17 @@ pub(crate) fn begin_with(element: &Element) {
     scroller.scroll_to_with_scroll_to_options(&options);
 }
 
-/// Scrolls the box around `element` on until its end can be seen; not at all if it can.
+/// Scrolls the container down, if needed, until the bottom of `element` is visible.
 pub(crate) fn end_with(element: &Element) {
     let Some(scroller) = scroller_of(element) else { return };
-    let (room, wanted) = (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
-    let by = (wanted.bottom() - room.bottom()).ceil().max(0.0);
+    let (container, target) =
+        (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
+    let by = (target.bottom() - container.bottom()).ceil().max(0.0);
     scroller.set_scroll_top(scroller.scroll_top() + by as i32);
 }
 
-/// Whether all of the element can be seen.
-pub(crate) fn is_in_sight(element: &Element) -> bool {
+/// Whether the element's top and bottom edges are both visible.
+pub(crate) fn is_visible(element: &Element) -> bool {
     let place = element.get_bounding_client_rect();
     let (x, y) = (place.left() + place.width() / 2.0, place.bottom() - 2.0);
     let is_below = |one: Element| element.contains(Some(&one));
@@ -69,9 +74,9 @@ pub(crate) fn is_in_sight(element: &Element) -> bool {
     place.height() > 0.0 && shows(place.top() + 2.0) && shows(y)
 }
 
-/// Scrolls the page on until the end of the element can be seen, once it has been drawn.
-pub(crate) fn end_in_sight(element: Element) {
-    once_drawn(move || {
+/// After the next paint, scrolls the page until the bottom of `element` is visible.
+pub(crate) fn reveal_bottom(element: Element) {
+    after_paint(move || {
         let height = window().inner_height().ok().and_then(|height| height.as_f64());
         if height.is_some_and(|height| element.get_bounding_client_rect().bottom() > height) {
             element.scroll_into_view_with_bool(false);
@@ -79,30 +84,30 @@ pub(crate) fn end_in_sight(element: Element) {
     });
 }
 
-/// Scrolls the page until the element of this id is at its top, once it has been drawn.
+/// After the next paint, scrolls the element with this id to the top of the page.
 pub(crate) fn page_to(id: &str) {
     let id = id.to_owned();
-    once_drawn(move || {
+    after_paint(move || {
         if let Some(element) = document().get_element_by_id(&id) {
             element.scroll_into_view();
         }
     });
 }
 
-/// Runs `scroll` once the page has been drawn with what has just changed. A frame's callbacks
-/// run before it is laid out, so the second frame is the first that can know.
-pub(crate) fn once_drawn(scroll: impl FnOnce() + 'static) {
+/// Runs `scroll` after the next paint. This takes two animation frames, because frame callbacks run
+/// before layout.
+pub(crate) fn after_paint(scroll: impl FnOnce() + 'static) {
     request_animation_frame(|| request_animation_frame(scroll));
 }
 
-/// Scrolls the box around `list` to its beginning.
+/// Scrolls the container of `list` to the top.
 pub(crate) fn to_top(list: &Element) {
     if let Some(scroller) = scroller_of(list) {
         scroller.set_scroll_top(0);
     }
 }
 
-/// The nearest box around the list that scrolls; `None` when that is the page.
+/// The nearest scrollable ancestor, or `None` if that is the page.
 fn scroller_of(list: &Element) -> Option<Element> {
     let mut element = list.parent_element();
     while let Some(one) = element {

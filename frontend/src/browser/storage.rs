@@ -1,8 +1,7 @@
-//! What the browser keeps between visits: progress, the lab and place of each lesson, the
-//! theme. Nothing here is needed: with storage switched off, the page forgets, that is all.
+//! Web Storage for progress, scenarios, rooms and the theme. The site also works without it.
 //!
-//! Invariant: what is kept is small and never the log; the log is the lab's. What an earlier release
-//! kept under a lesson's former name is found, and from then on kept under today's.
+//! Values are small, and the event log is never stored here. Reads fall back to a lesson's former
+//! slug; writes use the current slug.
 
 use std::collections::BTreeMap;
 
@@ -15,55 +14,53 @@ const PREFIX: &str = "fencepost.";
 /// Where the learner is in a lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Place {
-    /// The lab in which it runs.
+    /// The id of the lesson's lab.
     pub(crate) lab: String,
-    /// Which variant of the script.
+    /// The script variant.
     pub(crate) variant: String,
     /// Which step is open; 0 is the introduction.
     pub(crate) step: usize,
     /// The option chosen, by question.
     #[serde(default)]
     pub(crate) answers: BTreeMap<String, usize>,
-    /// A step was being run when this was kept.
+    /// Whether a step was running when this was saved.
     #[serde(default)]
     pub(crate) running: bool,
 }
 
-/// How far a learner ever got in a lesson.
+/// The learner's furthest progress in a lesson.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Progress {
     /// The furthest step.
     pub(crate) step: usize,
-    /// How many there are.
+    /// The total number of steps.
     pub(crate) of: usize,
 }
 
 impl Progress {
-    /// Whether the lesson was taken to its end.
     pub(crate) fn is_done(self) -> bool {
         self.of > 0 && self.step >= self.of
     }
 }
 
-/// The lesson's place, if there is one.
+/// Loads the saved position in a lesson.
 pub(crate) fn place(slug: &str) -> Option<Place> {
-    of_lesson("place", slug)
+    get_for_lesson("place", slug)
 }
 
-/// Keeps a lesson's place.
 pub(crate) fn set_place(slug: &str, place: &Place) {
     set(&format!("place.{slug}"), place);
 }
 
 /// Progress of every lesson, by slug.
 pub(crate) fn all_progress() -> BTreeMap<String, Progress> {
-    under_todays_names(get("progress").unwrap_or_default())
+    migrate_slugs(get("progress").unwrap_or_default())
 }
 
-/// An earlier release may have gone on under the former name: the furthest step counts.
-fn under_todays_names(kept: BTreeMap<String, Progress>) -> BTreeMap<String, Progress> {
+/// Migrates former slugs. If both slugs have progress, the furthest step wins.
+fn migrate_slugs(stored: BTreeMap<String, Progress>) -> BTreeMap<String, Progress> {
     let mut all = BTreeMap::<String, Progress>::new();
-    for (name, progress) in kept {
+    for (name, progress) in stored {
         let known = all.entry(former_names::today(&name).to_owned()).or_default();
         if progress.step >= known.step {
             *known = progress;
@@ -72,8 +69,8 @@ fn under_todays_names(kept: BTreeMap<String, Progress>) -> BTreeMap<String, Prog
     all
 }
 
-/// Keeps the furthest step of a lesson; going back does not lose it.
-pub(crate) fn note_progress(slug: &str, reached: Progress) {
+/// Saves progress. The stored step never decreases.
+pub(crate) fn save_progress(slug: &str, reached: Progress) {
     let mut all = all_progress();
     let known = all.entry(slug.to_owned()).or_default();
     if reached.step > known.step || reached.of != known.of {
@@ -82,13 +79,13 @@ pub(crate) fn note_progress(slug: &str, reached: Progress) {
     }
 }
 
-/// The variants of a lesson that were taken to their end.
+/// The completed variants of a lesson.
 pub(crate) fn finished(slug: &str) -> Vec<String> {
-    of_lesson("finished", slug).unwrap_or_default()
+    get_for_lesson("finished", slug).unwrap_or_default()
 }
 
-/// Keeps that this one was, too.
-pub(crate) fn note_finished(slug: &str, variant: &str) {
+/// Marks a variant as completed.
+pub(crate) fn mark_finished(slug: &str, variant: &str) {
     let mut all = finished(slug);
     if !all.iter().any(|known| known == variant) {
         all.push(variant.to_owned());
@@ -96,63 +93,61 @@ pub(crate) fn note_finished(slug: &str, variant: &str) {
     }
 }
 
-/// What was taken to its end in one lesson, and how far one is in it. Without the name of its lab,
-/// which is the permission to act in it.
+/// One lesson's exported progress. It omits the lab id, which grants write access to the lab.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Taken {
+pub(crate) struct ExportedProgress {
     #[serde(flatten)]
     pub(crate) progress: Progress,
-    /// The variants that were taken to their end.
+    /// The completed variants.
     #[serde(default)]
     pub(crate) finished: Vec<String>,
 }
 
-/// How far one is in every lesson, to be taken to another browser.
-pub(crate) fn taken() -> BTreeMap<String, Taken> {
+/// Exports all progress, for transfer to another browser.
+pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
     let of = |(slug, progress): (String, Progress)| {
         let finished = finished(&slug);
-        (slug, Taken { progress, finished })
+        (slug, ExportedProgress { progress, finished })
     };
     all_progress().into_iter().map(of).collect()
 }
 
-/// Takes in what another browser knew. Nothing that was reached here is lost.
-pub(crate) fn take_in(others: BTreeMap<String, Taken>) {
+/// Merges exported progress without losing local progress.
+pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
     let mut all = all_progress();
-    for (slug, taken) in others {
+    for (slug, exported) in others {
         let slug = former_names::today(&slug).to_owned();
-        taken.finished.iter().for_each(|variant| note_finished(&slug, variant));
+        exported.finished.iter().for_each(|variant| mark_finished(&slug, variant));
         let known = all.entry(slug).or_default();
-        *known = further(*known, taken.progress);
+        *known = further(*known, exported.progress);
     }
     set("progress", &all);
 }
 
-/// The one that is further on in its lesson.
+/// Returns the progress with the larger completed fraction.
 fn further(known: Progress, other: Progress) -> Progress {
-    // Releases may differ in how many steps there are.
+    // The number of steps can differ between releases.
     if other.step * known.of.max(1) > known.step * other.of.max(1) { other } else { known }
 }
 
-/// A scene that somebody has made.
+/// A scenario written by the user.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct OwnScene {
-    /// When it was begun, in ms since 1970, which is also its name.
+pub(crate) struct SavedScenario {
+    /// The creation time in Unix milliseconds.
     pub(crate) id: u64,
-    /// Its script.
     pub(crate) script: String,
 }
 
-/// More would fill a browser's storage, and nobody looks through them.
+/// Bounds storage use.
 const SCENES_MAX: usize = 40;
 
-/// One's own scenes, the last one first.
-pub(crate) fn scenes() -> Vec<OwnScene> {
+/// The saved scenarios, most recent first.
+pub(crate) fn scenes() -> Vec<SavedScenario> {
     get("scenes").unwrap_or_default()
 }
 
-/// Keeps a scene, in place of what it was before.
-pub(crate) fn keep_scene(scene: OwnScene) {
+/// Saves a scenario, replacing any with the same id.
+pub(crate) fn save_scenario(scene: SavedScenario) {
     let mut all = scenes();
     all.retain(|one| one.id != scene.id);
     all.insert(0, scene);
@@ -160,49 +155,46 @@ pub(crate) fn keep_scene(scene: OwnScene) {
     set("scenes", &all);
 }
 
-/// Forgets a scene.
-pub(crate) fn forget_scene(id: u64) {
+pub(crate) fn delete_scenario(id: u64) {
     let mut all = scenes();
     all.retain(|one| one.id != id);
     set("scenes", &all);
 }
 
-/// The address of a copy that others can open, where this one is on one's own machine.
-pub(crate) fn copy_address() -> Option<String> {
+/// The URL of a public deployment, for links shared from localhost.
+pub(crate) fn deployment_url() -> Option<String> {
     get("copy")
 }
 
-/// Keeps it.
-pub(crate) fn set_copy_address(address: &str) {
+pub(crate) fn set_deployment_url(address: &str) {
     set("copy", &address);
 }
 
-/// The theme chosen: `light` or `dark`; nothing when the system decides.
+/// `light` or `dark`, or `None` to follow the system setting.
 pub(crate) fn theme() -> Option<String> {
     get("theme")
 }
 
-/// Keeps the theme.
 pub(crate) fn set_theme(theme: Option<&str>) {
     set("theme", &theme);
 }
 
-/// The secret of a seat, and whether it is this very page that had it.
+/// The attendee's secret, and whether this tab stored it.
 pub(crate) fn seat(room: &str) -> Option<(String, bool)> {
     let key = format!("{PREFIX}room.{room}");
-    let kept = |storage: Option<web_sys::Storage>| storage?.get_item(&key).ok().flatten();
-    let of_page = kept(storage_of_page()).map(|secret| (secret, true));
-    of_page.or_else(|| kept(storage()).map(|secret| (secret, false)))
+    let stored = |storage: Option<web_sys::Storage>| storage?.get_item(&key).ok().flatten();
+    let of_page = stored(session_storage()).map(|secret| (secret, true));
+    of_page.or_else(|| stored(storage()).map(|secret| (secret, false)))
 }
 
-/// Keeps the secret of a seat: for this page, and for when the browser comes back.
+/// Saves the attendee's secret for this tab and for later visits.
 pub(crate) fn set_seat(room: &str, secret: &str) {
-    for storage in [storage_of_page(), storage()].into_iter().flatten() {
+    for storage in [session_storage(), storage()].into_iter().flatten() {
         let _ = storage.set_item(&format!("{PREFIX}room.{room}"), secret);
     }
 }
 
-/// What somebody has said in a room.
+/// An attendee's answer to a poll.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Vote {
     pub(crate) lesson: String,
@@ -212,13 +204,13 @@ pub(crate) struct Vote {
     pub(crate) option: usize,
 }
 
-/// All votes of this browser in a room, in their order.
+/// This browser's votes in a room, oldest first.
 pub(crate) fn votes(room: &str) -> Vec<Vote> {
     get(&format!("votes.{room}")).unwrap_or_default()
 }
 
-/// Keeps a vote; a later one on the same question replaces it.
-pub(crate) fn note_vote(room: &str, vote: Vote) {
+/// Saves a vote, replacing any earlier vote on the same question.
+pub(crate) fn save_vote(room: &str, vote: Vote) {
     let mut all = votes(room);
     let is_same = |one: &Vote| (&one.lesson, &one.question) == (&vote.lesson, &vote.question);
     all.retain(|one| !is_same(one));
@@ -226,30 +218,29 @@ pub(crate) fn note_vote(room: &str, vote: Vote) {
     set(&format!("votes.{room}"), &all);
 }
 
-/// When a plan was begun in a room, in ms since 1970, and which one.
+/// The index of the room's running plan, and its start time in Unix milliseconds.
 pub(crate) fn plan(room: &str) -> Option<(usize, u64)> {
     get(&format!("plan.{room}"))
 }
 
-/// Keeps it.
 pub(crate) fn set_plan(room: &str, plan: Option<(usize, u64)>) {
     set(&format!("plan.{room}"), &plan);
 }
 
-/// The leader's key, where this page has been opened with it.
+/// The room's key, if this tab was opened with it.
 pub(crate) fn room_key(room: &str) -> Option<String> {
-    storage_of_page()?.get_item(&format!("{PREFIX}key.{room}")).ok().flatten()
+    session_storage()?.get_item(&format!("{PREFIX}key.{room}")).ok().flatten()
 }
 
-/// Keeps it for this page alone: another window of the same browser may be on a wall.
+/// Saves the key for this tab only, because another window may be on a projector.
 pub(crate) fn set_room_key(room: &str, key: &str) {
-    if let Some(storage) = storage_of_page() {
+    if let Some(storage) = session_storage() {
         let _ = storage.set_item(&format!("{PREFIX}key.{room}"), key);
     }
 }
 
-/// It outlasts a reload, and is no other page's.
-fn storage_of_page() -> Option<web_sys::Storage> {
+/// Per-tab storage that survives a reload.
+fn session_storage() -> Option<web_sys::Storage> {
     web_sys::window()?.session_storage().ok().flatten()
 }
 
@@ -257,8 +248,8 @@ fn storage() -> Option<web_sys::Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-/// What is kept of a lesson under its name, or else under its former one.
-fn of_lesson<T: DeserializeOwned>(what: &str, slug: &str) -> Option<T> {
+/// Reads a per-lesson value, falling back to the lesson's former slug.
+fn get_for_lesson<T: DeserializeOwned>(what: &str, slug: &str) -> Option<T> {
     let under = |name: &str| get(&format!("{what}.{name}"));
     under(slug).or_else(|| under(former_names::before(slug)?))
 }
@@ -290,14 +281,14 @@ mod tests {
     #[test]
     fn progress_is_found_under_a_former_name() {
         let at = |step| Progress { step, of: 8 };
-        let kept = [
+        let stored = [
             ("03-the-paused-holder", at(5)),
             ("04-the-fence", at(2)),
             ("the-fence", at(3)),
             ("the-lease", at(1)),
         ];
-        let kept = kept.map(|(name, progress)| (name.to_owned(), progress));
-        let found = under_todays_names(BTreeMap::from(kept));
+        let stored = stored.map(|(name, progress)| (name.to_owned(), progress));
+        let found = migrate_slugs(BTreeMap::from(stored));
         let found: Vec<_> = found.iter().map(|(slug, one)| (slug.as_str(), one.step)).collect();
         assert_eq!(found, [("the-fence", 3), ("the-lease", 1), ("the-paused-holder", 5)]);
     }

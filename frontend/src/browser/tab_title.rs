@@ -1,6 +1,5 @@
-//! What the browser's tab is called.
+//! The browser tab's title.
 
-/// Names the tab after what the page shows.
 pub(crate) fn set_title(text: &str) {
     if let Some(document) = web_sys::window().and_then(|window| window.document()) {
         document.set_title(&format!("{text} · Fencepost"));

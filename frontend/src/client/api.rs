@@ -1,9 +1,6 @@
-//! The wire: every call of the API is in this file, the socket in `socket.rs`. (The source
-//! panel alone reads its static text itself.)
+//! The HTTP API client. The event WebSocket is in `socket.rs`.
 //!
-//! Invariant: a refusal of the protocol is an `Ok`. An [`ApiError`] means that the lab
-//! could not be reached or did not want the request, and says what a person can do.
-//! It knows nothing of lessons or of what is on the screen.
+//! A protocol-level rejection is `Ok`. An [`ApiError`] is a network, HTTP or decoding failure.
 
 use core::fmt;
 
@@ -24,26 +21,23 @@ use web_sys::{AbortController, RequestCache, RequestInit, Response};
 
 use crate::browser::clock;
 
-/// After this long without an answer a request counts as lost, in ms. The longest that an
-/// object may take is a slow store of a minute.
-const PATIENCE_MS: u32 = 70_000;
+/// The request timeout. It exceeds the longest injected store delay, which is one minute.
+const TIMEOUT_MS: u32 = 70_000;
 
-/// How many events one page of the log has.
+/// Events per page of the log.
 const PAGE_LIMIT: u32 = 500;
 
-/// Why a call came to nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ApiError {
-    /// No answer: no network, no server, or something in between that gave up.
+    /// A network failure, timeout or gateway error.
     Unreachable,
-    /// The server said no, and why.
+    /// An error response from the server.
     Problem(Problem),
-    /// The server's account has used up what it may do in a day; until when, in ms since 1970.
-    UsedUp(u64),
-    /// This lab has made as many requests as it may in an hour; until when, in ms since 1970. Other
-    /// labs go on.
-    Busy(u64),
-    /// The answer makes no sense: this page and the server are of different builds.
+    /// The deployment has reached its daily quota. Holds the reset time in Unix milliseconds.
+    QuotaExceeded(u64),
+    /// This lab has reached its hourly rate limit. Holds the reset time in Unix milliseconds.
+    RateLimited(u64),
+    /// The message could not be encoded or decoded, for example because of version skew.
     Malformed(String),
 }
 
@@ -56,11 +50,11 @@ pub(crate) struct Problem {
     kind: String,
     pub(crate) status: u16,
     pub(crate) title: String,
-    /// What to do.
+    /// The explanation shown to the user.
     pub(crate) detail: String,
-    /// For injected unavailability: which one.
+    /// The injected fault that made the object unavailable.
     reason: Option<String>,
-    /// For a day or an hour that is used up: when it is over, in ms since 1970.
+    /// The Unix time at which the quota or rate limit resets.
     until_ms: Option<u64>,
 }
 
@@ -68,12 +62,12 @@ impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unreachable => f.write_str("The server did not respond."),
-            Self::UsedUp(until_ms) => write!(
+            Self::QuotaExceeded(until_ms) => write!(
                 f,
                 "This deployment has reached the free plan's daily quota. It resets at {}.",
                 clock::time_of_day(*until_ms)
             ),
-            Self::Busy(until_ms) => write!(
+            Self::RateLimited(until_ms) => write!(
                 f,
                 "This lab has reached its hourly limit. Wait until {}, or start over in a new lab.",
                 clock::time_of_day(*until_ms)
@@ -88,9 +82,8 @@ impl fmt::Display for ApiError {
 }
 
 impl ApiError {
-    /// What was asked for is gone, or was never there: a lab that expired, a room, a file. A path that
-    /// the server does not know says nothing of them: for some minutes after a release an object may
-    /// be older than the page.
+    /// Whether the lab, room or file does not exist. An unknown route does not count: during a
+    /// rolling deploy, a Durable Object may run older code than the page.
     pub(crate) fn is_gone(&self) -> bool {
         let Self::Problem(Problem { kind, status: 404 | 410, .. }) = self else { return false };
         let own = kind.strip_prefix("urn:fencepost:problem:");
@@ -105,7 +98,7 @@ pub(crate) struct LabCreated {
     pub(crate) now_ms: u64,
 }
 
-/// What all labs of this copy have used today; nothing where there is no table for it.
+/// The deployment's usage today. Fields are `None` if it has no usage table.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct Today {
     pub(crate) requests: Option<u64>,
@@ -114,11 +107,11 @@ pub(crate) struct Today {
     pub(crate) share_of_free_day: Option<f64>,
 }
 
-/// What the page asks of a lab that it knows already.
+/// The status of an existing lab.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct LabStatus {
     pub(crate) now_ms: u64,
-    /// Its other name, for those who look on.
+    /// The lab's read-only id, for viewers.
     #[serde(default)]
     pub(crate) view: String,
 }
@@ -142,16 +135,16 @@ struct Report<'a> {
 }
 
 #[derive(Deserialize)]
-struct Reported {
+struct ReportResponse {
     last_seq: Option<u64>,
 }
 
-/// An answer, and how far the lab's log had come by then. An earlier release does not say that.
-type Heard<T> = (T, Option<u64>);
+/// A response and the log's latest sequence number, which older releases omit.
+type WithSeq<T> = (T, Option<u64>);
 
 /// `POST /api/labs`
 pub(crate) async fn create_lab(preset: Preset) -> Result<LabCreated, ApiError> {
-    let body = text_of(&NewLab { preset })?;
+    let body = to_json(&NewLab { preset })?;
     json(call("POST", "/api/labs", Some(body), None).await?).await
 }
 
@@ -165,10 +158,9 @@ pub(crate) async fn today() -> Result<Today, ApiError> {
     json(call("GET", "/api/usage", None, None).await?).await
 }
 
-/// How the server is.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct Health {
-    /// By which others on the network reach it, if it is on this machine.
+    /// A local server's URLs on the LAN.
     #[serde(default)]
     pub(crate) addresses: Vec<String>,
 }
@@ -200,8 +192,7 @@ pub(crate) async fn delete_lab(lab: &str) -> Result<(), ApiError> {
     call("DELETE", &format!("/api/labs/{lab}"), None, None).await.map(drop)
 }
 
-/// `GET /api/labs/{lab}/events`: everything after `seq`. Events may say only what is new in their
-/// object's record.
+/// `GET /api/labs/{lab}/events`: fetches all pages after `seq`. Records may be delta-encoded.
 pub(crate) async fn events_after(lab: &str, seq: u64) -> Result<Vec<TraceEvent>, ApiError> {
     let mut events = Vec::new();
     let mut after = seq;
@@ -218,11 +209,11 @@ pub(crate) async fn events_after(lab: &str, seq: u64) -> Result<Vec<TraceEvent>,
     }
 }
 
-/// `POST /api/labs/{lab}/events`; how far the log has come by that.
+/// `POST /api/labs/{lab}/events`: returns the log's latest sequence number.
 pub(crate) async fn report(lab: &str, events: &[TraceEvent]) -> Result<Option<u64>, ApiError> {
-    let body = text_of(&Report { events })?;
+    let body = to_json(&Report { events })?;
     let path = format!("/api/labs/{lab}/events");
-    let reported: Reported = json(call("POST", &path, Some(body), None).await?).await?;
+    let reported: ReportResponse = json(call("POST", &path, Some(body), None).await?).await?;
     Ok(reported.last_seq)
 }
 
@@ -232,15 +223,15 @@ pub(crate) async fn operate(
     to: &NodeId,
     envelope: &Envelope,
     request: &Request,
-) -> Result<Heard<Answer>, ApiError> {
+) -> Result<WithSeq<Answer>, ApiError> {
     let kind = request.kind();
     let path =
         format!("/api/labs/{lab}/{}/{}/{}", kind.plural(), to.name(), request.operation().as_str());
     let body = serde_json::to_string(request).map_err(malformed)?;
-    // The object answers a little before its caller gives up.
-    let patience_ms = PATIENCE_MS.max(request.patience_ms() as u32 + PATIENCE_MS / 4);
+    // Leave a margin, so that the object's own deadline passes first.
+    let timeout_ms = TIMEOUT_MS.max(request.patience_ms() as u32 + TIMEOUT_MS / 4);
     let trace = Some(envelope.to_header());
-    let response = match call_for(patience_ms, "POST", &path, Some(body), trace).await {
+    let response = match call_with_timeout(timeout_ms, "POST", &path, Some(body), trace).await {
         Err(ApiError::Problem(problem)) if problem.status == 503 => {
             let reason = problem.reason.as_deref().and_then(|word| word.parse().ok());
             let answer = reason.map(Answer::Unavailable).ok_or(ApiError::Problem(problem))?;
@@ -248,33 +239,33 @@ pub(crate) async fn operate(
         }
         other => other?,
     };
-    let lamport = number_in(&response, "fencepost-lamport").unwrap_or(0);
-    let seq = number_in(&response, "fencepost-seq");
+    let lamport = numeric_header(&response, "fencepost-lamport").unwrap_or(0);
+    let seq = numeric_header(&response, "fencepost-seq");
     let reply = Reply::read(kind, &text(&response).await?).map_err(malformed)?;
     Ok((Answer::Reply { reply, lamport }, seq))
 }
 
-/// What a person does to an object, or to the network of the whole lab.
+/// Sends a control command to an object or to the lab's network.
 pub(crate) async fn control(
     lab: &str,
     to: &NodeId,
     control: &Control,
-) -> Result<Heard<ControlReply>, ApiError> {
-    let response = ask_control(lab, control.to_call(to)).await?;
-    let seq = number_in(&response, "fencepost-seq");
+) -> Result<WithSeq<ControlReply>, ApiError> {
+    let response = send_control(lab, control.to_call(to)).await?;
+    let seq = numeric_header(&response, "fencepost-seq");
     Ok((json(response).await?, seq))
 }
 
-/// The same for rules alone, so that the first page's program can do without all other controls.
+/// Like [`control`], but only for rules, which keeps the other commands out of the home bundle.
 pub(crate) async fn set_rules(
     lab: &str,
     to: &NodeId,
     update: &RulesUpdate,
 ) -> Result<(), ApiError> {
-    ask_control(lab, ControlWord::Rules.call(to, update)).await.map(drop)
+    send_control(lab, ControlWord::Rules.call(to, update)).await.map(drop)
 }
 
-async fn ask_control(
+async fn send_control(
     lab: &str,
     request: serde_json::Result<ControlCall>,
 ) -> Result<Response, ApiError> {
@@ -287,7 +278,7 @@ pub(crate) async fn file(path: &str) -> Result<String, ApiError> {
     text(&call("GET", path, None, None).await?).await
 }
 
-/// The same for a file that is no text.
+/// `GET` of a static binary file.
 pub(crate) async fn bytes(path: &str) -> Result<Vec<u8>, ApiError> {
     let answer = call("GET", path, None, None).await?;
     let reading = answer.array_buffer().map_err(|_| ApiError::Unreachable)?;
@@ -306,14 +297,13 @@ async fn call(
     body: Option<String>,
     trace: Option<String>,
 ) -> Result<Response, ApiError> {
-    call_for(PATIENCE_MS, method, path, body, trace).await
+    call_with_timeout(TIMEOUT_MS, method, path, body, trace).await
 }
 
-/// A request on its way. When nobody waits for it any more it is given up, and its connection is
-/// free for others: a browser has few.
-struct Unanswered(Option<AbortController>);
+/// Aborts a pending request on drop, to free one of the browser's few connections.
+struct AbortOnDrop(Option<AbortController>);
 
-impl Drop for Unanswered {
+impl Drop for AbortOnDrop {
     fn drop(&mut self) {
         if let Some(abort) = &self.0 {
             abort.abort();
@@ -321,9 +311,8 @@ impl Drop for Unanswered {
     }
 }
 
-/// Calls and waits so long, in ms.
-async fn call_for(
-    patience_ms: u32,
+async fn call_with_timeout(
+    timeout_ms: u32,
     method: &str,
     path: &str,
     body: Option<String>,
@@ -350,12 +339,12 @@ async fn call_for(
     if let Some(body) = &body {
         init.set_body_opt_str(Some(body));
     }
-    let mut unanswered = Unanswered(Some(abort.clone()));
-    let deadline = Timeout::new(patience_ms, move || abort.abort());
+    let mut guard = AbortOnDrop(Some(abort.clone()));
+    let deadline = Timeout::new(timeout_ms, move || abort.abort());
     let done = JsFuture::from(window.fetch_with_str_and_init(path, &init)).await;
     deadline.cancel();
-    // From here on it would cut off what is still to be read of the answer.
-    unanswered.0 = None;
+    // Disarm the guard: aborting now would cancel the response body.
+    guard.0 = None;
     let response: Response =
         done.map_err(|_| ApiError::Unreachable)?.dyn_into().map_err(|_| ApiError::Unreachable)?;
     if response.ok() {
@@ -363,26 +352,26 @@ async fn call_for(
     }
     let status = response.status();
     let kind = response.headers().get("content-type").ok().flatten().unwrap_or_default();
-    // Our own server's refusals are problems. A proxy that lost its connection to it says
-    // 502 or 503 in words of its own, which is a connection lost and no outcome.
+    // Our server always sends problem+json. Any other 5xx comes from a proxy, so treat it as a lost
+    // connection.
     if status >= 500 && !kind.starts_with("application/problem+json") {
         return Err(ApiError::Unreachable);
     }
     let problem = json(response).await.unwrap_or_default();
-    Err(refused(status, problem, clock::next_day_ms()))
+    Err(classify_error(status, problem, clock::next_day_ms()))
 }
 
-/// What a refusal means for the page. A day that is used up ends with this one, if nobody says when.
-fn refused(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
+/// Classifies an error response. The daily quota's reset time defaults to `next_day_ms`.
+fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
     problem.status = status;
     let own = problem.kind.strip_prefix("urn:fencepost:problem:");
     match (status, own, problem.until_ms) {
-        // The platform lost the way to the object, which is a connection lost, too.
+        // The platform lost its connection to the Durable Object.
         (_, Some("interrupted"), _) => return ApiError::Unreachable,
-        (429, Some("busy"), Some(until_ms)) => return ApiError::Busy(until_ms),
-        // Past the limit of requests the platform answers itself, in words of its own.
+        (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
+        // Over the request quota, the platform sends its own 429 without our problem type.
         (429, Some("used-up") | None, until_ms) => {
-            return ApiError::UsedUp(until_ms.unwrap_or(next_day_ms));
+            return ApiError::QuotaExceeded(until_ms.unwrap_or(next_day_ms));
         }
         _ => {}
     }
@@ -392,7 +381,7 @@ fn refused(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
     ApiError::Problem(problem)
 }
 
-fn number_in(response: &Response, header: &str) -> Option<u64> {
+fn numeric_header(response: &Response, header: &str) -> Option<u64> {
     response.headers().get(header).ok().flatten()?.parse().ok()
 }
 
@@ -406,7 +395,7 @@ async fn text(response: &Response) -> Result<String, ApiError> {
     text.as_string().ok_or_else(|| ApiError::Malformed("the body is not text".to_owned()))
 }
 
-fn text_of<T: Serialize>(value: &T) -> Result<String, ApiError> {
+fn to_json<T: Serialize>(value: &T) -> Result<String, ApiError> {
     serde_json::to_string(value).map_err(malformed)
 }
 
@@ -418,29 +407,33 @@ pub(crate) fn malformed(error: impl fmt::Display) -> ApiError {
 mod tests {
     use super::*;
 
-    /// Only a day that is used up ends all labs of a copy, and lets a lesson go on simulated.
+    /// Only the daily quota affects every lab and triggers the fallback to the simulator.
     #[test]
-    fn a_busy_or_full_lab_is_no_used_up_day() {
-        let refused = |status, word: &str, until_ms| {
+    fn lab_limits_are_distinct_from_the_daily_quota() {
+        let classify_error = |status, word: &str, until_ms| {
             let kind = format!("urn:fencepost:problem:{word}");
-            refused(status, Problem { kind, until_ms, ..Problem::default() }, 9)
+            classify_error(status, Problem { kind, until_ms, ..Problem::default() }, 9)
         };
-        assert_eq!(refused(429, "busy", Some(7)), ApiError::Busy(7));
-        assert_eq!(refused(429, "used-up", Some(7)), ApiError::UsedUp(7));
-        assert_eq!(refused(503, "interrupted", None), ApiError::Unreachable);
-        assert!(refused(404, "unknown-lab", None).is_gone());
+        assert_eq!(classify_error(429, "busy", Some(7)), ApiError::RateLimited(7));
+        assert_eq!(classify_error(429, "used-up", Some(7)), ApiError::QuotaExceeded(7));
+        assert_eq!(classify_error(503, "interrupted", None), ApiError::Unreachable);
+        assert!(classify_error(404, "unknown-lab", None).is_gone());
         assert!(
-            !refused(404, "unknown-route", None).is_gone(),
+            !classify_error(404, "unknown-route", None).is_gone(),
             "the object is older than the page"
         );
         for (status, word) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
-            let error = refused(status, word, None);
+            let error = classify_error(status, word, None);
             assert!(matches!(&error, ApiError::Problem(one) if one.status == status), "{error:?}");
         }
-        // The platform names its problems otherwise, or sends a page for people.
+        // The platform uses its own problem types, or sends an HTML page.
         for kind in ["", "https://example.com/error-1027"] {
             let problem = Problem { kind: kind.to_owned(), ..Problem::default() };
-            assert_eq!(super::refused(429, problem, 9), ApiError::UsedUp(9), "{kind}");
+            assert_eq!(
+                super::classify_error(429, problem, 9),
+                ApiError::QuotaExceeded(9),
+                "{kind}"
+            );
         }
     }
 }

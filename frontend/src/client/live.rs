@@ -1,8 +1,6 @@
-//! The lab as the runner sees it: real objects over HTTP, or the same machines in the page.
+//! The script runner's driver: Durable Objects over HTTP, or a simulation in the browser.
 //!
-//! Invariant: both answer to the same calls in real time, so that a lesson cannot tell
-//! them apart; only the badge does. Nothing is decided here, and nothing is kept that the
-//! lab does not have.
+//! Both backends serve the same calls in real time, so a lesson cannot tell them apart.
 
 mod in_page;
 pub(crate) mod log;
@@ -21,25 +19,25 @@ use protocol::trace::TraceEvent;
 
 use crate::client::api::{self, ApiError, LabStatus};
 
-pub(crate) use in_page::{InPageLab, Machines, MakeLab};
+pub(crate) use in_page::{InPageLab, MakeLab, Simulator};
 use log::EventLog;
 pub(crate) use server::ServerLab;
 
-/// A way to one lab.
+/// A connection to one lab.
 pub(crate) enum LabDriver {
-    /// A server's objects.
+    /// Durable Objects on a server.
     Live(ServerLab),
-    /// The machines in this page.
+    /// State machines simulated in the browser.
     InPage(Rc<InPageLab>),
 }
 
 impl LabDriver {
-    /// Real objects in a fresh lab; the server has just said that it is `now_ms`.
+    /// Connects to a newly created lab. `now_ms` is the server's current time.
     pub(crate) fn live(lab: String, now_ms: u64) -> Self {
         Self::Live(ServerLab::new(lab, now_ms))
     }
 
-    /// A lab of the server's that is there already, with everything that has happened in it.
+    /// Connects to an existing lab and fetches its log.
     pub(crate) async fn reach(lab: &str) -> Result<(Self, LabStatus), ApiError> {
         let status = api::lab_status(lab).await?;
         let server = ServerLab::new(lab.to_owned(), status.now_ms);
@@ -47,12 +45,12 @@ impl LabDriver {
         Ok((Self::Live(server), status))
     }
 
-    /// The machines in this page; new objects start with the preset's rules.
+    /// Creates a simulated lab. New objects start with the preset's rules.
     pub(crate) fn in_page(make_lab: MakeLab, preset: Preset) -> Self {
         Self::InPage(InPageLab::new(make_lab, preset))
     }
 
-    /// What has happened in the lab, as far as it is known here.
+    /// The local replica of the lab's event log.
     pub(crate) fn log(&self) -> &EventLog {
         match self {
             Self::Live(server) => &server.log,
@@ -60,7 +58,7 @@ impl LabDriver {
         }
     }
 
-    /// Waits until everything is in the log that has happened by now, as far as anybody has said.
+    /// Waits until the local log has every event that the lab is known to have.
     pub(crate) async fn catch_up(&self) -> Result<(), DriverError> {
         match self {
             Self::Live(server) => server.catch_up().await,
@@ -71,29 +69,28 @@ impl LabDriver {
         }
     }
 
-    /// Nobody looks at this lab any more, or waits for it: no further tries.
+    /// Unsubscribes from the log and stops retrying requests.
     pub(crate) fn end(&self) {
-        self.log().read_no_more();
+        self.log().unsubscribe();
         if let Self::Live(server) = self {
             server.ended.set(true);
         }
     }
 
-    /// Lets a lab in this page come to the end of what is asked of it at once, or in real time again.
-    /// A server's objects have a time of their own.
-    pub(crate) fn set_hurry(&self, hurries: bool) {
+    /// Turns fast-forward on or off. Has no effect on a server's lab.
+    pub(crate) fn set_fast_forward(&self, enabled: bool) {
         if let Self::InPage(lab) = self {
-            lab.set_hurry(hurries);
+            lab.set_fast_forward(enabled);
         }
     }
 
-    fn is_hurried(&self) -> bool {
-        matches!(self, Self::InPage(lab) if lab.is_hurried())
+    fn is_fast_forwarding(&self) -> bool {
+        matches!(self, Self::InPage(lab) if lab.is_fast_forwarding())
     }
 
-    /// Whether the server has said that it does no more today.
-    pub(crate) fn is_used_up(&self) -> bool {
-        matches!(self, Self::Live(server) if server.is_used_up.get())
+    /// Whether the server has reported that its daily quota is exhausted.
+    pub(crate) fn is_over_quota(&self) -> bool {
+        matches!(self, Self::Live(server) if server.is_over_quota.get())
     }
 }
 
@@ -128,7 +125,7 @@ impl Driver for LabDriver {
         match self {
             Self::Live(server) => server.control(to, control).await,
             Self::InPage(lab) => {
-                lab.work(|machines| machines.control(to, control)).map_err(DriverError)
+                lab.work(|simulator| simulator.control(to, control)).map_err(DriverError)
             }
         }
     }
@@ -136,10 +133,9 @@ impl Driver for LabDriver {
     async fn set_rules(&self, to: &NodeId, update: RulesUpdate) -> Result<(), DriverError> {
         match self {
             Self::Live(server) => server.set_rules(to, &update).await,
-            // Not by `control`: the first page sets rules only, and does not load what all other
-            // controls answer.
+            // Bypasses `Self::control` to keep the other commands out of the home bundle.
             Self::InPage(lab) => {
-                let set = lab.work(|machines| machines.control(to, &Control::Rules(update)));
+                let set = lab.work(|simulator| simulator.control(to, &Control::Rules(update)));
                 set.map(drop).map_err(DriverError)
             }
         }
@@ -149,7 +145,7 @@ impl Driver for LabDriver {
         match self {
             Self::Live(server) => server.report(&events).await,
             Self::InPage(lab) => {
-                lab.work(|machines| machines.report(events));
+                lab.work(|simulator| simulator.report(events));
                 Ok(())
             }
         }
@@ -162,8 +158,8 @@ impl Driver for LabDriver {
 
     async fn news_after(&self, seq: u64, within_ms: u64) -> bool {
         let log = self.log();
-        if log.is_fed() && !self.is_hurried() {
-            log.until(|log| log.last_seq() > seq || !log.is_fed(), within_ms).await;
+        if log.is_streaming() && !self.is_fast_forwarding() {
+            log.until(|log| log.last_seq() > seq || !log.is_streaming(), within_ms).await;
             return true;
         }
         false

@@ -1,7 +1,7 @@
-//! A socket that opens again by itself.
+//! A WebSocket that reconnects with exponential backoff.
 //!
-//! Invariant: there is one connection at most. It closes behind a page that nobody has looked at for a
-//! while, and is there again as soon as somebody does. What it leads to is the matter of its [`End`].
+//! At most one connection is open. It closes when the tab has been hidden for a while, and reopens
+//! when the tab becomes visible. An [`Endpoint`] supplies the path and handles messages.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -15,75 +15,74 @@ use web_sys::{CloseEvent, MessageEvent, WebSocket};
 
 use crate::browser::clock::Clock;
 
-/// The pause before the first new try, in ms; it doubles with each one.
+/// The initial backoff, which doubles after each failure.
 const BACKOFF_FIRST_MS: u32 = 400;
-const BACKOFF_LONGEST_MS: u32 = 8_000;
-/// A socket that was cut off in the middle says nothing. Two silent pings mean it is dead.
-const PING_EVERY_MS: u32 = 20_000;
-/// After this long behind other windows or tabs a page counts as left, in ms.
-const HIDDEN_LONGEST_MS: u32 = 600_000;
+const BACKOFF_MAX_MS: u32 = 8_000;
+/// The heartbeat interval. Two unanswered pings indicate a half-open connection.
+const PING_INTERVAL_MS: u32 = 20_000;
+/// How long a hidden tab stays connected.
+const HIDDEN_TIMEOUT_MS: u32 = 600_000;
 
-/// How the connection is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Link {
-    /// The first try is under way.
+pub(crate) enum ConnectionState {
+    /// The first attempt is in progress.
     #[default]
     Connecting,
-    /// Events come as they happen.
+    /// Connected.
     Open,
-    /// Cut off; tries again by itself.
+    /// Disconnected and retrying.
     Lost,
-    /// The lab does not exist any more.
+    /// The lab or room no longer exists.
     Gone,
-    /// It sends what this page cannot read.
+    /// The server sent a message that this version cannot parse.
     Outdated,
 }
 
-/// What is known of the other end after a connection has failed, which does not say why.
-pub(crate) enum Standing {
-    /// It is there, or may be.
-    There,
-    /// It does not exist any more.
+/// The result of an HTTP probe. A failed WebSocket does not report why it failed.
+pub(crate) enum EndpointStatus {
+    /// The endpoint exists, or may exist.
+    Available,
+    /// The endpoint no longer exists.
     Gone,
-    /// Each further try would count, up to then, in ms since 1970.
-    UsedUpUntil(u64),
-    /// No answer.
+    /// The quota is exhausted. Do not retry before this time, in Unix milliseconds.
+    QuotaExceededUntil(u64),
+    /// The probe failed.
     Unknown,
 }
 
-/// What a socket leads to.
-pub(crate) trait End: 'static {
-    /// Where, as of now: a path of the API.
+/// The application side of a [`ReconnectingSocket`].
+pub(crate) trait Endpoint: 'static {
+    /// The API path for the next connection.
     fn path(&self) -> String;
 
-    /// What is said first over each connection.
+    /// The first message to send on each connection.
     fn greeting(&self) -> Option<String> {
         None
     }
 
-    /// Takes what has come. `false`: something is missing, and it has to connect anew.
-    fn take(&self, text: &str) -> bool;
+    /// Handles a message. Returns `false` to force a reconnect, for example after a gap.
+    fn on_message(&self, text: &str) -> bool;
 
-    /// The connection has changed.
-    fn heed(&self, link: Link);
+    /// Called when the connection state changes.
+    fn on_state_change(&self, link: ConnectionState);
 
-    /// Nothing comes for now, and nobody is told.
-    fn fall_silent(&self) {}
+    /// Called when the socket is dropped or a hidden tab disconnects. No state change is reported.
+    fn on_suspend(&self) {}
 
-    /// The other end has closed it with this code. `true`: for good.
-    fn is_over(&self, _code: u16) -> bool {
+    /// Whether this close code rules out reconnecting.
+    fn is_final_close(&self, _code: u16) -> bool {
         false
     }
 
-    /// Asks whether it still exists.
-    fn standing(&self) -> LocalBoxFuture<'static, Standing>;
+    /// Checks whether the endpoint still exists.
+    fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus>;
 }
 
 /// A socket that stays open until it is dropped.
-pub(crate) struct Line<E: End>(Rc<Inner<E>>);
+pub(crate) struct ReconnectingSocket<E: Endpoint>(Rc<Inner<E>>);
 
 struct Inner<E> {
-    end: E,
+    endpoint: E,
     state: RefCell<State>,
 }
 
@@ -91,11 +90,11 @@ struct Inner<E> {
 struct State {
     ended: bool,
     n_failures: u32,
-    n_silent_pings: u32,
+    n_missed_pongs: u32,
     connection: Option<Connection>,
     retry: Option<Timeout>,
     ping: Option<Interval>,
-    /// Runs while nobody looks at the page.
+    /// Runs while the tab is hidden.
     hidden: Option<Timeout>,
     listeners: Vec<WindowListenerHandle>,
 }
@@ -116,24 +115,23 @@ impl Drop for Connection {
     }
 }
 
-impl<E: End> Line<E> {
-    /// Connects, and goes on connecting.
-    pub(crate) fn open(end: E) -> Self {
-        let inner = Rc::new(Inner { end, state: RefCell::default() });
-        Inner::watch_browser(&inner);
+impl<E: Endpoint> ReconnectingSocket<E> {
+    pub(crate) fn open(endpoint: E) -> Self {
+        let inner = Rc::new(Inner { endpoint, state: RefCell::default() });
+        Inner::add_listeners(&inner);
         Inner::connect(&inner);
         Self(inner)
     }
 
-    /// Tries at once instead of after the pause.
+    /// Reconnects without waiting for the backoff.
     pub(crate) fn retry_now(&self) {
         if self.0.state.borrow().connection.is_none() {
             Inner::connect(&self.0);
         }
     }
 
-    /// Says something, if there is a connection.
-    pub(crate) fn say(&self, text: &str) -> bool {
+    /// Sends a message. Returns `false` if it could not be sent.
+    pub(crate) fn send(&self, text: &str) -> bool {
         let state = self.0.state.borrow();
         let socket = state.connection.as_ref().map(|connection| &connection.socket);
         socket.is_some_and(|socket| {
@@ -142,7 +140,7 @@ impl<E: End> Line<E> {
     }
 }
 
-impl<E: End> Drop for Line<E> {
+impl<E: Endpoint> Drop for ReconnectingSocket<E> {
     fn drop(&mut self) {
         let mut state = self.0.state.borrow_mut();
         state.ended = true;
@@ -154,18 +152,18 @@ impl<E: End> Drop for Line<E> {
             listener.remove();
         }
         drop(state);
-        self.0.end.fall_silent();
+        self.0.endpoint.on_suspend();
     }
 }
 
-impl<E: End> Inner<E> {
+impl<E: Endpoint> Inner<E> {
     fn connect(this: &Rc<Self>) {
         if this.state.borrow().ended {
             return;
         }
         let Some(url) = this.url() else { return };
         let Ok(socket) = WebSocket::new(&url) else {
-            Self::lost(this);
+            Self::on_disconnect(this);
             return;
         };
         let weak = Rc::downgrade(this);
@@ -174,28 +172,28 @@ impl<E: End> Inner<E> {
             this.state.borrow_mut().n_failures = 0;
             Self::start_pings(&this);
             if let (Some(greeting), Some(connection)) =
-                (this.end.greeting(), &this.state.borrow().connection)
+                (this.endpoint.greeting(), &this.state.borrow().connection)
             {
                 let _ = connection.socket.send_with_str(&greeting);
             }
-            this.end.heed(Link::Open);
+            this.endpoint.on_state_change(ConnectionState::Open);
         });
         let weak = Rc::downgrade(this);
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
             let Some(this) = weak.upgrade() else { return };
-            this.state.borrow_mut().n_silent_pings = 0;
+            this.state.borrow_mut().n_missed_pongs = 0;
             let Some(text) = message.data().as_string() else { return };
-            if text != "pong" && !this.end.take(&text) {
-                Self::lost(&this);
+            if text != "pong" && !this.endpoint.on_message(&text) {
+                Self::on_disconnect(&this);
             }
         });
         let weak = Rc::downgrade(this);
         let on_close = Closure::<dyn FnMut(CloseEvent)>::new(move |event: CloseEvent| {
             let Some(this) = weak.upgrade() else { return };
-            if this.end.is_over(event.code()) {
+            if this.endpoint.is_final_close(event.code()) {
                 this.state.borrow_mut().ended = true;
             }
-            Self::lost(&this);
+            Self::on_disconnect(&this);
         });
         socket.set_onopen(Some(on_open.as_ref().unchecked_ref()));
         socket.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -209,11 +207,11 @@ impl<E: End> Inner<E> {
         let location = web_sys::window()?.location();
         let scheme = if location.protocol().ok()? == "https:" { "wss" } else { "ws" };
         let host = location.host().ok()?;
-        Some(format!("{scheme}://{host}{}", self.end.path()))
+        Some(format!("{scheme}://{host}{}", self.endpoint.path()))
     }
 
-    /// Waits a little longer each time, and finds out meanwhile whether the lab exists.
-    fn lost(this: &Rc<Self>) {
+    /// Drops the connection and schedules a retry with backoff.
+    fn on_disconnect(this: &Rc<Self>) {
         let pause_ms = {
             let mut state = this.state.borrow_mut();
             if state.ended || state.retry.is_some() {
@@ -223,12 +221,12 @@ impl<E: End> Inner<E> {
             state.ping = None;
             state.n_failures += 1;
             drop(state);
-            // Its callbacks may be running: let them end before they are freed.
+            // Defer the drop, because one of the connection's callbacks may be running.
             Timeout::new(0, move || drop(closed)).forget();
             let n_failures = this.state.borrow().n_failures;
-            (BACKOFF_FIRST_MS << (n_failures - 1).min(6)).min(BACKOFF_LONGEST_MS)
+            (BACKOFF_FIRST_MS << (n_failures - 1).min(6)).min(BACKOFF_MAX_MS)
         };
-        this.end.heed(Link::Lost);
+        this.endpoint.on_state_change(ConnectionState::Lost);
         Self::retry_in(this, pause_ms);
     }
 
@@ -237,50 +235,50 @@ impl<E: End> Inner<E> {
         let retry = Timeout::new(pause_ms, move || {
             let Some(this) = weak.upgrade() else { return };
             this.state.borrow_mut().retry = None;
-            wasm_bindgen_futures::spawn_local(Self::ask_and_connect(this));
+            wasm_bindgen_futures::spawn_local(Self::probe_and_connect(this));
         });
         this.state.borrow_mut().retry = Some(retry);
     }
 
-    async fn ask_and_connect(this: Rc<Self>) {
-        let standing = this.end.standing();
-        match standing.await {
-            Standing::There => Self::connect(&this),
-            Standing::Gone => {
+    async fn probe_and_connect(this: Rc<Self>) {
+        let probe = this.endpoint.probe();
+        match probe.await {
+            EndpointStatus::Available => Self::connect(&this),
+            EndpointStatus::Gone => {
                 this.state.borrow_mut().ended = true;
-                this.end.heed(Link::Gone);
+                this.endpoint.on_state_change(ConnectionState::Gone);
             }
-            Standing::UsedUpUntil(until_ms) => {
+            EndpointStatus::QuotaExceededUntil(until_ms) => {
                 let pause_ms = until_ms.saturating_sub(Clock::local().now_ms());
-                Self::retry_in(&this, u32::try_from(pause_ms).unwrap_or(BACKOFF_LONGEST_MS));
+                Self::retry_in(&this, u32::try_from(pause_ms).unwrap_or(BACKOFF_MAX_MS));
             }
-            Standing::Unknown => Self::lost(&this),
+            EndpointStatus::Unknown => Self::on_disconnect(&this),
         }
     }
 
     fn start_pings(this: &Rc<Self>) {
         let weak = Rc::downgrade(this);
-        let ping = Interval::new(PING_EVERY_MS, move || {
+        let ping = Interval::new(PING_INTERVAL_MS, move || {
             let Some(this) = weak.upgrade() else { return };
             let is_dead = {
                 let mut state = this.state.borrow_mut();
-                state.n_silent_pings += 1;
+                state.n_missed_pongs += 1;
                 if let Some(connection) = &state.connection {
                     let _ = connection.socket.send_with_str("ping");
                 }
-                state.n_silent_pings > 2
+                state.n_missed_pongs > 2
             };
             if is_dead {
-                Self::lost(&this);
+                Self::on_disconnect(&this);
             }
         });
         let mut state = this.state.borrow_mut();
-        state.n_silent_pings = 0;
+        state.n_missed_pongs = 0;
         state.ping = Some(ping);
     }
 
-    /// The browser knows first when the network goes and comes, and whether the page is seen.
-    fn watch_browser(this: &Rc<Self>) {
+    /// Listens for network and tab visibility changes.
+    fn add_listeners(this: &Rc<Self>) {
         let listen = |name, act: fn(&Rc<Self>)| {
             let weak = Rc::downgrade(this);
             window_event_listener_untyped(name, move |_| {
@@ -290,15 +288,15 @@ impl<E: End> Inner<E> {
             })
         };
         let listeners = vec![
-            listen("online", Self::come_back),
-            listen("offline", Self::lost),
-            listen("visibilitychange", Self::heed_visibility),
+            listen("online", Self::resume),
+            listen("offline", Self::on_disconnect),
+            listen("visibilitychange", Self::on_visibility_change),
         ];
         this.state.borrow_mut().listeners = listeners;
     }
 
-    /// Connects at once, if it is not connected.
-    fn come_back(this: &Rc<Self>) {
+    /// Resets the backoff, and connects if disconnected.
+    fn resume(this: &Rc<Self>) {
         {
             let mut state = this.state.borrow_mut();
             state.retry = None;
@@ -309,14 +307,14 @@ impl<E: End> Inner<E> {
         }
     }
 
-    fn heed_visibility(this: &Rc<Self>) {
+    fn on_visibility_change(this: &Rc<Self>) {
         let document = web_sys::window().and_then(|window| window.document());
         if document.is_none_or(|document| !document.hidden()) {
             this.state.borrow_mut().hidden = None;
-            return Self::come_back(this);
+            return Self::resume(this);
         }
         let weak = Rc::downgrade(this);
-        let hidden = Timeout::new(HIDDEN_LONGEST_MS, move || {
+        let hidden = Timeout::new(HIDDEN_TIMEOUT_MS, move || {
             let Some(this) = weak.upgrade() else { return };
             let mut state = this.state.borrow_mut();
             state.ping = None;
@@ -324,7 +322,7 @@ impl<E: End> Inner<E> {
             let left = state.connection.take();
             drop(state);
             drop(left);
-            this.end.fall_silent();
+            this.endpoint.on_suspend();
         });
         this.state.borrow_mut().hidden = Some(hidden);
     }

@@ -1,6 +1,6 @@
-//! The lab in the page: the machines that the objects are made of, for when there is no server.
+//! Adapts the protocol's simulator for use in the browser.
 //!
-//! Only the whole program has it: the first page's hands over when it needs the machines.
+//! The home bundle omits this module, and loads the app bundle when it needs the simulator.
 
 use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
@@ -11,14 +11,14 @@ use protocol::rules::Preset;
 use protocol::sim::{Ticket, World};
 use protocol::trace::TraceEvent;
 
-use crate::client::live::Machines;
+use crate::client::live::Simulator;
 
-/// An empty lab at this time; new objects start with the preset's rules.
-pub(crate) fn lab(now_ms: u64, preset: Preset) -> Box<dyn Machines> {
+/// Creates an empty lab. New objects start with the preset's rules.
+pub(crate) fn lab(now_ms: u64, preset: Preset) -> Box<dyn Simulator> {
     Box::new(World::new(now_ms, preset))
 }
 
-impl Machines for World {
+impl Simulator for World {
     fn advance_to(&mut self, now_ms: u64) {
         self.advance_to(now_ms);
     }

@@ -1,8 +1,7 @@
-//! The lab's event socket, which loses nothing.
+//! The lab's event stream over a WebSocket.
 //!
-//! Invariant: every (re)connection asks for what comes after the last event that the log
-//! has, so a gap cannot open; the log checks the numbers all the same and says when one is
-//! missing. It keeps no events, and the log knows whether it brings any.
+//! Each connection resumes after the last event in the local log. If the log still detects a gap,
+//! the socket reconnects.
 
 use std::rc::Rc;
 
@@ -13,24 +12,27 @@ use serde::Deserialize;
 
 use crate::client::api::{self, ApiError};
 use crate::client::live::log::EventLog;
-use crate::client::reconnect::{End, Line, Standing};
+use crate::client::reconnect::{Endpoint, EndpointStatus, ReconnectingSocket};
 
-pub(crate) use crate::client::reconnect::Link;
+pub(crate) use crate::client::reconnect::ConnectionState;
 
 /// A socket that stays open until it is dropped.
-pub(crate) type Socket = Line<LabEnd>;
+pub(crate) type Socket = ReconnectingSocket<LabEndpoint>;
 
-/// A lab's log.
-pub(crate) struct LabEnd {
+/// Feeds a lab's events into the local log.
+pub(crate) struct LabEndpoint {
     lab: String,
     log: Rc<EventLog>,
-    /// The connection has changed.
-    on_link: Box<dyn Fn(Link)>,
+    /// Called when the connection state changes.
+    on_link: Box<dyn Fn(ConnectionState)>,
 }
 
-impl LabEnd {
-    /// What happens in the lab comes into its log.
-    pub(crate) fn new(lab: &str, log: Rc<EventLog>, on_link: impl Fn(Link) + 'static) -> Self {
+impl LabEndpoint {
+    pub(crate) fn new(
+        lab: &str,
+        log: Rc<EventLog>,
+        on_link: impl Fn(ConnectionState) + 'static,
+    ) -> Self {
         Self { lab: lab.to_owned(), log, on_link: Box::new(on_link) }
     }
 }
@@ -40,43 +42,47 @@ struct Frame {
     events: Vec<TraceEvent>,
 }
 
-impl End for LabEnd {
+impl Endpoint for LabEndpoint {
     fn path(&self) -> String {
         format!("/api/labs/{}/socket?after={}&changes=1", self.lab, self.log.last_seq())
     }
 
-    fn take(&self, text: &str) -> bool {
+    fn on_message(&self, text: &str) -> bool {
         match serde_json::from_str::<Frame>(text) {
             Ok(frame) => self.log.take(frame.events),
             Err(_) => {
-                self.heed(Link::Outdated);
+                self.on_state_change(ConnectionState::Outdated);
                 true
             }
         }
     }
 
-    fn heed(&self, link: Link) {
-        self.log.set_fed(link == Link::Open);
+    fn on_state_change(&self, link: ConnectionState) {
+        self.log.set_streaming(link == ConnectionState::Open);
         (self.on_link)(link);
     }
 
-    fn fall_silent(&self) {
-        self.log.set_fed(false);
+    fn on_suspend(&self) {
+        self.log.set_streaming(false);
     }
 
-    fn standing(&self) -> LocalBoxFuture<'static, Standing> {
+    fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus> {
         let lab = self.lab.clone();
-        async move { api::lab_status(&lab).await.map_or_else(Standing::after, |_| Standing::There) }
-            .boxed_local()
+        async move {
+            api::lab_status(&lab)
+                .await
+                .map_or_else(EndpointStatus::from_error, |_| EndpointStatus::Available)
+        }
+        .boxed_local()
     }
 }
 
-impl Standing {
-    /// What an error says of it.
-    pub(crate) fn after(error: ApiError) -> Self {
+impl EndpointStatus {
+    /// Interprets a failed probe.
+    pub(crate) fn from_error(error: ApiError) -> Self {
         match error {
             error if error.is_gone() => Self::Gone,
-            ApiError::UsedUp(until_ms) => Self::UsedUpUntil(until_ms),
+            ApiError::QuotaExceeded(until_ms) => Self::QuotaExceededUntil(until_ms),
             _ => Self::Unknown,
         }
     }

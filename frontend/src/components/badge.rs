@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::client::socket::Link;
+use crate::client::socket::ConnectionState;
 use crate::client::watch::{Mode, Watch};
 
 /// LIVE, RECORDED or SIMULATED.
@@ -16,8 +16,8 @@ pub(crate) fn Badge(
         (Mode::Starting, ..) => ("starting", "…"),
         (Mode::Recorded, ..) | (_, true, _) => ("recorded", "RECORDED"),
         (Mode::Simulated, ..) => ("simulated", "SIMULATED"),
-        (Mode::Live(_), _, Link::Lost) => ("lost", "RECONNECTING"),
-        (Mode::Live(_), _, Link::Gone) => ("lost", "EXPIRED"),
+        (Mode::Live(_), _, ConnectionState::Lost) => ("lost", "RECONNECTING"),
+        (Mode::Live(_), _, ConnectionState::Gone) => ("lost", "EXPIRED"),
         (Mode::Live(_), ..) => ("live", "LIVE"),
     };
     let place = move || match watch.mode.get() {

@@ -16,7 +16,7 @@ use web_sys::{Element, HtmlElement};
 use super::counted::{Counted, by_step};
 use super::with_code::with_code;
 use crate::playback::Playback;
-use crate::session::{Mode, Session, Trouble};
+use crate::session::{LabError, Mode, Session};
 
 /// Belongs on an element with a text: puts the experiments of the text into their places.
 pub(crate) fn places() -> NodeRef<Div> {
@@ -102,17 +102,18 @@ fn Experiment(given: Given) -> impl IntoView {
 }
 
 fn is_running(session: Session) -> bool {
-    let is_over = session.trouble.with(|trouble| matches!(trouble, Some(Trouble::Failed(_))));
+    let is_over =
+        session.lab_error.with(|lab_error| matches!(lab_error, Some(LabError::Failed(_))));
     !is_over && (session.stepping.get() || session.mode.get() == Mode::Starting)
 }
 
 /// What there is to say about the run.
 fn state(session: Session) -> String {
     let is_running = is_running(session);
-    match (session.trouble.get(), session.mode.get()) {
-        (Some(Trouble::Failed(problem) | Trouble::UsedUp(problem)), _) => problem,
-        (Some(Trouble::NoStore), _) => "The database did not respond. Try again.".to_owned(),
-        (Some(Trouble::Unexpected(check)), _) => {
+    match (session.lab_error.get(), session.mode.get()) {
+        (Some(LabError::Failed(problem) | LabError::QuotaExceeded(problem)), _) => problem,
+        (Some(LabError::NoStore), _) => "The database did not respond. Try again.".to_owned(),
+        (Some(LabError::Unexpected(check)), _) => {
             format!("This run diverged from the script. {check}")
         }
         (_, Mode::Starting) => "Setting up a lab…".to_owned(),

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use super::icon::Icon;
 use super::with_code::with_code;
-use crate::client::socket::Link;
-use crate::client::watch::{Mode, Trouble, Watch};
+use crate::client::socket::ConnectionState;
+use crate::client::watch::{LabError, Mode, Watch};
 
 /// The banners of a lab: the connection, and trouble with what is done in it.
 #[component]
@@ -17,14 +17,15 @@ pub(crate) fn Notices(
     #[prop(into)]
     on_again: Callback<Option<usize>>,
 ) -> impl IntoView {
-    let is_lost =
-        move || matches!(watch.mode.get(), Mode::Live(_)) && watch.link.get() == Link::Lost;
+    let is_lost = move || {
+        matches!(watch.mode.get(), Mode::Live(_)) && watch.link.get() == ConnectionState::Lost
+    };
     // A socket that comes back within a moment is not worth a word.
     let shown = RwSignal::new(false);
     Effect::new(move |_| {
         if is_lost() {
             let later = move || {
-                let still = watch.link.try_get_untracked() == Some(Link::Lost);
+                let still = watch.link.try_get_untracked() == Some(ConnectionState::Lost);
                 shown.try_set(still);
             };
             gloo_timers::callback::Timeout::new(900, later).forget();
@@ -35,7 +36,7 @@ pub(crate) fn Notices(
     view! {
         <div class="notices">
             {move || shown.get().then(|| connection_lost(watch))}
-            {move || watch.trouble.get().map(|trouble| trouble_notice(watch, on_again, trouble))}
+            {move || watch.lab_error.get().map(|lab_error| error_notice(watch, on_again, lab_error))}
         </div>
     }
 }
@@ -55,38 +56,38 @@ fn connection_lost(watch: Watch) -> AnyView {
     .into_any()
 }
 
-fn trouble_notice(watch: Watch, on_again: Callback<Option<usize>>, trouble: Trouble) -> AnyView {
+fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabError) -> AnyView {
     // Somebody has to decide which tab goes on.
-    let needs_decision = trouble == Trouble::Elsewhere;
-    let (kind, head, text, button) = match trouble {
-        Trouble::Expired => (
+    let needs_decision = lab_error == LabError::Elsewhere;
+    let (kind, head, text, button) = match lab_error {
+        LabError::Expired => (
             "amber",
             "This lab has expired.",
             "Labs are deleted after a day of inactivity. Your progress is saved.".to_owned(),
             Some(("Start in a new lab", Some(0))),
         ),
-        Trouble::Elsewhere => (
+        LabError::Elsewhere => (
             "amber",
             "This lesson is running in another tab.",
             "Both tabs share one lab, so only one of them can continue.".to_owned(),
             Some(("Continue here", None)),
         ),
-        Trouble::CutOff(step) => (
+        LabError::CutOff(step) => (
             "amber",
             "The reload interrupted this step.",
             "Rerun the lesson through this step in a new lab.".to_owned(),
             Some(("Rerun", Some(step))),
         ),
-        Trouble::Failed(problem) => {
+        LabError::Failed(problem) => {
             ("red", "The run stopped.", problem, Some(("Rerun up to here", None)))
         }
-        Trouble::Unexpected(check) => (
+        LabError::Unexpected(check) => (
             "amber",
             "This run diverged from the script.",
             format!("{check} Later steps may also differ."),
             Some(("Start in a new lab", Some(0))),
         ),
-        Trouble::NoStore => (
+        LabError::NoStore => (
             "amber",
             "The external store did not respond.",
             "If this deployment has no R2 bucket, see the deployment docs to add one. The rest \
@@ -94,17 +95,17 @@ fn trouble_notice(watch: Watch, on_again: Callback<Option<usize>>, trouble: Trou
                 .to_owned(),
             None,
         ),
-        Trouble::Refused(problem) => ("amber", "That action failed.", problem, None),
-        Trouble::Unreadable(problem) => {
+        LabError::Refused(problem) => ("amber", "That action failed.", problem, None),
+        LabError::Unreadable(problem) => {
             ("amber", "Could not open this file or link.", problem, None)
         }
-        Trouble::UsedUp(problem) => (
+        LabError::QuotaExceeded(problem) => (
             "amber",
             "Live labs are unavailable.",
             format!("{problem} Until then, labs are simulated in your browser."),
             None,
         ),
-        Trouble::Outdated => (
+        LabError::Outdated => (
             "amber",
             "Fencepost has been updated.",
             "This page cannot read events from the new release. Reload to continue where you \
@@ -142,7 +143,7 @@ fn trouble_notice(watch: Watch, on_again: Callback<Option<usize>>, trouble: Trou
                             class="icon-button"
                             type="button"
                             aria-label="Dismiss"
-                            on:click=move |_| watch.trouble.set(None)
+                            on:click=move |_| watch.lab_error.set(None)
                         >
                             <Icon name="close" />
                         </button>

@@ -48,7 +48,7 @@ pub fn Source(
         decided_by.track();
         file.track();
         if let (true, Some(panel)) = (is_shown.get(), panel.get()) {
-            scroll::once_drawn(move || scroll::to_middle(&panel, ".lit"));
+            scroll::after_paint(move || scroll::to_middle(&panel, ".lit"));
         }
     });
     view! {

@@ -53,7 +53,7 @@ pub(crate) fn Tabs(
                                 // Whoever has a pointer goes on with the keys of the page, and not
                                 // with those of this row.
                                 if event.detail() > 0 {
-                                    scroll::once_drawn(move || focus_in_place(&format!("panel-{id}")));
+                                    scroll::after_paint(move || focus_in_place(&format!("panel-{id}")));
                                 }
                             }
                         >

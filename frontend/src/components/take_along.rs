@@ -174,7 +174,7 @@ fn transcript(title: &str, log: &Playback) -> String {
 fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl IntoView {
     let own = window().location().origin().unwrap_or_default();
     let is_local = is_local(&own);
-    let copy = RwSignal::new(storage::copy_address().filter(|_| is_local).unwrap_or(own));
+    let copy = RwSignal::new(storage::deployment_url().filter(|_| is_local).unwrap_or(own));
     let has_copy = move || !is_local || !self::is_local(&copy.read());
     let address = move |page: &str| {
         fragment.read().as_ref().map(|fragment| format!("{}/{page}#{fragment}", copy.read()))
@@ -193,7 +193,7 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
     let on_copy = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         if let Some(address) = whole_address(&field.get_untracked()) {
-            storage::set_copy_address(&address);
+            storage::set_deployment_url(&address);
             copy.set(address);
         }
     };

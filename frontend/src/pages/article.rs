@@ -42,7 +42,7 @@ pub(crate) fn ArticlePage(slug: &'static str) -> impl IntoView {
             class="reading"
             tabindex="-1"
             data-clipboard=clipboard::mark()
-            on:click=|event| clipboard::copy_statement(&event)
+            on:click=|event| clipboard::copy_code_block(&event)
         >
             {body}
         </main>

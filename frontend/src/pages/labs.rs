@@ -20,7 +20,7 @@ use crate::browser::tab_title::set_title;
 use crate::client::api;
 use crate::client::live::LabDriver;
 use crate::client::watch::now::stage_clock;
-use crate::client::watch::{Mode, PRESET, Trouble, Watch};
+use crate::client::watch::{LabError, Mode, PRESET, Watch};
 use crate::components::badge::Badge;
 use crate::components::header::Header;
 use crate::components::icon::Icon;
@@ -333,8 +333,8 @@ async fn open(watch: Watch, lab: String, view_name: RwSignal<String>) {
                 watch.jump(index + 1);
             }
         }
-        Err(error) if error.is_gone() => watch.trouble.set(Some(Trouble::Expired)),
-        Err(error) => watch.trouble.set(Some(Trouble::Failed(error.to_string()))),
+        Err(error) if error.is_gone() => watch.lab_error.set(Some(LabError::Expired)),
+        Err(error) => watch.lab_error.set(Some(LabError::Failed(error.to_string()))),
     }
 }
 

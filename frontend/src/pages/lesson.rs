@@ -38,7 +38,7 @@ use crate::pages::replace_address;
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
-use crate::session::{Session, Trouble};
+use crate::session::{LabError, Session};
 
 use compare::Compare;
 use divergence_notice::DivergenceNotice;
@@ -172,7 +172,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
         }
     });
     let on_again = Callback::new(move |up_to: Option<usize>| {
-        if session.trouble.get_untracked() == Some(Trouble::Elsewhere) {
+        if session.lab_error.get_untracked() == Some(LabError::Elsewhere) {
             return session.resume_or_start();
         }
         match (up_to, session.step.get_untracked()) {
@@ -321,7 +321,7 @@ fn begin_in_sight(session: Session, narrow: RwSignal<bool>) {
         if narrow.get_untracked() && before.is_some_and(|before| before != step) {
             let is_for_words =
                 untrack(|| is_between_steps(session) || session.waits_for_answer(step));
-            scroll::once_drawn(move || {
+            scroll::after_paint(move || {
                 scroll_up();
                 // The picture with its sentence, without what stands below it.
                 let picture = by_id("stage").and_then(|stage| stage.first_element_child());

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
-use crate::browser::storage::{self, Taken};
+use crate::browser::storage::{self, ExportedProgress};
 use crate::browser::tab_title::set_title;
 use crate::components::header::Header;
 use crate::sharing::file;
@@ -25,7 +25,7 @@ struct File {
 #[component]
 pub(crate) fn ProgressPage() -> impl IntoView {
     set_title("Your progress");
-    let taken = RwSignal::new(storage::taken());
+    let taken = RwSignal::new(storage::export_progress());
     let said = RwSignal::new(None::<Result<String, String>>);
     let summary = move || {
         let taken = taken.read();
@@ -45,8 +45,8 @@ pub(crate) fn ProgressPage() -> impl IntoView {
             let read = read(&text.unwrap_or_default());
             said.set(Some(read.map(|lessons| {
                 let n = lessons.len();
-                storage::take_in(lessons);
-                taken.set(storage::taken());
+                storage::import_progress(lessons);
+                taken.set(storage::export_progress());
                 format!("Lessons imported: {n}. Your existing progress was kept.")
             })));
         });
@@ -79,13 +79,13 @@ pub(crate) fn ProgressPage() -> impl IntoView {
     }
 }
 
-fn write(lessons: &BTreeMap<String, Taken>) -> String {
+fn write(lessons: &BTreeMap<String, ExportedProgress>) -> String {
     let lessons = serde_json::to_value(lessons).unwrap_or_default();
     serde_json::to_string_pretty(&File { progress: FORMAT, lessons }).unwrap_or_default()
 }
 
 /// What the file says, or what is wrong with it.
-fn read(text: &str) -> Result<BTreeMap<String, Taken>, String> {
+fn read(text: &str) -> Result<BTreeMap<String, ExportedProgress>, String> {
     let none = || {
         "This is not a progress file, or it is incomplete. Choose a file exported from this page."
             .to_owned()
@@ -97,14 +97,15 @@ fn read(text: &str) -> Result<BTreeMap<String, Taken>, String> {
             "This file is from a newer release. Import it on an up-to-date deployment.".to_owned()
         );
     }
-    let lessons: BTreeMap<String, Taken> =
+    let lessons: BTreeMap<String, ExportedProgress> =
         serde_json::from_value(file.lessons).map_err(|_| none())?;
     let is_name = |slug: &String| {
         let is_letter = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         slug.len() <= 60 && slug.chars().all(is_letter)
     };
-    let is_possible =
-        |taken: &Taken| taken.progress.step <= taken.progress.of && taken.progress.of < 100;
+    let is_possible = |taken: &ExportedProgress| {
+        taken.progress.step <= taken.progress.of && taken.progress.of < 100
+    };
     if !lessons.iter().all(|(slug, taken)| is_name(slug) && is_possible(taken)) {
         return Err(none());
     }
@@ -118,8 +119,10 @@ mod tests {
 
     #[test]
     fn the_file_has_no_lab_in_it_and_is_read_again() {
-        let taken =
-            Taken { progress: Progress { step: 3, of: 8 }, finished: vec!["strict".into()] };
+        let taken = ExportedProgress {
+            progress: Progress { step: 3, of: 8 },
+            finished: vec!["strict".into()],
+        };
         let lessons = BTreeMap::from([("the-fence".to_owned(), taken)]);
         let text = write(&lessons);
         assert_eq!(read(&text), Ok(lessons));

@@ -21,7 +21,7 @@ use web_sys::{Element, File, MouseEvent};
 use crate::arrival::arrival;
 use crate::browser::focus::focus;
 use crate::browser::scroll;
-use crate::browser::storage::{self, OwnScene};
+use crate::browser::storage::{self, SavedScenario};
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::header::Header;
@@ -37,7 +37,7 @@ use crate::pages::lesson::{narrow_screen, scroll_up};
 use crate::pages::{history, replace_address};
 use crate::session::open::Start;
 use crate::session::steps::Press;
-use crate::session::{Session, Trouble};
+use crate::session::{LabError, Session};
 use crate::sharing::file::{self, Opened as OpenedFile};
 use crate::sharing::link;
 use crate::sharing::recording::Recording;
@@ -162,7 +162,7 @@ impl Bench {
         self.steps.set_value(steps);
         let id = self.own.get_untracked().unwrap_or_else(|| js_sys::Date::now() as u64);
         self.own.set(Some(id));
-        storage::keep_scene(OwnScene { id, script: text });
+        storage::save_scenario(SavedScenario { id, script: text });
     }
 }
 
@@ -211,7 +211,7 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
             // Nothing is written after it: the next move is the reader's.
             Press::Show(step) if step > end => {
                 part.set("scene");
-                scroll::once_drawn(|| focus(TURN));
+                scroll::after_paint(|| focus(TURN));
             }
             Press::GoOn => session.show_step(end),
             _ => session.next(),
@@ -303,7 +303,7 @@ fn to_part(event: &MouseEvent) {
     let pressed = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let tabs = pressed.and_then(|pressed| pressed.closest("[role=tablist]").ok().flatten());
     if let Some(tabs) = tabs {
-        scroll::once_drawn(move || scroll::begin_with(&tabs));
+        scroll::after_paint(move || scroll::begin_with(&tabs));
     }
 }
 
@@ -342,7 +342,7 @@ fn open_file(bench: Bench, recording: RwSignal<Option<Recording>>, file: File) {
         };
         match opened {
             Ok(opening) => bench.open(opening),
-            Err(problem) => bench.session.trouble.set(Some(Trouble::Unreadable(problem))),
+            Err(problem) => bench.session.lab_error.set(Some(LabError::Unreadable(problem))),
         }
     });
 }

@@ -169,7 +169,7 @@ impl InRoom {
         if let (Some(lesson), Some(step)) = (lesson, step) {
             let (variant, question) = (session.variant.get_untracked(), question.to_owned());
             let vote = Vote { lesson, variant, step, question, option };
-            self.seat.code.with_value(|code| storage::note_vote(code, vote));
+            self.seat.code.with_value(|code| storage::save_vote(code, vote));
         }
     }
 }

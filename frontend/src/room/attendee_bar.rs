@@ -6,7 +6,7 @@ use protocol::room::{Said, name_of};
 use super::client_controls::ClientControls;
 use super::context::InRoom;
 use super::seat::RoomConnection;
-use crate::client::reconnect::Link;
+use crate::client::reconnect::ConnectionState;
 use crate::session::Session;
 
 /// Replaces the Back and Next bar for attendees.
@@ -16,8 +16,8 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
     let state = move || seat.state.get();
     let presenter = move || state().and_then(|state| state.driver).map(name_of);
     let words = move || match (seat.link.get(), presenter()) {
-        (Link::Open, Some(presenter)) => format!("{presenter} is presenting"),
-        (Link::Open, None) => "No presenter".to_owned(),
+        (ConnectionState::Open, Some(presenter)) => format!("{presenter} is presenting"),
+        (ConnectionState::Open, None) => "No presenter".to_owned(),
         _ => "Reconnecting…".to_owned(),
     };
     let part = Memo::new(move |_| seat.assigned_client());

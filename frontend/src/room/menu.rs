@@ -7,7 +7,7 @@ use super::attendee_bar::RaiseHandButton;
 use super::context::{InRoom, Role};
 use super::invitation::{Invitation, public_url, qr};
 use super::seat::RoomConnection;
-use crate::client::reconnect::Link;
+use crate::client::reconnect::ConnectionState;
 use crate::components::keys::Dialog;
 
 /// A button with the room code and head count, and the dialog that it opens.
@@ -16,7 +16,7 @@ pub(crate) fn RoomMenu(seat: RoomConnection) -> impl IntoView {
     let open = RwSignal::new(false);
     let code = seat.code.get_value().to_uppercase();
     let words = move || match seat.link.get() {
-        Link::Open => format!("{}", seat.n_present()),
+        ConnectionState::Open => format!("{}", seat.n_present()),
         _ => "…".to_owned(),
     };
     view! {

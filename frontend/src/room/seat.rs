@@ -11,7 +11,7 @@ use protocol::room::{Poll, Press, RoomState, Said, Seat, Seated, Sit, Told};
 
 use crate::browser::storage;
 use crate::client::api;
-use crate::client::reconnect::{End, Line, Link, Standing};
+use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus, ReconnectingSocket};
 
 /// Why the connection was closed for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub(crate) struct RoomConnection {
     /// This attendee's identity. Set again on every reconnect.
     pub(crate) seated: RwSignal<Option<Seated>>,
     /// The connection status.
-    pub(crate) link: RwSignal<Link>,
+    pub(crate) link: RwSignal<ConnectionState>,
     /// Set when reconnecting would not help.
     pub(crate) closed: RwSignal<Option<CloseReason>>,
     /// Why the last message was rejected or could not be sent.
@@ -45,7 +45,7 @@ pub(crate) struct RoomConnection {
     pub(crate) code: StoredValue<String>,
     /// The host's key, if this page has it.
     pub(crate) key: StoredValue<Option<String>>,
-    line: StoredValue<Option<Line<RoomEnd>>, LocalStorage>,
+    socket: StoredValue<Option<ReconnectingSocket<RoomEndpoint>>, LocalStorage>,
 }
 
 impl RoomConnection {
@@ -54,16 +54,16 @@ impl RoomConnection {
         let seat = Self {
             state: RwSignal::new(None),
             seated: RwSignal::new(None),
-            link: RwSignal::new(Link::Connecting),
+            link: RwSignal::new(ConnectionState::Connecting),
             closed: RwSignal::new(None),
             refusal: RwSignal::new(None),
             press: RwSignal::new(None),
             act: RwSignal::new(None),
             code: StoredValue::new(code.to_owned()),
             key: StoredValue::new(key),
-            line: StoredValue::new_local(None),
+            socket: StoredValue::new_local(None),
         };
-        seat.line.set_value(Some(Line::open(RoomEnd { seat })));
+        seat.socket.set_value(Some(ReconnectingSocket::open(RoomEndpoint { seat })));
         seat
     }
 
@@ -71,8 +71,9 @@ impl RoomConnection {
     pub(crate) fn send(self, said: &Said) {
         self.refusal.set(None);
         let Ok(text) = serde_json::to_string(said) else { return };
-        let is_said = self.line.with_value(|line| line.as_ref().is_some_and(|one| one.say(&text)));
-        if !is_said {
+        let is_sent =
+            self.socket.with_value(|socket| socket.as_ref().is_some_and(|one| one.send(&text)));
+        if !is_sent {
             self.refusal.set(Some("Could not reach the room. Try again.".to_owned()));
         }
     }
@@ -80,7 +81,7 @@ impl RoomConnection {
     /// Reconnects, replacing the other tab's connection.
     pub(crate) fn reconnect(self) {
         self.closed.set(None);
-        self.line.set_value(Some(Line::open(RoomEnd { seat: self })));
+        self.socket.set_value(Some(ReconnectingSocket::open(RoomEndpoint { seat: self })));
     }
 
     /// This attendee's number, once assigned.
@@ -118,11 +119,11 @@ impl RoomConnection {
     }
 }
 
-struct RoomEnd {
+struct RoomEndpoint {
     seat: RoomConnection,
 }
 
-impl End for RoomEnd {
+impl Endpoint for RoomEndpoint {
     fn path(&self) -> String {
         self.seat.code.with_value(|code| format!("/api/rooms/{code}/socket"))
     }
@@ -133,7 +134,7 @@ impl End for RoomEnd {
         serde_json::to_string(&Sit { secret, is_mine, key: self.seat.key.get_value() }).ok()
     }
 
-    fn take(&self, text: &str) -> bool {
+    fn on_message(&self, text: &str) -> bool {
         let RoomConnection { state, seated, refusal, press, act, code, .. } = self.seat;
         match serde_json::from_str(text) {
             Ok(Told::Seated(here)) => {
@@ -160,14 +161,14 @@ impl End for RoomEnd {
         true
     }
 
-    fn heed(&self, link: Link) {
+    fn on_state_change(&self, link: ConnectionState) {
         self.seat.link.try_set(link);
-        if link == Link::Gone {
+        if link == ConnectionState::Gone {
             self.seat.closed.try_set(Some(CloseReason::Ended));
         }
     }
 
-    fn is_over(&self, code: u16) -> bool {
+    fn is_final_close(&self, code: u16) -> bool {
         let over = match code {
             4404 => CloseReason::Ended,
             4409 => CloseReason::Replaced,
@@ -178,9 +179,13 @@ impl End for RoomEnd {
         true
     }
 
-    fn standing(&self) -> LocalBoxFuture<'static, Standing> {
+    fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus> {
         let code = self.seat.code.get_value();
-        async move { api::room(&code).await.map_or_else(Standing::after, |_| Standing::There) }
-            .boxed_local()
+        async move {
+            api::room(&code)
+                .await
+                .map_or_else(EndpointStatus::from_error, |_| EndpointStatus::Available)
+        }
+        .boxed_local()
     }
 }

@@ -10,7 +10,7 @@ use protocol::rules::RulesUpdate;
 
 use super::open::Start;
 use super::run::Deed;
-use super::{Session, Trouble};
+use super::{LabError, Session};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -47,7 +47,7 @@ impl Session {
                 self.playback.update(|log| log.declare(&node));
                 self.take_script(runner.script());
             }
-            Err(problem) => self.trouble.set(Some(Trouble::Refused(problem))),
+            Err(problem) => self.lab_error.set(Some(LabError::Refused(problem))),
         }
     }
 

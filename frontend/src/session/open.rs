@@ -7,7 +7,7 @@ use lessons::runner::Runner;
 use lessons::script::Command;
 
 use super::run::{Deeds, RunEnd};
-use super::{Mode, Session, Trouble};
+use super::{LabError, Mode, Session};
 use crate::browser::storage::{self, Place};
 use crate::client::live::LabDriver;
 
@@ -119,7 +119,7 @@ impl Session {
             Ok((driver, _)) => Rc::new(driver),
             Err(error) if error.is_gone() => {
                 self.pressed.set(false);
-                self.trouble.set(Some(Trouble::Expired));
+                self.lab_error.set(Some(LabError::Expired));
                 self.answers.set(place.answers);
                 return;
             }
@@ -152,7 +152,7 @@ impl Session {
             self.jump_to_end(usize::MAX);
         }
         if was_running && step == n_run && step > 0 {
-            self.trouble.set(Some(Trouble::CutOff(step)));
+            self.lab_error.set(Some(LabError::CutOff(step)));
         }
     }
 

@@ -19,7 +19,7 @@ use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
 use super::steps::Press;
-use super::{Heading, Session, Trouble, divergence};
+use super::{Heading, LabError, Session, divergence};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -123,9 +123,9 @@ impl Session {
 
     async fn do_step(self, runner: &mut Runner<LabDriver>) -> bool {
         // What is played in the page by choice is looked at afterwards, event by event.
-        self.hurry(self.stays_in_page());
+        self.fast_forward(self.stays_in_page());
         let done = self.run_checked_step(runner).await;
-        self.hurry(false);
+        self.fast_forward(false);
         if !self.end_step(done).await {
             return false;
         }
@@ -147,14 +147,14 @@ impl Session {
 
     async fn do_steps(self, runner: &mut Runner<LabDriver>, n: usize, and_on: bool) -> bool {
         let mut done = Ok(());
-        self.hurry(true);
+        self.fast_forward(true);
         for _ in 0..n {
             done = self.run_checked_step(runner).await;
             if done.is_err() {
                 break;
             }
         }
-        self.hurry(false);
+        self.fast_forward(false);
         if !self.end_step(done).await {
             return false;
         }
@@ -184,7 +184,7 @@ impl Session {
         };
         if let Some(reason) = mismatch {
             if self.engine.with_value(|engine| engine.answer_key.is_none()) {
-                self.trouble.set(Some(Trouble::Unexpected(reason)));
+                self.lab_error.set(Some(LabError::Unexpected(reason)));
             } else if self.divergence.with_untracked(Option::is_none) {
                 self.playing.set(false);
                 divergence::record(runner, &reason).await;
@@ -192,14 +192,14 @@ impl Session {
         }
         let lacks_store = |check: &Check| !check.met && check.found == "no_store";
         if done?.is_some_and(|report| report.checks().any(lacks_store)) {
-            self.trouble.set(Some(Trouble::NoStore));
+            self.lab_error.set(Some(LabError::NoStore));
         }
         Ok(())
     }
 
-    fn hurry(self, hurries: bool) {
+    fn fast_forward(self, enabled: bool) {
         if let Some(driver) = self.driver() {
-            driver.set_hurry(hurries);
+            driver.set_fast_forward(enabled);
         }
     }
 
@@ -210,12 +210,12 @@ impl Session {
         self.engine.update_value(|engine| engine.told = n_events);
         self.stepping.set(false);
         self.keep_place();
-        if done.is_err() && self.driver().is_some_and(|driver| driver.is_used_up()) {
+        if done.is_err() && self.driver().is_some_and(|driver| driver.is_over_quota()) {
             return false;
         }
         if let Err(error) = done {
             self.playing.set(false);
-            self.trouble.set(Some(Trouble::Failed(error.problem)));
+            self.lab_error.set(Some(LabError::Failed(error.problem)));
         }
         true
     }
@@ -238,7 +238,7 @@ impl Session {
             spawn_local(async move {
                 let done = driver.control(&object, &control).await;
                 if let Some(reason) = refusal(done.map(Some).map_err(|error| error.0)) {
-                    self.trouble.try_set(Some(Trouble::Refused(reason)));
+                    self.lab_error.try_set(Some(LabError::Refused(reason)));
                 }
             });
             return;
@@ -250,7 +250,7 @@ impl Session {
     pub(crate) fn perform_line(self, text: &str) {
         match parse_command(&self.cast(), text) {
             Ok(command) => self.perform(command),
-            Err(error) => self.trouble.set(Some(Trouble::Refused(error.problem))),
+            Err(error) => self.lab_error.set(Some(LabError::Refused(error.problem))),
         }
     }
 
@@ -261,12 +261,12 @@ impl Session {
             command,
             Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
         );
-        self.hurry(waits && self.stays_in_page());
+        self.fast_forward(waits && self.stays_in_page());
         let done = runner.perform(command).await;
-        self.hurry(false);
+        self.fast_forward(false);
         self.catch_up().await;
         match refusal(done.map(|report| report.control).map_err(|error| error.problem)) {
-            Some(reason) => self.trouble.set(Some(Trouble::Refused(reason))),
+            Some(reason) => self.lab_error.set(Some(LabError::Refused(reason))),
             None => self.forget_refusal(),
         }
         self.take_script(runner.script());

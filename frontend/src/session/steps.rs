@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use lessons::runner::delivery::{meant, waiting};
 use lessons::script::{Command, ObjectAct};
 
-use super::{Heading, Mode, Session, Trouble};
+use super::{Heading, LabError, Mode, Session};
 use crate::browser::storage::{self, Progress};
 
 /// Whoever would not guess has chosen what is no option.
@@ -55,8 +55,8 @@ impl Session {
             return if self.offered.get() { Press::Answer(picked) } else { Press::Ask };
         }
         // What follows would be about things that did not happen.
-        let is_over = self.trouble.with(|trouble| {
-            matches!(trouble, Some(Trouble::Expired | Trouble::Elsewhere | Trouble::Failed(_)))
+        let is_over = self.lab_error.with(|lab_error| {
+            matches!(lab_error, Some(LabError::Expired | LabError::Elsewhere | LabError::Failed(_)))
         });
         // The lab is still being made or found again.
         if !is_over && self.mode.get() == Mode::Starting {
@@ -246,7 +246,7 @@ impl Session {
     fn open_step(self, step: usize) {
         self.set_step(step);
         self.forget_refusal();
-        self.note_progress();
+        self.save_progress();
         self.keep_place();
     }
 
@@ -259,21 +259,21 @@ impl Session {
 
     /// What was not possible is no longer what was asked for last.
     pub(super) fn forget_refusal(self) {
-        if self.trouble.with_untracked(|t| matches!(t, Some(Trouble::Refused(_)))) {
-            self.trouble.set(None);
+        if self.lab_error.with_untracked(|t| matches!(t, Some(LabError::Refused(_)))) {
+            self.lab_error.set(None);
         }
     }
 
-    fn note_progress(self) {
+    fn save_progress(self) {
         let of = untrack(|| self.n_steps()) + 1;
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         if slug.is_empty() {
             return;
         }
         let step = self.step.get_untracked();
-        storage::note_progress(&slug, Progress { step, of });
+        storage::save_progress(&slug, Progress { step, of });
         if step == of {
-            storage::note_finished(&slug, &self.variant.get_untracked());
+            storage::mark_finished(&slug, &self.variant.get_untracked());
         }
     }
 }
@@ -320,9 +320,9 @@ mod tests {
             session.heading.set(Heading::Until(asked));
             check(Press::Skip);
             session.cursor.set(asked);
-            session.trouble.set(Some(Trouble::Elsewhere));
+            session.lab_error.set(Some(LabError::Elsewhere));
             check(Press::Stop);
-            session.trouble.set(None);
+            session.lab_error.set(None);
             session.set_step(4);
             check(Press::Ask);
             session.offer_question();

@@ -18,7 +18,7 @@ const LETTERS_MAX: usize = 32 << 10;
 
 /// What a link asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Asked {
+pub(crate) enum LinkTarget {
     /// Nothing: the page as it is.
     Nothing,
     /// The scene of a lesson.
@@ -36,15 +36,15 @@ pub(crate) async fn fragment(script: &Script, variant: &str, step: usize) -> Opt
 }
 
 /// What a fragment asks for, or what is wrong with it and what to do.
-pub(crate) async fn read(fragment: &str) -> Result<Asked, String> {
+pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
     let mut parts = Parts::read(fragment)?;
     if let Ok(word) = js_sys::decode_uri_component(&parts.variant) {
         parts.variant = word.into();
     }
     let Some(letters) = parts.letters else {
         return Ok(match parts.lesson {
-            Some(slug) => Asked::Lesson { slug, variant: parts.variant, step: parts.step },
-            None => Asked::Nothing,
+            Some(slug) => LinkTarget::Lesson { slug, variant: parts.variant, step: parts.step },
+            None => LinkTarget::Nothing,
         });
     };
     let text = unpack(&letters).await.ok_or(
@@ -55,7 +55,7 @@ pub(crate) async fn read(fragment: &str) -> Result<Asked, String> {
         return Err("The script in this link is too long. Ask the sender to export it as a file."
             .to_owned());
     }
-    Ok(Asked::Scene { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
+    Ok(LinkTarget::Scene { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
 }
 
 /// Where the link "Skip to the content" leads, on every page.

@@ -1,10 +1,7 @@
-//! A lab in this page: the machines that the objects are made of, for when there is no server.
+//! A lab simulated in the browser, with the same state machines as the Durable Objects.
 //!
-//! Invariant: it answers in real time as a server's lab does. It moves when somebody asks it for
-//! something, and when something in it falls due; in between it rests. Only in a [`hurry`] its time is
-//! what the runner waits for: then a script comes to the same end at once, on any machine.
-//!
-//! [`hurry`]: InPageLab::hurry
+//! It runs in real time and advances only on a call or a timer. In fast-forward mode the clock
+//! jumps to each next event, so a script reaches the same result without waiting.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -28,49 +25,47 @@ use super::log::EventLog;
 use crate::browser::clock::Clock;
 use crate::notify::Notify;
 
-/// How long a message takes one way when there is no network, in ms: long enough to be
-/// seen on an axis of seconds, as on a real network.
+/// Simulated one-way latency, long enough to be visible on the timeline.
 const LATENCY_MS: u64 = 24;
-/// Things that fall due sooner after one another than this are done together, in ms.
-const TOGETHER_MS: u64 = 15;
-/// A hurry ends after so much of the lab's time, or so many moments in which something happens: a
-/// script could keep the page busy for ever.
-const HURRY_MS: u64 = 3 * 3_600_000;
-const HURRY_MOMENTS: u32 = 5_000;
+/// The minimum timer delay. Events closer together than this are batched.
+const TIMER_MIN_MS: u64 = 15;
+/// Limits on fast-forward, in simulated time and in ticks, so that a script cannot hang the page.
+const FAST_FORWARD_MAX_MS: u64 = 3 * 3_600_000;
+const FAST_FORWARD_MAX_TICKS: u32 = 5_000;
 
-/// The machines of a lab.
-pub(crate) trait Machines {
-    /// Lets time pass.
+/// The simulator's interface.
+pub(crate) trait Simulator {
+    /// Advances simulated time.
     fn advance_to(&mut self, now_ms: u64);
-    /// When something falls due by itself.
+    /// The time of the next scheduled event.
     fn next_event_ms(&self) -> Option<u64>;
-    /// Takes a request; its answer can be asked for.
+    /// Submits a request and returns a ticket for polling its response.
     fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket;
-    /// The answer, once there is one.
+    /// The response, if it is ready.
     fn answer(&self, ticket: Ticket) -> Option<Answer>;
-    /// Does to an object what a person may do to it.
+    /// Applies a control command to an object.
     fn control(&mut self, to: &NodeId, control: &Control) -> Result<ControlReply, String>;
-    /// Takes events of clients, and notes.
+    /// Appends client events and notes to the log.
     fn report(&mut self, events: Vec<TraceEvent>);
-    /// Everything that has happened.
+    /// The full event log.
     fn log(&self) -> &[TraceEvent];
 }
 
-/// Makes a lab in the page: empty, at this time, with these rules. A context, which a program
-/// without the machines does not have.
+/// Creates an empty simulator from a start time and a preset. Provided as a Leptos context, which
+/// is absent in bundles without the simulator.
 #[derive(Clone, Copy)]
-pub(crate) struct MakeLab(pub(crate) fn(u64, Preset) -> Box<dyn Machines>);
+pub(crate) struct MakeLab(pub(crate) fn(u64, Preset) -> Box<dyn Simulator>);
 
-/// A lab's machines, and the timer that moves them.
+/// A simulator and the timer that drives it.
 pub(crate) struct InPageLab {
-    machines: RefCell<Box<dyn Machines>>,
+    simulator: RefCell<Box<dyn Simulator>>,
     pub(super) clock: Clock,
     pub(super) log: EventLog,
     alarm: RefCell<Option<Timeout>>,
     moved: Notify,
-    /// Until when it hurries, and for how many moments more; nothing while it does not.
-    hurry: Cell<Option<(u64, u32)>>,
-    /// When somebody wants to be woken in a hurry.
+    /// While fast-forwarding: the deadline and the remaining ticks.
+    fast_forward: Cell<Option<(u64, u32)>>,
+    /// The wake-up times of tasks that sleep during fast-forward.
     wakes_ms: RefCell<BTreeSet<u64>>,
     own: Weak<Self>,
 }
@@ -78,16 +73,16 @@ pub(crate) struct InPageLab {
 impl InPageLab {
     pub(super) fn new(MakeLab(make_lab): MakeLab, preset: Preset) -> Rc<Self> {
         let clock = Clock::local();
-        let machines = RefCell::new(make_lab(clock.now_ms(), preset));
+        let simulator = RefCell::new(make_lab(clock.now_ms(), preset));
         let log = EventLog::default();
-        log.set_fed(true);
+        log.set_streaming(true);
         let lab = Rc::new_cyclic(|own| Self {
-            machines,
+            simulator,
             clock,
             log,
             alarm: RefCell::default(),
             moved: Notify::default(),
-            hurry: Cell::new(None),
+            fast_forward: Cell::new(None),
             wakes_ms: RefCell::default(),
             own: own.clone(),
         });
@@ -95,31 +90,31 @@ impl InPageLab {
         lab
     }
 
-    /// Lets time catch up and does something; what has happened by that goes into the log.
-    pub(super) fn work<T>(&self, work: impl FnOnce(&mut dyn Machines) -> T) -> T {
-        self.machines.borrow_mut().advance_to(self.clock.now_ms());
-        let done = work(&mut **self.machines.borrow_mut());
+    /// Advances to the current time, runs `work`, and publishes the resulting events.
+    pub(super) fn work<T>(&self, work: impl FnOnce(&mut dyn Simulator) -> T) -> T {
+        self.simulator.borrow_mut().advance_to(self.clock.now_ms());
+        let done = work(&mut **self.simulator.borrow_mut());
         self.settle();
         done
     }
 
-    /// Lets time catch up.
+    /// Advances to the current time.
     pub(super) fn catch_up(&self) {
-        self.machines.borrow_mut().advance_to(self.clock.now_ms());
+        self.simulator.borrow_mut().advance_to(self.clock.now_ms());
         self.settle();
     }
 
-    /// Tells what has happened, and sets the timer to what falls due next.
+    /// Publishes new events and sets the timer for the next scheduled one.
     fn settle(&self) {
-        let (news, next_ms) = {
-            let machines = self.machines.borrow();
+        let (new_events, next_ms) = {
+            let simulator = self.simulator.borrow();
             let known = usize::try_from(self.log.last_seq()).unwrap_or(usize::MAX);
-            let news = machines.log().get(known..).unwrap_or_default().to_vec();
-            (news, machines.next_event_ms())
+            let new_events = simulator.log().get(known..).unwrap_or_default().to_vec();
+            (new_events, simulator.next_event_ms())
         };
         let alarm = next_ms.map(|at_ms| {
-            let pause_ms = at_ms.saturating_sub(self.clock.now_ms()).max(TOGETHER_MS);
-            // No timer takes more than this; it then finds nothing due, and is set again.
+            let pause_ms = at_ms.saturating_sub(self.clock.now_ms()).max(TIMER_MIN_MS);
+            // `setTimeout` accepts at most `i32::MAX`. A timer that fires early is set again.
             let pause_ms = i32::try_from(pause_ms).unwrap_or(i32::MAX).unsigned_abs();
             let own = self.own.clone();
             Timeout::new(pause_ms, move || {
@@ -129,42 +124,43 @@ impl InPageLab {
             })
         });
         self.alarm.replace(alarm);
-        self.log.take(news);
+        self.log.take(new_events);
         self.moved.notify_waiters();
     }
 
-    /// Whether the lab's time goes as fast as the runner can.
-    pub(super) fn set_hurry(&self, hurries: bool) {
-        self.hurry.set(hurries.then(|| (self.clock.now_ms() + HURRY_MS, HURRY_MOMENTS)));
+    pub(super) fn set_fast_forward(&self, enabled: bool) {
+        self.fast_forward.set(
+            enabled.then(|| (self.clock.now_ms() + FAST_FORWARD_MAX_MS, FAST_FORWARD_MAX_TICKS)),
+        );
     }
 
-    pub(super) fn is_hurried(&self) -> bool {
-        self.hurry.get().is_some()
+    pub(super) fn is_fast_forwarding(&self) -> bool {
+        self.fast_forward.get().is_some()
     }
 
-    /// Goes on to the next moment in which anything can happen, if it hurries.
+    /// Jumps to the next event or wake-up. Returns `false` unless fast-forwarding.
     pub(super) fn idle(&self) -> bool {
-        let Some((until_ms, n_moments)) = self.hurry.get() else { return false };
+        let Some((until_ms, n_ticks)) = self.fast_forward.get() else { return false };
         let now_ms = self.clock.now_ms();
         let next_ms = {
             let mut wakes_ms = self.wakes_ms.borrow_mut();
             *wakes_ms = wakes_ms.split_off(&(now_ms + 1));
-            let due_ms = self.machines.borrow().next_event_ms();
+            let due_ms = self.simulator.borrow().next_event_ms();
             [wakes_ms.first().copied(), due_ms].into_iter().flatten().min()
         };
-        match next_ms.filter(|next_ms| *next_ms <= until_ms && n_moments > 0) {
+        match next_ms.filter(|next_ms| *next_ms <= until_ms && n_ticks > 0) {
             Some(next_ms) => {
-                self.hurry.set(Some((until_ms, n_moments - 1)));
+                self.fast_forward.set(Some((until_ms, n_ticks - 1)));
                 self.clock.skip(next_ms.saturating_sub(now_ms));
                 self.catch_up();
             }
-            // Whoever waits asks once more, and is woken by real time from then on.
-            None => self.hurry.set(None),
+            // Sleeping tasks are polled once more and switch to real timers.
+            None => self.fast_forward.set(None),
         }
         true
     }
 
-    /// Waits for so much of the lab's time.
+    /// Sleeps by the lab's clock.
     pub(super) async fn sleep(&self, ms: u64) {
         let until_ms = self.clock.now_ms() + ms;
         let mut timer = None::<TimeoutFuture>;
@@ -174,7 +170,7 @@ impl InPageLab {
                 if left_ms == 0 {
                     return Poll::Ready(());
                 }
-                if self.is_hurried() {
+                if self.is_fast_forwarding() {
                     self.wakes_ms.borrow_mut().insert(until_ms);
                     return Poll::Pending;
                 }
@@ -189,17 +185,17 @@ impl InPageLab {
         .await;
     }
 
-    /// Sends a request and waits for its answer.
+    /// Sends a request and waits for the response.
     pub(super) async fn send(&self, to: &NodeId, envelope: &Envelope, request: &Request) -> Answer {
         self.sleep(LATENCY_MS).await;
-        let ticket = self.work(|machines| machines.submit(to, envelope, request));
+        let ticket = self.work(|simulator| simulator.submit(to, envelope, request));
         loop {
-            let answer = self.machines.borrow().answer(ticket);
+            let answer = self.simulator.borrow().answer(ticket);
             if let Some(answer) = answer {
                 self.sleep(LATENCY_MS).await;
                 return answer;
             }
-            // Ends at once when there is nobody any more who could answer.
+            // Resolves immediately if the notifier is dropped.
             let _ = self.moved.notified().await;
         }
     }

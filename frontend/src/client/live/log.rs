@@ -1,10 +1,9 @@
-//! The log of one lab, as far as the page has it: the one door by which events come in.
+//! The local replica of a lab's event log.
 //!
-//! Whether a socket, a GET or the machines in the page bring them, they go through
-//! [`EventLog::take`]; the pictures and the runner read what has come through.
+//! Events from the WebSocket, HTTP and the simulator all enter through [`EventLog::take`].
 //!
-//! Invariant: the events are in the order of their numbers, from 1 and with none missing, and each
-//! has the whole record of its object. They only become more.
+//! Invariant: the log is append-only, sequence numbers are contiguous from 1, and delta-encoded
+//! records have been expanded.
 
 use std::cell::{Cell, RefCell};
 use std::pin::pin;
@@ -17,116 +16,112 @@ use protocol::trace::{Records, TraceEvent};
 
 use crate::notify::Notify;
 
-type Reader = Rc<dyn Fn(Vec<Arc<TraceEvent>>)>;
+type Subscriber = Rc<dyn Fn(Vec<Arc<TraceEvent>>)>;
 
-/// What has happened in a lab.
 #[derive(Default)]
 pub(crate) struct EventLog {
     events: RefCell<Vec<Arc<TraceEvent>>>,
     records: RefCell<Records>,
-    reader: RefCell<Option<Reader>>,
-    /// How far the lab's own log is, by all that the server has said.
-    heard_seq: Cell<u64>,
-    /// Whether events come by themselves, as they happen.
-    is_fed: Cell<bool>,
+    subscriber: RefCell<Option<Subscriber>>,
+    /// The highest sequence number that the server has reported.
+    server_seq: Cell<u64>,
+    is_streaming: Cell<bool>,
     changed: Notify,
 }
 
 impl EventLog {
-    /// The number of the last event; 0 for an empty log.
+    /// The last event's sequence number, or 0 if the log is empty.
     pub(crate) fn last_seq(&self) -> u64 {
         self.events.borrow().len() as u64
     }
 
-    /// Takes what is new. False when an event before it is missing.
+    /// Appends new events and ignores duplicates. Returns `false` on a gap.
     pub(crate) fn take(&self, events: Vec<TraceEvent>) -> bool {
-        let mut news = Vec::new();
-        let mut is_whole = true;
+        let mut new_events = Vec::new();
+        let mut is_contiguous = true;
         for mut event in events {
             let next_seq = self.last_seq() + 1;
             if event.seq > next_seq {
-                is_whole = false;
+                is_contiguous = false;
                 break;
             }
             if event.seq == next_seq {
                 self.records.borrow_mut().read(&mut event);
                 let event = Arc::new(event);
                 self.events.borrow_mut().push(Arc::clone(&event));
-                news.push(event);
+                new_events.push(event);
             }
         }
-        if !news.is_empty() {
-            self.tell(news);
+        if !new_events.is_empty() {
+            self.publish(new_events);
             self.changed.notify_waiters();
         }
-        is_whole
+        is_contiguous
     }
 
-    /// Everything after this number.
+    /// The events after `seq`.
     pub(crate) fn after(&self, seq: u64) -> Vec<TraceEvent> {
         let events = self.events.borrow();
-        let news = usize::try_from(seq).ok().and_then(|seq| events.get(seq..));
-        news.unwrap_or_default().iter().map(|event| TraceEvent::clone(event)).collect()
+        let new_events = usize::try_from(seq).ok().and_then(|seq| events.get(seq..));
+        new_events.unwrap_or_default().iter().map(|event| TraceEvent::clone(event)).collect()
     }
 
-    /// Whether one of the events is like this.
+    /// Whether any event matches the predicate.
     pub(crate) fn has(&self, is_wanted: impl Fn(&TraceEvent) -> bool) -> bool {
         self.events.borrow().iter().any(|event| is_wanted(event))
     }
 
-    /// Gives the reader everything that has happened, and from then on whatever happens.
-    pub(crate) fn read_on(&self, reader: impl Fn(Vec<Arc<TraceEvent>>) + 'static) {
-        *self.reader.borrow_mut() = Some(Rc::new(reader));
+    /// Sets the only subscriber, which receives all past and future events.
+    pub(crate) fn subscribe(&self, subscriber: impl Fn(Vec<Arc<TraceEvent>>) + 'static) {
+        *self.subscriber.borrow_mut() = Some(Rc::new(subscriber));
         let so_far = self.events.borrow().clone();
         if !so_far.is_empty() {
-            self.tell(so_far);
+            self.publish(so_far);
         }
     }
 
-    /// The reader has turned to another lab.
-    pub(crate) fn read_no_more(&self) {
-        self.reader.take();
+    pub(crate) fn unsubscribe(&self) {
+        self.subscriber.take();
     }
 
-    fn tell(&self, events: Vec<Arc<TraceEvent>>) {
-        let reader = self.reader.borrow().clone();
-        if let Some(reader) = reader {
-            reader(events);
+    fn publish(&self, events: Vec<Arc<TraceEvent>>) {
+        let subscriber = self.subscriber.borrow().clone();
+        if let Some(subscriber) = subscriber {
+            subscriber(events);
         }
     }
 
-    /// The server has said that the lab's log has come so far. It need not say so.
-    pub(crate) fn hear(&self, seq: Option<u64>) {
-        self.heard_seq.set(self.heard_seq.get().max(seq.unwrap_or(0)));
+    /// Records the server's latest sequence number, if the response included one.
+    pub(crate) fn set_server_seq(&self, seq: Option<u64>) {
+        self.server_seq.set(self.server_seq.get().max(seq.unwrap_or(0)));
     }
 
-    /// Whether events are missing here that the lab is known to have.
+    /// Whether the server is known to have newer events.
     pub(crate) fn is_behind(&self) -> bool {
-        self.last_seq() < self.heard_seq.get()
+        self.last_seq() < self.server_seq.get()
     }
 
-    /// Whether events come by themselves, as they happen.
-    pub(crate) fn is_fed(&self) -> bool {
-        self.is_fed.get()
+    /// Whether events are being pushed, so that polling is unnecessary.
+    pub(crate) fn is_streaming(&self) -> bool {
+        self.is_streaming.get()
     }
 
-    /// From now on they do, or do not.
-    pub(crate) fn set_fed(&self, is_fed: bool) {
-        if self.is_fed.replace(is_fed) != is_fed {
+    pub(crate) fn set_streaming(&self, is_streaming: bool) {
+        if self.is_streaming.replace(is_streaming) != is_streaming {
             self.changed.notify_waiters();
         }
     }
 
-    /// Waits until this is so, for so many ms at most. It can only become so by what comes in, or
-    /// when nothing comes in by itself any more.
-    pub(crate) async fn until(&self, is_so: impl Fn(&Self) -> bool, within_ms: u64) {
-        if is_so(self) {
+    /// Waits up to `within_ms` for a condition. Rechecks it when events arrive, and when streaming
+    /// starts or stops.
+    pub(crate) async fn until(&self, condition: impl Fn(&Self) -> bool, within_ms: u64) {
+        if condition(self) {
             return;
         }
         let within_ms = i32::try_from(within_ms).unwrap_or(i32::MAX);
-        let mut patience = pin!(TimeoutFuture::new(within_ms.unsigned_abs()));
-        while !is_so(self) {
-            if let Either::Right(_) = select(self.changed.notified(), patience.as_mut()).await {
+        let mut timeout = pin!(TimeoutFuture::new(within_ms.unsigned_abs()));
+        while !condition(self) {
+            if let Either::Right(_) = select(self.changed.notified(), timeout.as_mut()).await {
                 return;
             }
         }
@@ -153,13 +148,13 @@ mod tests {
         let playback = Rc::new(RefCell::new(crate::playback::Playback::new(Preset::Repaired)));
         let seen = Rc::clone(&playback);
         assert!(log.take(changes[..4].to_vec()));
-        log.read_on(move |news| {
-            news.into_iter().for_each(|event| seen.borrow_mut().push(event));
+        log.subscribe(move |new_events| {
+            new_events.into_iter().for_each(|event| seen.borrow_mut().push(event));
         });
         assert!(!log.take(changes[5..].to_vec()), "the fifth is missing");
         assert!(log.take(changes[2..9].to_vec()), "some of them a second time");
-        log.hear(Some(events.len() as u64));
-        log.hear(None);
+        log.set_server_seq(Some(events.len() as u64));
+        log.set_server_seq(None);
         assert!(log.is_behind());
         assert!(log.take(changes));
         assert!(!log.is_behind());

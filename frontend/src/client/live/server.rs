@@ -1,8 +1,7 @@
-//! A server's lab: real objects over HTTP, and its log by the socket.
+//! A lab on a server: requests over HTTP, events over a WebSocket.
 //!
-//! A lost connection is not an outcome of the protocol, so it is waited out. What may be
-//! sent twice is sent again. A request to a machine may not: the log says whether it had
-//! arrived, and only one that had not is sent again.
+//! Idempotent calls are retried after a lost connection. A state machine request may not be
+//! idempotent, so it is retried only if the log has no record of its arrival.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -20,42 +19,38 @@ use super::log::EventLog;
 use crate::browser::clock::{Clock, uptime_ms};
 use crate::client::api::{self, ApiError};
 
-/// How long a lost connection is waited out, in ms.
-const OUTAGE_LONGEST_MS: f64 = 300_000.0;
-/// How often it is tried again, in ms.
-const AGAIN_MS: u32 = 700;
-/// A socket that brings nothing for so long, though there is more, may have been cut off without a
-/// word, in ms. Then the server is asked.
-const SILENCE_LONGEST_MS: u64 = 4_000;
+/// How long to keep retrying.
+const RETRY_TIMEOUT_MS: f64 = 300_000.0;
+const RETRY_DELAY_MS: u32 = 700;
+/// How long to wait for missing events before fetching them over HTTP. The socket may be half-open.
+const STALL_TIMEOUT_MS: u64 = 4_000;
 
-/// A way to one lab of a server.
 pub(crate) struct ServerLab {
-    /// Its name.
+    /// The lab's id.
     pub(crate) lab: String,
     pub(super) clock: Clock,
-    /// What the page knows of its log.
     pub(crate) log: Rc<EventLog>,
-    /// Nobody waits for this lab any more: no further tries.
+    /// Set when the driver is closed, to stop retries.
     pub(super) ended: Cell<bool>,
-    /// The server has said that it does no more today.
-    pub(super) is_used_up: Cell<bool>,
+    /// Whether the server has reported that its daily quota is exhausted.
+    pub(super) is_over_quota: Cell<bool>,
 }
 
 impl ServerLab {
-    /// The server has just said that it is `now_ms`.
+    /// `now_ms` is the server's current time.
     pub(super) fn new(lab: String, now_ms: u64) -> Self {
         Self {
             lab,
             clock: Clock::of_server(now_ms),
             log: Rc::default(),
             ended: Cell::new(false),
-            is_used_up: Cell::new(false),
+            is_over_quota: Cell::new(false),
         }
     }
 
     fn failed(&self, error: ApiError) -> DriverError {
-        if let ApiError::UsedUp(_) = error {
-            self.is_used_up.set(true);
+        if let ApiError::QuotaExceeded(_) = error {
+            self.is_over_quota.set(true);
         }
         DriverError(error.to_string())
     }
@@ -74,9 +69,9 @@ impl ServerLab {
         to: &NodeId,
         control: &Control,
     ) -> Result<ControlReply, DriverError> {
-        let done = self.patiently(|| api::control(&self.lab, to, control)).await;
+        let done = self.with_retry(|| api::control(&self.lab, to, control)).await;
         let (reply, seq) = done.map_err(|error| self.failed(error))?;
-        self.log.hear(seq);
+        self.log.set_server_seq(seq);
         Ok(reply)
     }
 
@@ -85,7 +80,7 @@ impl ServerLab {
         to: &NodeId,
         update: &RulesUpdate,
     ) -> Result<(), DriverError> {
-        let done = self.patiently(|| api::set_rules(&self.lab, to, update)).await;
+        let done = self.with_retry(|| api::set_rules(&self.lab, to, update)).await;
         done.map_err(|error| self.failed(error))
     }
 
@@ -93,30 +88,30 @@ impl ServerLab {
         if events.is_empty() {
             return Ok(());
         }
-        let done = self.patiently(|| api::report(&self.lab, events)).await;
-        self.log.hear(done.map_err(|error| self.failed(error))?);
+        let done = self.with_retry(|| api::report(&self.lab, events)).await;
+        self.log.set_server_seq(done.map_err(|error| self.failed(error))?);
         Ok(())
     }
 
-    /// Waits until the log is as far as the server has said that the lab's is. Only where no socket
-    /// brings the events the server is asked for them.
+    /// Waits until the log reaches the server's last reported sequence number. Falls back to HTTP
+    /// if the socket is down or stalled.
     pub(super) async fn catch_up(&self) -> Result<(), DriverError> {
-        let is_settled = |log: &EventLog| !log.is_behind() || !log.is_fed();
-        self.log.until(is_settled, SILENCE_LONGEST_MS).await;
-        if self.log.is_fed() && !self.log.is_behind() {
+        let is_settled = |log: &EventLog| !log.is_behind() || !log.is_streaming();
+        self.log.until(is_settled, STALL_TIMEOUT_MS).await;
+        if self.log.is_streaming() && !self.log.is_behind() {
             return Ok(());
         }
-        self.patiently(|| self.fetch()).await.map_err(|error| self.failed(error))
+        self.with_retry(|| self.fetch()).await.map_err(|error| self.failed(error))
     }
 
-    /// Asks the server for what has happened since the last event that is known.
+    /// Fetches the events that the local log lacks.
     pub(super) async fn fetch(&self) -> Result<(), ApiError> {
         self.log.take(api::events_after(&self.lab, self.log.last_seq()).await?);
         Ok(())
     }
 
-    /// For what may be done twice: does it until there is a connection.
-    async fn patiently<T, F: Future<Output = Result<T, ApiError>>>(
+    /// Retries an idempotent call while the server is unreachable.
+    async fn with_retry<T, F: Future<Output = Result<T, ApiError>>>(
         &self,
         attempt: impl Fn() -> F,
     ) -> Result<T, ApiError> {
@@ -124,16 +119,16 @@ impl ServerLab {
         loop {
             match attempt().await {
                 Err(ApiError::Unreachable)
-                    if !self.ended.get() && uptime_ms() - since_ms < OUTAGE_LONGEST_MS =>
+                    if !self.ended.get() && uptime_ms() - since_ms < RETRY_TIMEOUT_MS =>
                 {
-                    TimeoutFuture::new(AGAIN_MS).await;
+                    TimeoutFuture::new(RETRY_DELAY_MS).await;
                 }
                 other => return other,
             }
         }
     }
 
-    /// Sends a request; when the connection breaks, finds out whether it had arrived.
+    /// Sends a request. After a lost connection, resends it only if it is not in the log.
     async fn operate_once(
         &self,
         to: &NodeId,
@@ -145,12 +140,12 @@ impl ServerLab {
                 Err(ApiError::Unreachable) if !self.ended.get() => {}
                 other => {
                     let (answer, seq) = other?;
-                    self.log.hear(seq);
+                    self.log.set_server_seq(seq);
                     return Ok(answer);
                 }
             }
-            TimeoutFuture::new(AGAIN_MS).await;
-            self.patiently(|| self.fetch()).await?;
+            TimeoutFuture::new(RETRY_DELAY_MS).await;
+            self.with_retry(|| self.fetch()).await?;
             let arrived =
                 |event: &TraceEvent| event.node == *to && event.request == envelope.request;
             if envelope.request.is_none() || self.log.has(arrived) {

@@ -1,10 +1,9 @@
-//! The time by which rings shrink.
+//! The animation clock for lease countdown rings.
 //!
-//! At the newest event it is the lab's real time; in the recording it is the time of the
-//! event that is shown. While the cursor walks, the shown time trails behind, and catches
-//! up evenly afterwards instead of jumping.
+//! It shows the lab's time at the latest event, and the event's timestamp during playback. After
+//! playback it catches up smoothly.
 //!
-//! Invariant: frames are asked for only while something on the stage depends on the time.
+//! Invariant: animation frames are requested only while the diagram depends on the time.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -17,14 +16,14 @@ use wasm_bindgen::prelude::Closure;
 use super::Watch;
 use crate::playback::{Client, Scene};
 
-/// The shown time gains this share of its lag with each frame.
+/// The fraction of the lag recovered per frame.
 const CATCH_UP: f64 = 0.06;
 const FRAME_MS: f64 = 16.0;
-const LAG_LONGEST_MS: f64 = 30_000.0;
-/// The ring of a longer lease than this does not visibly move from frame to frame, in ms.
+const LAG_MAX_MS: f64 = 30_000.0;
+/// With more time left than this, a lease's ring does not visibly move between frames.
 const RING_MOVES_MS: f64 = 90_000.0;
 
-/// The stage's clock, in ms since 1970.
+/// The diagram's clock, in Unix milliseconds.
 pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
     let shown = RwSignal::new(0.0_f64);
     let frame = Rc::new(Frame::default());
@@ -32,21 +31,21 @@ pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
     let tick = move || {
         let scene = scene.try_get_untracked()?;
         let at_ms = scene.at_ms as f64;
-        // Without a lab there is no time but that of the recording.
+        // A recording has no live clock.
         let is_now =
             watch.driver().is_some() && !untrack(|| watch.is_replay() || watch.is_walking());
         if !is_now {
             shown.try_set(at_ms);
-            return Some(Look::Never);
+            return Some(Redraw::Never);
         }
         let real_ms = watch.now_ms() as f64;
         let last_ms = shown.try_get_untracked()?.max(at_ms);
         let lag_ms = real_ms - last_ms;
-        // After a long absence there is nothing to be seen in catching up.
+        // Jump instead of animating if the lag is very large.
         let gained_ms = lag_ms.clamp(0.0, FRAME_MS) + (lag_ms - FRAME_MS).max(0.0) * CATCH_UP;
-        let next_ms = if lag_ms > LAG_LONGEST_MS { real_ms } else { last_ms + gained_ms };
+        let next_ms = if lag_ms > LAG_MAX_MS { real_ms } else { last_ms + gained_ms };
         shown.try_set(next_ms);
-        Some(next_look(&scene, next_ms))
+        Some(next_redraw(&scene, next_ms))
     };
     *frame.tick.borrow_mut() = Some(Box::new(tick));
     Effect::new(move |_| {
@@ -54,7 +53,7 @@ pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
         watch.cursor.track();
         watch.heading.track();
         watch.playback.track();
-        holder.with_value(Frame::ask);
+        holder.with_value(Frame::schedule);
     });
     on_cleanup(move || {
         holder.try_with_value(|frame| frame.end());
@@ -62,32 +61,32 @@ pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
     shown.into()
 }
 
-/// When the picture has to be drawn again, as far as time is concerned.
+/// When the diagram next needs a redraw.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Look {
+enum Redraw {
     NextFrame,
     NextSecond,
     Never,
 }
 
-fn next_look(scene: &Scene, now_ms: f64) -> Look {
-    let mut look = Look::Never;
+fn next_redraw(scene: &Scene, now_ms: f64) -> Redraw {
+    let mut redraw = Redraw::Never;
     for lease in scene.leases() {
         match lease.remaining_ms(now_ms) {
             left_ms if left_ms <= 0.0 => {}
-            left_ms if left_ms < RING_MOVES_MS => return Look::NextFrame,
-            _ => look = Look::NextSecond,
+            left_ms if left_ms < RING_MOVES_MS => return Redraw::NextFrame,
+            _ => redraw = Redraw::NextSecond,
         }
     }
     if scene.clients.iter().any(Client::is_paused) {
-        return Look::NextFrame;
+        return Redraw::NextFrame;
     }
-    look
+    redraw
 }
 
-type Tick = Box<dyn Fn() -> Option<Look>>;
+type Tick = Box<dyn Fn() -> Option<Redraw>>;
 
-/// One animation frame at a time.
+/// Keeps at most one animation frame pending.
 #[derive(Default)]
 struct Frame {
     tick: RefCell<Option<Tick>>,
@@ -97,7 +96,7 @@ struct Frame {
 }
 
 impl Frame {
-    fn ask(self: &Rc<Self>) {
+    fn schedule(self: &Rc<Self>) {
         if self.handle.get().is_some() || self.tick.borrow().is_none() {
             return;
         }
@@ -107,10 +106,10 @@ impl Frame {
             let run = Closure::<dyn FnMut()>::new(move || {
                 let Some(this) = weak.upgrade() else { return };
                 this.handle.set(None);
-                let goes_on = this.tick.borrow().as_ref().and_then(|tick| tick());
-                match goes_on {
-                    Some(Look::NextFrame) => this.ask(),
-                    Some(Look::NextSecond) => this.ask_later(),
+                let next = this.tick.borrow().as_ref().and_then(|tick| tick());
+                match next {
+                    Some(Redraw::NextFrame) => this.schedule(),
+                    Some(Redraw::NextSecond) => this.schedule_later(),
                     _ => {}
                 }
             });
@@ -121,14 +120,14 @@ impl Frame {
         self.handle.set(window.request_animation_frame(callback.as_ref().unchecked_ref()).ok());
     }
 
-    fn ask_later(self: &Rc<Self>) {
+    fn schedule_later(self: &Rc<Self>) {
         let weak = Rc::downgrade(self);
-        let ask = move || {
+        let schedule = move || {
             if let Some(this) = weak.upgrade() {
-                this.ask();
+                this.schedule();
             }
         };
-        *self.later.borrow_mut() = Some(Timeout::new(1_000, ask));
+        *self.later.borrow_mut() = Some(Timeout::new(1_000, schedule));
     }
 
     fn end(&self) {

@@ -1,4 +1,4 @@
-//! Opening a lab to watch: a fresh one, a known one, or the page's own.
+//! Creating a lab and attaching to it.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -6,14 +6,14 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use protocol::trace::TraceEvent;
 
-use super::{Heading, Mode, Trouble, Watch};
+use super::{Heading, LabError, Mode, Watch};
 use crate::client::api::{self, ApiError};
 use crate::client::live::LabDriver;
-use crate::client::socket::{LabEnd, Link, Socket};
+use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
 use crate::playback::Playback;
 
 impl Watch {
-    /// Forgets the lab and begins with an empty log; the number of the new generation.
+    /// Detaches from the lab, replaces the log, and returns the new generation.
     pub(crate) fn reset(self, log: Playback) -> u32 {
         let mut generation = 0;
         self.engine.update_value(|engine| {
@@ -27,29 +27,29 @@ impl Watch {
             engine.arrivals.notify_waiters();
         });
         self.mode.set(Mode::Starting);
-        self.link.set(Link::Connecting);
+        self.link.set(ConnectionState::Connecting);
         self.playback.set(log);
         self.cursor.set(0);
         self.heading.set(Heading::Newest);
-        self.trouble.set(None);
+        self.lab_error.set(None);
         generation
     }
 
-    /// Shows what once happened; no lab is asked for it.
+    /// Shows recorded events without contacting a lab.
     pub(crate) fn show_recording(self, events: Vec<TraceEvent>) {
         self.mode.set(Mode::Recorded);
         self.append(events.into_iter().map(Arc::new).collect());
     }
 
-    /// Makes a lab and watches it. Nothing when the page wants another one meanwhile.
+    /// Creates a lab and attaches to it. Returns `None` if `generation` has become stale.
     pub(crate) async fn make_lab(self, generation: u32) -> Option<Rc<LabDriver>> {
         let (driver, mode) = self.find_lab(generation).await?;
         self.attach(Rc::clone(&driver), mode);
         Some(driver)
     }
 
-    /// Makes a lab on the server, or in the page when there is none. Nothing when the page
-    /// wants another one meanwhile.
+    /// Creates a lab on the server, falling back to the simulator. Returns `None` if `generation`
+    /// has become stale or this bundle has no simulator.
     pub(crate) async fn find_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
         let stays = self.engine.try_with_value(|engine| engine.stays_in_page)?;
@@ -62,8 +62,8 @@ impl Watch {
                 (driver, Mode::Live(created.lab))
             }
             Err(error) => {
-                if self.is_current(generation) && matches!(error, ApiError::UsedUp(_)) {
-                    self.trouble.set(Some(Trouble::UsedUp(error.to_string())));
+                if self.is_current(generation) && matches!(error, ApiError::QuotaExceeded(_)) {
+                    self.lab_error.set(Some(LabError::QuotaExceeded(error.to_string())));
                 }
                 match self.make_lab {
                     Some(make_lab) => (LabDriver::in_page(make_lab, preset), Mode::Simulated),
@@ -77,21 +77,21 @@ impl Watch {
         self.is_current(generation).then(|| (Rc::new(driver), mode))
     }
 
-    /// Lets the whole program take the page over, which can do without a server.
+    /// Switches to the app bundle, which includes the simulator.
     async fn hand_over(self) {
-        if crate::hand_over::to_whole_program().await.is_err() {
+        if crate::hand_over::to_app_bundle().await.is_err() {
             let problem = "The server did not respond. Check your connection.";
-            self.trouble.try_set(Some(Trouble::Failed(problem.to_owned())));
+            self.lab_error.try_set(Some(LabError::Failed(problem.to_owned())));
         }
     }
 
-    /// Shows everything that has happened in the lab, and from now on what happens.
+    /// Subscribes to the lab's past and future events.
     pub(crate) fn attach(self, driver: Rc<LabDriver>, mode: Mode) {
-        driver.log().read_on(move |events| self.append(events));
+        driver.log().subscribe(move |events| self.append(events));
         let socket = match &*driver {
             LabDriver::Live(server) => {
-                let on_link = move |link| self.heed_link(link);
-                Some(Socket::open(LabEnd::new(&server.lab, Rc::clone(&server.log), on_link)))
+                let on_link = move |link| self.on_connection_change(link);
+                Some(Socket::open(LabEndpoint::new(&server.lab, Rc::clone(&server.log), on_link)))
             }
             LabDriver::InPage(_) => None,
         };
@@ -102,17 +102,17 @@ impl Watch {
         self.mode.set(mode);
     }
 
-    fn heed_link(self, link: Link) {
+    fn on_connection_change(self, link: ConnectionState) {
         self.link.try_set(link);
-        let trouble = match link {
-            Link::Gone => Trouble::Expired,
-            Link::Outdated => Trouble::Outdated,
+        let lab_error = match link {
+            ConnectionState::Gone => LabError::Expired,
+            ConnectionState::Outdated => LabError::Outdated,
             _ => return,
         };
-        self.trouble.try_set(Some(trouble));
+        self.lab_error.try_set(Some(lab_error));
     }
 
-    /// Tries the connection at once.
+    /// Reconnects without waiting for the backoff.
     pub(crate) fn retry_now(self) {
         self.engine.with_value(|engine| {
             if let Some(socket) = &engine.socket {

@@ -1,10 +1,9 @@
-//! The cursor's pace: one event at a time, slowly enough to be seen.
+//! Playback pacing: advances the cursor one event at a time, slowly enough to follow.
 //!
-//! A real lab does five things in ten milliseconds. They are shown one after the other,
-//! each for as long as it takes to look at; when many wait, faster. With reduced motion
-//! the cursor jumps to what decides, and from there to the end.
+//! Playback speeds up when there is a backlog. With reduced motion, the cursor stops only at
+//! decisive events.
 //!
-//! Invariant: one timer at most is running, and all it does is move the cursor on.
+//! Invariant: at most one timer is running, and it only advances the cursor.
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
@@ -14,30 +13,30 @@ use super::{Heading, Watch};
 use crate::browser::screen::prefers_reduced_motion;
 use crate::playback::Playback;
 
-/// How long an event is looked at when nothing hurries, in ms.
+/// How long an event is shown at normal speed.
 const MESSAGE_MS: f64 = 620.0;
 const DECISION_MS: f64 = 520.0;
 const OTHER_MS: f64 = 380.0;
-/// A refusal, or what breaks an invariant: the message's way to it, and time to read.
+/// For a rejection or violation: the message animation plus reading time.
 const DECISIVE_MS: f64 = 2_600.0;
-/// From this many waiting events on, each is looked at for a shorter time.
-const UNHURRIED: usize = 14;
-/// So many are counted at most.
-const WAITING_COUNTED: usize = 200;
+/// Playback speeds up when the backlog exceeds this many events.
+const BACKLOG_THRESHOLD: usize = 14;
+/// The maximum lookahead when counting the backlog.
+const BACKLOG_MAX: usize = 200;
 
 impl Watch {
-    /// Heads for the newest event.
+    /// Plays to the latest event and follows new ones.
     pub(crate) fn follow(self) {
         self.heading.set(Heading::Newest);
         self.walk();
     }
 
-    /// Shows this many events, at once.
+    /// Shows the first `n` events immediately.
     pub(crate) fn jump(self, n: usize) {
         self.jump_and_rest(n, n);
     }
 
-    /// Shows everything up to the end of a step, at once, and rests on what decided it.
+    /// Jumps to the decisive event of the step that ends at `n`.
     pub(crate) fn jump_to_end(self, n: usize) {
         self.jump_and_rest(n, self.playback.with_untracked(|log| log.rest(n.min(log.len()))));
     }
@@ -49,13 +48,13 @@ impl Watch {
         self.heading.set(if n >= n_events { Heading::Newest } else { Heading::Until(n) });
     }
 
-    /// Stays at what is shown, whatever comes after it.
+    /// Stops at the current end of the log, even if more events arrive.
     pub(crate) fn stay(self) {
         let n_events = self.playback.with_untracked(Playback::len);
         self.heading.set(Heading::Until(n_events));
     }
 
-    /// Walks on to this many events, and stays there.
+    /// Plays until `n` events are shown.
     pub(crate) fn walk_to(self, n: usize) {
         let n_events = self.playback.with_untracked(Playback::len);
         self.heading.set(if n >= n_events { Heading::Newest } else { Heading::Until(n) });
@@ -65,19 +64,19 @@ impl Watch {
         self.walk();
     }
 
-    /// Whether the cursor is on its way.
+    /// Whether the cursor has yet to reach its target.
     pub(crate) fn is_walking(self) -> bool {
         self.cursor.get() < self.goal()
     }
 
-    /// Goes where the cursor is heading, at once.
+    /// Jumps to the cursor's target.
     pub(crate) fn skip(self) {
         self.stop_walking();
         self.cursor.set(self.goal_untracked());
         self.arrived();
     }
 
-    /// What the cursor rests on has been seen: on to the end of what only told of it.
+    /// Moves from the decisive event past the trailing events that only report it.
     pub(crate) fn leave_rest(self) {
         let cursor = self.cursor.get_untracked();
         let n_events = self.playback.with_untracked(Playback::len);
@@ -90,7 +89,7 @@ impl Watch {
         }
     }
 
-    /// Starts the timer, unless it runs or there is nowhere to go.
+    /// Starts the timer, unless it is running or the cursor is at its target.
     pub(super) fn walk(self) {
         if self.engine.try_with_value(|engine| engine.walk.is_some()).unwrap_or(true) {
             return;
@@ -102,7 +101,7 @@ impl Watch {
         }
         let pause_ms = match cursor {
             0 => 0.0,
-            _ if self.is_passed_over(cursor) => 0.0,
+            _ if self.is_skipped(cursor) => 0.0,
             _ => self.dwell_ms(cursor, goal),
         };
         let timer = Timeout::new(pause_ms as u32, move || {
@@ -112,8 +111,8 @@ impl Watch {
             }
             let goal = self.goal_untracked();
             let mut next = self.cursor.get_untracked() + 1;
-            // What nobody looks at is passed over in the same moment.
-            while next < goal && self.is_passed_over(next) {
+            // Skip events with no display time in the same tick.
+            while next < goal && self.is_skipped(next) {
                 next += 1;
             }
             self.cursor.set(next.min(goal.max(self.cursor.get_untracked())));
@@ -148,32 +147,31 @@ impl Watch {
         untrack(|| self.goal())
     }
 
-    /// With reduced motion only what decides is stopped at.
-    fn is_passed_over(self, cursor: usize) -> bool {
+    /// Whether to skip the event before `cursor`. Reduced motion skips all but decisive events.
+    fn is_skipped(self, cursor: usize) -> bool {
         self.playback.with_untracked(|log| {
             let index = cursor - 1;
-            look_ms(log, index) == 0.0 || (prefers_reduced_motion() && !log.is_decisive(index))
+            display_ms(log, index) == 0.0 || (prefers_reduced_motion() && !log.is_decisive(index))
         })
     }
 
-    /// How long the event before the cursor is looked at on the way to this goal: the more is
-    /// still to be seen, the shorter.
+    /// How long to show the event before `cursor`. A larger backlog shortens the time.
     fn dwell_ms(self, cursor: usize, goal: usize) -> f64 {
         let pace = self.pace.get_untracked();
         self.playback.with_untracked(|log| {
             if log.is_decisive(cursor - 1) {
                 return DECISIVE_MS * pace;
             }
-            let waiting = (cursor..goal).take(WAITING_COUNTED);
-            let n_waiting = waiting.filter(|index| look_ms(log, *index) > 0.0).count();
-            let hurry = (n_waiting as f64 / UNHURRIED as f64).max(1.0);
-            look_ms(log, cursor - 1) * pace / hurry
+            let waiting = (cursor..goal).take(BACKLOG_MAX);
+            let n_waiting = waiting.filter(|index| display_ms(log, *index) > 0.0).count();
+            let speedup = (n_waiting as f64 / BACKLOG_THRESHOLD as f64).max(1.0);
+            display_ms(log, cursor - 1) * pace / speedup
         })
     }
 }
 
-/// How long the event at this position is worth looking at; 0 for what only prepares another.
-fn look_ms(log: &Playback, index: usize) -> f64 {
+/// The base display time of an event, or 0 to skip it.
+fn display_ms(log: &Playback, index: usize) -> f64 {
     let Some(event) = log.event(index) else { return 0.0 };
     if log.is_decisive(index) {
         return DECISIVE_MS;
@@ -183,7 +181,7 @@ fn look_ms(log: &Playback, index: usize) -> f64 {
             0.0
         }
         TraceKind::Noted { .. } if !is_text(&event.kind) => 0.0,
-        // Its way is shown when it arrives, or waits.
+        // A message is animated when it is delivered or held.
         TraceKind::MessageSent { .. } | TraceKind::MessageReleased { .. } => 0.0,
         TraceKind::RequestSent { .. }
         | TraceKind::ReplyReceived { .. }
@@ -194,7 +192,7 @@ fn look_ms(log: &Playback, index: usize) -> f64 {
     }
 }
 
-/// Whether a remark is there to be read, and does not only mark where a step begins.
+/// Whether a remark is text for the reader, as opposed to a step marker.
 fn is_text(remark: &TraceKind) -> bool {
     matches!(remark.remark(), Some(Remark::Text(_)))
 }

@@ -29,7 +29,7 @@ fn act_id(number: usize) -> String {
 
 /// Whoever goes by keyboard has just pressed what is now switched off, and goes on from here.
 fn keep_focus(id: String) {
-    scroll::once_drawn(move || {
+    scroll::after_paint(move || {
         if focus::is_lost() {
             focus_in_place(&id);
         }
@@ -223,7 +223,7 @@ fn Verdict(story: Story) -> impl IntoView {
     let node = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |_| {
         if let (Some(_), Some(verdict)) = (text(), node.get()) {
-            scroll::end_in_sight(verdict.into());
+            scroll::reveal_bottom(verdict.into());
             keep_focus(AGAIN.to_owned());
         }
     });

@@ -20,7 +20,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::actors::{self, Actors, Deed, Who};
 use crate::client::live::LabDriver;
-use crate::client::watch::{Heading, PRESET, Trouble, Watch};
+use crate::client::watch::{Heading, LabError, PRESET, Watch};
 use crate::playback::Playback;
 
 /// A's lease lasts this long, in ms.
@@ -114,7 +114,7 @@ impl Story {
                 Ok(opened) => opened,
                 Err(error) => {
                     self.act.set(Act::Works);
-                    return self.watch.trouble.set(Some(Trouble::Failed(error.0)));
+                    return self.watch.lab_error.set(Some(LabError::Failed(error.0)));
                 }
             };
             // The recording makes way for the lab in one turn: nothing is seen to be empty.
@@ -185,7 +185,7 @@ impl Story {
         self.look_on();
         spawn_local(async move {
             if let Err(error) = actors::set_fence(&*driver, on).await {
-                self.watch.trouble.try_set(Some(Trouble::Refused(error.0)));
+                self.watch.lab_error.try_set(Some(LabError::Refused(error.0)));
             }
         });
     }

@@ -7,7 +7,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{CrashPoint, Storage};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::client::watch::{Trouble, Watch};
+use crate::client::watch::{LabError, Watch};
 use crate::playback::Playback;
 use crate::wording::{capital, the};
 
@@ -108,7 +108,7 @@ fn group(
             spawn_local(async move {
                 match driver.control(&node, &control()).await {
                     Ok(_) => _ = done.try_set(Some(case)),
-                    Err(error) => _ = watch.trouble.try_set(Some(Trouble::Refused(error.0))),
+                    Err(error) => _ = watch.lab_error.try_set(Some(LabError::Refused(error.0))),
                 }
             });
         };

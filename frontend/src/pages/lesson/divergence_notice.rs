@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::components::icon::Icon;
 use crate::components::with_code::with_code;
 use crate::session::divergence::Divergence;
-use crate::session::{Session, Trouble};
+use crate::session::{LabError, Session};
 
 /// Dismissing the notice hides it for the current step only, because later text may not match either.
 #[component]
@@ -18,8 +18,8 @@ pub(super) fn DivergenceNotice(session: Session, is_attendee: bool) -> impl Into
     // These have their own notice and their own remedy.
     let is_superseded = Memo::new(move |_| {
         matches!(
-            *session.trouble.read(),
-            Some(Trouble::Failed(_) | Trouble::NoStore | Trouble::Elsewhere)
+            *session.lab_error.read(),
+            Some(LabError::Failed(_) | LabError::NoStore | LabError::Elsewhere)
         )
     });
     move || {

@@ -54,7 +54,7 @@ pub(super) fn press_start(session: Session, has_pointer: bool) {
         return;
     }
     match untrack(|| session.next_press()) {
-        Press::Ask => scroll::once_drawn(|| focus(QUESTION)),
+        Press::Ask => scroll::after_paint(|| focus(QUESTION)),
         _ => focus(NEXT_BUTTON),
     }
 }
@@ -88,7 +88,7 @@ pub(super) fn mark_option(session: Session, lesson: &Lesson, nth: usize) -> bool
 fn go_on() {
     let Some(way) = by_id(WAY_ON) else { return };
     let is_offered = document().active_element().is_some_and(|one| way.is_same_node(Some(&one)));
-    if is_offered || scroll::is_in_sight(&way) {
+    if is_offered || scroll::is_visible(&way) {
         way.click();
     } else {
         offer(&way);

@@ -61,7 +61,7 @@ pub(super) fn Prose(
             tabindex="0"
             data-clipboard=clipboard::mark()
             on:click=move |event| {
-                clipboard::copy_statement(&event);
+                clipboard::copy_code_block(&event);
                 open_pane(&event, pane);
             }
             node_ref=node
@@ -135,7 +135,7 @@ fn step_page(
                 && !narrow.get_untracked()
                 && let Some(card) = node.get()
             {
-                scroll::once_drawn(move || scroll::begin_with(&card));
+                scroll::after_paint(move || scroll::begin_with(&card));
             }
             is_known
         });

@@ -245,7 +245,7 @@ fn OwnScenes(bench: Bench) -> impl IntoView {
                 bench.own.set(Some(one.id));
             };
             let forget = move |_| {
-                storage::forget_scene(one.id);
+                storage::delete_scenario(one.id);
                 forgotten.update(|n| *n += 1);
             };
             Some(view! {

@@ -4,7 +4,7 @@ use lessons::scene::SCENES;
 use lessons::script::{Script, parse};
 
 use crate::pages::lesson;
-use crate::sharing::link::{self, Asked};
+use crate::sharing::link::{self, LinkTarget};
 
 /// A scene, and where to begin in it.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,9 +24,11 @@ pub(in crate::pages) async fn of_address() -> Result<Opening, String> {
 impl Opening {
     pub(super) async fn of_fragment(fragment: &str) -> Result<Self, String> {
         match link::read(fragment).await? {
-            Asked::Nothing => Self::of_text(SCENES[0]),
-            Asked::Scene { text, variant, step } => Ok(Self::of_text(&text)?.at(&variant, step)),
-            Asked::Lesson { slug, variant, step } => {
+            LinkTarget::Nothing => Self::of_text(SCENES[0]),
+            LinkTarget::Scene { text, variant, step } => {
+                Ok(Self::of_text(&text)?.at(&variant, step))
+            }
+            LinkTarget::Lesson { slug, variant, step } => {
                 let lesson = lesson::load(slug).await?;
                 let mut opening = Self::of_text(&lesson.script)?;
                 opening.script.title = lesson.entry.title;

@@ -13,7 +13,7 @@ use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::next;
 use crate::room::context::{InRoom, Role};
 use crate::session::open::Start;
-use crate::session::{Mode, Session, Trouble};
+use crate::session::{LabError, Mode, Session};
 
 pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let entry = &lesson.entry;
@@ -22,7 +22,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     });
     let papers = papers.collect_view();
     let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    let is_expired = move || session.trouble.get() == Some(Trouble::Expired);
+    let is_expired = move || session.lab_error.get() == Some(LabError::Expired);
     let is_starting = move || session.mode.get() == Mode::Starting && !is_expired();
     let label = move || match (is_expired(), is_starting()) {
         (true, _) => "Start in a new lab",
