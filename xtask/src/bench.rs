@@ -1,11 +1,9 @@
-//! `cargo xtask bench`: the release build beside a floor and a rival.
+//! `cargo xtask bench`: compares the release build with a no-op object and a baseline.
 //!
-//! The rival is the paper's TypeScript, the floor an object that does nothing; all run on
-//! the same runtime, started the same way, and take turns within every round, since only
-//! ratios within one run mean anything on a busy machine.
+//! The baseline is the paper's TypeScript. All targets use the same runtime and are interleaved in
+//! each round, because only ratios within a run are meaningful on a busy machine.
 //!
-//! It prints a table and writes JSON. It asserts nothing: a timed test fails on somebody
-//! else's slow day.
+//! Prints a table and writes JSON. It asserts nothing, because timing assertions are flaky.
 
 mod labs;
 mod load;
@@ -22,20 +20,20 @@ use anyhow::{Context as _, Result};
 use clap::builder::RangedU64ValueParser;
 use serde_json::json;
 
-use crate::bench::load::{Measured, Target};
+use crate::bench::load::{Measurement, Target};
 use crate::bench::servers::Servers;
 use crate::build;
 use crate::build::sizes;
 use crate::progress;
 use crate::project::{Profile, Project};
 
-/// Closed-loop clients, each with an object of its own.
+/// The number of closed-loop clients. Each has its own object.
 const N_CLIENTS: usize = 8;
 
-/// The groups of the table, each compared with its own first line.
+/// The table's groups. Rows are compared with the first row of their group.
 const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-5"];
 
-/// A measure of its own.
+/// The room benchmark, which runs separately.
 const ROOM: &str = "room";
 
 #[derive(clap::Args)]
@@ -66,7 +64,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
         load::drive(target, Duration::from_secs(1))
             .with_context(|| format!("warming up {}", target.name))?;
     }
-    let mut measured: Vec<Vec<Measured>> = targets.iter().map(|_| Vec::new()).collect();
+    let mut measured: Vec<Vec<Measurement>> = targets.iter().map(|_| Vec::new()).collect();
     for round in 1..=options.n_rounds {
         for (target, results) in targets.iter().zip(&mut measured) {
             progress::line(&format!("round {round} of {}: {}", options.n_rounds, target.name));
@@ -77,7 +75,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     if options.only.is_none() {
         room::run(project, &servers)?;
     }
-    // The machine is the search's own now.
+    // Free the CPU for the model checker benchmark.
     drop(servers);
     report(project, &targets, &measured, options)
 }
@@ -85,7 +83,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
 fn report(
     project: &Project,
     targets: &[Target],
-    measured: &[Vec<Measured>],
+    measured: &[Vec<Measurement>],
     options: &Options,
 ) -> Result<()> {
     let rows = table::rows(targets, measured);

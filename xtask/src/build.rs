@@ -1,7 +1,6 @@
-//! One build: the page and the Worker, prepared beside the running ones and
-//! then put in place together.
+//! Builds the site and the Worker in staging folders, then installs both.
 //!
-//! Invariant: a failed build changes nothing that is being served.
+//! Invariant: a failed build does not change what is being served.
 
 mod assets;
 mod bundles;
@@ -19,14 +18,14 @@ use anyhow::Result;
 use crate::project::{Profile, Project};
 use crate::setup;
 
-/// A build that is finished but not in its place.
+/// A staged build.
 pub(crate) struct Prepared {
     worker: worker::Built,
     site: site::Built,
 }
 
 impl Prepared {
-    /// Whether anything differs from what is in place.
+    /// Whether it differs from the installed build.
     pub(crate) fn is_new(&self) -> bool {
         self.worker.is_new() || self.site.is_new()
     }
@@ -37,7 +36,7 @@ impl Prepared {
     }
 }
 
-/// `cargo xtask build`: sets up, builds, and says how large it is.
+/// `cargo xtask build`: installs prerequisites, builds, and checks a release's size budgets.
 pub(crate) fn build(project: &Project, profile: Profile) -> Result<()> {
     setup::ensure(project)?;
     prepare(project, profile)?.install(project, profile)?;
@@ -47,7 +46,7 @@ pub(crate) fn build(project: &Project, profile: Profile) -> Result<()> {
     Ok(())
 }
 
-/// Compiles what has changed. Prerequisites must be there.
+/// Builds incrementally. Call [`setup::ensure`] first.
 pub(crate) fn prepare(project: &Project, profile: Profile) -> Result<Prepared> {
     let (worker, page) = compile_together(project, profile)?;
     let published = publish::run(project)?;
@@ -55,8 +54,8 @@ pub(crate) fn prepare(project: &Project, profile: Profile) -> Result<Prepared> {
     Ok(Prepared { worker, site })
 }
 
-/// Both at once: the page's crates are compiled while the tools are installed, and in a
-/// release build optimizing each whole program keeps one core busy.
+/// Compiles the Worker and the bundles in parallel. This overlaps compilation with tool
+/// installation, and with the single-threaded optimization of release binaries.
 fn compile_together(project: &Project, profile: Profile) -> Result<(worker::Built, PathBuf)> {
     thread::scope(|scope| {
         let page = scope.spawn(|| bundles::compile(project, profile));

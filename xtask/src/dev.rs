@@ -1,11 +1,9 @@
-//! `cargo xtask dev`: set up, build, serve; with `--watch`, again at each change.
+//! `cargo xtask dev`: builds and serves the site. `--watch` rebuilds on every change.
 //!
-//! Invariant: what is served is the last build that succeeded. A failed build is
-//! shown and the old one goes on. The server is restarted for every new build,
-//! because after a hot reload the runtime may stop firing alarms.
+//! After a failed build, the last good build keeps running. A new build restarts the server,
+//! because the runtime may stop firing alarms after a hot reload.
 //!
-//! Changes are found by asking for the files' times twice a second: a few
-//! hundred files take a few milliseconds, and no watcher has to be trusted.
+//! Changes are detected by polling modification times, which takes a few milliseconds.
 
 pub(crate) mod server;
 
@@ -22,7 +20,7 @@ use crate::progress;
 use crate::project::{Profile, Project};
 use crate::setup;
 
-const EVERY: Duration = Duration::from_millis(400);
+const POLL_INTERVAL: Duration = Duration::from_millis(400);
 
 const WATCHED: &[&str] =
     &["frontend", "lessons", "worker", "assets", "docs", "Cargo.toml", "Cargo.lock"];
@@ -34,7 +32,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
     let started_at = Instant::now();
     server::check_port(port)?;
     setup::ensure(project)?;
-    // Before the build, so that what is edited meanwhile is built again.
+    // Snapshot first, so that edits made during the build trigger another one.
     let mut seen = snapshot(project)?;
     build::prepare(project, profile)?.install(project, profile)?;
     let mut server = server::start(project, profile, port)?;
@@ -45,7 +43,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
     ));
 
     loop {
-        sleep(EVERY);
+        sleep(POLL_INTERVAL);
         process::stop_here_if_interrupted();
         if let Some(status) = server.try_wait()? {
             bail!("the server exited ({status}); see the output above");
@@ -75,8 +73,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
 
 type Snapshot = Vec<(PathBuf, Option<SystemTime>, u64)>;
 
-/// The state of the sources once nobody is writing: a checkout or a formatter
-/// changes many files, and one build is enough.
+/// Debounces changes, so that a checkout or a formatter run triggers only one build.
 fn settled(project: &Project) -> Result<Snapshot> {
     let mut before = snapshot(project)?;
     loop {
@@ -93,7 +90,7 @@ fn snapshot(project: &Project) -> Result<Snapshot> {
     let mut seen = Snapshot::new();
     for path in WATCHED {
         for file in fingerprint::files_below(&project.path(path))? {
-            // A file that was removed meanwhile is noticed at the next look.
+            // The next poll detects a file that was just deleted.
             if let Ok(metadata) = file.metadata() {
                 seen.push((file, metadata.modified().ok(), metadata.len()));
             }

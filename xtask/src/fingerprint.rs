@@ -1,12 +1,10 @@
-//! Skips steps whose inputs have not changed.
+//! Skips build steps whose inputs have not changed.
 //!
-//! Invariant: a step is skipped only when the contents of everything that feeds
-//! it, the rules it was built with and the tools' versions hash to what they
-//! hashed to when it last succeeded, and its output is still there. Contents,
-//! not times: a checkout or a clone changes every time and no content.
+//! A step is skipped only if its output exists, and its inputs, recipe and tool versions have the
+//! same hash as on its last success. It hashes contents, because a checkout changes modification
+//! times.
 //!
-//! The hash is std's, which is 64 bits and not cryptographic: it has to notice
-//! an edit, not to withstand an attacker.
+//! The 64-bit hash from `std` is not cryptographic. It only needs to detect edits.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -20,25 +18,24 @@ use crate::project::Project;
 pub(crate) const MANIFESTS: &[&str] =
     &["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/config.toml", "package-lock.json"];
 
-/// Folders that hold output or other people's code, wherever they are.
+/// Folder names that are ignored at any depth.
 const SKIPPED_FOLDERS: &[&str] = &["target", "node_modules", "build", "tests", "e2e"];
 
 pub(crate) struct Fingerprint(DefaultHasher);
 
 impl Fingerprint {
-    /// `rules` says how the step is done: a change of it redoes the step.
+    /// `rules` identifies the step's recipe. Change it to force a rebuild.
     pub(crate) fn new(rules: &str) -> Self {
         let mut hasher = DefaultHasher::new();
         rules.hash(&mut hasher);
         Self(hasher)
     }
 
-    /// Adds files and folders, given relative to the root. A missing one counts
-    /// as missing, so that it is noticed when it appears.
+    /// Adds files and folders, relative to the repository root. A missing path is hashed as empty.
     pub(crate) fn inputs(mut self, project: &Project, paths: &[&str]) -> Result<Self> {
         for path in paths {
             for file in files_below(&project.path(path))? {
-                // Relative: a moved or copied tree is the same tree.
+                // Relative paths keep the hash stable when the repository moves.
                 file.strip_prefix(project.path(""))?.hash(&mut self.0);
                 let bytes =
                     fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
@@ -49,7 +46,7 @@ impl Fingerprint {
         Ok(self)
     }
 
-    /// Adds a folder that a step before this one wrote.
+    /// Adds an earlier step's output folder.
     pub(crate) fn folder(mut self, folder: &Path) -> Result<Self> {
         for file in files_below(folder)? {
             file.strip_prefix(folder)?.hash(&mut self.0);
@@ -68,14 +65,14 @@ impl Fingerprint {
     }
 }
 
-/// The hash of some bytes, for the name of a file that may be cached for ever.
+/// A content hash, for cache-busting file names.
 pub(crate) fn of_bytes(bytes: &[u8]) -> String {
     let mut hasher = DefaultHasher::new();
     bytes.hash(&mut hasher);
     format!("{:016x}", hasher.finish())
 }
 
-/// What a step hashed to when it last succeeded.
+/// A step's input hash, stored when the step succeeds.
 pub(crate) struct Stamp {
     path: PathBuf,
     digest: String,
@@ -90,12 +87,12 @@ impl Stamp {
         &self.digest
     }
 
-    /// Whether the step can be skipped, its `output` being there.
+    /// Whether the stored hash matches and `output` exists.
     pub(crate) fn is_fresh(&self, output: &Path) -> bool {
         output.exists() && fs::read_to_string(&self.path).is_ok_and(|stored| stored == self.digest)
     }
 
-    /// To be called when the step has succeeded.
+    /// Records that the step succeeded.
     pub(crate) fn write(&self) -> Result<()> {
         if let Some(folder) = self.path.parent() {
             fs::create_dir_all(folder)?;

@@ -1,7 +1,7 @@
-//! Puts a finished folder in place of the one that is in use.
+//! Replaces an output folder with a staged one.
 //!
-//! Invariant: whoever reads the place sees the old folder or the new one, never
-//! a mixture and never nothing for longer than two renames take.
+//! Invariant: readers never see a partly written folder. The path is absent only between two
+//! renames.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result};
 
 use crate::project::Project;
 
-/// Moves `next` to `place`; what was there is removed.
+/// Replaces `place` with `next`.
 pub(crate) fn folder(project: &Project, next: &Path, place: &Path) -> Result<()> {
     let old = project.scratch("old");
     remove(&old)?;
@@ -26,7 +26,7 @@ pub(crate) fn folder(project: &Project, next: &Path, place: &Path) -> Result<()>
     remove(&old)
 }
 
-/// Removes a folder if it is there.
+/// Removes a folder if it exists.
 pub(crate) fn remove(folder: &Path) -> Result<()> {
     if folder.exists() {
         fs::remove_dir_all(folder)
@@ -35,7 +35,7 @@ pub(crate) fn remove(folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Copies a file, or all files below a folder, to the same places below `to`.
+/// Recursively copies the files that match `wanted`, preserving their relative paths.
 pub(crate) fn copy_below(from: &Path, to: &Path, wanted: impl Fn(&Path) -> bool) -> Result<()> {
     for file in crate::fingerprint::files_below(from)? {
         let below = file.strip_prefix(from)?;

@@ -1,10 +1,7 @@
-//! `cargo xtask`: the only build logic of the project.
+//! `cargo xtask`: all of the project's build automation.
 //!
-//! Invariant: every command works from a clean clone on a machine with rustup,
-//! Node, npm and Git, and does no work twice: a step whose inputs have not
-//! changed is skipped.
-//!
-//! It holds no protocol rule and nothing that ships to a visitor.
+//! Every command works in a clean clone with rustup, Node, npm and Git, and skips steps whose
+//! inputs have not changed.
 #![expect(clippy::print_stdout, reason = "a command line tool: standard output is its interface")]
 
 mod bench;

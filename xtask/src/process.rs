@@ -1,9 +1,7 @@
-//! Child processes, each in a process group of its own.
+//! Child processes, each in its own process group.
 //!
-//! Invariant: nothing that we start outlives us. Wrangler and node start the
-//! runtime as their own child, which survives when only the parent is killed;
-//! so a group is always ended as a whole, on every way out: normal end, error,
-//! Ctrl-C, SIGTERM. (Only SIGKILL on xtask itself cannot be answered.)
+//! Invariant: no child outlives xtask, unless xtask gets SIGKILL. Wrangler and Node spawn the
+//! runtime as a grandchild, so the whole group is terminated on exit, error, Ctrl-C and SIGTERM.
 
 use std::io;
 use std::os::unix::process::CommandExt as _;
@@ -21,10 +19,10 @@ static LIVE: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
-/// How long a group may take to end by itself before it is killed.
+/// The time between SIGTERM and SIGKILL.
 const GRACE: Duration = Duration::from_secs(5);
 
-/// A child and everything that it started.
+/// A child process and its descendants.
 pub(crate) struct Group {
     child: Child,
     pid: Pid,
@@ -42,22 +40,22 @@ impl Group {
         &mut self.child
     }
 
-    /// The exit status, if the child has ended.
+    /// The exit status, if the child has exited.
     pub(crate) fn try_wait(&mut self) -> io::Result<Option<ExitStatus>> {
         self.child.try_wait()
     }
 
-    /// Asks the group to end, waits, and kills what is left.
+    /// Sends SIGTERM, waits, then sends SIGKILL.
     pub(crate) fn end(&mut self) {
         signal(self.pid, Signal::SIGTERM);
-        let asked_at = Instant::now();
-        while asked_at.elapsed() < GRACE {
+        let signaled_at = Instant::now();
+        while signaled_at.elapsed() < GRACE {
             if !matches!(self.child.try_wait(), Ok(None)) {
                 break;
             }
             sleep(Duration::from_millis(20));
         }
-        // The child is gone or deaf; its own children may still be there.
+        // Descendants may still be running even if the child has exited.
         signal(self.pid, Signal::SIGKILL);
         _ = self.child.wait();
         live().retain(|pid| *pid != self.pid);
@@ -70,7 +68,7 @@ impl Drop for Group {
     }
 }
 
-/// Makes Ctrl-C and SIGTERM end all groups before us.
+/// Installs a handler that terminates all groups on Ctrl-C or SIGTERM, then exits.
 pub(crate) fn end_children_on_interrupt() {
     let installed = ctrlc::set_handler(|| {
         INTERRUPTED.store(true, Ordering::SeqCst);
@@ -78,15 +76,15 @@ pub(crate) fn end_children_on_interrupt() {
         for pid in &groups {
             signal(*pid, Signal::SIGTERM);
         }
-        let asked_at = Instant::now();
+        let signaled_at = Instant::now();
         let is_running = |pid: &Pid| killpg(*pid, None).is_ok();
-        while asked_at.elapsed() < GRACE && groups.iter().any(is_running) {
+        while signaled_at.elapsed() < GRACE && groups.iter().any(is_running) {
             sleep(Duration::from_millis(20));
         }
         for pid in &groups {
             signal(*pid, Signal::SIGKILL);
         }
-        // The shell's convention for "ended by SIGINT".
+        // The conventional exit code for SIGINT.
         std::process::exit(130);
     });
     if let Err(error) = installed {
@@ -94,8 +92,8 @@ pub(crate) fn end_children_on_interrupt() {
     }
 }
 
-/// Blocks for good once we have been interrupted, so that a command that was
-/// ended with us is not reported as a failure while the handler cleans up.
+/// Blocks forever after an interrupt, so that a terminated child is not reported as a failure while
+/// the signal handler cleans up.
 pub(crate) fn stop_here_if_interrupted() {
     while INTERRUPTED.load(Ordering::SeqCst) {
         sleep(Duration::from_secs(1));
@@ -106,7 +104,7 @@ fn live() -> std::sync::MutexGuard<'static, Vec<Pid>> {
     LIVE.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
 }
 
-/// A group that is gone already is what we wanted.
+/// Ignores errors, because the group may already have exited.
 fn signal(pid: Pid, signal: Signal) {
     _ = killpg(pid, signal);
 }

@@ -1,9 +1,8 @@
-//! One line for each slow step: what it does and how long it has taken.
+//! Progress lines for slow steps.
 //!
-//! Invariant: a step is never silent for long and never floods the screen. Its
-//! output goes to `.fencepost/logs/`, a failure shows it, a success does not.
-//! On a terminal the line counts the seconds; elsewhere (CI) there is a line when it
-//! has taken a second, one every 20 seconds from then on, and one at the end.
+//! A step's output goes to `.fencepost/logs/` and is printed only on failure. On a terminal, the
+//! line shows a live timer. Otherwise a line is printed after one second, then every 20 seconds,
+//! and on completion.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal as _, Read as _, Seek as _, SeekFrom, Write as _};
@@ -19,18 +18,18 @@ use anyhow::{Context as _, Result, bail};
 use crate::process::{self, Group};
 use crate::project::Project;
 
-/// No step may hang a test run for ever.
+/// The timeout for each step.
 const LIMIT: Duration = Duration::from_secs(30 * 60);
 const FIRST_AFTER: Duration = Duration::from_secs(1);
-const STILL_EVERY: Duration = Duration::from_secs(20);
-/// How much of a failed step's output is worth a screen.
+const REPORT_INTERVAL: Duration = Duration::from_secs(20);
+/// How much of a failed step's output is printed.
 const LINES_SHOWN_MAX: usize = 250;
 
-/// Steps that run at this moment: two at once must not rewrite one line.
+/// The number of running steps. Concurrent steps must not overwrite each other's line.
 static RUNNING: AtomicUsize = AtomicUsize::new(0);
 static SCREEN: Mutex<()> = Mutex::new(());
 
-/// How a step went.
+/// A step's result.
 pub(crate) struct Outcome {
     pub(crate) success: bool,
     pub(crate) output: String,
@@ -58,8 +57,8 @@ pub(crate) fn attempt(project: &Project, label: &str, command: &mut Command) -> 
     let mut group = Group::spawn(command)
         .with_context(|| format!("{label}: cannot run {}", command.get_program().display()))?;
     RUNNING.fetch_add(1, Ordering::SeqCst);
-    let mut told_at = started_at;
-    let mut has_told = false;
+    let mut reported_at = started_at;
+    let mut has_reported = false;
     let status = loop {
         if let Some(status) = group.try_wait()? {
             break Some(status);
@@ -68,19 +67,19 @@ pub(crate) fn attempt(project: &Project, label: &str, command: &mut Command) -> 
             break None;
         }
         if rewrites_lines() {
-            if told_at.elapsed() > Duration::from_millis(250) {
-                told_at = Instant::now();
+            if reported_at.elapsed() > Duration::from_millis(250) {
+                reported_at = Instant::now();
                 rewrite(&format!(
                     "  … {label}  {}  {}",
                     seconds(started_at.elapsed()),
                     last_line(&log)
                 ));
             }
-        } else if !has_told && started_at.elapsed() > FIRST_AFTER {
-            has_told = true;
+        } else if !has_reported && started_at.elapsed() > FIRST_AFTER {
+            has_reported = true;
             line(&format!("  … {label}"));
-        } else if told_at.elapsed() > STILL_EVERY {
-            told_at = Instant::now();
+        } else if reported_at.elapsed() > REPORT_INTERVAL {
+            reported_at = Instant::now();
             line(&format!("  … {label}: {} so far", seconds(started_at.elapsed())));
         }
         sleep(Duration::from_millis(25));
@@ -99,12 +98,12 @@ pub(crate) fn attempt(project: &Project, label: &str, command: &mut Command) -> 
     Ok(Outcome { success, output, log })
 }
 
-/// Says that a step had nothing to do.
+/// Reports a skipped step.
 pub(crate) fn unchanged(label: &str) {
     line(&format!("  · {label}: unchanged"));
 }
 
-/// Prints a line of its own, over whatever the running step shows.
+/// Clears the progress line and prints `text`.
 pub(crate) fn line(text: &str) {
     let _screen = SCREEN.lock();
     if io::stdout().is_terminal() {
@@ -114,7 +113,7 @@ pub(crate) fn line(text: &str) {
     _ = io::stdout().flush();
 }
 
-/// The end of what a failed step printed.
+/// Prints the tail of a failed step's output.
 pub(crate) fn show_output(outcome: &Outcome) {
     let lines: Vec<&str> = outcome.output.lines().collect();
     let skipped = lines.len().saturating_sub(LINES_SHOWN_MAX);
@@ -149,7 +148,7 @@ fn rewrites_lines() -> bool {
 
 fn rewrite(text: &str) {
     let _screen = SCREEN.lock();
-    // A wrapped line could not be taken back; 78 fits every terminal.
+    // Truncate to fit 80 columns, because a wrapped line cannot be erased.
     let short: String = text.chars().take(78).collect();
     print!("\r\x1b[2K{short}");
     _ = io::stdout().flush();

@@ -1,10 +1,8 @@
-//! Where things are.
+//! Project paths and command builders.
 //!
-//! Invariant: release output lives in `dist/` and `worker/build/`, the two
-//! paths that `wrangler.toml` names and that tests and deployments use;
-//! development output lives under `.fencepost/dev/`. A development server that
-//! is running is thus never changed by a test run, and a development build is
-//! never deployed by accident.
+//! Release output goes to `dist/` and `worker/build/`, as configured in `wrangler.toml`.
+//! Development output goes to `.fencepost/dev/`. A release test run therefore cannot disturb a
+//! development server, and a development build cannot be deployed by accident.
 
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
@@ -31,7 +29,7 @@ impl Profile {
         }
     }
 
-    /// The cargo profile of page and Worker.
+    /// The cargo profile for the bundles and the Worker.
     pub(crate) fn cargo(self) -> &'static str {
         match self {
             Self::Dev => "wasm-dev",
@@ -42,14 +40,13 @@ impl Profile {
 
 pub(crate) struct Project {
     root: PathBuf,
-    /// The PATH of what we start, where it is not our own.
+    /// Overrides `PATH` for child processes.
     path: OnceLock<OsString>,
 }
 
 impl Project {
     pub(crate) fn locate() -> Result<Self> {
-        // Cargo sets the variable when it runs us. The compiled-in path would
-        // be wrong after the folder was moved or copied with its target.
+        // Read at run time: a compile-time path would be stale after the repository moves.
         let manifest = std::env::var_os("CARGO_MANIFEST_DIR")
             .context("xtask must be run through cargo: `cargo xtask <command>`")?;
         match Path::new(&manifest).parent() {
@@ -63,17 +60,17 @@ impl Project {
         Self { root: root.into(), path: OnceLock::new() }
     }
 
-    /// A path below the root of the repository.
+    /// Resolves a path relative to the repository root.
     pub(crate) fn path(&self, below: impl AsRef<Path>) -> PathBuf {
         self.root.join(below)
     }
 
-    /// Our own scratch space: stamps, logs, development output, local state.
+    /// A path in `.fencepost/`, which holds stamps, logs, development output and local state.
     pub(crate) fn scratch(&self, below: impl AsRef<Path>) -> PathBuf {
         self.root.join(".fencepost").join(below)
     }
 
-    /// The finished page: what the static assets are served from.
+    /// The static assets folder.
     pub(crate) fn dist(&self, profile: Profile) -> PathBuf {
         match profile {
             Profile::Dev => self.scratch("dev/dist"),
@@ -81,7 +78,7 @@ impl Project {
         }
     }
 
-    /// The finished Worker.
+    /// The Worker's output folder.
     pub(crate) fn worker_build(&self, profile: Profile) -> PathBuf {
         match profile {
             Profile::Dev => self.scratch("dev/worker"),
@@ -89,13 +86,13 @@ impl Project {
         }
     }
 
-    /// A program of `node_modules`.
+    /// An executable in `node_modules`.
     pub(crate) fn node_bin(&self, name: &str) -> PathBuf {
         self.path("node_modules/.bin").join(name)
     }
 
-    /// Makes everything that is started from now on find the programs of a folder first.
-    pub(crate) fn put_first_on_path(&self, folder: &Path) {
+    /// Prepends a folder to `PATH` for later child processes.
+    pub(crate) fn prepend_to_path(&self, folder: &Path) {
         let path = std::env::var_os("PATH").unwrap_or_default();
         let folders = [folder.to_owned()].into_iter().chain(std::env::split_paths(&path));
         if let Ok(path) = std::env::join_paths(folders) {
@@ -103,7 +100,7 @@ impl Project {
         }
     }
 
-    /// A command that runs at the root, with nothing to read from.
+    /// A command that runs in the repository root, with no standard input.
     pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.current_dir(&self.root).stdin(std::process::Stdio::null());
@@ -114,34 +111,32 @@ impl Project {
     }
 
     pub(crate) fn cargo(&self) -> Command {
-        // The cargo that runs us, so that the toolchain cannot differ.
+        // Reuse the invoking cargo, to get the same toolchain.
         let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
         let mut command = self.command(cargo);
-        // Cargo sets these for us only; a build script that sees them in a
-        // nested cargo is rebuilt for nothing.
+        // Inheriting this variable makes a nested cargo rerun build scripts.
         command.env_remove("CARGO_MANIFEST_DIR");
         command
     }
 
-    /// Wrangler, quiet and offline.
+    /// Wrangler, without telemetry or update checks.
     pub(crate) fn wrangler(&self) -> Command {
         let mut command = self.command("node");
         command
-            // Its `bin` wrapper only starts this file in one more process.
+            // Run the CLI directly. Its `bin` wrapper only adds a process.
             .arg("--no-warnings")
             .arg(self.path("node_modules/wrangler/wrangler-dist/cli.js"))
             .env("WRANGLER_SEND_METRICS", "false")
             .env("WRANGLER_SEND_ERROR_REPORTS", "false")
-            // No banner, and no question to the registry for a newer version.
+            // Also disables the update check.
             .env("WRANGLER_HIDE_BANNER", "true")
             .env("WRANGLER_LOG_PATH", self.scratch("logs/wrangler"))
-            // Without this every start waits three seconds for a file that
-            // describes the data center, and then does without it.
+            // Avoids a three-second wait for data center metadata when offline.
             .env("CLOUDFLARE_CF_FETCH_ENABLED", "false");
         command
     }
 
-    /// Where cargo puts what it builds, which the user may have moved.
+    /// Cargo's target directory, which is configurable.
     pub(crate) fn target(&self) -> Result<PathBuf> {
         let output = self
             .cargo()

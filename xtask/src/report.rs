@@ -1,21 +1,21 @@
-//! What the tests found out: how many passed, and each failed one with its message.
+//! Test results: the pass count, and each failure with its message.
 //!
-//! Invariant: a run that failed has at least one failure, whatever its output says. A log is
-//! often cut to its end, so the recap there says all that is needed to begin mending.
+//! Invariant: a failed run reports at least one failure. The final recap is self-contained, because
+//! CI logs are often truncated to their tail.
 
 use std::fmt;
 use std::ops::AddAssign;
 
 /// How much of a message the recap shows.
 const LINES_SHOWN_MAX: usize = 8;
-/// How many failures are shown with their messages; of the others the names must do.
+/// Further failures are listed by name only.
 const FAILURES_SHOWN_MAX: usize = 12;
 
 /// A test that failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
     pub(crate) name: String,
-    /// The file it is in, if only one file needs to be run for it.
+    /// The test's file, if it can be rerun on its own.
     pub(crate) file: Option<String>,
     pub(crate) message: String,
 }
@@ -24,17 +24,17 @@ pub(crate) struct Failure {
 pub(crate) struct Report {
     pub(crate) passed: u32,
     pub(crate) failures: Vec<Failure>,
-    /// Failed, and passed when they were run again alone: counted with the passed ones.
+    /// Tests that failed but passed on a rerun. They also count as passed.
     pub(crate) flaky: Vec<Failure>,
 }
 
 impl Report {
-    /// A stage, or a part of one, that is one check.
+    /// A report for a single pass/fail check.
     pub(crate) fn of_check(name: &str, success: bool, output: &str) -> Self {
         if success {
             return Self { passed: 1, ..Self::default() };
         }
-        Self::failed(name, &gist(output, LINES_SHOWN_MAX))
+        Self::failed(name, &error_excerpt(output, LINES_SHOWN_MAX))
     }
 
     pub(crate) fn failed(name: &str, message: &str) -> Self {
@@ -42,7 +42,7 @@ impl Report {
         Self { failures: vec![Failure { name, file: None, message }], ..Self::default() }
     }
 
-    /// A run that failed without saying which test did: it did not compile, or it died.
+    /// Adds a failure if the run failed without naming a test, as after a compile error or a crash.
     pub(crate) fn or_failed(mut self, name: &str, success: bool, output: &str) -> Self {
         if !success && self.failures.is_empty() {
             self += Self::of_check(name, false, output);
@@ -50,8 +50,8 @@ impl Report {
         self
     }
 
-    /// Runs each failed test once more by `alone`, which says whether it passes then. Where
-    /// many failed something is broken, and they are left as they are.
+    /// Reruns each failed test with `alone`, which returns whether it passed. Skips the reruns if
+    /// many tests failed, since that indicates a real defect.
     pub(crate) fn retried(self, mut alone: impl FnMut(&Failure) -> bool) -> Self {
         const RETRIED_MAX: usize = 5;
         if self.failures.len() > RETRIED_MAX {
@@ -63,7 +63,7 @@ impl Report {
         Self { passed, failures, flaky }
     }
 
-    /// What a stage called `stage` has to say at the end of the run.
+    /// Formats a stage's flaky and failed tests for the final recap.
     pub(crate) fn recap(&self, stage: &str) -> String {
         let mut text = String::new();
         for (what, failures) in [("flaky", &self.flaky), ("failed", &self.failures)] {
@@ -95,8 +95,8 @@ impl fmt::Display for Report {
     }
 }
 
-/// The lines of an output that say what is wrong: from the first error on, else the last ones.
-pub(crate) fn gist(output: &str, n_lines: usize) -> String {
+/// Extracts `n_lines` starting at the first error, or the last lines if there is none.
+pub(crate) fn error_excerpt(output: &str, n_lines: usize) -> String {
     let lines: Vec<&str> = output.lines().filter(|line| !line.trim().is_empty()).collect();
     let is_error = |line: &&str| {
         let line = line.trim_start();
@@ -149,9 +149,15 @@ mod tests {
 
     #[test]
     fn the_gist_is_the_error_or_the_end() {
-        assert_eq!(gist("Compiling a\nerror: no b\n\n --> c\nd", 2), "error: no b\n --> c");
-        assert_eq!(gist("  throw it\n\nTypeError [X]: no b\n  at c\nd", 1), "TypeError [X]: no b");
-        assert_eq!(gist("a\nb\nc\n", 2), "b\nc");
-        assert_eq!(gist("", 2), "");
+        assert_eq!(
+            error_excerpt("Compiling a\nerror: no b\n\n --> c\nd", 2),
+            "error: no b\n --> c"
+        );
+        assert_eq!(
+            error_excerpt("  throw it\n\nTypeError [X]: no b\n  at c\nd", 1),
+            "TypeError [X]: no b"
+        );
+        assert_eq!(error_excerpt("a\nb\nc\n", 2), "b\nc");
+        assert_eq!(error_excerpt("", 2), "");
     }
 }

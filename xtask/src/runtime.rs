@@ -11,7 +11,7 @@ use crate::project::{Profile, Project};
 
 pub(crate) struct TestServer {
     url: String,
-    /// Ends the server when it is dropped.
+    /// Stops the server on drop.
     _group: Group,
 }
 

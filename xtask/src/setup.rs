@@ -1,8 +1,8 @@
-//! What the machine must have, and what we fetch ourselves.
+//! Checks and installs build prerequisites.
 //!
-//! Invariant: whatever is missing is said in one line, all of it at once, and before the long
-//! work begins: programs and libraries, room on the disk, a registry that does not answer.
-//! What we can install we do (Node, the wasm target, the npm packages), once.
+//! Missing tools, libraries and disk space are reported together, and an unreachable registry is
+//! detected before the build starts. Node, the wasm target and npm packages are installed
+//! automatically.
 
 mod apt;
 mod cache;
@@ -25,21 +25,20 @@ use crate::report;
 use crate::setup::tools::{WASM_BINDGEN, WORKER_BUILD};
 
 const WASM_TARGET: &str = "wasm32-unknown-unknown";
-/// What the first `cargo xtask test` of a clone writes, rounded up; a first `dev` writes less
-/// than half of it.
+/// Disk space for a first `cargo xtask test`, rounded up. A first `dev` needs less than half.
 const FIRST_BUILD_GB: u64 = 10;
 
-/// Everything that a build needs, checked or installed.
+/// Checks or installs everything that a build needs.
 pub(crate) fn ensure(project: &Project) -> Result<()> {
     let node_version = check(project)?;
     let lockfile = fs::read(project.path("package-lock.json"))
         .context("package-lock.json is missing: the clone is not complete")?;
     let digest = fingerprint::of_bytes(&lockfile);
-    // The stamp lives inside, so that whoever removes the folder removes it.
+    // Stored in `node_modules`, so that deleting the folder invalidates it.
     let stamp = project.path("node_modules/.fencepost-stamp");
     let has_packages = fs::read_to_string(&stamp).is_ok_and(|stored| stored == digest);
-    if !has_packages || node::is_to_be_installed(&node_version) {
-        ask_npm_registry(project)?;
+    if !has_packages || node::needs_install(&node_version) {
+        check_npm_registry(project)?;
     }
     node::ensure(project, &node_version)?;
     add_wasm_target(project)?;
@@ -53,7 +52,7 @@ pub(crate) fn ensure(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// Looks for everything at once; the version of the machine's Node.
+/// Reports all missing prerequisites at once. Returns the system's Node version.
 fn check(project: &Project) -> Result<String> {
     let mut missing = Vec::new();
     let mut need = |program: &str, advice: &str| {
@@ -70,14 +69,14 @@ fn check(project: &Project) -> Result<String> {
     if !WORKER_BUILD.is_installed() || !WASM_BINDGEN.is_installed() {
         missing.extend(missing_for_compiling());
     }
-    missing.extend(missing_room(project));
+    missing.extend(missing_disk_space(project));
     if missing.is_empty() {
         return Ok(node_version);
     }
     bail!("{}", missing.join("\n       "))
 }
 
-/// What `program --version` prints, if there is such a program.
+/// The output of `program --version`, if it succeeds.
 fn version_of(program: &str) -> Option<String> {
     let output = Command::new(program).arg("--version").output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
@@ -115,13 +114,13 @@ fn missing_for_compiling() -> Option<String> {
     })
 }
 
-/// The first build of a clone is the one that needs room.
-fn missing_room(project: &Project) -> Option<String> {
+/// Checks free disk space, before the first build only.
+fn missing_disk_space(project: &Project) -> Option<String> {
     if project.scratch("stamps").exists() {
         return None;
     }
-    let room = statvfs(&project.path("")).ok()?;
-    let free_gb = room.blocks_available() * room.fragment_size() / 1_000_000_000;
+    let disk = statvfs(&project.path("")).ok()?;
+    let free_gb = disk.blocks_available() * disk.fragment_size() / 1_000_000_000;
     (free_gb < FIRST_BUILD_GB).then(|| {
         format!(
             "{free_gb} GB are free where this clone is, and the first build needs \
@@ -130,11 +129,11 @@ fn missing_room(project: &Project) -> Option<String> {
     })
 }
 
-/// `npm ci` repeats what fails for minutes: a short question first.
-fn ask_npm_registry(project: &Project) -> Result<()> {
+/// Fails fast if the registry is unreachable. `npm ci` would retry for minutes.
+fn check_npm_registry(project: &Project) -> Result<()> {
     let mut command = project.command("npm");
     command.args(["view", "binaryen", "name", "--fetch-retries=1", "--fetch-timeout=15000"]);
-    // So that the second try does not wait for ten seconds.
+    // Shortens the default retry delay of ten seconds.
     command.args(["--fetch-retry-mintimeout=1000", "--prefer-online"]);
     let outcome = progress::attempt(project, "check the npm registry", &mut command)?;
     if outcome.success {
@@ -142,7 +141,7 @@ fn ask_npm_registry(project: &Project) -> Result<()> {
     }
     bail!(
         "the npm registry is unreachable: check the network, the proxy and ~/.npmrc, then retry ({})",
-        report::gist(&outcome.output, 1)
+        report::error_excerpt(&outcome.output, 1)
     )
 }
 
@@ -163,7 +162,7 @@ fn add_wasm_target(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// All crates, so that no build has to wait for the network, or to fail for it.
+/// Prefetches all crates, so that builds work offline.
 fn fetch_crates(project: &Project) -> Result<()> {
     let digest = fingerprint::of_bytes(&fs::read(project.path("Cargo.lock"))?);
     let stamp = Stamp::new(project, "crates", digest);
@@ -179,7 +178,7 @@ fn fetch_crates(project: &Project) -> Result<()> {
         bail!(
             "the crates cannot be fetched: check the network and the proxy, then retry \
              ({})",
-            report::gist(&outcome.output, 1)
+            report::error_excerpt(&outcome.output, 1)
         );
     }
     stamp.write()

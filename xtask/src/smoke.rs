@@ -1,15 +1,11 @@
-//! `cargo xtask smoke URL`: every lesson's script against a running deployment.
+//! `cargo xtask smoke URL`: runs the lesson scripts against a deployment.
 //!
-//! Each script runs in every variant, each in a lab of its own that is deleted afterwards.
-//! The runner and the expectations are those of the golden tests; only the driver differs.
+//! Each variant runs in a temporary lab. The runner and assertions are the same as in the golden
+//! tests; only the driver differs. A failed assertion fails the command and reports its line.
 //!
-//! `--think SECONDS` waits between steps as a reader does: long enough, and the runtime puts
-//! idle objects to sleep, which must change nothing. `--lesson NAME` plays one: its number, the
-//! name in its address, today's or a former one, or the whole name of one variant as it is printed.
-//! `--script FILE` plays a script of one's own, as the workbench saves it.
-//!
-//! Invariant: an outcome that is not what the script expects fails the command, with the
-//! line of the script.
+//! `--think SECONDS` pauses between steps. A long pause lets idle Durable Objects hibernate, which
+//! must not affect the outcome. `--lesson NAME` takes a number, a current or former slug, or a
+//! variant's name as printed. `--script FILE` runs a script saved from the sandbox.
 
 mod cost;
 mod driver;
@@ -41,11 +37,11 @@ use cost::{Cost, Costs};
 use driver::HttpDriver;
 use lab::Lab;
 
-/// How the line of a script begins; what follows a failure is indented.
+/// Prefixes of result lines. A failure's details follow, indented.
 const OK: &str = "ok    ";
 const FAIL: &str = "FAIL  ";
 
-/// Scripts mostly wait; more at once would make a small machine late.
+/// Scripts mostly wait, but more concurrency would disturb their timing on a small machine.
 const THREADS: usize = 4;
 
 #[derive(clap::Args)]
@@ -75,7 +71,7 @@ pub(crate) struct Options {
 
 /// One script in one variant.
 struct Job {
-    /// The lesson; nothing for a script of one's own.
+    /// The lesson, or `None` for `--script`.
     source: Option<&'static Source>,
     /// The lesson's name, or the file's.
     title: String,
@@ -89,11 +85,11 @@ impl Job {
         format!("{} [{}]", self.title, self.variant).replace(" []", "")
     }
 
-    /// Whether `--lesson` means it. The beginning of a former name is enough, as it was then: they
-    /// began with a number.
-    fn is_called(&self, asked: &str) -> bool {
+    /// Whether `--lesson` selects this job. Former slugs began with a number, and still match by
+    /// prefix.
+    fn matches(&self, query: &str) -> bool {
         let Some(source) = self.source else { return false };
-        let (lesson, variant) = asked.split_once(' ').unwrap_or((asked, ""));
+        let (lesson, variant) = query.split_once(' ').unwrap_or((query, ""));
         let former = former_names::before(source.slug).unwrap_or_default();
         let is_lesson = lesson == source.slug
             || lesson == source.number().to_string()
@@ -102,12 +98,11 @@ impl Job {
     }
 }
 
-/// What came of it.
-struct Done {
+struct JobResult {
     n_checks: usize,
     took: Duration,
     cost: Cost,
-    complaints: Vec<String>,
+    failures: Vec<String>,
 }
 
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
@@ -128,7 +123,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
     let mut jobs = options.script.as_deref().map_or_else(jobs, jobs_of_file)?;
     if let Some(lesson) = &options.lesson {
         let names: Vec<String> = jobs.iter().map(Job::name).collect();
-        jobs.retain(|job| job.is_called(lesson));
+        jobs.retain(|job| job.matches(lesson));
         if jobs.is_empty() {
             bail!("unknown lesson `{lesson}`; choose one of\n  {}", names.join("\n  "));
         }
@@ -141,7 +136,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
     let n_failed = Mutex::new(0);
     let costs = Mutex::new(Costs::default());
     thread::scope(|scope| {
-        // Whoever thinks needs no processor.
+        // With `--think`, jobs mostly sleep, so run them all at once.
         for _ in 0..if options.think == 0 { THREADS } else { n_jobs } {
             scope.spawn(|| {
                 while let Some(job) = next(&queue) {
@@ -194,7 +189,7 @@ fn jobs() -> Result<VecDeque<Job>> {
     Ok(jobs)
 }
 
-/// The script of a file as it was saved, whatever the editor.
+/// Decodes and parses a script file, and returns one job per variant.
 fn jobs_of_file(file: &str) -> Result<VecDeque<Job>> {
     let bytes = fs::read(file).with_context(|| format!("cannot read {file}"))?;
     let text = decode(&bytes).map_err(|problem| anyhow!("{file}: {problem}"))?;
@@ -219,7 +214,7 @@ fn next(queue: &Mutex<VecDeque<Job>>) -> Option<Job> {
     queue.lock().ok()?.pop_front()
 }
 
-fn play(url: &str, job: &Job, options: &Options) -> Result<Done> {
+fn play(url: &str, job: &Job, options: &Options) -> Result<JobResult> {
     let started_at = Instant::now();
     let lab = Lab::create(url, job.script.preset(&job.variant))?;
     let driver = Rc::new(HttpDriver::new(lab.clone()));
@@ -243,15 +238,15 @@ fn play(url: &str, job: &Job, options: &Options) -> Result<Done> {
     deleted?;
     let checks: Vec<_> = reports.iter().flat_map(|report| report.checks()).collect();
     let unmet = checks.iter().filter(|check| !check.met);
-    let complaints = unmet.map(ToString::to_string).collect();
-    Ok(Done { n_checks: checks.len(), took: started_at.elapsed(), cost, complaints })
+    let failures = unmet.map(ToString::to_string).collect();
+    Ok(JobResult { n_checks: checks.len(), took: started_at.elapsed(), cost, failures })
 }
 
-/// One line, or more when something is wrong; whether all is well.
-fn report(job: &Job, done: &Result<Done>) -> bool {
+/// Prints a job's result and returns whether it passed.
+fn report(job: &Job, done: &Result<JobResult>) -> bool {
     let name = job.name();
     match done {
-        Ok(Done { n_checks, took, cost, complaints }) if complaints.is_empty() => {
+        Ok(JobResult { n_checks, took, cost, failures }) if failures.is_empty() => {
             let seconds = took.as_secs_f64();
             let Cost { requests, rows_written, awake_ms } = cost;
             let awake_s = f64::from(*awake_ms) / 1_000.0;
@@ -263,7 +258,7 @@ fn report(job: &Job, done: &Result<Done>) -> bool {
         }
         Ok(done) => {
             progress::line(&format!("{FAIL}{name}"));
-            done.complaints.iter().for_each(|one| progress::line(&format!("      {one}")));
+            done.failures.iter().for_each(|one| progress::line(&format!("      {one}")));
             false
         }
         Err(error) => {
@@ -273,7 +268,7 @@ fn report(job: &Job, done: &Result<Done>) -> bool {
     }
 }
 
-/// Reads what [`run`] printed.
+/// Parses the output of [`run`].
 pub(crate) fn read(output: &str) -> Report {
     let mut report = Report::default();
     let mut lines = output.lines().peekable();
@@ -296,17 +291,17 @@ mod tests {
 
     #[test]
     fn a_lesson_is_asked_for_by_any_of_its_names() {
-        let called = |asked: &str| {
+        let called = |query: &str| {
             let jobs = jobs().expect("scripts that parse").into_iter();
-            jobs.filter(|job| job.is_called(asked)).map(|job| job.name()).collect::<Vec<_>>()
+            jobs.filter(|job| job.matches(query)).map(|job| job.name()).collect::<Vec<_>>()
         };
         let both = ["the-paused-holder [unguarded]", "the-paused-holder [strict]"];
-        for asked in ["the-paused-holder", "03-the-paused-holder", "03", "2"] {
-            assert_eq!(called(asked), both, "{asked}");
+        for query in ["the-paused-holder", "03-the-paused-holder", "03", "2"] {
+            assert_eq!(called(query), both, "{query}");
         }
         assert_eq!(called("the-paused-holder [strict]"), both[1..]);
         assert_eq!(called("03-the-paused-holder [strict]"), both[1..]);
-        // Three names begin so.
+        // Three slugs share this prefix.
         assert!(called("the-fence").iter().all(|name| name.starts_with("the-fence [")));
         assert!(called("the").is_empty());
     }
@@ -314,7 +309,7 @@ mod tests {
     #[test]
     fn skipping_every_script_is_an_error() {
         let (bucket, others): (VecDeque<_>, VecDeque<_>) =
-            jobs().unwrap().into_iter().partition(|job| job.is_called("a-file-in-a-bucket"));
+            jobs().unwrap().into_iter().partition(|job| job.matches("a-file-in-a-bucket"));
         assert!(skip_bucket_jobs(bucket).is_err());
         assert_eq!(skip_bucket_jobs(jobs().unwrap()).unwrap().len(), others.len());
     }

@@ -33,19 +33,19 @@ type Run = fn(&Context<'_>) -> Result<Report>;
 
 struct Stage {
     name: &'static str,
-    /// What it finds out.
-    meaning: &'static str,
-    /// Whether it consists of tests with names, of which one can be run alone.
+    /// Shown in `--help`.
+    description: &'static str,
+    /// Whether `--test` can select individual tests in this stage.
     has_names: bool,
     run: Run,
 }
 
-const fn check(name: &'static str, meaning: &'static str, run: Run) -> Stage {
-    Stage { name, meaning, has_names: false, run }
+const fn check(name: &'static str, description: &'static str, run: Run) -> Stage {
+    Stage { name, description, has_names: false, run }
 }
 
-const fn tests(name: &'static str, meaning: &'static str, run: Run) -> Stage {
-    Stage { name, meaning, has_names: true, run }
+const fn tests(name: &'static str, description: &'static str, run: Run) -> Stage {
+    Stage { name, description, has_names: true, run }
 }
 
 /// The stages in order.
@@ -66,19 +66,19 @@ const STAGES: &[Stage] = &[
 
 /// Lists the stages for `test --help`.
 pub(crate) fn stages_help() -> String {
-    let lines = STAGES.iter().map(|stage| format!("\n  {:<9}{}", stage.name, stage.meaning));
+    let lines = STAGES.iter().map(|stage| format!("\n  {:<9}{}", stage.name, stage.description));
     format!("Stages:{}", lines.collect::<String>())
 }
 
 struct Context<'a> {
     project: &'a Project,
     profile: Profile,
-    /// Only tests with this in their name.
+    /// Run only the tests whose names contain this text.
     filter: Option<&'a str>,
 }
 
 impl Context<'_> {
-    /// The build that is tested; nothing to do when a stage before made it.
+    /// Builds the project, unless it is up to date.
     fn ensure_build(&self) -> Result<()> {
         build::prepare(self.project, self.profile)?.install(self.project, self.profile)
     }
@@ -103,8 +103,7 @@ impl Context<'_> {
     }
 }
 
-/// Runs the stages that are named in `only`, or all; with `filter`, only the tests that have
-/// it in their names.
+/// Runs all stages, or those in `only`. `filter` selects tests by name.
 pub(crate) fn test(
     project: &Project,
     profile: Profile,
@@ -118,7 +117,7 @@ pub(crate) fn test(
     let mut total = Report::default();
     let (mut recap, mut times) = (String::new(), Vec::new());
     for stage in chosen {
-        progress::line(&format!("\n{}: {}", stage.name, stage.meaning));
+        progress::line(&format!("\n{}: {}", stage.name, stage.description));
         let stage_started_at = Instant::now();
         let report = (stage.run)(&context).unwrap_or_else(|error| {
             progress::line(&format!("    {error:#}"));
@@ -148,7 +147,7 @@ pub(crate) fn test(
     }
     progress::line(&total.to_string());
     if !total.failures.is_empty() {
-        // Not an error to be printed: the summary is the last line.
+        // Exit without an error message, so that the summary stays the last line.
         std::process::exit(1);
     }
     Ok(())
@@ -176,8 +175,8 @@ fn format(context: &Context<'_>) -> Result<Report> {
 
 fn lint(context: &Context<'_>) -> Result<Report> {
     let mut command = context.project.cargo();
-    // Natively only: no line of ours is for wasm alone, and to look at all of them there as well
-    // took a minute more. After `--`: flags for our crates only, so no dependency is rebuilt.
+    // Lint natively only: no code is wasm-specific, and a second target adds a minute. Flags after
+    // `--` apply only to workspace crates, so dependencies are not rebuilt.
     command.args(["clippy", "--workspace", "--all-targets", "--", "--deny", "warnings"]);
     let mut report = context.check("clippy", &mut command)?;
     report += javascript::check(context.project)?;
@@ -204,7 +203,7 @@ fn gate(context: &Context<'_>) -> Result<Report> {
 
 fn docs(context: &Context<'_>) -> Result<Report> {
     let mut command = context.project.cargo();
-    // Unoptimised: the crates are compiled anew for it, and an example has little to do.
+    // Doctests recompile the crates and do little work, so skip optimization.
     command.args(["test", "--profile", "dev", "--doc"]);
     command.args(["--package", "protocol", "--package", "lessons"]);
     context.cargo_test("documentation tests", command)
@@ -220,7 +219,7 @@ fn build_release(context: &Context<'_>) -> Result<Report> {
 
 fn dry_run(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
-    // What an earlier run left there would make up for what is missing now.
+    // Stale output could hide a missing file.
     install::remove(&context.project.scratch("dry-run"))?;
     let mut command = deploy::command(context.project);
     command.arg("--dry-run").arg("--outdir").arg(context.project.scratch("dry-run"));

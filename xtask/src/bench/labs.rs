@@ -1,12 +1,12 @@
-//! Labs to measure, over HTTP.
+//! Creates the labs under test over HTTP.
 
 use anyhow::{Context as _, Result, bail};
 use serde_json::{Value, json};
 
 use crate::bench::load::{Client, Clients, fixed};
 
-/// Labs whose objects are ready: one for each client, as in a workshop, so that no log
-/// comes near the limit of events that a lab may hold.
+/// One initialized lab per client, as in a workshop. This keeps each log well below the event
+/// limit.
 pub(super) struct Labs {
     urls: Vec<String>,
 }
@@ -33,8 +33,8 @@ fn create_lab(server: &str, tracing: bool, preset: &str) -> Result<String> {
     let created = post(&format!("{server}/api/labs"), &asked)?;
     let Some(lab) = created["lab"].as_str() else { bail!("no lab: {created}") };
     let url = format!("{server}/api/labs/{lab}");
-    // The paper's resource awaits other I/O between guard and payload; the rival of this
-    // bench does not, so neither do we.
+    // The paper's resource awaits I/O between the token check and the write. The baseline does not,
+    // so match it.
     let rules = json!({"set": {"atomic_write": true}});
     put(&format!("{url}/objects/resource/bench/rules"), &rules)?;
     if preset == "repaired" {

@@ -1,39 +1,39 @@
-//! Closed-loop load: each client sends its next request when it has the reply.
+//! Closed-loop load: each client waits for a response before it sends the next request.
 
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail};
 
-/// One thing to measure.
+/// One benchmark case.
 pub(crate) struct Target {
     pub(crate) name: &'static str,
-    /// What it is compared with: the rows of one group share a floor.
+    /// Targets in a group share a baseline.
     pub(crate) group: &'static str,
-    /// Made anew before each turn, so that what is used up does not run out.
+    /// Called before each turn, because a turn can exhaust a lab's limits.
     pub(crate) clients: Clients,
-    /// What a reply must contain, so that a fast error does not count.
+    /// Text that every response must contain, so that fast errors do not count.
     pub(crate) expected: &'static str,
-    /// How long to leave the machine alone before each turn.
+    /// The cooldown before each turn.
     pub(crate) pause: Duration,
 }
 
-/// Makes the clients of a turn; what that costs is not measured.
+/// Creates the clients for a turn. This setup is not timed.
 pub(crate) type Clients = Box<dyn Fn() -> Result<Vec<Client>>>;
 
-/// What one client sends.
+/// One client's workload.
 #[derive(Clone)]
 pub(crate) struct Client {
-    /// One after the other.
+    /// Requested in order.
     pub(crate) urls: Vec<String>,
-    /// From the first again after the last; else the client is done then.
+    /// Whether to cycle through `urls` instead of stopping after the last.
     pub(crate) repeats: bool,
-    /// `{n}` counts the requests of the whole bench.
+    /// `{n}` is replaced with a global request counter.
     pub(crate) body: String,
 }
 
 impl Client {
-    /// One that sends the same for ever.
+    /// A client that repeats one request.
     pub(crate) fn of(url: String, body: &str) -> Self {
         Self { urls: vec![url], repeats: true, body: body.to_owned() }
     }
@@ -44,22 +44,22 @@ pub(crate) fn fixed(clients: Vec<Client>) -> Clients {
     Box::new(move || Ok(clients.clone()))
 }
 
-/// One turn of one target.
-pub(crate) struct Measured {
+/// The results of one turn.
+pub(crate) struct Measurement {
     pub(crate) per_second: f64,
     pub(crate) p50_ms: f64,
     pub(crate) p99_ms: f64,
 }
 
-/// Counts on over all turns, so that every token is above the last.
+/// Increases across turns, so that fencing tokens stay monotonic.
 fn next_number() -> u64 {
     use std::sync::atomic::{AtomicU64, Ordering};
     static NEXT: AtomicU64 = AtomicU64::new(1);
     NEXT.fetch_add(1, Ordering::Relaxed)
 }
 
-/// Loads a target for so long.
-pub(crate) fn drive(target: &Target, duration: Duration) -> Result<Measured> {
+/// Applies load to a target for `duration`.
+pub(crate) fn drive(target: &Target, duration: Duration) -> Result<Measurement> {
     thread::sleep(target.pause);
     let clients = (target.clients)()?;
     let started_at = Instant::now();
@@ -79,7 +79,7 @@ pub(crate) fn drive(target: &Target, duration: Duration) -> Result<Measured> {
     summarize(turns)
 }
 
-/// What one client saw.
+/// One client's samples.
 struct Turn {
     latencies_ms: Vec<f64>,
     elapsed: Duration,
@@ -109,8 +109,8 @@ fn one_client(client: &Client, expected: &str, until: Instant) -> Result<Turn> {
     Ok(Turn { latencies_ms, elapsed: started_at.elapsed() })
 }
 
-/// Each client by its own time, since one may have been done before the others.
-fn summarize(turns: Vec<Turn>) -> Result<Measured> {
+/// Sums per-client throughput, because clients may finish at different times.
+fn summarize(turns: Vec<Turn>) -> Result<Measurement> {
     let per_second =
         turns.iter().map(|turn| turn.latencies_ms.len() as f64 / turn.elapsed.as_secs_f64()).sum();
     let mut latencies_ms: Vec<f64> = turns.into_iter().flat_map(|turn| turn.latencies_ms).collect();
@@ -119,7 +119,7 @@ fn summarize(turns: Vec<Turn>) -> Result<Measured> {
     }
     latencies_ms.sort_by(f64::total_cmp);
     let at = |share: f64| latencies_ms[((latencies_ms.len() - 1) as f64 * share) as usize];
-    Ok(Measured { per_second, p50_ms: at(0.50), p99_ms: at(0.99) })
+    Ok(Measurement { per_second, p50_ms: at(0.50), p99_ms: at(0.99) })
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! A room full of people: how late they see what the driver does, beside an object that only passes
-//! a kilobyte on.
+//! Broadcast latency from the presenter to attendees, compared with an object that only relays 1
+//! kB.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
@@ -12,30 +12,31 @@ use crate::process::Group;
 use crate::progress;
 use crate::project::Project;
 
-/// A workshop, and a lecture hall.
+/// Numbers of attendees.
 const SIZES: [&str; 2] = ["200", "1000"];
 
 #[derive(Deserialize)]
-struct Lateness {
+struct Latency {
     p50_ms: f64,
     p95_ms: f64,
 }
 
 #[derive(Deserialize)]
-struct Measured {
+struct Measurement {
     n_seats: u32,
     joined_ms: f64,
-    floor: Lateness,
-    room: Lateness,
-    lab: Lateness,
+    #[serde(rename = "floor")]
+    relay: Latency,
+    room: Latency,
+    lab: Latency,
 }
 
 /// Prints a line for each size.
 pub(super) fn run(project: &Project, servers: &Servers) -> Result<()> {
     progress::line("a room: 200 attendees, then 1,000");
-    let [ours, rival] = servers.addresses();
+    let [ours, baseline] = servers.addresses();
     let mut command = project.command("node");
-    command.arg(project.path("xtask/bench/room.mjs")).args([ours, rival]).args(SIZES);
+    command.arg(project.path("xtask/bench/room.mjs")).args([ours, baseline]).args(SIZES);
     command.stdin(Stdio::null()).stdout(Stdio::piped());
     let mut group = Group::spawn(&mut command).context("could not run node")?;
     let stdout = group.child().stdout.take().context("node has no output")?;
@@ -45,15 +46,15 @@ pub(super) fn run(project: &Project, servers: &Servers) -> Result<()> {
     );
     let mut n_lines = 0;
     for line in BufReader::new(stdout).lines() {
-        let Measured { n_seats, joined_ms, floor, room, lab } = serde_json::from_str(&line?)?;
-        let pair = |one: &Lateness| format!("{:.0} / {:.0}", one.p50_ms, one.p95_ms);
+        let Measurement { n_seats, joined_ms, relay, room, lab } = serde_json::from_str(&line?)?;
+        let pair = |one: &Latency| format!("{:.0} / {:.0}", one.p50_ms, one.p95_ms);
         println!(
             "{n_seats:<10} {:>10.1} {:>18} {:>18} {:>18} {:>7.2}",
             joined_ms / 1000.0,
-            pair(&floor),
+            pair(&relay),
             pair(&room),
             pair(&lab),
-            room.p95_ms / floor.p95_ms
+            room.p95_ms / relay.p95_ms
         );
         n_lines += 1;
     }

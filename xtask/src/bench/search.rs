@@ -1,4 +1,4 @@
-//! States per second of the search, native and in the browser, over the same plan.
+//! Model checker throughput in states per second, natively and in the browser, on the same model.
 
 use std::process::{Command, Stdio};
 
@@ -11,14 +11,14 @@ use crate::project::{Profile, Project};
 use crate::runtime::TestServer;
 use crate::setup::chromium;
 
-/// What a run of the search says of itself.
+/// The JSON output of one run.
 #[derive(Clone, Copy, Debug, Deserialize)]
-struct Searched {
+struct SearchStats {
     n_states: u64,
     seconds: f64,
 }
 
-/// Measures both, prints them, and gives them as JSON.
+/// Runs both benchmarks, prints the results, and returns them as JSON.
 pub(super) fn report(project: &Project) -> Result<Value> {
     progress::line("search: native, then in the browser");
     let mut command = project.cargo();
@@ -34,7 +34,7 @@ pub(super) fn report(project: &Project) -> Result<Value> {
     if native.n_states != browser.n_states {
         bail!("{} states native, {} in the browser", native.n_states, browser.n_states);
     }
-    let per_second = |searched: Searched| searched.n_states as f64 / searched.seconds.max(0.001);
+    let per_second = |searched: SearchStats| searched.n_states as f64 / searched.seconds.max(0.001);
     println!(
         "\nsearch: {} states, {:.0} a second native, {:.0} in the browser",
         native.n_states,
@@ -48,7 +48,7 @@ pub(super) fn report(project: &Project) -> Result<Value> {
     }))
 }
 
-fn run(command: &mut Command) -> Result<Searched> {
+fn run(command: &mut Command) -> Result<SearchStats> {
     let output = command.stderr(Stdio::inherit()).output().context("the search did not start")?;
     let text = String::from_utf8_lossy(&output.stdout);
     if !output.status.success() {

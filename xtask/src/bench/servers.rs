@@ -1,4 +1,4 @@
-//! The servers under load, and what is asked of each.
+//! The servers under test and their workloads.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
@@ -16,8 +16,8 @@ use crate::project::{Profile, Project};
 
 pub(crate) struct Servers {
     ours: String,
-    rival: String,
-    /// Ends the servers when it is dropped.
+    baseline: String,
+    /// Stops the servers on drop.
     _group: Group,
 }
 
@@ -43,21 +43,21 @@ impl Servers {
             let text = addresses[name].as_str().context("serve.mjs printed no URL")?;
             Ok(text.trim_end_matches('/').to_owned())
         };
-        Ok(Self { ours: address("ours")?, rival: address("rival")?, _group: group })
+        Ok(Self { ours: address("ours")?, baseline: address("rival")?, _group: group })
     }
 
-    /// Of our Worker, and of the rival.
+    /// The URLs of our Worker and of the baseline.
     pub(crate) fn addresses(&self) -> [&str; 2] {
-        [&self.ours, &self.rival]
+        [&self.ours, &self.baseline]
     }
 
-    /// Everything that is measured, in the order of the table.
+    /// All benchmark cases, in table order.
     pub(crate) fn targets(&self, n_clients: usize) -> Result<Vec<Target>> {
         let quiet = Labs::create(&self.ours, false, "published", n_clients)?;
         let traced = Labs::create(&self.ours, true, "published", n_clients)?;
         let repaired = Labs::create(&self.ours, true, "repaired", n_clients)?;
-        let rival = |operation: &str, body: &str| -> Clients {
-            let url = |n: usize| format!("{}/bench-{n}/{operation}", self.rival);
+        let baseline = |operation: &str, body: &str| -> Clients {
+            let url = |n: usize| format!("{}/bench-{n}/{operation}", self.baseline);
             fixed((0..n_clients).map(|n| Client::of(url(n), body)).collect())
         };
         let acquire = r#"{"holder":"A","ttl_ms":60000}"#;
@@ -66,8 +66,8 @@ impl Servers {
         let target =
             |name, group, clients, expected| Target { name, group, clients, expected, pause };
         let mut targets = vec![
-            target("a no-op object", "floor", rival("nothing", "{}"), "nothing"),
-            // What a request costs before a machine has done anything.
+            target("a no-op object", "floor", baseline("nothing", "{}"), "nothing"),
+            // Measures per-request overhead.
             target(
                 "a read, which stores nothing · tracing off",
                 "floor",
@@ -77,13 +77,13 @@ impl Servers {
             target(
                 "acquire · the paper's TypeScript",
                 "acquire",
-                rival("acquire", r#"{"candidate":"A","ttlMs":60000}"#),
+                baseline("acquire", r#"{"candidate":"A","ttlMs":60000}"#),
                 "\"granted\":true",
             ),
             target(
                 "acquire · the same, with an event log",
                 "acquire",
-                rival("acquire-and-tell", r#"{"candidate":"A","ttlMs":60000}"#),
+                baseline("acquire-and-tell", r#"{"candidate":"A","ttlMs":60000}"#),
                 "\"granted\":true",
             ),
             target(
@@ -101,13 +101,13 @@ impl Servers {
             target(
                 "fenced write · the paper's TypeScript",
                 "write",
-                rival("write", r#"{"key":"balance","token":{n},"value":{n}}"#),
+                baseline("write", r#"{"key":"balance","token":{n},"value":{n}}"#),
                 "applied",
             ),
             target(
                 "fenced write · the same, with an event log",
                 "write",
-                rival("write-and-tell", r#"{"key":"balance","token":{n},"value":{n}}"#),
+                baseline("write-and-tell", r#"{"key":"balance","token":{n},"value":{n}}"#),
                 "applied",
             ),
             target(
@@ -133,7 +133,7 @@ impl Servers {
                 "applied",
             ),
         ];
-        targets.extend(transfers::targets(&self.ours, &self.rival, n_clients)?);
+        targets.extend(transfers::targets(&self.ours, &self.baseline, n_clients)?);
         Ok(targets)
     }
 }

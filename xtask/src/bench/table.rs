@@ -1,8 +1,8 @@
-//! The table: medians over the rounds, and the ratio to the rival in the same round.
+//! The results table: medians over all rounds, and ratios to the baseline.
 
 use serde_json::{Value, json};
 
-use crate::bench::load::{Measured, Target};
+use crate::bench::load::{Measurement, Target};
 
 /// One target's medians.
 pub(crate) struct Row {
@@ -10,7 +10,7 @@ pub(crate) struct Row {
     per_second: f64,
     p50_ms: f64,
     p99_ms: f64,
-    /// Requests per second against the first of the group, round by round.
+    /// The median of the per-round throughput ratios to the group's first target.
     ratio: f64,
 }
 
@@ -26,8 +26,8 @@ impl Row {
     }
 }
 
-pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measured>]) -> Vec<Row> {
-    let row = |(target, rounds): (&Target, &Vec<Measured>)| {
+pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measurement>]) -> Vec<Row> {
+    let row = |(target, rounds): (&Target, &Vec<Measurement>)| {
         let first = targets.iter().position(|other| other.group == target.group).unwrap_or(0);
         let ratios = rounds.iter().zip(&measured[first]);
         Row {
@@ -35,7 +35,7 @@ pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measured>]) -> Vec<Row> {
             per_second: median(rounds.iter().map(|round| round.per_second)),
             p50_ms: median(rounds.iter().map(|round| round.p50_ms)),
             p99_ms: median(rounds.iter().map(|round| round.p99_ms)),
-            ratio: median(ratios.map(|(ours, rival)| ours.per_second / rival.per_second)),
+            ratio: median(ratios.map(|(ours, baseline)| ours.per_second / baseline.per_second)),
         }
     };
     targets.iter().zip(measured).map(row).collect()

@@ -1,8 +1,8 @@
-//! Transfers of two and of five legs, each a transaction of its own (C §3).
+//! Transfers with two and five participants, one transaction each (2PC paper §3).
 //!
-//! The paper's coordinator answers when every participant has confirmed, ours when the
-//! decision is durable, and keeps what it still has to send in a durable outbox: the latency
-//! is that of the answer, the throughput that of a closed loop.
+//! The paper's coordinator responds after every ACK. Ours responds once the decision is durable,
+//! and keeps unsent messages in an outbox. Latency is the time to that response; throughput is
+//! closed-loop.
 
 use std::time::Duration;
 
@@ -14,20 +14,20 @@ use crate::bench::load::{Client, Clients, Target, fixed};
 
 const ACCOUNTS: [&str; 5] = ["a", "b", "c", "d", "e"];
 const BALANCE: u64 = 1_000_000_000;
-/// A lab may have 64 objects under way, of which five are accounts.
-const TRANSFERS_A_LAB: usize = 58;
-/// Labs for one client's turn; it ends early when they are used up. One lasts for 3 s at 150
-/// transfers a second, all clients together.
-const LABS_A_TURN: usize = 2;
-/// The runtime puts an object away when it has been idle for 10 s, which costs as much disk as
-/// to make it. Hundreds are left behind by a turn; the next must not pay for them.
+/// A lab allows 64 active objects, and five of them are accounts.
+const TRANSFERS_PER_LAB: usize = 58;
+/// Labs per client and turn. The turn ends early if they fill up. One lab each lasts 3 s at a
+/// combined 150 transfers per second.
+const LABS_PER_TURN: usize = 2;
+/// The runtime evicts an object after 10 s idle, which costs as much disk I/O as creating it. A
+/// turn leaves hundreds of objects, so wait for their eviction before the next turn.
 const PAUSE: Duration = Duration::from_secs(12);
 
-pub(super) fn targets(ours: &str, rival: &str, n_clients: usize) -> Result<Vec<Target>> {
+pub(super) fn targets(ours: &str, baseline: &str, n_clients: usize) -> Result<Vec<Target>> {
     for n in 0..n_clients {
         for account in ACCOUNTS {
             post(
-                &format!("{rival}/bench-{n}/open"),
+                &format!("{baseline}/bench-{n}/open"),
                 &json!({"account": account, "balance": BALANCE}),
             )?;
         }
@@ -55,10 +55,10 @@ pub(super) fn targets(ours: &str, rival: &str, n_clients: usize) -> Result<Vec<T
             ],
         ),
     ] {
-        let [of_rival, published, repaired, traced] = names;
+        let [baseline_name, published, repaired, traced] = names;
         let expected = "committed";
         let target = |name, clients| Target { name, group, clients, expected, pause: PAUSE };
-        targets.push(target(of_rival, rivals(rival, n_clients, n_legs)));
+        targets.push(target(baseline_name, baseline_clients(baseline, n_clients, n_legs)));
         let lab = |tracing, preset| labs(ours, tracing, preset, n_clients, n_legs);
         targets.push(target(published, lab(false, "published")));
         targets.push(target(repaired, lab(false, "repaired")));
@@ -67,16 +67,16 @@ pub(super) fn targets(ours: &str, rival: &str, n_clients: usize) -> Result<Vec<T
     Ok(targets)
 }
 
-/// The first account gives one to each of the others.
+/// The first account pays $1 to each of the others.
 fn legs(n_legs: usize) -> Value {
     let delta = |index: usize| if index == 0 { 1 - n_legs as i64 } else { 1 };
     let legs = ACCOUNTS.iter().take(n_legs).enumerate();
     legs.map(|(index, account)| json!({"account": account, "delta": delta(index)})).collect()
 }
 
-fn rivals(rival: &str, n_clients: usize, n_legs: usize) -> Clients {
+fn baseline_clients(baseline: &str, n_clients: usize, n_legs: usize) -> Clients {
     let body = json!({"txn": "t{n}", "legs": legs(n_legs)}).to_string();
-    let url = |n: usize| format!("{rival}/bench-{n}/transfer");
+    let url = |n: usize| format!("{baseline}/bench-{n}/transfer");
     fixed((0..n_clients).map(|n| Client::of(url(n), &body)).collect())
 }
 
@@ -91,10 +91,10 @@ fn labs(
     Box::new(move || {
         let client = |_| {
             let mut urls = Vec::new();
-            for _ in 0..LABS_A_TURN {
+            for _ in 0..LABS_PER_TURN {
                 let lab = bank(&server, tracing, preset)?;
                 let run = |nth| format!("{lab}/transactions/t{nth}/run");
-                urls.extend((0..TRANSFERS_A_LAB).map(run));
+                urls.extend((0..TRANSFERS_PER_LAB).map(run));
             }
             let body = json!({"legs": legs(n_legs)}).to_string();
             Ok(Client { urls, repeats: false, body })
@@ -103,7 +103,7 @@ fn labs(
     })
 }
 
-/// A lab with open accounts.
+/// Creates a lab with funded accounts and returns its URL.
 fn bank(server: &str, tracing: bool, preset: &str) -> Result<String> {
     let created =
         post(&format!("{server}/api/labs"), &json!({"tracing": tracing, "preset": preset}))?;

@@ -1,11 +1,10 @@
-//! The pages' wasm: cargo, wasm-bindgen, wasm-opt, one bundled script.
+//! Builds the wasm bundles with cargo, wasm-bindgen, wasm-opt and esbuild.
 //!
-//! Four programs: the first page alone, every page, the searcher that one page loads when
-//! somebody searches, and the player that tries a deployment from Node.
+//! There are four: the home page, the full app, the model checker's Web Worker (`searcher`), and
+//! the script runner that tests a deployment from Node (`player`).
 //!
-//! Invariant: what comes out is two files with plain names for each, `app.wasm`
-//! and `app.js`, in `.fencepost/<profile>/page/`. Names with hashes, and all else
-//! that the pages are made of, are pages.rs.
+//! Each produces `NAME.wasm` and `NAME.js` in `.fencepost/<profile>/page/`. `assets.rs` adds the
+//! content hashes.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -32,15 +31,15 @@ const SOURCES: &[&str] = &[
     SCRIPTS,
 ];
 
-/// What is built: the name of the binary, of its files, how it starts, and where it runs.
-const PROGRAMS: [(&str, &str, &str, &str); 4] = [
+/// Each bundle's cargo binary, output name, boot script and platform.
+const BUNDLES: [(&str, &str, &str, &str); 4] = [
     ("home", "home", "boot_home.js", "browser"),
     ("frontend", "app", "boot.js", "browser"),
     ("searcher", "searcher", "boot_searcher.js", "browser"),
     ("player", "player", "boot_player.js", "node"),
 ];
 
-/// Compiles the page if its sources have changed; the folder with both files.
+/// Compiles the bundles if their sources changed, and returns the output folder.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     let output = project.scratch(profile.name()).join("page");
     let digest = Fingerprint::new(concat!(file!(), " 7"))
@@ -64,8 +63,8 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
         install::remove(&bound)?;
         let mut command = project.command(&wasm_bindgen);
         command
-            // The names of functions are two fifths of a development build, and the runtime serves no
-            // file of more than 25 MiB. A panic says where it was without them.
+            // Function names are 40% of a development build, and static assets are limited to 25
+            // MiB each. Panics still report their location.
             .args([
                 "--target",
                 "web",
@@ -93,10 +92,10 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
         let platform = format!("--platform={platform}");
         bundle(project, profile, &label, (&entry, &platform), &output.join(format!("{name}.js")))
     };
-    // All at once: each keeps one core busy for up to a quarter of a minute.
+    // Run in parallel: each bundle occupies one core for up to 15 s.
     thread::scope(|scope| {
-        PROGRAMS
-            .map(|program| scope.spawn(move || finish(program)))
+        BUNDLES
+            .map(|spec| scope.spawn(move || finish(spec)))
             .into_iter()
             .try_for_each(|one| one.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
@@ -104,26 +103,26 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     Ok(output)
 }
 
-/// The folder with the binaries.
+/// Returns the folder that contains the compiled binaries.
 fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf> {
     const TARGET: &str = "wasm32-unknown-unknown";
     let mut command = project.cargo();
     command.args(["build", "--target", TARGET, "--profile", profile.cargo()]);
-    command.args(worker::WITH_THE_PAGE);
+    command.args(worker::WASM_PACKAGES);
     progress::run(project, &format!("{label}: cargo build"), &mut command)?;
     Ok(project.target()?.join(TARGET).join(profile.cargo()))
 }
 
 fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Result<()> {
     let mut command = project.command(project.node_bin("wasm-opt"));
-    // More makes it smaller, and its brotli larger: 349 kB of the first page with `-Os` instead
-    // of 346, in twice the time.
+    // Higher levels compress worse and take twice as long: the home bundle measured 349 kB after
+    // Brotli with `-Os`, and 346 kB with `-O1`.
     command.arg("-O1").arg(input).arg("-o").arg(output);
     progress::run(project, &format!("{label}: wasm-opt"), &mut command)?;
     Ok(())
 }
 
-/// wasm-bindgen's script, the snippets it imports and our start, in one file.
+/// Bundles the wasm-bindgen glue, its snippets and the boot script into one file.
 fn bundle(
     project: &Project,
     profile: Profile,
@@ -137,7 +136,7 @@ fn bundle(
         .arg(platform)
         .args(["--bundle", "--format=esm", "--target=es2022"])
         .args(["--log-level=warning", "--legal-comments=none"])
-        // The first page's program hands over to it.
+        // The home bundle imports this at run time.
         .arg("--external:/app.js")
         .arg(format!("--outfile={}", output.display()));
     if profile == Profile::Release {

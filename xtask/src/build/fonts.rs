@@ -1,13 +1,11 @@
-//! The page's fonts, from npm packages, under names that may be cached for ever.
+//! Subsets fonts from npm packages and gives them content-hashed names.
 //!
-//! Invariant: exactly the fonts that the styles or index.html name are served,
-//! each family with its license. A name that no package has is an error: it
-//! would be a silent fallback to another typeface.
+//! Only referenced fonts are served, along with their licenses. An unknown font is an error,
+//! because browsers would silently use a fallback.
 //!
-//! A font has what the site can show: ASCII, every other character of the sources,
-//! and the weights from 400 to 700. That is less than half of the whole font. A name
-//! that ends in `-first` is the same font once more with only the characters of the
-//! `unicode-range` behind it: what the first page shows.
+//! A subset has ASCII, every other character in the sources, and weights 400 to 700, which more
+//! than halves its size. A name ending in `-first` is a smaller subset for the home page, limited
+//! to its rule's `unicode-range`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -25,18 +23,18 @@ const PACKAGES: &str = "node_modules/@fontsource-variable";
 const FAMILIES: &[&str] = &["inter", "source-serif-4", "jetbrains-mono"];
 const PREFIX: &str = "/fonts/";
 const SUFFIX: &str = ".woff2";
-/// At the end of the name of a font that is cut for the first page.
+/// The name suffix of a home page subset.
 const FIRST: &str = "-first";
 
-/// What the page can show is somewhere in these.
+/// The folders that contain all text on the site.
 const TEXTS: &[&str] = &["docs", "frontend", "lessons", "worker/protocol/src"];
-/// The lightest and the heaviest weight of the styles.
+/// The range of weights that the stylesheets use.
 const WEIGHTS: [u32; 2] = [400, 700];
 
-/// Old and new address of each font.
+/// Each font's plain and hashed URL.
 pub(crate) type Renames = Vec<(String, String)>;
 
-/// Copies the fonts that `texts` name to `dist/fonts/`, hash in the name.
+/// Copies the fonts referenced in `texts` to `dist/fonts/`, under hashed names.
 pub(crate) fn copy(project: &Project, dist: &Path, texts: &[&str]) -> Result<Renames> {
     let folder = dist.join("fonts");
     fs::create_dir_all(&folder)?;
@@ -47,7 +45,7 @@ pub(crate) fn copy(project: &Project, dist: &Path, texts: &[&str]) -> Result<Ren
     }
     let mut characters = BTreeMap::new();
     for name in texts.iter().flat_map(|text| names_in(text)) {
-        let cut = texts.iter().find_map(|text| range_behind(text, &name));
+        let cut = texts.iter().find_map(|text| unicode_range(text, &name));
         characters.insert(name, cut);
     }
     let subsets = subsets(project, &characters)?;
@@ -61,7 +59,7 @@ pub(crate) fn copy(project: &Project, dist: &Path, texts: &[&str]) -> Result<Ren
     Ok(renames)
 }
 
-/// The folder with the fonts cut down; made anew only when something about them changed.
+/// Generates the subsets if their inputs changed, and returns their folder.
 fn subsets(project: &Project, names: &BTreeMap<String, Option<String>>) -> Result<PathBuf> {
     let whole = characters(project)?;
     let mut fingerprint = Fingerprint::new(concat!(file!(), " 2"))
@@ -100,7 +98,7 @@ fn subsets(project: &Project, names: &BTreeMap<String, Option<String>>) -> Resul
     Ok(folder)
 }
 
-/// ASCII, and every other character of the texts.
+/// Printable ASCII plus every character used in [`TEXTS`].
 fn characters(project: &Project) -> Result<String> {
     let mut found: BTreeSet<char> = (' '..='~').collect();
     for folder in TEXTS {
@@ -128,7 +126,7 @@ fn locate(project: &Project, name: &str) -> Result<PathBuf> {
 }
 
 /// The characters of the `unicode-range` that follows the font's name in the styles.
-fn range_behind(css: &str, name: &str) -> Option<String> {
+fn unicode_range(css: &str, name: &str) -> Option<String> {
     let (_, rest) = css.split_once(&format!("{PREFIX}{name}{SUFFIX}"))?;
     let rule = rest.split('}').next()?;
     let (_, ranges) = rule.split_once("unicode-range:")?;
@@ -171,7 +169,7 @@ mod tests {
         let css = include_str!("../../../assets/styles/12-first-fonts.css");
         for name in names_in(css) {
             let Some(first) = name.strip_suffix(FIRST) else { continue };
-            let both = [first, &name].map(|name| range_behind(css, name).expect("a range"));
+            let both = [first, &name].map(|name| unicode_range(css, name).expect("a range"));
             let all: BTreeSet<char> = both.iter().flat_map(|range| range.chars()).collect();
             assert_eq!(all.len(), both.concat().chars().count(), "{name}: twice");
             assert!((' '..='~').all(|letter| all.contains(&letter)), "{name}: nowhere");
@@ -182,7 +180,7 @@ mod tests {
     fn a_range_is_the_one_of_its_own_rule() {
         let css = "@font-face{src:url(/fonts/a.woff2)}\
                    @font-face{src:url(/fonts/a-first.woff2);unicode-range:U+41-43,U+B7}";
-        assert_eq!(range_behind(css, "a"), None);
-        assert_eq!(range_behind(css, "a-first").as_deref(), Some("ABC·"));
+        assert_eq!(unicode_range(css, "a"), None);
+        assert_eq!(unicode_range(css, "a-first").as_deref(), Some("ABC·"));
     }
 }

@@ -1,11 +1,8 @@
-//! Everything that the static assets serve, put together from what was built.
+//! Assembles the static assets in `dist/`: generated pages and JSON, bundles, styles, fonts, state
+//! machine sources for the Source tab, and the contents of `assets/`.
 //!
-//! Invariant: a file with a hash in its name never changes and is cached for
-//! ever; everything else is asked for again each time.
-//!
-//! `dist/`: the HTML pages, home-*.{js,wasm}, app-*.{js,css,wasm}, searcher-*.{js,wasm}, early-*.js, fonts/,
-//! lessons/, source/ (the machines, for the source panel), openapi.json, offline.js, again.js,
-//! `_headers`, `_redirects`, all of `assets/`.
+//! Invariant: a content-hashed file is immutable and cached indefinitely. All other files are
+//! revalidated on each request.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -21,10 +18,10 @@ use crate::project::{Profile, Project};
 const SOURCES: &[&str] =
     &["assets", "frontend/site", "worker/protocol/src", "package-lock.json", "xtask/src/build"];
 
-/// A site that is not in its place yet.
+/// A staged site.
 pub(crate) struct Built {
     stamp: Stamp,
-    /// `None`: nothing had changed, what is in place is current.
+    /// The staging folder, or `None` if the installed site is up to date.
     next: Option<PathBuf>,
 }
 
@@ -42,7 +39,7 @@ impl Built {
     }
 }
 
-/// Puts the site together beside the one in place, if anything has changed.
+/// Assembles the site in a staging folder, if any input changed.
 pub(crate) fn assemble(
     project: &Project,
     profile: Profile,
@@ -55,7 +52,7 @@ pub(crate) fn assemble(
         .folder(page)?
         .folder(published)?;
     if profile == Profile::Dev {
-        // A new Worker reloads the page too, by way of the build id.
+        // Changes the build id, so that a new Worker also triggers a live reload.
         fingerprint = fingerprint.text(worker_digest);
     }
     let stamp = Stamp::new(project, &format!("site-{}", profile.name()), fingerprint.finish());

@@ -1,11 +1,10 @@
-//! How large the release build is, and how large it may be.
+//! Size budgets for the release build. Exceeding one fails `cargo xtask test`.
 //!
-//! The limits notice accidents, a crate too many or a file that is there twice, and are moved
-//! when the product grows: the Worker is less than half of what a free account may upload, and the
-//! first visit to `/` shows its page before the program is there. That visit counts with its
-//! program, styles and fonts, and the list of lessons. What the first lesson loads besides is
-//! fetched while the visitor looks at that, and is only told. Past either limit, the test command
-//! fails.
+//! The budgets catch accidents, such as an extra crate or a duplicate file, and may grow with the
+//! product: the Worker is under half the free plan's limit, and `/` renders before its wasm loads.
+//!
+//! The first load counts the home bundle, styles, fonts and the lesson index. The first lesson's
+//! files are prefetched, so their size is only reported.
 
 use std::process::Stdio;
 
@@ -21,13 +20,13 @@ const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 500_000;
 pub(crate) struct Sizes {
     pub(crate) worker_gzip_bytes: u64,
     pub(crate) first_load_brotli_bytes: u64,
-    /// What the first lesson loads besides.
+    /// The additional download for the first lesson.
     first_lesson_brotli_bytes: u64,
-    /// The first load taken apart: html, js, css, wasm, json, fonts.
+    /// The first load by type: html, js, css, wasm, json, fonts.
     pub(crate) parts: Value,
 }
 
-/// Measures the release build that is in place.
+/// Measures the installed release build.
 pub(crate) fn measure(project: &Project) -> Result<Sizes> {
     let output = project
         .command("node")
@@ -53,7 +52,7 @@ pub(crate) fn measure(project: &Project) -> Result<Sizes> {
     })
 }
 
-/// Prints the sizes; an error if one is past its limit.
+/// Prints the sizes, and fails if one exceeds its budget.
 pub(crate) fn report(project: &Project) -> Result<()> {
     let sizes = measure(project)?;
     progress::line(&format!(

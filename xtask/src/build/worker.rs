@@ -1,7 +1,6 @@
-//! The Worker: worker-build, with the tools it would otherwise download.
+//! Builds the Worker with worker-build, supplying the tools that it would otherwise download.
 //!
-//! Invariant: the finished Worker appears in one step, so that nobody ever runs
-//! half of a build.
+//! Invariant: the output is installed by a rename, so a partial build never runs.
 
 use std::fs;
 use std::path::Path;
@@ -16,15 +15,15 @@ use crate::setup::tools;
 
 const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol"];
 
-/// Page and Worker have one cargo profile. Compiled in one go they have the same features, and
-/// share their crates: a first start takes a minute less, a release build three.
-pub(crate) const WITH_THE_PAGE: [&str; 4] =
+/// Compiling both packages together unifies their features, so they share dependencies. This saves
+/// one minute on a first development build, and three on a release build.
+pub(crate) const WASM_PACKAGES: [&str; 4] =
     ["--package", "fencepost-worker", "--package", "frontend"];
 
-/// A built Worker that is not in its place yet.
+/// A staged Worker.
 pub(crate) struct Built {
     stamp: Stamp,
-    /// `None`: nothing had changed, what is in place is current.
+    /// The staging folder, or `None` if the installed Worker is up to date.
     next: Option<std::path::PathBuf>,
 }
 
@@ -37,7 +36,7 @@ impl Built {
         self.next.is_some()
     }
 
-    /// Puts it where it is run from.
+    /// Replaces the installed Worker.
     pub(crate) fn install(self, project: &Project, profile: Profile) -> Result<()> {
         if let Some(next) = self.next {
             install::folder(project, &next, &project.worker_build(profile))?;
@@ -78,14 +77,14 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
     if profile == Profile::Dev {
         command.arg("--no-opt");
     }
-    command.arg("--").args(WITH_THE_PAGE);
+    command.arg("--").args(WASM_PACKAGES);
     progress::run(project, &format!("{label}: worker-build"), &mut command)?;
     add_entry(project, &next)?;
     Ok(Built { stamp, next: Some(next) })
 }
 
-/// Puts `entry.js` around what worker-build made, as one script: wrangler uploads the
-/// script and the wasm, and no other module.
+/// Bundles `entry.js` with worker-build's output, because Wrangler uploads only one script and the
+/// wasm.
 fn add_entry(project: &Project, folder: &Path) -> Result<()> {
     fs::rename(folder.join("index.js"), folder.join("program.js"))?;
     fs::copy(project.path("worker/src/entry.js"), folder.join("entry.js"))?;

@@ -1,7 +1,7 @@
-//! The development server: worker/server.mjs on the build that is in place.
+//! The development server, which runs `worker/server.mjs` on the installed build.
 //!
-//! Invariant: it listens on 127.0.0.1 only, works without a network, keeps its
-//! state in `.fencepost/state/` over restarts, and ends with us.
+//! It listens only on 127.0.0.1, works offline, persists its state in `.fencepost/state/`, and
+//! exits with xtask.
 
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
@@ -17,7 +17,7 @@ use crate::project::{Profile, Project};
 pub(crate) const PORT: u16 = 8787;
 const READY_WITHIN: Duration = Duration::from_secs(60);
 
-/// A clear line when something else has the port.
+/// Fails early if the port is in use.
 pub(crate) fn check_port(port: u16) -> Result<()> {
     if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_err() {
         bail!(
@@ -28,14 +28,14 @@ pub(crate) fn check_port(port: u16) -> Result<()> {
     Ok(())
 }
 
-/// Starts the server and waits until it answers.
+/// Starts the server and waits until it is ready.
 pub(crate) fn start(project: &Project, profile: Profile, port: u16) -> Result<Group> {
     let mut command = project.command("node");
     command
         .arg(project.path("worker/server.mjs"))
         .args(["--port", &port.to_string()])
         .arg("--persist")
-        // Where `wrangler dev --persist-to .fencepost/state` keeps the same objects.
+        // The same location that `wrangler dev --persist-to .fencepost/state` uses.
         .arg(project.scratch("state/v3"))
         .env("FENCEPOST_PROFILE", profile.name())
         .env("FENCEPOST_LOG", "yes")
@@ -46,7 +46,7 @@ pub(crate) fn start(project: &Project, profile: Profile, port: u16) -> Result<Gr
         if let Some(status) = group.try_wait()? {
             bail!("the runtime exited during startup ({status}); see the output above");
         }
-        if answers(port) {
+        if is_ready(port) {
             return Ok(group);
         }
         if started_at.elapsed() > READY_WITHIN {
@@ -56,18 +56,18 @@ pub(crate) fn start(project: &Project, profile: Profile, port: u16) -> Result<Gr
     }
 }
 
-/// Whether `GET /` is answered with a success. The port alone says little:
-/// Miniflare listens before the runtime is there.
-fn answers(port: u16) -> bool {
-    let ask = || -> std::io::Result<bool> {
+/// Whether `GET /` succeeds. An open port is not enough, because Miniflare listens before the
+/// runtime is ready.
+fn is_ready(port: u16) -> bool {
+    let probe = || -> std::io::Result<bool> {
         let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
         let mut stream = TcpStream::connect_timeout(&address, Duration::from_millis(300))?;
         stream.set_read_timeout(Some(Duration::from_secs(5)))?;
         stream.write_all(b"GET / HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n")?;
-        // To the end: the runtime reports a reader that goes away as an error.
-        let mut answer = Vec::new();
-        stream.read_to_end(&mut answer)?;
-        Ok(answer.starts_with(b"HTTP/1.1 200"))
+        // Read the whole response, or the runtime logs the disconnect as an error.
+        let mut response = Vec::new();
+        stream.read_to_end(&mut response)?;
+        Ok(response.starts_with(b"HTTP/1.1 200"))
     };
-    ask().unwrap_or(false)
+    probe().unwrap_or(false)
 }

@@ -1,7 +1,7 @@
-//! `cargo xtask package --branch NAME`: the built package as a commit of a branch of its own, for
-//! `npx` from a Git address and for Cloudflare's builders, which have no Rust.
+//! `cargo xtask package --branch NAME`: commits the built package to a separate branch, for `npx`
+//! with a Git URL and for Cloudflare's builders, which lack Rust.
 //!
-//! Invariant: neither the checkout nor its index changes, and the branch only gets longer.
+//! Invariant: the work tree and index are untouched, and the branch only fast-forwards.
 
 use std::fs;
 use std::path::Path;
@@ -42,7 +42,7 @@ pub(crate) fn commit(project: &Project, folder: &Path, branch: &str) -> Result<(
     let message = format!("release: built from {source}");
     let mut commit = vec!["commit-tree", &tree, "-m", &message];
     if let Some(parent) = &parent {
-        // Somebody who wrote to the branch by hand finds it in the history.
+        // Preserves the branch's history, including manual commits.
         commit.extend(["-p", parent]);
     }
     let commit = git(project, &commit)?;
@@ -61,7 +61,7 @@ fn command(project: &Project, args: &[&str]) -> Command {
     command
 }
 
-/// What Git answers, without the line's end.
+/// Runs Git and returns its trimmed output.
 fn git(project: &Project, args: &[&str]) -> Result<String> {
     read(&mut command(project, args))
 }

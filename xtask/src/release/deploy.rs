@@ -1,9 +1,8 @@
-//! `cargo xtask deploy`: a release build, put on Cloudflare as the package does it, or with
-//! arguments for wrangler by `wrangler deploy` alone. `cargo xtask wrangler`: all else that
-//! wrangler does, with the version and the configuration of this project.
+//! `cargo xtask deploy` and `cargo xtask wrangler`.
 //!
-//! Invariant: only a release build that was made now is deployed. Wrangler asks
-//! for what it needs (an account, a login) by itself, so it gets the terminal.
+//! `deploy` always builds a release first. It then runs the package's deploy command, or plain
+//! `wrangler deploy` if given arguments. `wrangler` runs the pinned Wrangler with this project's
+//! configuration. Both inherit the terminal, so that Wrangler can prompt for a login.
 
 use std::process::{Command, Stdio};
 
@@ -48,7 +47,7 @@ pub(crate) fn wrangler(project: &Project, args: &[String]) -> Result<()> {
     Ok(())
 }
 
-/// What the tests run, with `--dry-run`: everything but the upload.
+/// The `wrangler deploy` command. Tests add `--dry-run`.
 pub(crate) fn command(project: &Project) -> Command {
     let mut command = project.wrangler();
     command.arg("deploy").arg("--config").arg(project.path("worker/wrangler.toml"));

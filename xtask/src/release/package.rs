@@ -1,7 +1,7 @@
-//! `cargo xtask package`: an npm archive that serves the whole app with Node alone.
+//! `cargo xtask package`: creates an npm archive that needs only Node to serve the app.
 //!
-//! Invariant: nothing is published. The archive is used by its path or its address, since the bare
-//! name would run whatever somebody else has put there.
+//! The package is not published. Always run it by path or URL: the bare name would resolve to a
+//! third party's package on npm.
 
 use std::path::{Path, PathBuf};
 
@@ -24,7 +24,7 @@ pub(crate) fn package(project: &Project, branch: Option<&str>) -> Result<()> {
     Ok(())
 }
 
-/// `cargo xtask trial`: what the package does, without packing it.
+/// `cargo xtask trial`: runs the package's `trial` command without creating an archive.
 pub(crate) fn trial(project: &Project, args: &[String]) -> Result<()> {
     build::build(project, Profile::Release)?;
     let folder = assemble(project, Profile::Release)?;
@@ -32,11 +32,11 @@ pub(crate) fn trial(project: &Project, args: &[String]) -> Result<()> {
     trial.arg(folder.join("fencepost.mjs")).arg("trial").args(args);
     trial.env("FENCEPOST_CALLED_AS", "cargo xtask");
     let status = trial.current_dir(std::env::current_dir()?).status();
-    // Its exit code says what came of it.
+    // The exit code carries the verdict.
     std::process::exit(status.context("could not run node")?.code().unwrap_or(3))
 }
 
-/// The folder with all that has been built and what runs it.
+/// Collects the build and its launcher in a folder, and returns the path.
 pub(crate) fn assemble(project: &Project, profile: Profile) -> Result<PathBuf> {
     let folder = project.scratch("package");
     let mut command = project.command("node");
@@ -50,7 +50,7 @@ pub(crate) fn assemble(project: &Project, profile: Profile) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// The same as an archive; where it is.
+/// Runs `npm pack` and returns the archive's path.
 pub(crate) fn pack(project: &Project, folder: &Path) -> Result<PathBuf> {
     let mut command = project.command("npm");
     command.args(["pack", "--silent", "--pack-destination"]).arg(project.path("")).arg(folder);

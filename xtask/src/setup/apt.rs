@@ -1,6 +1,6 @@
-//! Programs of the system that tests need: found, or installed as Debian's package.
+//! Installs system packages that tests need.
 //!
-//! Invariant: nothing is installed unless we are root on Debian or Ubuntu; else one line says how.
+//! Installs only as root on Debian or Ubuntu. Otherwise it fails with instructions.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use nix::unistd::Uid;
 use crate::progress;
 use crate::project::Project;
 
-/// Installs a package; `variable` is the other way to say where the program is.
+/// Installs a package. The error suggests the environment variable `variable` as an alternative.
 pub(crate) fn install(project: &Project, package: &str, variable: &str) -> Result<()> {
     if !Uid::effective().is_root() || !Path::new("/usr/bin/apt-get").is_file() {
         bail!(

@@ -1,8 +1,7 @@
-//! What all clones of a user share: the cargo tools and, where it is needed, Node.
+//! The per-user cache of cargo tools and Node, shared by all clones.
 //!
-//! Invariant: a thing is at `<cache>/fencepost/tools/<name>-<version>/` only when it is
-//! complete: it is installed beside that place and renamed. A file lock keeps two clones, or
-//! two steps of one build, from making the same thing at once.
+//! Invariant: `<cache>/fencepost/tools/<name>-<version>/` exists only when complete, because it is
+//! staged and then renamed. A file lock prevents concurrent installs of the same tool.
 
 use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
@@ -12,8 +11,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::install;
 use crate::progress;
 
-/// The path of `file` in the thing called `name`, which `make` puts into the folder that it is
-/// given if it is not there yet.
+/// Returns the path of `file` in the cache entry `name`. On a miss, `make` populates the entry.
 pub(crate) fn ensure(
     name: &str,
     file: &Path,
@@ -38,7 +36,7 @@ pub(crate) fn ensure(
         }
         Err(TryLockError::Error(error)) => return Err(error.into()),
     }
-    // Whoever had the lock may have done our work.
+    // The previous lock holder may have installed it.
     if wanted.is_file() {
         return Ok(wanted);
     }
@@ -56,7 +54,7 @@ pub(crate) fn ensure(
     Ok(wanted)
 }
 
-/// Whether `ensure` would have nothing to do.
+/// Whether the entry is cached.
 pub(crate) fn has(name: &str, file: &Path) -> bool {
     folder().is_ok_and(|cache| cache.join(name).join(file).is_file())
 }

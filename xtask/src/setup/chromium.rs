@@ -1,7 +1,6 @@
-//! The browser of the browser tests: the system's own.
+//! Finds Chromium for the browser tests.
 //!
-//! Invariant: `CHROMIUM` decides if it is set, then the usual names; if there is
-//! none we install Debian's package as root, or say in one line how to.
+//! Tries `CHROMIUM`, then the usual names and paths, then installing Debian's package.
 
 use std::fs;
 use std::path::PathBuf;
@@ -12,7 +11,7 @@ use crate::project::Project;
 use crate::setup::apt;
 
 const NAMES: &[&str] = &["chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
-const ELSEWHERE: &[&str] = &[
+const FALLBACK_PATHS: &[&str] = &[
     "/snap/bin/chromium",
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
@@ -30,7 +29,7 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
         return Ok(found);
     }
     if fs::read_to_string("/etc/os-release").is_ok_and(|about| about.contains("ID=ubuntu")) {
-        // Its package has no program in it, only a pointer to the snap.
+        // Ubuntu's package is only a stub for the snap.
         bail!(
             "no Chromium, and Ubuntu has it as a snap only: run `snap install chromium`, or set CHROMIUM \
              to the path of Chromium or Chrome"
@@ -45,5 +44,5 @@ fn find() -> Option<PathBuf> {
     let in_path = NAMES
         .iter()
         .flat_map(|name| std::env::split_paths(&path).map(move |folder| folder.join(name)));
-    in_path.chain(ELSEWHERE.iter().map(PathBuf::from)).find(|candidate| candidate.is_file())
+    in_path.chain(FALLBACK_PATHS.iter().map(PathBuf::from)).find(|candidate| candidate.is_file())
 }

@@ -1,4 +1,4 @@
-//! The database of the tests that run a lesson's SQL on a real one.
+//! Finds or installs PostgreSQL, for the tests that run the lessons' SQL.
 
 use std::path::{Path, PathBuf};
 
@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use crate::project::Project;
 use crate::setup::apt;
 
-/// The folder of `initdb`; the tests start a server of their own with it.
+/// Returns the folder that contains `initdb`. The tests start their own server.
 pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
     if let Some(chosen) = std::env::var_os("POSTGRES_BIN") {
         return Ok(chosen.into());

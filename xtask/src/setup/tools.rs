@@ -1,13 +1,10 @@
-//! The cargo tools, pinned, in the cache that all clones of a user share.
+//! Installs pinned cargo tools into the per-user cache.
 //!
-//! They are compiled without optimization and without what we do not use of them: that takes
-//! half as long. Only what reads and writes wasm is optimised: half a minute more, once, and a
-//! build of the pages then waits 15 seconds less for it, each time.
+//! They are built unoptimized and without unused features, which halves the install time. Only the
+//! crates that process wasm are optimized: that costs 30 s once and saves 15 s per build. A shared
+//! target folder would not help, since the tools share only 18 of 150 crates.
 //!
-//! Each is built by itself: in one folder they would share 18 of 150 crates, and take as long.
-//!
-//! It does not look at what is in `PATH`: another version would build something
-//! else, and wasm-bindgen refuses to.
+//! Copies on `PATH` are ignored, because the versions must match exactly.
 
 use std::path::{Path, PathBuf};
 
@@ -24,7 +21,7 @@ pub(crate) struct Tool {
     args: &'static [&'static str],
 }
 
-/// Builds the Worker. Its version is the version of the crate `worker`.
+/// Must match the version of the `worker` crate.
 pub(crate) const WORKER_BUILD: Tool =
     Tool { name: "worker-build", version: "0.8.7", binary: "worker-build", args: &["--locked"] };
 
@@ -33,8 +30,8 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
     name: "wasm-bindgen-cli",
     version: "0.2.130",
     binary: "wasm-bindgen",
-    // Not `--locked`: its lockfile names a version that has been withdrawn. The default
-    // features are TLS for its test runner.
+    // No `--locked`, because its lockfile has a yanked version. The default features only add TLS
+    // to its test runner.
     args: &[
         "--no-default-features",
         "--config=profile.dev.package.walrus.opt-level=1",
@@ -44,7 +41,7 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
 };
 
 impl Tool {
-    /// The path of the tool, which is installed first if it is missing.
+    /// Installs the tool if needed, and returns its path.
     pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {
         cache::ensure(&self.home(), &self.file(), |folder| self.install(project, folder))
     }

@@ -1,26 +1,26 @@
-//! What lessons cost a copy on the free plan.
+//! Estimates how much of the free plan's daily quotas the lessons use.
 
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-/// So many requests to objects and, apart from them, so many rows written are free each day.
-const FREE_DAY: f64 = 100_000.0;
-/// So many seconds may objects be awake, together: 13,000 GB-s at 128 MB for each.
+/// The daily quota for Durable Object requests and, separately, for rows written.
+const DAILY_QUOTA: f64 = 100_000.0;
+/// The daily duration quota in seconds: 13,000 GB-s at 128 MB per object.
 const FREE_AWAKE_S: f64 = 13_000.0 / 0.128;
 const LEARNERS: f64 = 40.0;
 
-/// What counts against them.
+/// A lab's usage.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 pub(super) struct Cost {
     pub(super) requests: u32,
     pub(super) rows_written: u32,
-    /// A copy of an earlier release does not say.
+    /// Older releases omit this field.
     #[serde(default)]
     pub(super) awake_ms: u32,
 }
 
-/// What each lesson costs in its costliest variant, by its name, beside the minutes that it takes.
+/// By slug: the lesson's length in minutes, and its highest usage across variants.
 #[derive(Debug, Default)]
 pub(super) struct Costs(BTreeMap<&'static str, (u32, Cost)>);
 
@@ -32,7 +32,7 @@ impl Costs {
         most.awake_ms = most.awake_ms.max(cost.awake_ms);
     }
 
-    /// The hour that costs a class most.
+    /// Describes a workshop's worst-case hour.
     pub(super) fn summary(&self) -> String {
         let requests = self.hour(|cost| cost.requests);
         let rows = self.hour(|cost| cost.rows_written);
@@ -41,13 +41,13 @@ impl Costs {
         format!(
             "an hour of the costliest lessons: {requests:.0} requests, {rows:.0} rows and \
              {awake_s:.0} s active per learner; {LEARNERS} learners use {:.0} %, {:.0} % and {:.0} % of the free daily quotas",
-            share(requests, FREE_DAY),
-            share(rows, FREE_DAY),
+            share(requests, DAILY_QUOTA),
+            share(rows, DAILY_QUOTA),
             share(awake_s, FREE_AWAKE_S),
         )
     }
 
-    /// As many lessons as fit, those first that cost most a minute.
+    /// Fills an hour greedily with the lessons that cost the most per minute.
     fn hour(&self, of: fn(&Cost) -> u32) -> f64 {
         let rate = |(minutes, cost): &(u32, Cost)| f64::from(of(cost)) / f64::from(*minutes);
         let mut lessons: Vec<_> = self.0.values().collect();

@@ -1,5 +1,4 @@
-//! The lessons' driver over blocking HTTP: one thread a call, so that two requests of a
-//! script can be on their way at once.
+//! A script driver over blocking HTTP. Each call gets a thread, so requests can overlap.
 
 use std::future::poll_fn;
 use std::sync::mpsc::{TryRecvError, channel};
@@ -17,27 +16,27 @@ use protocol::trace::TraceEvent;
 
 use super::lab::Lab;
 
-/// How long the runner sleeps when all of its futures wait.
+/// The polling interval while all futures are pending.
 const IDLE: Duration = Duration::from_millis(1);
 
 pub(super) struct HttpDriver {
     lab: Lab,
-    made_at: Instant,
+    created_at: Instant,
 }
 
 impl HttpDriver {
     pub(super) fn new(lab: Lab) -> Self {
-        Self { lab, made_at: Instant::now() }
+        Self { lab, created_at: Instant::now() }
     }
 
-    /// Makes a call on a thread of its own and waits for it without blocking.
+    /// Runs a blocking call on a new thread and awaits the result.
     async fn call<T: Send + 'static>(
         &self,
         call: impl FnOnce(&Lab) -> Result<T> + Send + 'static,
     ) -> Result<T, DriverError> {
         let (sender, receiver) = channel();
         let lab = self.lab.clone();
-        // Nobody listens any more when the run has failed meanwhile.
+        // The receiver is gone if the run has already failed.
         thread::spawn(move || drop(sender.send(call(&lab))));
         let answer = poll_fn(|_| match receiver.try_recv() {
             Ok(answer) => Poll::Ready(answer),
@@ -49,9 +48,9 @@ impl HttpDriver {
 }
 
 impl Driver for HttpDriver {
-    /// The server's time when the lab was made, counted on by a clock that never jumps.
+    /// The lab's creation time on the server, plus the monotonic time since then.
     fn now_ms(&self) -> u64 {
-        let elapsed_ms = u64::try_from(self.made_at.elapsed().as_millis()).unwrap_or(u64::MAX);
+        let elapsed_ms = u64::try_from(self.created_at.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.lab.created_at_ms.saturating_add(elapsed_ms)
     }
 

@@ -1,6 +1,4 @@
-//! One lab of a deployment, over blocking HTTP.
-//!
-//! Invariant: what the server says is understood or reported as it is; nothing is guessed.
+//! A blocking HTTP client for one lab. Unexpected responses are reported as errors.
 
 use std::time::Duration;
 
@@ -17,46 +15,45 @@ use ureq::{Agent, Proxy};
 
 use super::cost::Cost;
 
-/// Longer than any caller waits: one that gives the votes ten minutes waits as long itself.
+/// Exceeds the longest request: a transaction with a ten-minute vote timeout.
 const TIMEOUT: Duration = Duration::from_secs(11 * 60);
 const PAGE: usize = 1_000;
 
-/// A lab that was made for one script.
+/// A temporary lab for one script.
 #[derive(Clone)]
 pub(super) struct Lab {
     agent: Agent,
     /// `http://127.0.0.1:8787/api/labs/…`
     url: String,
-    /// The server's time when the lab was made, in ms since 1970.
+    /// Unix time, by the server's clock.
     pub(super) created_at_ms: u64,
 }
 
-/// Status, Lamport time and body of an answer.
-struct Heard {
+struct ParsedResponse {
     status: u16,
     lamport: u64,
     body: Value,
 }
 
 fn agent(server: &str) -> Agent {
-    let is_here = server.starts_with("http://127.0.0.1") || server.starts_with("http://localhost");
-    let proxy = if is_here { None } else { Proxy::try_from_env() };
-    // A refusal and a fault are answers: they are read, not turned into errors.
+    let is_local = server.starts_with("http://127.0.0.1") || server.starts_with("http://localhost");
+    let proxy = if is_local { None } else { Proxy::try_from_env() };
+    // Rejections and injected faults are valid responses, so HTTP errors must stay readable.
     let config = Agent::config_builder()
         .proxy(proxy)
         .timeout_global(Some(TIMEOUT))
-        // A connection used again at the moment in which the server closes it loses its
-        // request, and a request to a machine may not be sent twice.
+        // Disable keep-alive: reuse can race with the server closing the connection, and state
+        // machine requests are not safe to retry.
         .max_idle_connections(0)
         .http_status_as_error(false);
     config.build().into()
 }
 
-/// Whether the copy at this address has a bucket; one from before there was any says nothing.
+/// Whether the deployment has an R2 bucket. Older releases omit the field.
 pub(super) fn has_bucket(server: &str) -> Result<bool> {
     let url = format!("{server}/api/health");
     let answer = agent(server).get(&url).call().with_context(|| format!("GET {url}"))?;
-    Ok(Heard::read(answer)?.expect(200)?["has_bucket"] == true)
+    Ok(ParsedResponse::read(answer)?.expect(200)?["has_bucket"] == true)
 }
 
 impl Lab {
@@ -70,21 +67,21 @@ impl Lab {
         Ok(lab)
     }
 
-    /// What it has cost so far: requests to objects and rows written.
+    /// The lab's usage so far.
     pub(super) fn cost(&self) -> Result<Cost> {
-        let body = Heard::read(self.agent.get(&self.url).call()?)?.expect(200)?;
+        let body = ParsedResponse::read(self.agent.get(&self.url).call()?)?.expect(200)?;
         serde_json::from_value(body["usage"].clone()).context("a lab without its usage")
     }
 
     /// Evicts the lab and its idle objects, and returns their number. Only the harness has this route.
     pub(super) fn evict(&self) -> Result<u64> {
-        let body = self.ask("POST", "/evict", String::new(), None)?.expect(200)?;
+        let body = self.fetch("POST", "/evict", String::new(), None)?.expect(200)?;
         body["evicted"].as_u64().context("the response has no `evicted`")
     }
 
     pub(super) fn delete(&self) -> Result<()> {
         let answer = self.agent.delete(&self.url).call()?;
-        Heard::read(answer)?.expect(200).map(|_| ())
+        ParsedResponse::read(answer)?.expect(200).map(|_| ())
     }
 
     pub(super) fn send(
@@ -96,22 +93,22 @@ impl Lab {
         let kind = request.kind();
         let path = format!("/{}/{}/{}", kind.plural(), to.name(), request.operation().as_str());
         let envelope = envelope.to_header();
-        let heard = self.post(&path, &serde_json::to_value(request)?, Some(&envelope))?;
-        if heard.status == 503 {
-            let reason = heard.body["reason"].clone();
+        let parsed = self.post(&path, &serde_json::to_value(request)?, Some(&envelope))?;
+        if parsed.status == 503 {
+            let reason = parsed.body["reason"].clone();
             let why: Unavailable = serde_json::from_value(reason)
-                .with_context(|| format!("a 503 without a known reason: {}", heard.body))?;
+                .with_context(|| format!("a 503 without a known reason: {}", parsed.body))?;
             return Ok(Answer::Unavailable(why));
         }
-        let lamport = heard.lamport;
-        let body = heard.expect(200)?;
+        let lamport = parsed.lamport;
+        let body = parsed.expect(200)?;
         let reply = Reply::read(kind, &body.to_string())?;
         Ok(Answer::Reply { reply, lamport })
     }
 
     pub(super) fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply> {
         let ControlCall { method, path, body } = control.to_call(to)?;
-        let body = self.ask(method, &path, body, None)?.expect(200)?;
+        let body = self.fetch(method, &path, body, None)?.expect(200)?;
         serde_json::from_value(body).context("an unknown reply to a control")
     }
 
@@ -123,7 +120,7 @@ impl Lab {
         let (mut after, mut log) = (seq, Vec::new());
         loop {
             let url = format!("{}/events?after={after}&limit={PAGE}", self.url);
-            let mut body = Heard::read(self.agent.get(&url).call()?)?.expect(200)?;
+            let mut body = ParsedResponse::read(self.agent.get(&url).call()?)?.expect(200)?;
             let events: Vec<TraceEvent> = serde_json::from_value(body["events"].take())?;
             log.extend(events);
             if body["more"].as_bool() != Some(true) {
@@ -133,11 +130,17 @@ impl Lab {
         }
     }
 
-    fn post(&self, path: &str, body: &Value, envelope: Option<&str>) -> Result<Heard> {
-        self.ask("POST", path, body.to_string(), envelope)
+    fn post(&self, path: &str, body: &Value, envelope: Option<&str>) -> Result<ParsedResponse> {
+        self.fetch("POST", path, body.to_string(), envelope)
     }
 
-    fn ask(&self, method: &str, path: &str, body: String, envelope: Option<&str>) -> Result<Heard> {
+    fn fetch(
+        &self,
+        method: &str,
+        path: &str,
+        body: String,
+        envelope: Option<&str>,
+    ) -> Result<ParsedResponse> {
         let url = format!("{}{path}", self.url);
         let request = if method == "PUT" { self.agent.put(&url) } else { self.agent.post(&url) };
         let mut request = request.header("content-type", "application/json");
@@ -145,11 +148,11 @@ impl Lab {
             request = request.header("fencepost-trace", envelope);
         }
         let answer = request.send(body).with_context(|| format!("{method} {url}"))?;
-        Heard::read(answer)
+        ParsedResponse::read(answer)
     }
 }
 
-impl Heard {
+impl ParsedResponse {
     fn read(mut answer: ureq::http::Response<ureq::Body>) -> Result<Self> {
         let status = answer.status().as_u16();
         let lamport = answer.headers().get("fencepost-lamport");

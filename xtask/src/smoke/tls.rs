@@ -1,7 +1,6 @@
-//! `smoke` on an https address: the same command, compiled with TLS.
+//! Recompiles xtask with TLS when `smoke` gets an HTTPS URL.
 //!
-//! Invariant: nobody compiles a TLS library who does not talk to a deployment
-//! over https; building it takes longer than the rest of xtask together.
+//! TLS is off by default, because it takes longer to compile than the rest of xtask.
 
 use std::process::Stdio;
 
@@ -10,7 +9,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::progress;
 use crate::project::Project;
 
-/// Whether this address needs what this program was not compiled with.
+/// Whether the URL needs TLS and this binary lacks it.
 pub(crate) fn is_needed(url: &str) -> bool {
     url.starts_with("https:") && !cfg!(feature = "tls")
 }

@@ -1,5 +1,4 @@
-//! How the JavaScript tests are run: Node's own test runner, with a reporter of ours beside
-//! the one that people read.
+//! Runs JavaScript tests with `node --test`, adding a machine-readable reporter.
 
 use std::fs;
 use std::path::PathBuf;
@@ -12,18 +11,18 @@ use crate::progress;
 use crate::project::{Profile, Project};
 use crate::report::{Failure, Report};
 
-/// The tests of a folder.
+/// The tests in one folder.
 pub(crate) struct NodeTests<'a> {
     pub(crate) project: &'a Project,
     pub(crate) profile: Profile,
     pub(crate) folder: &'a str,
-    /// How the names of their files end.
+    /// The file name suffix.
     pub(crate) ending: &'a str,
 }
 
-/// What reporter.mjs says of a test.
+/// One line of output from `reporter.mjs`.
 #[derive(Deserialize)]
-struct Line {
+struct TestResult {
     name: String,
     file: Option<String>,
     passed: bool,
@@ -31,7 +30,7 @@ struct Line {
 }
 
 impl NodeTests<'_> {
-    /// Runs all of them, or those that have `filter` in their name.
+    /// Runs all tests, or those whose names contain `filter`.
     pub(crate) fn run(
         &self,
         label: &str,
@@ -42,7 +41,7 @@ impl NodeTests<'_> {
         self.start(label, pattern, &self.files()?, prepare)
     }
 
-    /// Runs one test again; whether it passes now.
+    /// Reruns one test and returns whether it passed.
     pub(crate) fn run_alone(
         &self,
         failure: &Failure,
@@ -51,7 +50,7 @@ impl NodeTests<'_> {
         let Failure { name, file, .. } = failure;
         let label = format!("rerun: {name}");
         let files = file.as_ref().map_or_else(|| self.files(), |file| Ok(vec![file.into()]))?;
-        // A file that could not even be read has failed under its own name.
+        // A file that fails to load is reported as a test named after the file.
         let is_file = file.as_ref().is_some_and(|file| file.ends_with(name.as_str()));
         let pattern = (!is_file).then(|| format!("^{}$", escape(name)));
         let report = self.start(&label, pattern, &files, prepare)?;
@@ -66,14 +65,14 @@ impl NodeTests<'_> {
         prepare: impl FnOnce(&mut Command),
     ) -> Result<Report> {
         let lines = self.project.scratch("logs/node-tests.jsonl");
-        // What an earlier run left there is not what this one says.
+        // Clear the previous run's results.
         fs::create_dir_all(self.project.scratch("logs"))?;
         fs::write(&lines, "")?;
         let mut command = self.project.command("node");
         command
             .env("FENCEPOST_PROFILE", self.profile.name())
-            // Three files at a time: they wait for leases, deadlines and each other's processes more
-            // than they compute. One after the other they took nearly twice as long.
+            // These tests mostly wait for timers and subprocesses, so concurrency nearly halves the
+            // run time.
             .args(["--test", "--test-concurrency=3"])
             .args(["--test-reporter=spec", "--test-reporter-destination=stdout"])
             .arg(format!(
@@ -82,8 +81,8 @@ impl NodeTests<'_> {
             ))
             .arg(format!("--test-reporter-destination={}", lines.display()));
         if let Some(pattern) = pattern {
-            // A file without such a test starts its server or browser all the same, and is not
-            // told to end it: its process would never end.
+            // A file with no matching test still starts its server or browser but skips teardown,
+            // so it would hang.
             command.arg("--test-force-exit").arg(format!("--test-name-pattern={pattern}"));
         }
         command.args(files);
@@ -118,10 +117,10 @@ impl NodeTests<'_> {
 fn read(lines: &str) -> Result<Report> {
     let mut report = Report::default();
     for line in lines.lines() {
-        let Line { name, file, passed, message } = serde_json::from_str(line)
+        let TestResult { name, file, passed, message } = serde_json::from_str(line)
             .with_context(|| format!("reporter.mjs wrote a line that is no test: {line}"))?;
         if passed {
-            // A file in which no test was wanted passes under its own name.
+            // A file with no matching test is reported as a pass. Do not count it.
             let is_file = file.as_ref().is_some_and(|file| file == &name);
             report.passed += u32::from(!is_file);
         } else {
@@ -131,7 +130,7 @@ fn read(lines: &str) -> Result<Report> {
     Ok(report)
 }
 
-/// A text as a regular expression that matches just it.
+/// Escapes text for use in a regular expression.
 fn escape(text: &str) -> String {
     let is_special = |c: char| r"\^$.*+?()[]{}|/".contains(c);
     text.chars().flat_map(|c| is_special(c).then_some('\\').into_iter().chain([c])).collect()

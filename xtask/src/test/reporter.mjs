@@ -1,4 +1,4 @@
-// A reporter for Node's test runner: a line of JSON for each test, for node_tests.rs.
+// A reporter for Node's test runner: a line of JSON for each test, for node.rs.
 
 /** The error that a test threw, without the runner's own around it. */
 function messageOf(error) {

@@ -1,7 +1,7 @@
-//! How the Rust tests are run, and what `cargo test` says of them.
+//! Runs `cargo test` and parses its output.
 //!
-//! Invariant: the tests are split by the name of their file: `model*`, `golden*`,
-//! `dependencies`, and all the rest. One compilation serves all of them.
+//! Tests are split into stages by file name: `model*`, `golden*`, `dependencies`, and the rest. All
+//! stages share one compilation.
 
 use std::process::Command;
 
@@ -11,10 +11,10 @@ use crate::fingerprint;
 use crate::project::Project;
 use crate::report::{Failure, Report};
 
-/// Test files with a stage of their own, by the start of their name.
-const APART: &[&str] = &["model", "golden", "dependencies"];
+/// Name prefixes of the test files that have their own stage.
+const STAGE_PREFIXES: &[&str] = &["model", "golden", "dependencies"];
 
-/// Where crates of the workspace have their `tests/`.
+/// The crates to search for integration tests.
 const CRATES: &[&str] = &[
     "frontend",
     "frontend/site",
@@ -25,14 +25,14 @@ const CRATES: &[&str] = &[
     "xtask",
 ];
 
-/// Everything that has no stage of its own.
+/// All tests without a stage of their own.
 pub(crate) fn unit(project: &Project) -> Result<Command> {
     let mut command = cargo_test(project);
-    // The page's binaries only start what is in its library. To test them, too, would compile
-    // that library natively a second time: the longest single step of the whole run.
+    // Skip the front end's binaries, which are thin wrappers. Testing them would compile its
+    // library a second time, the slowest step of the run.
     command.args(["--lib", "--bin", "xtask"]);
     for file in files(project)? {
-        if !APART.iter().any(|start| file.starts_with(start)) {
+        if !STAGE_PREFIXES.iter().any(|start| file.starts_with(start)) {
             command.args(["--test", &file]);
         }
     }
@@ -54,7 +54,7 @@ fn files(project: &Project) -> Result<Vec<String>> {
     for folder in CRATES {
         let tests = project.path(folder).join("tests");
         for file in fingerprint::files_below(&tests)? {
-            // A file further down is a module of a test, not a test.
+            // Files in subfolders are modules, not test targets.
             if file.parent() == Some(&tests)
                 && file.extension().is_some_and(|extension| extension == "rs")
                 && let Some(name) = file.file_stem()
@@ -72,7 +72,7 @@ fn cargo_test(project: &Project) -> Command {
     command
 }
 
-/// Reads what `cargo test` printed.
+/// Parses the output of `cargo test`.
 pub(crate) fn read(output: &str) -> Report {
     let mut report = Report::default();
     let mut lines = output.lines().peekable();
@@ -95,7 +95,7 @@ pub(crate) fn read(output: &str) -> Report {
     report
 }
 
-/// What follows a message: the next one, the list of names, or advice and frames.
+/// Whether this line ends a failure message.
 fn is_end_of_message(line: &str) -> bool {
     let ends = ["---- ", "failures:", "note: run with", "stack backtrace:", "test result: "];
     ends.iter().any(|end| line.starts_with(end))
