@@ -1,32 +1,32 @@
-//! The course: one line for each lesson.
+//! The course index.
 
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
 
-/// One line of the catalogue.
+/// A lesson's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// From 1; the order of the course. 0: it is in no course.
+    /// The position in the course, starting at 1, or 0 for an unnumbered lesson.
     pub number: u32,
-    /// The name of its files and its page: `the-fence`.
+    /// The name used in file paths and URLs: `the-fence`.
     pub slug: String,
     /// The title.
     pub title: String,
-    /// Which part of the course.
+    /// The part of the course that contains the lesson.
     pub part: Part,
     /// One or two sentences.
     pub summary: String,
-    /// How long it takes.
+    /// The estimated duration.
     pub minutes: u32,
-    /// Whether it can be taken: every one can. Programs that read the index may ask.
+    /// Always `true`. Kept for consumers of the JSON index.
     pub available: bool,
-    /// Whether it is one of the few for those who have an hour.
+    /// Whether the lesson is on the one-hour path.
     #[serde(default)]
     pub in_an_hour: bool,
 }
 
 impl Entry {
-    /// Number and title: `4 The fence`.
+    /// The number, if any, followed by the title.
     pub fn heading(&self) -> String {
         match self.number {
             0 => self.title.clone(),
@@ -34,7 +34,7 @@ impl Entry {
         }
     }
 
-    /// Where it stands, and how long it takes: above its title.
+    /// The line above the title, with the lesson's number and duration.
     pub fn place(&self) -> String {
         match self.number {
             0 if self.slug.is_empty() => "Found by the model checker".to_owned(),
@@ -44,7 +44,7 @@ impl Entry {
     }
 }
 
-/// How long the lessons take that are for an hour.
+/// The total duration of the one-hour path.
 pub fn minutes_of_the_hour(course: &[Entry]) -> u32 {
     course.iter().filter(|entry| entry.in_an_hour).map(|entry| entry.minutes).sum()
 }
@@ -55,11 +55,11 @@ pub fn minutes_of_the_hour(course: &[Entry]) -> u32 {
 #[derive(EnumString)]
 #[strum(serialize_all = "snake_case")]
 pub enum Part {
-    /// Lessons 1 to 10.
+    /// Leases and fencing tokens.
     LeasesAndFences,
-    /// Lessons 11 to 16.
+    /// Clocks, networks and external systems.
     TheWorldOutside,
-    /// Lessons 17 to 24.
+    /// Two-phase commit and its alternatives.
     TwoPhaseCommit,
 }
 
@@ -67,7 +67,7 @@ impl Part {
     /// Every part, in order.
     pub const ALL: [Self; 3] = [Self::LeasesAndFences, Self::TheWorldOutside, Self::TwoPhaseCommit];
 
-    /// Its title.
+    /// The part's title.
     pub fn title(self) -> &'static str {
         match self {
             Self::LeasesAndFences => "Leases and fences",
@@ -76,7 +76,7 @@ impl Part {
         }
     }
 
-    /// Its lessons. Those beside the course are in no part's list.
+    /// The part's numbered lessons.
     pub fn lessons(self, course: &[Entry]) -> impl Iterator<Item = &Entry> {
         course.iter().filter(move |entry| entry.part == self && entry.number > 0)
     }

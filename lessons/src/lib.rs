@@ -1,17 +1,17 @@
-//! Lessons: prose, scripts, and the runner that plays a script anywhere.
+//! Lesson content, the script language, and the script runner.
 //!
-//! A lesson is one Markdown file (`content/`) and one script (`scripts/`). The script is
-//! what the learner clicks through, the golden test in the simulator, and the smoke test
-//! of a deployment: [`runner`] plays it through a [`driver`], and only the driver differs.
+//! A lesson is a Markdown file in `content/` and a script in `scripts/`. The same script serves as
+//! the interactive lesson, a golden test in the simulator, and a smoke test for deployments. The
+//! [`runner`] executes it, and only the [`driver`] differs.
 //!
-//! Invariant: no outcome is written down anywhere but in an expectation. What a reader
-//! sees comes from the objects; what a script expects is compared with it.
+//! Invariant: outcomes are hard-coded only in assertions. Everything that the learner sees comes
+//! from the objects.
 //!
-//! Reading order: [`script`] for the language, [`client`] for the one honest part that
-//! lives outside the objects, then [`runner`] and [`driver`], and [`answer`](mod@answer) for what a
-//! question before a step is compared with. [`lesson`], [`article`], [`experiment`], [`claim`],
-//! [`case`] and [`catalogue`] are what the page loads; `publish` (a feature) makes them from the
-//! Markdown, and claims and cases from `claims.toml` and `cases.toml`.
+//! Start with [`script`] for the language and [`client`] for client-side behavior, then read
+//! [`runner`] and [`driver`]. [`answer`](mod@answer) derives the outcomes that quiz answers are
+//! checked against. [`lesson`], [`article`], [`experiment`], [`claim`], [`case`] and [`catalogue`]
+//! define the data that the front end loads. The `publish` feature generates that data from the
+//! Markdown and TOML files.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 

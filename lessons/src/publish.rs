@@ -1,9 +1,8 @@
-//! From Markdown and script to the JSON that the page loads; at build time, natively.
+//! Compiles lesson Markdown and scripts to JSON at build time.
 //!
-//! Invariant: what is published is whole. Every step of a script has prose, every question
-//! exists and has exactly one right answer, that answer is what the simulator does, every
-//! link leads somewhere. What is not is reported, all of it at once, and nothing is
-//! published.
+//! Every step must have prose, every question must have exactly one correct answer that matches the
+//! simulator, and every internal link must resolve. Otherwise the problems are reported together
+//! and nothing is published.
 
 mod articles;
 mod cases;
@@ -42,14 +41,14 @@ pub struct Source {
 }
 
 impl Source {
-    /// Its place in the course, from 1; 0 if it is in none.
+    /// The position in the course, starting at 1, or 0 for an extra lesson.
     pub fn number(&self) -> u32 {
-        let mut course = SOURCES.iter().filter(|one| !BESIDE_THE_COURSE.contains(&one.slug));
+        let mut course = SOURCES.iter().filter(|one| !EXTRA_LESSONS.contains(&one.slug));
         let place = course.position(|one| one.slug == self.slug);
         place.and_then(|index| u32::try_from(index + 1).ok()).unwrap_or(0)
     }
 
-    /// How long the lesson takes; 0 if its page does not say.
+    /// The estimated duration, or 0 if the Markdown cannot be parsed.
     pub fn minutes(&self) -> u32 {
         Page::parse(self.markdown).map_or(0, |page| page.front.minutes)
     }
@@ -57,7 +56,7 @@ impl Source {
 
 macro_rules! lessons {
     ($($slug:literal,)+) => {
-        /// Every lesson that can be taken, in order.
+        /// All lessons, in course order.
         pub const SOURCES: &[Source] = &[$(Source {
             slug: $slug,
             markdown: include_str!(concat!("../content/", $slug, ".md")),
@@ -66,7 +65,7 @@ macro_rules! lessons {
     };
 }
 
-// The order of the course: a lesson's number is its place in this list.
+// A lesson's position in this list determines its number.
 lessons! {
     "the-lease",
     "the-paused-holder",
@@ -96,16 +95,16 @@ lessons! {
     "the-fence-of-a-coordinator",
 }
 
-/// Those to which a lesson leads whoever wants to know more. They have no number.
-const BESIDE_THE_COURSE: &[&str] = &["the-fence-of-a-coordinator"];
+/// Optional, unnumbered lessons that other lessons link to.
+const EXTRA_LESSONS: &[&str] = &["the-fence-of-a-coordinator"];
 
-/// Scripts that are played to be counted, by the lesson that does so.
+/// Measurement scripts, by lesson slug.
 const MEASURES: &[(&str, &str)] = &[
     ("one-hot-key", include_str!("../measures/one-hot-key.txt")),
     ("blast-radius", include_str!("../measures/blast-radius.txt")),
 ];
 
-/// Texts without a script: name and Markdown.
+/// Each article's slug and Markdown.
 const ARTICLES: &[(&str, &str)] = &[
     ("in-our-system", include_str!("../articles/in-our-system.md")),
     ("trial", include_str!("../articles/trial.md")),
@@ -116,7 +115,7 @@ const CLAIMS: &str = include_str!("../claims.toml");
 const CASES: &str = include_str!("../cases.toml");
 const PLANS: &str = include_str!("../plans.toml");
 
-/// Everything that is wrong with the lessons, one line each.
+/// Validation errors, one per line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Problems(pub Vec<String>);
 
@@ -180,19 +179,19 @@ pub fn all() -> Result<Vec<(String, String)>, Problems> {
     Course::load()?.json_files()
 }
 
-/// Every claim of the papers, each with a lesson that shows it or the reason why none does.
+/// Loads the papers' claims. Each names a lesson that demonstrates it, or explains why none does.
 pub fn claims(lessons: &[Lesson]) -> Result<Vec<Claim>, Problems> {
     let claims = claims::read(CLAIMS).map_err(|problem| Problems(vec![problem]))?;
     let problems = claims::problems(&claims, lessons);
     if problems.is_empty() { Ok(claims) } else { Err(Problems(problems)) }
 }
 
-/// Every case that is cited anywhere.
+/// Loads the case studies.
 pub fn cases() -> Result<Vec<Case>, Problems> {
     cases::read(CASES).map_err(|problem| Problems(vec![problem]))
 }
 
-/// Every text without a script.
+/// Renders the articles.
 pub fn articles() -> Result<Vec<Article>, Problems> {
     let (mut articles, mut problems) = (Vec::new(), Vec::new());
     for (slug, markdown) in ARTICLES {
@@ -206,12 +205,12 @@ pub fn articles() -> Result<Vec<Article>, Problems> {
     if problems.is_empty() { Ok(articles) } else { Err(Problems(problems)) }
 }
 
-/// The whole course, in its order.
+/// Builds the course index.
 pub fn catalogue(lessons: &[Lesson]) -> Vec<Entry> {
     lessons.iter().map(|lesson| lesson.entry.clone()).collect()
 }
 
-/// Every lesson, checked, in the order of the course.
+/// Compiles and validates all lessons, in course order.
 pub fn lessons() -> Result<Vec<Lesson>, Problems> {
     let (mut lessons, mut problems) = (Vec::new(), Vec::new());
     for source in SOURCES {
@@ -229,7 +228,7 @@ fn json<T: serde::Serialize>(value: &T) -> Result<String, Problems> {
     serde_json::to_string(value).map_err(|error| Problems(vec![error.to_string()]))
 }
 
-/// One lesson, checked; the error is everything that is wrong with it.
+/// Compiles and validates one lesson, or returns all of its problems.
 pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     let script = parse(source.script).map_err(|error| vec![error.to_string()])?;
     let page = Page::parse(source.markdown).map_err(|error| vec![error])?;

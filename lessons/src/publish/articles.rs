@@ -1,9 +1,9 @@
-//! Texts without a script: their sections, each with a place that can be linked to.
+//! Renders articles, which have linkable sections and no script.
 
 use super::markdown::Links;
 use crate::article::{Article, Section, anchor};
 
-/// One text; the error says what is wrong with the file.
+/// Parses and renders one article.
 pub(super) fn read(slug: &str, markdown: &str, links: &mut Links) -> Result<Article, String> {
     let rest = markdown.strip_prefix("---\n").ok_or("begin with front matter: ---")?;
     let (front, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;

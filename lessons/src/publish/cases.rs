@@ -1,4 +1,4 @@
-//! The cases, and those that a lesson is about.
+//! Loads the case studies from `cases.toml`.
 
 use serde::Deserialize;
 
@@ -10,13 +10,13 @@ struct File {
     case: Vec<Case>,
 }
 
-/// Every case, in the order of the file.
+/// Parses the cases, in file order.
 pub(super) fn read(text: &str) -> Result<Vec<Case>, String> {
     let file: File = toml::from_str(text).map_err(|error| format!("cases.toml: {error}"))?;
     Ok(file.case)
 }
 
-/// Those with these numbers; what there is not is a problem.
+/// Looks up cases by number, and adds unknown numbers to `problems`.
 pub(super) fn chosen(cases: &[Case], numbers: &[String], problems: &mut Vec<String>) -> Vec<Case> {
     let case = |number: &String| {
         let found = cases.iter().find(|case| case.number == *number);

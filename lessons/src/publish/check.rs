@@ -1,4 +1,4 @@
-//! Prose and script, held against each other and against what the simulator does.
+//! Validates a lesson's prose against its script, and both against the simulator.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use crate::runner::{Runner, StepReport};
 use crate::script::{Predict, Script, Step};
 use crate::sim_driver::{SimDriver, block_on};
 
-/// What is missing or too much, collected.
+/// Collects validation errors.
 #[derive(Default)]
 struct Found(Vec<String>);
 
@@ -26,7 +26,7 @@ fn has_text(text: &str) -> bool {
     !text.trim().is_empty()
 }
 
-/// Whether prose and script speak of the same things.
+/// Checks that the prose and the script have the same variants, steps and questions.
 pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
     let mut found = Found::default();
     found.demand(has_text(&page.intro), || "add an introduction above the first ##".to_owned());
@@ -90,7 +90,7 @@ fn questions(step: &Step, questions: &[Question], found: &mut Found) {
             found.demand(whole, || {
                 format!("{name}: add an indented explanation below: {}", option.text)
             });
-            // Whoever has chosen another one reads it, too.
+            // Learners who chose another answer also see this explanation.
             let praises = option.explanation.starts_with("Right");
             found.demand(!praises, || {
                 format!("{name}: explain the answer without starting with \"Right\"")
@@ -99,8 +99,8 @@ fn questions(step: &Step, questions: &[Question], found: &mut Found) {
     }
 }
 
-/// Whether the simulator does what the script expects and what the right answers say; how
-/// long each variant waits is noted on the way.
+/// Checks the script's assertions and the correct answers in the simulator. Also records how long
+/// each variant waits.
 pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
     let mut found = Found::default();
     for variant in &script.variants {

@@ -1,4 +1,4 @@
-//! The papers' claims, held against the lessons that show them.
+//! Loads the papers' claims and validates them against the lessons.
 
 use serde::Deserialize;
 
@@ -12,14 +12,14 @@ struct File {
     claim: Vec<Claim>,
 }
 
-/// Every claim, in the order of the file.
+/// Parses the claims, in file order.
 pub(super) fn read(text: &str) -> Result<Vec<Claim>, String> {
     let file: File = toml::from_str(text).map_err(|error| format!("claims.toml: {error}"))?;
     Ok(file.claim)
 }
 
-/// What is wrong with them: a claim that is shown has a step that can fail, and its lesson says
-/// so.
+/// Checks that each demonstrated claim points to a step with an assertion, and that the lesson
+/// lists the claim.
 pub(super) fn problems(claims: &[Claim], lessons: &[Lesson]) -> Vec<String> {
     let mut found: Vec<String> = claims.iter().filter_map(|one| problem(one, lessons)).collect();
     for lesson in lessons {
@@ -56,7 +56,7 @@ fn problem(claim: &Claim, lessons: &[Lesson]) -> Option<String> {
     }
 }
 
-/// Whether anything that happens in the step is compared with what the script expects.
+/// Whether the step has an assertion in this variant.
 fn can_fail(step: &Step, variant: &str) -> bool {
     let compares = |line: &&Line| {
         matches!(line.command, Command::Expect(_) | Command::WaitField { .. })

@@ -1,4 +1,4 @@
-//! The experiments that a text can have in it:
+//! Renders experiments embedded in Markdown:
 //!
 //! ````text
 //! ```experiment late-payday
@@ -7,7 +7,7 @@
 //! ```
 //! ````
 //!
-//! Below the name stands what PostgreSQL said, a line for each step of the script.
+//! The block contains PostgreSQL's output, one line per script step.
 
 use super::simulate;
 use crate::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
@@ -16,7 +16,7 @@ use crate::script::parse;
 const SCRIPTS: &[(&str, &str)] =
     &[("late-payday", include_str!("../../experiments/late-payday.txt"))];
 
-/// The HTML of one; the error is what is wrong with it.
+/// Validates an experiment and renders it as HTML.
 pub(super) fn html(name: &str, answers: &str) -> Result<String, String> {
     let script = SCRIPTS.iter().find(|(known, _)| *known == name);
     let (_, text) = script.ok_or_else(|| format!("there is no experiment {name}"))?;

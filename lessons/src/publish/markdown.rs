@@ -3,11 +3,11 @@
 //! - `[the guard](source:worker/protocol/src/fence.rs#admit)`: a line of source, found by
 //!   name, so that it moves with the code;
 //! - `[lesson 4](lesson:the-fence)`: another lesson;
-//! - `[the electors](article:electors)`: a text without a script;
-//! - `[Tables](pane:tables)`: one of the details beside the picture, which the page opens;
+//! - `[the electors](article:electors)`: an article;
+//! - `[Tables](pane:tables)`: opens a tab next to the diagram;
 //! - `[a report](https://example.com)` and `[the glossary](/glossary)`: ordinary links.
 //!
-//! A block with the word `experiment` becomes one (`experiments.rs`).
+//! A code block tagged `experiment` embeds an experiment (`experiments.rs`).
 //!
 //! Invariant: other URL schemes and raw HTML are rejected, so the page may insert
 //! the result as it is.
@@ -18,7 +18,7 @@ use super::glossary::annotate;
 use super::{ARTICLES, experiments};
 use crate::lesson::source_url;
 
-/// A source file that lessons may point at, by the path that the trace gives it.
+/// Embeds a source file, keyed by the path that trace events use.
 macro_rules! source {
     ($below:literal) => {
         (
@@ -28,7 +28,7 @@ macro_rules! source {
     };
 }
 
-/// The sources that lessons may point at.
+/// The files that `source:` links can target.
 const FILES: &[(&str, &str)] = &[
     source!("apiserver.rs"),
     source!("fence.rs"),
@@ -61,7 +61,7 @@ macro_rules! starter {
     };
 }
 
-/// The programs that a trial can begin with.
+/// Starter clients for the `trial` command.
 const STARTERS: &[(&str, &str)] = &[
     starter!("count.py"),
     starter!("count.mjs"),
@@ -75,23 +75,23 @@ const STARTERS: &[(&str, &str)] = &[
     starter!("elect.py"),
 ];
 
-/// The details beside the picture of a lesson.
+/// The ids of the tabs that `pane:` links can open.
 const PANES: [&str; 4] = ["lanes", "tables", "source", "transcript"];
 
-/// What readers copy.
+/// Code blocks in these languages get a Copy button.
 const COPIED: [&str; 3] = ["sql", "sh", "yaml"];
 
-/// Around such a block. The page shows the button where it can work.
+/// Wraps a copyable block. The button is shown only if the Clipboard API is available.
 const SQL_BEGINS: &str = "<div class=\"sql\"><pre tabindex=\"0\"><code>";
 const SQL_ENDS: &str = "</code></pre><p class=\"copying\">\
     <button class=\"button small\" type=\"button\">Copy</button>\
     <span role=\"status\"></span></p></div>\n";
 
-/// Resolves links, and keeps what cannot be.
+/// Renders Markdown, resolves its links, and collects the broken ones.
 pub(super) struct Links {
     slugs: Vec<&'static str>,
     pub(super) problems: Vec<String>,
-    /// The words that this text has explained; `None` where none are.
+    /// The glossary terms already seen in this text, or `None` if tooltips are off.
     explains: Option<Vec<&'static str>>,
 }
 
@@ -100,7 +100,7 @@ impl Links {
         Self { slugs, problems: Vec::new(), explains: None }
     }
 
-    /// The HTML of a piece of Markdown, with the words of the course explained.
+    /// Renders Markdown with glossary tooltips.
     pub(super) fn text_html(&mut self, markdown: &str) -> String {
         self.explains = Some(Vec::new());
         let html = self.html(markdown);
@@ -108,9 +108,9 @@ impl Links {
         html
     }
 
-    /// The HTML of a piece of Markdown.
+    /// Renders Markdown as HTML.
     pub(super) fn html(&mut self, markdown: &str) -> String {
-        // Within these a word is a name, or has just been explained.
+        // The nesting depth of links, emphasis and code blocks, which get no tooltips.
         let mut n_plain = 0_u32;
         let mut in_source = false;
         let mut in_sql = false;
@@ -186,7 +186,7 @@ impl Links {
                     self.problems.push(format!("remove the raw HTML: {}", text.trim()));
                     continue;
                 }
-                // One sentence a line is how the source is written, not how it is set.
+                // The source has one sentence per line. Join them.
                 Event::SoftBreak => Event::Text(CowStr::Borrowed(" ")),
                 other => other,
             });
@@ -196,7 +196,7 @@ impl Links {
         out
     }
 
-    /// A program to start from, folded up.
+    /// Renders a starter client in a collapsed block.
     fn starter_html(&mut self, name: &str) -> String {
         let Some((_, text)) = STARTERS.iter().find(|(known, _)| *known == name) else {
             self.problems.push(format!("there is no starter {name}"));
@@ -207,14 +207,14 @@ impl Links {
         format!("<details><summary>{name}</summary>{SQL_BEGINS}{code}{SQL_ENDS}</details>\n")
     }
 
-    /// One line without a paragraph around it.
+    /// Renders one line without the enclosing `<p>`.
     pub(super) fn inline_html(&mut self, markdown: &str) -> String {
         let html = self.html(markdown);
         let inner = html.trim().strip_prefix("<p>").and_then(|rest| rest.strip_suffix("</p>"));
         inner.map_or(html.clone(), str::to_owned)
     }
 
-    /// File, anchor and line of `file.rs#anchor`.
+    /// Resolves a `source:` target to its file, anchor and line.
     pub(super) fn source(&mut self, target: &str) -> Option<(String, String, u32)> {
         let found = target.split_once('#').and_then(|(file, anchor)| {
             let (_, text) = FILES.iter().find(|(name, _)| *name == file)?;
@@ -229,7 +229,7 @@ impl Links {
     fn source_tag(&mut self, target: &str) -> String {
         let Some((file, _, line)) = self.source(target) else { return "<a>".to_owned() };
         let url = source_url(&file);
-        // `external` keeps the page's router from taking the file for one of its pages.
+        // `rel="external"` bypasses the client-side router.
         format!(
             "<a class=\"source\" rel=\"external\" href=\"{url}#L{line}\" \
              data-file=\"{file}\" data-line=\"{line}\">"
@@ -267,7 +267,7 @@ fn term_html(word: &str, meaning: &str) -> String {
     )
 }
 
-/// The line on which a function, a type, a constant, a variant or a field is written.
+/// The line that declares the function, type, constant, variant or field named `anchor`.
 fn line_of(text: &str, anchor: &str) -> Option<u32> {
     let starts = ["fn ", "struct ", "enum ", "const ", ""];
     let begins = |line: &str, start: &str| {

@@ -1,4 +1,4 @@
-//! One Markdown file, taken apart: front matter, introduction, variants, steps, debrief.
+//! Parses a lesson's Markdown: front matter, introduction, variants, steps, debrief.
 //!
 //! ```text
 //! ---
@@ -12,9 +12,9 @@
 //! ### predict wakes
 //! What will happen, and why?
 //! - [x] applied: It is stored.
-//!   Right: …
-//! - [ ] fenced: It is refused.
-//!   No: …
+//!   An explanation.
+//! - [ ] fenced: It is rejected.
+//!   An explanation.
 //! ## debrief
 //! ## sources
 //! - the guard: worker/protocol/src/fence.rs#admit
@@ -26,7 +26,7 @@ use super::markdown::Links;
 use crate::catalogue::Part;
 use crate::lesson::{Prediction, PredictionOption, SecondHalf};
 
-/// What stands at the head of the file.
+/// The front matter.
 #[derive(Clone, Debug)]
 pub(super) struct Front {
     pub(super) title: String,
@@ -40,7 +40,7 @@ pub(super) struct Front {
     pub(super) then: Option<SecondHalf>,
 }
 
-/// The whole file.
+/// A parsed lesson file.
 #[derive(Clone, Debug)]
 pub(super) struct Page {
     pub(super) front: Front,
@@ -51,7 +51,7 @@ pub(super) struct Page {
     pub(super) sources: Vec<(String, String)>,
 }
 
-/// What is said about one step.
+/// One step's prose and questions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StepText {
     pub(super) text: String,
@@ -92,7 +92,7 @@ impl Question {
     }
 }
 
-/// Where the lines that follow belong.
+/// The section that the parser is in.
 enum Place {
     Intro,
     Variant(String),

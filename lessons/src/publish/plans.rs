@@ -1,4 +1,4 @@
-//! The plans for workshops, and whether their minutes add up.
+//! Loads and validates the workshop plans.
 
 use serde::Deserialize;
 
@@ -10,7 +10,7 @@ struct File {
     plan: Vec<Plan>,
 }
 
-/// Every plan; the error is everything that is wrong with them.
+/// Parses the plans, or returns all of their problems.
 pub(super) fn read(text: &str, lessons: &[&str]) -> Result<Vec<Plan>, Vec<String>> {
     let file: File = toml::from_str(text).map_err(|error| vec![format!("plans.toml: {error}")])?;
     let problems: Vec<String> = file.plan.iter().flat_map(|plan| problems(plan, lessons)).collect();

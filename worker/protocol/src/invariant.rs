@@ -1,10 +1,9 @@
-//! What must hold, as one checker each over the log.
+//! Invariant checkers over the event log, shared by the tests and the front end.
 //!
-//! The tests and the page's live strip use the same checkers: green from the first event,
-//! red at the exact event that breaks the invariant, and on they go afterwards, since
-//! exploring beyond a violation is allowed.
+//! A checker reports the exact event that violates its invariant, then continues, so that learners
+//! can explore past a violation.
 //!
-//! They look at effects, not at rules: a checker knows nothing of the switches in force.
+//! Checkers see only effects. They do not know which rules are enabled.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,58 +16,58 @@ use crate::transaction::Grant;
 
 mod transactions;
 
-/// What must hold.
+/// A property checked against the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum Invariant {
-    /// Each grant has a higher token than the one before.
+    /// Each grant has a higher fencing token than the previous one.
     TokensRise,
     /// By the authority's clock there is at most one holder.
     OneHolder,
-    /// Writes to one key land in the order of their tokens.
+    /// Writes to a key are applied in token order.
     EffectsInTokenOrder,
-    /// Nothing of an older grant lands after a newer holder has begun.
+    /// No write with a stale token is applied after a newer holder has accessed the resource.
     NoOlderEffect,
-    /// Nobody overwrites a value it has not seen.
+    /// A client that has read a key never overwrites a value it has not seen.
     NoLostUpdate,
-    /// A write id has one effect.
+    /// Each idempotency key (`write_id`) is applied at most once.
     OneEffectPerWriteId,
-    /// Number and operation are one to one, in order.
+    /// Operations are applied in order, one per sequence number.
     OneOperationPerNumber,
-    /// An operation id has one effect.
+    /// Each operation id is applied at most once.
     OneEffectPerOpId,
     /// A key has one shard at a time.
     OneShardPerKey,
-    /// AC1: a transaction ends everywhere in the same way.
+    /// AC1: all participants reach the same outcome.
     Agreement,
-    /// AC2: it commits only if every participant holds its leg.
+    /// AC2: a transaction commits only if every participant has prepared.
     Validity,
     /// AC3: a decision does not change.
     Stability,
-    /// AC4, as far as a log can show it: when it is over, nobody holds anything for it.
+    /// AC4, as far as a log can show it: a finished transaction leaves no reservations.
     NothingLeftPrepared,
-    /// AC5, as far as a log can show it: whoever waits for a decision will be told.
+    /// AC5, as far as a log can show it: every in-doubt participant will learn the decision.
     NobodyStuck,
     /// No account falls below zero.
     NoOverdraft,
-    /// What one account loses another gets.
+    /// Debits and credits sum to zero.
     MoneyConserved,
-    /// Every caller is told the same.
+    /// Every caller receives the same outcome.
     SameOutcomeTold,
 }
 
 impl Invariant {
-    /// Every one, in the order in which the strip shows them.
+    /// All invariants, in display order.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The word used in scripts: `no_older_effect`.
+    /// The script keyword: `no_older_effect`.
     pub fn word(self) -> &'static str {
         self.into()
     }
 
-    /// The words on the strip.
+    /// The label shown in the UI.
     pub fn label(self) -> &'static str {
         match self {
             Self::TokensRise => "monotonic tokens",
@@ -91,7 +90,7 @@ impl Invariant {
         }
     }
 
-    /// One sentence.
+    /// A one-sentence definition.
     pub fn explanation(self) -> &'static str {
         match self {
             Self::TokensRise => "Each grant has a higher fencing token than all earlier grants.",
@@ -137,7 +136,7 @@ impl Invariant {
         }
     }
 
-    /// Whether the log has anything that this invariant is about.
+    /// Whether this event makes the invariant relevant.
     fn concerns(self, kind: &TraceKind) -> bool {
         match self {
             Self::TokensRise | Self::OneHolder => matches!(kind, TraceKind::LeaseGranted { .. }),
@@ -174,18 +173,18 @@ impl Invariant {
     }
 }
 
-/// The event at which an invariant was broken.
+/// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// Which one.
+    /// The violated invariant.
     pub invariant: Invariant,
-    /// The event.
+    /// The sequence number of the violating event.
     pub seq: u64,
     /// What happened, in one sentence.
     pub sentence: String,
 }
 
-/// All checkers, fed one event after the other.
+/// Checks all invariants incrementally.
 #[derive(Clone, Debug, Default)]
 pub struct Checkers {
     violations: Vec<Violation>,
@@ -194,7 +193,7 @@ pub struct Checkers {
     keys: BTreeMap<(NodeId, Label), u64>,
     begun: BTreeMap<(NodeId, Label), u64>,
     senders: BTreeMap<MessageId, NodeId>,
-    /// How often each key was written. A version does not tell: in a bucket it is a hash.
+    /// Writes per key. Versions cannot serve as counters, because a bucket's version is a hash.
     n_writes: BTreeMap<(NodeId, Label), u64>,
     /// How many of these writes each client has seen.
     n_seen: BTreeMap<(NodeId, Label, NodeId), u64>,
@@ -213,22 +212,22 @@ struct Lease {
 }
 
 impl Checkers {
-    /// Nothing seen yet.
+    /// Creates checkers for an empty log.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Everything broken so far, in the order of the log.
+    /// The violations so far, in log order.
     pub fn violations(&self) -> &[Violation] {
         &self.violations
     }
 
-    /// The invariants that the log so far is about, in the order of [`Invariant::ALL`].
+    /// The invariants relevant to the log so far, in the order of [`Invariant::ALL`].
     pub fn concerned(&self) -> impl Iterator<Item = Invariant> + '_ {
         Invariant::ALL.iter().copied().filter(|invariant| self.concerned.contains(invariant))
     }
 
-    /// Takes the next event of the log.
+    /// Checks the next event.
     pub fn observe(&mut self, event: &TraceEvent) {
         self.concerned
             .extend(Invariant::ALL.iter().copied().filter(|one| one.concerns(&event.kind)));
@@ -246,7 +245,7 @@ impl Checkers {
             }
             TraceKind::Crashed { storage: Some(Storage::Lost), .. } => self.forget(event),
             TraceKind::ClockSet { .. } => {
-                // What was left of a lease is left, and its end moves with the clock.
+                // The lease keeps its remaining time, so its expiry moves with the clock.
                 if let Some(ObjectRecord::Lease(record)) = &event.record {
                     let lease = self.leases.entry(event.node.clone()).or_default();
                     lease.expires_at_ms = record.expires_at_ms;
@@ -276,8 +275,8 @@ impl Checkers {
         self.violations.push(Violation { invariant, seq: event.seq, sentence });
     }
 
-    /// An object has lost what it had stored. What it has told others stands: no number may come
-    /// again, and no older grant may get in.
+    /// Handles storage loss. Earlier responses still bind the object: it must not reuse a number or
+    /// accept a stale token.
     fn forget(&mut self, event: &TraceEvent) {
         let node = &event.node;
         self.n_writes.retain(|(at, _), _| at != node);
@@ -357,7 +356,7 @@ impl Checkers {
         }
     }
 
-    /// Money that is promised under a lease is an effect of its holder.
+    /// Preparing a transfer under a lease counts as a write by the holder.
     fn observe_promise(&mut self, event: &TraceEvent, grant: &Grant) {
         let lease = Label::from(&grant.lease);
         let token = grant.token.get();
@@ -453,7 +452,7 @@ impl Checkers {
     }
 }
 
-/// Everything that a whole log breaks.
+/// Returns all violations in a log.
 pub fn check(log: &[TraceEvent]) -> Vec<Violation> {
     let mut checkers = Checkers::new();
     log.iter().for_each(|event| checkers.observe(event));

@@ -1,4 +1,4 @@
-//! What must hold of transactions: the four of atomic commit, and of money.
+//! Transaction invariants: atomic commitment and conservation of money.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,10 +7,10 @@ use crate::ids::{Name, NodeId, ObjectKind};
 use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 
-/// A broken invariant and the sentence that says how.
+/// A violated invariant and its description.
 pub(super) type Broken = (Invariant, String);
 
-/// What the log has told about each transaction.
+/// Each transaction's state, reconstructed from the log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Transactions {
     known: BTreeMap<Name, Transaction>,
@@ -18,11 +18,11 @@ pub(super) struct Transactions {
 
 #[derive(Clone, Debug, Default)]
 struct Transaction {
-    /// The legs of the latest round.
+    /// The legs in the latest epoch.
     legs: Vec<(Name, i64)>,
-    /// What each account prepared last.
+    /// The amount that each participant last prepared.
     prepared: BTreeMap<Name, i64>,
-    /// Which of them wait.
+    /// The participants that are in doubt.
     waiting: BTreeSet<Name>,
     committed: BTreeMap<Name, i64>,
     aborted: BTreeSet<Name>,
@@ -31,7 +31,7 @@ struct Transaction {
     done: bool,
     is_split: bool,
     has_lost_money: bool,
-    /// It is over, or an alarm is set.
+    /// Whether the coordinator has finished or has an alarm set.
     goes_on: bool,
 }
 
@@ -54,7 +54,7 @@ impl Transactions {
     fn at_account(&mut self, account: &Name, kind: &TraceKind) -> Vec<Broken> {
         let (name, decision) = match kind {
             TraceKind::Crashed { storage: Some(Storage::Lost), .. } => {
-                // It holds nothing any more.
+                // The participant has lost its reservations.
                 for transaction in self.known.values_mut() {
                     transaction.waiting.remove(account);
                 }
@@ -175,7 +175,7 @@ impl Transaction {
         broken
     }
 
-    /// A decision after another one.
+    /// Records a decision and checks stability.
     fn change(&mut self, name: &Name, decision: Decision) -> Vec<Broken> {
         let before = self.decision.replace(decision);
         let Some(before) = before.filter(|before| *before != decision) else { return Vec::new() };
@@ -185,7 +185,7 @@ impl Transaction {
         vec![(Invariant::Stability, sentence)]
     }
 
-    /// Legs that ended otherwise than the decision, or than each other.
+    /// Checks agreement among the participants and with the coordinator.
     fn split(&mut self, name: &Name) -> Option<Broken> {
         let committed = self.committed.keys().next();
         let aborted = self.aborted.first();
@@ -224,7 +224,7 @@ impl Transaction {
         (meant != delta).then_some((Invariant::Validity, sentence))
     }
 
-    /// What was taken and given, once every leg has ended.
+    /// Checks that money is conserved, once every leg has finished.
     fn lost_money(&mut self, name: &Name) -> Option<Broken> {
         let has_ended =
             |account: &Name| self.committed.contains_key(account) || self.aborted.contains(account);
