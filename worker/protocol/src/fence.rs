@@ -16,11 +16,12 @@ use strum::{EnumString, IntoStaticStr};
 
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::ids::{FencingToken, Label, Name, ObjectKind};
-use crate::known::{IDS_MAX, KnownIds};
+use crate::known::{Fingerprints, IDS_MAX, KnownIds};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use outside::{Asked, Said, Statement};
 
+mod fingerprint;
 pub mod outside;
 mod record;
 mod request;
@@ -150,11 +151,21 @@ impl Machine for FencedResource {
 
     fn asks_for(&self, input: &FenceInput) -> Option<String> {
         let FenceInput::Write(Write { write_id: Some(write_id), .. }) = input else { return None };
-        self.known.missing(&self.record.writes, write_id.to_string(), WRITES_MAX)
+        // A write that an external store rejects frees its slot, so the archive may have entries
+        // even if the record is not full.
+        self.known.missing(&self.record.writes, write_id.to_string(), 0)
     }
 
     fn fetch(&mut self, entry: &str) {
         self.known.fetch(entry);
+    }
+
+    fn fingerprints(&self) -> Option<&Fingerprints> {
+        Some(&self.known.fingerprints)
+    }
+
+    fn restore_fingerprints(&mut self, fingerprints: Fingerprints) {
+        self.known.fingerprints = fingerprints;
     }
 
     fn tick() -> FenceInput {
@@ -175,7 +186,7 @@ impl Machine for FencedResource {
                 self.write_outside(write, &mut asked, &mut happened)
             }
             FenceInput::Outside(statement, said) => {
-                // The shell must query the store before it passes this input back.
+                // The shell queries the store first, unless the input is superseded.
                 let said = said.unwrap_or_else(|| Said::Failed("store not queried".to_owned()));
                 Some(self.hear(statement, said, &mut happened))
             }
@@ -201,6 +212,10 @@ impl Machine for FencedResource {
 
     fn next_deadline(&self) -> Option<u64> {
         None
+    }
+
+    fn is_superseded(&self, input: &FenceInput) -> bool {
+        Self::asks_store(input).is_some_and(|statement| self.completed(statement).is_some())
     }
 
     fn asks_store(input: &FenceInput) -> Option<&Statement> {
@@ -356,7 +371,9 @@ impl FencedResource {
             return (n_ids >= IDS_MAX).then_some(FenceReply::TooManyIds { ids_max: IDS_MAX });
         };
         let key = write.key.clone();
-        if known.key != write.key || known.value != write.value.get() {
+        let first = self.known.fingerprint(write_id.as_str());
+        let is_retry = first.is_none_or(|first| fingerprint::matches(first, write));
+        if known.key != write.key || known.value != write.value.get() || !is_retry {
             let kind = TraceKind::WriteConflicted { write_id: write_id.clone(), key };
             happened.push((kind, decided!("remember_write_ids")));
             return Some(FenceReply::Conflict { write_id });
@@ -435,6 +452,7 @@ impl FencedResource {
         let stored = Stored { value: write.value.get(), token: write.token.get(), version };
         self.record.values.insert(write.key.as_str().to_owned(), stored);
         if let (true, Some(write_id)) = (self.rules.remember_write_ids, write.write_id.clone()) {
+            self.known.fingerprints.insert(write_id.to_string(), fingerprint::of(&write));
             self.remember(write_id, &write, version, None);
         }
         let kind = TraceKind::WriteApplied {

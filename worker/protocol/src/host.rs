@@ -13,6 +13,7 @@ use serde_json::Value as Json;
 
 use crate::control::{Crash, Fault, FaultAction};
 use crate::ids::{Label, MAX_SAFE_INTEGER, NodeId};
+use crate::known::Fingerprints;
 use crate::machine::{Effect, Effects, Machine};
 use crate::object::Addressed;
 use crate::trace::{
@@ -23,6 +24,7 @@ mod call;
 mod control;
 mod network;
 mod record;
+mod replay;
 #[cfg(test)]
 mod tests;
 mod turn;
@@ -57,6 +59,13 @@ impl<M: Addressed> Host<M> {
             machine.recall(memory);
         }
         Self { node, record, machine, waiting: Vec::new(), n_tickets: 0 }
+    }
+
+    /// Completes [`Host::restore`] with the persisted [`Machine::fingerprints`].
+    #[must_use]
+    pub fn with_fingerprints(mut self, fingerprints: Fingerprints) -> Self {
+        self.machine.restore_fingerprints(fingerprints);
+        self
     }
 
     /// The host's durable state.

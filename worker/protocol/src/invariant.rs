@@ -114,7 +114,9 @@ impl Invariant {
                  without gaps."
             }
             Self::OneEffectPerOpId => "Operations with the same ID are applied only once.",
-            Self::OneShardPerKey => "No two shards serve the same key at the same time.",
+            Self::OneShardPerKey => {
+                "No two shards serve the same key at the same time, and a sealed shard never writes."
+            }
             Self::Agreement => "Either all participants commit a transaction or none do.",
             Self::Validity => {
                 "A transaction commits only if every participant has prepared its part."
@@ -268,6 +270,7 @@ impl Checkers {
                 self.sealed.remove(&event.node);
             }
             TraceKind::OperationApplied { .. } => self.observe_operation(event),
+            TraceKind::WorkDone { key, .. } => self.check_seal(event, key),
             _ => {}
         }
     }
@@ -420,6 +423,16 @@ impl Checkers {
         }
     }
 
+    /// A seal hands the shard's keys over, so a later write never reaches their new shard.
+    fn check_seal(&mut self, event: &TraceEvent, key: &Label) {
+        if self.sealed.contains(&event.node) {
+            let shard = event.node.name();
+            let sentence = format!("Shard `{shard}` wrote key `{key}` after it was sealed.");
+            self.concerned.insert(Invariant::OneShardPerKey);
+            self.broken(Invariant::OneShardPerKey, event, sentence);
+        }
+    }
+
     fn observe_operation(&mut self, event: &TraceEvent) {
         let TraceKind::OperationApplied { number, key, op_id, .. } = &event.kind else { return };
         let last = self.numbers.entry(event.node.clone()).or_default();
@@ -439,6 +452,7 @@ impl Checkers {
             let sentence = format!("Operation `{op_id}` was applied twice.");
             self.broken(Invariant::OneEffectPerOpId, event, sentence);
         }
+        self.check_seal(event, key);
         let other = self.shard_of_key.insert(key.clone(), event.node.clone());
         if let Some(other) =
             other.filter(|other| *other != event.node && !self.sealed.contains(other))

@@ -8,12 +8,20 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::Value as Json;
 
 use crate::ids::Name;
 
 /// The maximum number of idempotency keys per object. New keys are then rejected; existing keys
 /// still work.
 pub const IDS_MAX: u64 = 100_000;
+
+/// For each recent idempotency key, the request's fields that its entry in the record omits. They
+/// distinguish a retry from a reused key. Entries from earlier releases have no fingerprint.
+pub type Fingerprints = BTreeMap<String, String>;
+
+/// The field that holds an archived entry's fingerprint.
+const FINGERPRINT: &str = "fingerprint";
 
 /// A stored result that can be looked up by key.
 pub trait Known: Clone + Serialize + DeserializeOwned {
@@ -25,12 +33,19 @@ pub trait Known: Clone + Serialize + DeserializeOwned {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct KnownIds<T> {
     fetched: Option<T>,
+    fetched_fingerprint: Option<String>,
     leaving: Vec<T>,
+    pub(crate) fingerprints: Fingerprints,
 }
 
 impl<T> Default for KnownIds<T> {
     fn default() -> Self {
-        Self { fetched: None, leaving: Vec::new() }
+        Self {
+            fetched: None,
+            fetched_fingerprint: None,
+            leaving: Vec::new(),
+            fingerprints: Fingerprints::new(),
+        }
     }
 }
 
@@ -39,6 +54,12 @@ impl<T: Known> KnownIds<T> {
     pub(crate) fn find<'a>(&'a self, latest: &'a [T], key: &str) -> Option<&'a T> {
         let mut all = latest.iter().rev().chain(&self.fetched);
         all.find(|entry| entry.key().as_deref() == Some(key))
+    }
+
+    /// The fingerprint of the request that first used `key`.
+    pub(crate) fn fingerprint(&self, key: &str) -> Option<&str> {
+        let archived = || self.find(&[], key).and(self.fetched_fingerprint.as_ref());
+        self.fingerprints.get(key).or_else(archived).map(String::as_str)
     }
 
     /// Adds an entry to the record, and archives the oldest if there are more than `most`.
@@ -59,20 +80,27 @@ impl<T: Known> KnownIds<T> {
         (latest.len() >= most && self.find(latest, &key).is_none()).then_some(key)
     }
 
-    /// Loads an archived entry for the next step only.
+    /// Loads an archived entry. It stays loaded, because a duplicate of the input may follow.
     pub(crate) fn fetch(&mut self, entry: &str) {
         // An unreadable entry has another type or comes from another release. Treat it as absent.
         self.fetched = serde_json::from_str(entry).ok();
+        let fields: Json = serde_json::from_str(entry).unwrap_or_default();
+        self.fetched_fingerprint = fields[FINGERPRINT].as_str().map(str::to_owned);
     }
 
     /// Ends a step and returns the entries to archive, with their keys.
     pub(crate) fn take_leaving(&mut self) -> Vec<(String, String)> {
-        self.fetched = None;
-        let entry = |entry: T| {
-            let text = serde_json::to_string(&entry).expect("its members have plain names");
-            Some((entry.key()?, text))
-        };
-        std::mem::take(&mut self.leaving).into_iter().filter_map(entry).collect()
+        let mut archived = Vec::new();
+        for entry in std::mem::take(&mut self.leaving) {
+            let Some(key) = entry.key() else { continue };
+            self.fetched.take_if(|fetched| fetched.key().as_ref() == Some(&key));
+            let mut fields = serde_json::to_value(&entry).expect("its fields have plain names");
+            if let Some(fingerprint) = self.fingerprints.remove(&key) {
+                fields[FINGERPRINT] = fingerprint.into();
+            }
+            archived.push((key, fields.to_string()));
+        }
+        archived
     }
 }
 

@@ -17,7 +17,7 @@
 
 use crate::event::{DecidedBy, GrantedBy, TraceKind, decided};
 use crate::ids::{FencingToken, Label, MAX_SAFE_INTEGER, ObjectKind, TimestampMs, WaitMs};
-use crate::known::{IDS_MAX, KnownIds};
+use crate::known::{Fingerprints, IDS_MAX, KnownIds};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
@@ -156,6 +156,14 @@ impl Machine for LeaseAuthority {
         self.releases.fetch(entry);
     }
 
+    fn fingerprints(&self) -> Option<&Fingerprints> {
+        Some(&self.requests.fingerprints)
+    }
+
+    fn restore_fingerprints(&mut self, fingerprints: Fingerprints) {
+        self.requests.fingerprints = fingerprints;
+    }
+
     fn tick() -> LeaseInput {
         LeaseInput::Tick
     }
@@ -231,24 +239,24 @@ impl LeaseAuthority {
 
     fn acquire(&mut self, now_ms: u64, ask: Acquire, happened: &mut Happened) -> LeaseReply {
         let candidate = Holder { name: ask.holder, nonce: ask.nonce };
-        if let Some(reply) = self.repeated(now_ms, ask.request_id.as_ref(), &candidate, happened) {
-            return reply;
-        }
-        if self.rules.check_not_after && ask.not_after_ms.is_some_and(|limit| limit.get() < now_ms)
-        {
-            let not_after_ms = ask.not_after_ms.map_or(0, TimestampMs::get);
-            let (holder, ttl_ms) = (candidate.name, ask.ttl_ms.get());
-            let kind = TraceKind::RequestExpired { holder, ttl_ms, not_after_ms, clock_ms: now_ms };
-            happened.push((kind, decided!("check_not_after")));
-            return LeaseReply::Timeout;
-        }
-        self.expire(now_ms, happened);
         let wanted = Wanted {
             holder: candidate,
             ttl_ms: ask.ttl_ms.get(),
             lock_delay_ms: ask.lock_delay_ms.map_or(0, WaitMs::get),
             request_id: ask.request_id,
         };
+        if let Some(reply) = self.repeated(now_ms, &wanted, happened) {
+            return reply;
+        }
+        if self.rules.check_not_after && ask.not_after_ms.is_some_and(|limit| limit.get() < now_ms)
+        {
+            let not_after_ms = ask.not_after_ms.map_or(0, TimestampMs::get);
+            let (holder, ttl_ms) = (wanted.holder.name, wanted.ttl_ms);
+            let kind = TraceKind::RequestExpired { holder, ttl_ms, not_after_ms, clock_ms: now_ms };
+            happened.push((kind, decided!("check_not_after")));
+            return LeaseReply::Timeout;
+        }
+        self.expire(now_ms, happened);
         let (holder, until_ms, why) = match (&self.record.holder, &self.record.lock_delay) {
             (None, None) => return self.grant(now_ms, wanted, GrantedBy::Acquire, happened),
             // The paper compares only names, so another process with that name gets in too (B2).
@@ -288,17 +296,18 @@ impl LeaseAuthority {
     fn repeated(
         &mut self,
         now_ms: u64,
-        request_id: Option<&Label>,
-        asked_by: &Holder,
+        wanted: &Wanted,
         happened: &mut Happened,
     ) -> Option<LeaseReply> {
-        let request_id = request_id?;
+        let (request_id, asked_by) = (wanted.request_id.as_ref()?, &wanted.holder);
+        let terms = fingerprint(wanted.ttl_ms, wanted.lock_delay_ms);
         if self.rules.fifo_queue {
             // Check waiter deadlines here, because the alarm may be late.
             self.expire(now_ms, happened);
             let mut waiters = self.record.waiters.iter();
             if let Some(index) = waiters.position(|waiter| waiter.request_id == *request_id) {
-                if self.record.waiters[index].holder != *asked_by {
+                let Waiter { holder, ttl_ms, lock_delay_ms, .. } = &self.record.waiters[index];
+                if holder != asked_by || fingerprint(*ttl_ms, *lock_delay_ms) != terms {
                     return Some(conflict(request_id, happened));
                 }
                 return Some(LeaseReply::Queued { position: index as u64 + 1 });
@@ -313,7 +322,8 @@ impl LeaseAuthority {
             return is_full.then_some(LeaseReply::TooManyIds { ids_max: IDS_MAX });
         };
         let (token, first_expires_at_ms) = (first.token, first.expires_at_ms);
-        if first.holder != *asked_by {
+        let first_terms = self.requests.fingerprint(&request_key(request_id));
+        if first.holder != *asked_by || first_terms.is_some_and(|first| first != terms) {
             return Some(conflict(request_id, happened));
         }
         let request_id = request_id.clone();
@@ -355,6 +365,7 @@ impl LeaseAuthority {
         // even with `remember_requests` off.
         let is_remembered = self.rules.remember_requests || by == GrantedBy::Queue;
         if let Some(request_id) = request_id.filter(|_| is_remembered) {
+            self.remember_terms(&request_id, ttl_ms, lock_delay_ms);
             self.remember(request_id, holder.clone(), Some(token), expires_at_ms);
         }
         let kind = TraceKind::LeaseGranted {
@@ -546,11 +557,16 @@ fn request_key(request_id: &Label) -> String {
     format!("request/{request_id}")
 }
 
+/// The terms of a requested grant. Deadlines are left out, because each attempt may have its own.
+fn fingerprint(ttl_ms: u64, lock_delay_ms: u64) -> String {
+    format!("{ttl_ms} {lock_delay_ms}")
+}
+
 fn release_key(token: FencingToken) -> String {
     format!("release/{token}")
 }
 
-/// Rejects a request ID that another client has already used.
+/// Rejects a request ID that was already used for a different request.
 fn conflict(request_id: &Label, happened: &mut Happened) -> LeaseReply {
     let request_id = request_id.clone();
     let kind = TraceKind::RequestConflicted { request_id: request_id.clone() };

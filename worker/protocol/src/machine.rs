@@ -3,7 +3,7 @@
 //! - `step` is total and deterministic: the same record, rules, time and input produce the same
 //!   effects. Rejections are responses, not errors, because lessons display them.
 //! - Effects are ordered: state is persisted before any output that reveals it.
-//! - Fields outside the record are volatile and lost in a crash. Idle eviction must not look like a
+//! - Only the record and its fingerprints survive a crash. Idle eviction must not look like a
 //!   crash, so in-flight state is saved as [`Machine::Memory`].
 //! - `next_deadline` is the earliest time at which a tick could change anything. The *shell* (the
 //!   Worker or the simulator) owns the alarm. Early and duplicate ticks are harmless.
@@ -19,6 +19,7 @@ use serde::de::DeserializeOwned;
 use crate::event::{DecidedBy, TraceKind};
 use crate::fence::outside::{Said, Statement};
 use crate::ids::{NodeId, ObjectKind};
+use crate::known::Fingerprints;
 use crate::rules::Rules;
 use crate::table::Tabled;
 use crate::transaction::message::Message;
@@ -66,7 +67,7 @@ pub type Effects<M> =
 
 /// A deterministic state machine that implements one protocol role.
 pub trait Machine: Sized {
-    /// The durable state: the only part that survives a crash.
+    /// The durable state, which survives a crash.
     type Record: Clone + Debug + Eq + Default + Tabled;
     /// The configurable safety rules.
     type Rules: Rules;
@@ -126,6 +127,20 @@ pub trait Machine: Sized {
 
     /// Loads an archived entry for the next input.
     fn fetch(&mut self, _entry: &str) {}
+
+    /// The fingerprints of recent requests. The shell persists them atomically with the record.
+    fn fingerprints(&self) -> Option<&Fingerprints> {
+        None
+    }
+
+    /// Restores the fingerprints that were persisted with the record.
+    fn restore_fingerprints(&mut self, _fingerprints: Fingerprints) {}
+
+    /// Whether a retry completed this deferred input's work while it waited. If so, the shell
+    /// passes the input back without querying the external store.
+    fn is_superseded(&self, _input: &Self::Input) -> bool {
+        false
+    }
 
     /// The statement to run on an external store before this deferred input is handled, if any.
     fn asks_store(_input: &Self::Input) -> Option<&Statement> {

@@ -17,7 +17,7 @@ use crate::lease::{
 use crate::machine::Machine;
 use crate::rules::{BadRule, Preset, RuleValue, Rules, RulesUpdate};
 use crate::server::{Lock, LockServer, ServerInput, Unlock};
-use crate::shard::{Apply, Open, Seal, ShardCoordinator, ShardInput, ShardReply, Work};
+use crate::shard::{Apply, KeyedWork, Open, Seal, ShardCoordinator, ShardInput, ShardReply, Work};
 use crate::table::{Rows, TableSchema, Tabled};
 use crate::transaction::acceptor::{Acceptor, AcceptorInput, ReadVotes};
 use crate::transaction::account::{Account, AccountInput, AccountReply, OpenAccount, ResolveHold};
@@ -41,9 +41,13 @@ pub trait Addressed: Machine {
 
 /// Makes of the list below what travels. An operation is `Name(Body) = "the last word of its
 /// path" => the input that it is to the machine`.
+///
+/// `; or Body => input` adds a second body with more fields, because a new field in a released
+/// struct would break its users. The operation is parsed as that body, then converted with `From`.
 macro_rules! objects {
     ($($(#[$note:meta])* $kind:ident: $machine:ident {
-        $($operation:ident($body:ident) = $word:literal => $input:expr,)+
+        $($operation:ident($body:ident) = $word:literal => $input:expr
+            $(; or $extended:ident => $extended_input:expr)?,)+
     })+) => {
         /// One request to an object: `POST /api/labs/{lab}/{kind}s/{name}/{operation}`.
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -51,6 +55,8 @@ macro_rules! objects {
         pub enum Request {
             $($(#[doc = concat!("`", $word, "`, to `", stringify!($machine), "`.")]
             $operation($body),)+)+
+            $($($(#[doc = concat!("`", $word, "`, with its optional fields.")]
+            $extended($extended),)?)+)+
         }
 
         /// What a request asks for, without its particulars.
@@ -65,6 +71,7 @@ macro_rules! objects {
             pub const fn operation(&self) -> Operation {
                 match self {
                     $($(Self::$operation(_) => Operation::$operation,)+)+
+                    $($($(Self::$extended(_) => Operation::$operation,)?)+)+
                 }
             }
         }
@@ -95,12 +102,14 @@ macro_rules! objects {
                 self,
                 generator: &mut schemars::SchemaGenerator,
             ) -> (schemars::Schema, schemars::Schema) {
-                match self {
-                    $($(Self::$operation => (
-                        generator.subschema_for::<$body>(),
-                        generator.subschema_for::<<$machine as Machine>::Reply>(),
-                    ),)+)+
-                }
+                let body = match self {
+                    $($($(_ if self == Self::$operation => generator.subschema_for::<$extended>(),)?)+)+
+                    $($(Self::$operation => generator.subschema_for::<$body>(),)+)+
+                };
+                let reply = match self.kind() {
+                    $(ObjectKind::$kind => generator.subschema_for::<<$machine as Machine>::Reply>(),)+
+                };
+                (body, reply)
             }
         }
 
@@ -110,6 +119,7 @@ macro_rules! objects {
 
             fn deserialize<D: Deserializer<'de>>(self, body: D) -> Result<Request, D::Error> {
                 Ok(match self {
+                    $($($(_ if self == Self::$operation => $extended::deserialize(body)?.into(),)?)+)+
                     $($(Self::$operation => Request::$operation($body::deserialize(body)?),)+)+
                 })
             }
@@ -168,6 +178,7 @@ macro_rules! objects {
                         let input: fn($body) -> Self::Input = $input;
                         Some(input(body))
                     })+
+                    $($(Request::$extended(body) => Some($extended_input(body)),)?)+
                     _ => None,
                 }
             }
@@ -202,7 +213,7 @@ objects! {
     }
     Shard: ShardCoordinator {
         Apply(Apply) = "apply" => ShardInput::Apply,
-        Work(Work) = "work" => ShardInput::Work,
+        Work(Work) = "work" => ShardInput::Work; or KeyedWork => ShardInput::KeyedWork,
         Seal(Seal) = "seal" => ShardInput::Seal,
         Open(Open) = "open" => ShardInput::Open,
     }
@@ -305,6 +316,15 @@ impl Operation {
 
 /// How long a caller waits who names no time, in ms.
 const PATIENCE_MS: u64 = 15_000;
+
+impl From<KeyedWork> for Request {
+    fn from(work: KeyedWork) -> Self {
+        match work {
+            KeyedWork { key, n, each_ms, op_id: None } => Self::Work(Work { key, n, each_ms }),
+            work => Self::KeyedWork(work),
+        }
+    }
+}
 
 impl Request {
     /// The kind of object that it is for.
@@ -440,7 +460,9 @@ impl Request {
                 None => format!("read {}", read.key),
             },
             Self::Apply(apply) => apply.op.summary(),
-            Self::Work(work) => format!("{} operations of {} ms", work.n, work.each_ms),
+            Self::Work(Work { n, each_ms, .. }) | Self::KeyedWork(KeyedWork { n, each_ms, .. }) => {
+                format!("{n} operations of {each_ms} ms")
+            }
             Self::Seal(seal) => format!("seal for epoch {}", seal.map_epoch),
             Self::Open(open) => format!("open for epoch {}", open.map_epoch),
             Self::OpenAccount(open) => format!("open with ${}", open.balance),

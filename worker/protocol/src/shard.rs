@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::KEYS_MAX;
-use crate::ids::{Count, ObjectKind, Value};
-use crate::known::{IDS_MAX, KnownIds};
+use crate::ids::{Count, Label, ObjectKind, Value};
+use crate::known::{Fingerprints, IDS_MAX, KnownIds};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
@@ -28,7 +28,7 @@ mod work;
 
 pub use record::{Logged, ShardRecord};
 pub use request::{Apply, MovedOperation, Op, Open, Seal, ShardInput, ShardReply};
-pub use work::{JOBS_MAX, Work};
+pub use work::{JOBS_MAX, KeyedWork, Work};
 
 /// How many recent operations the record holds.
 pub const LOG_MAX: usize = 64;
@@ -78,7 +78,7 @@ impl Machine for ShardCoordinator {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<ShardRecord>, rules: ShardRules) -> Self {
-        let (known, jobs) = (KnownIds::default(), work::Jobs::new());
+        let (known, jobs) = (KnownIds::default(), work::Jobs::default());
         Self { record: record.unwrap_or_default(), rules, known, jobs }
     }
 
@@ -103,12 +103,24 @@ impl Machine for ShardCoordinator {
     }
 
     fn asks_for(&self, input: &ShardInput) -> Option<String> {
-        let ShardInput::Apply(Apply { op_id: Some(op_id), .. }) = input else { return None };
+        let (ShardInput::Apply(Apply { op_id: Some(op_id), .. })
+        | ShardInput::KeyedWork(KeyedWork { op_id: Some(op_id), .. })) = input
+        else {
+            return None;
+        };
         self.known.missing(&self.record.log, op_id.to_string(), LOG_MAX)
     }
 
     fn fetch(&mut self, entry: &str) {
         self.known.fetch(entry);
+    }
+
+    fn fingerprints(&self) -> Option<&Fingerprints> {
+        Some(&self.known.fingerprints)
+    }
+
+    fn restore_fingerprints(&mut self, fingerprints: Fingerprints) {
+        self.known.fingerprints = fingerprints;
     }
 
     fn tick() -> ShardInput {
@@ -128,9 +140,10 @@ impl Machine for ShardCoordinator {
             ShardInput::Seal(seal) => Some(self.seal(seal, &mut happened)),
             ShardInput::Open(open) => Some(self.open(open, &mut happened)),
             ShardInput::Work(work) => {
-                let (reply, first) = self.take_work(now_ms, work, &mut happened);
-                next = first;
-                Some(reply)
+                Some(self.take_work(now_ms, work.into(), &mut next, &mut happened))
+            }
+            ShardInput::KeyedWork(work) => {
+                Some(self.take_work(now_ms, work, &mut next, &mut happened))
             }
             ShardInput::GoOn(job) => {
                 next = self.go_on(now_ms, job, &mut happened);
@@ -163,7 +176,8 @@ impl ShardCoordinator {
     ) -> Option<ShardReply> {
         // Deduplicate before checking the map. A client that missed the response must still get it
         // after the keys have moved, or it would apply the operation again on the new shard.
-        if let Some(reply) = self.repeated(&apply, happened) {
+        let (op_id, summary) = (apply.op_id.as_ref(), apply.op.summary());
+        if let Some(reply) = self.repeated(op_id, &summary, &fingerprint(&apply), happened) {
             return Some(reply);
         }
         if let Some(reply) = self.check_map(&apply, happened) {
@@ -183,7 +197,6 @@ impl ShardCoordinator {
         }
         // The paper stores the sequence number, then applies the operation after an await. Another
         // request or a crash can come in between (A2, A3).
-        let summary = apply.op.summary();
         happened.push((TraceKind::OperationNumbered { number, summary }, decided!("atomic_apply")));
         *deferred = Some(ShardInput::StoreOperation { number, apply });
         None
@@ -265,30 +278,37 @@ impl ShardCoordinator {
         }
     }
 
-    fn repeated(&self, apply: &Apply, happened: &mut Happened) -> Option<ShardReply> {
+    fn repeated(
+        &self,
+        op_id: Option<&Label>,
+        summary: &str,
+        fingerprint: &str,
+        happened: &mut Happened,
+    ) -> Option<ShardReply> {
         if !self.rules.remember_op_ids {
             return None;
         }
-        let op_id = apply.op_id.clone()?;
+        let op_id = op_id?.clone();
+        if let Some((first, status)) = self.jobs.status(&op_id) {
+            return Some(if first == summary { status } else { conflict(op_id, happened) });
+        }
         let known = self.known.find(&self.record.log, op_id.as_str());
         let known = known.map(|known| (known.number, known.summary.as_str(), known.value));
         // Also check operations migrated from the key's previous shard.
         let moved = self.record.moved.get(op_id.as_str());
         let moved = moved.map(|known| (known.seq, known.summary.as_str(), known.value));
-        let Some((number, summary, value)) = known.or(moved) else {
+        let Some((number, first, value)) = known.or(moved) else {
             let n_operations = self.record.log.last().map_or(0, |last| last.ordinal);
             let is_full = n_operations >= IDS_MAX;
             return is_full.then_some(ShardReply::TooManyIds { ids_max: IDS_MAX });
         };
-        let (kind, reply) = if summary == apply.op.summary() {
-            let kind = TraceKind::OperationRepeated { op_id, number };
-            (kind, ShardReply::Duplicate { seq: number, value })
-        } else {
-            let kind = TraceKind::OperationConflicted { op_id: op_id.clone() };
-            (kind, ShardReply::Conflict { op_id })
-        };
-        happened.push((kind, decided!("remember_op_ids")));
-        Some(reply)
+        let first_fingerprint = self.known.fingerprint(op_id.as_str());
+        if first != summary || first_fingerprint.is_some_and(|first| first != fingerprint) {
+            return Some(conflict(op_id, happened));
+        }
+        happened
+            .push((TraceKind::OperationRepeated { op_id, number }, decided!("remember_op_ids")));
+        Some(ShardReply::Duplicate { seq: number, value })
     }
 
     /// Computes the key's new value, or a rejection if a limit would be exceeded.
@@ -312,17 +332,31 @@ impl ShardCoordinator {
             Ok(value) => value,
             Err(reply) => return reply,
         };
-        let summary = apply.op.summary();
-        self.record.state.insert(apply.op.key().as_str().to_owned(), value);
-        let ordinal = self.record.log.last().map_or(0, |last| last.ordinal) + 1;
-        let op_id = apply.op_id.clone();
-        let logged =
-            Logged { ordinal, number, op_id, summary: summary.clone(), value: Some(value) };
-        self.known.add(&mut self.record.log, logged, LOG_MAX);
+        if let Some(op_id) = &apply.op_id {
+            self.known.fingerprints.insert(op_id.to_string(), fingerprint(&apply));
+        }
         let key = apply.op.key().clone();
-        let kind = TraceKind::OperationApplied { number, key, summary, op_id: apply.op_id };
-        happened.push((kind, decided!("one_writer")));
+        self.record.state.insert(key.to_string(), value);
+        self.log(number, key, apply.op.summary(), apply.op_id, happened);
         ShardReply::Applied { seq: number, value }
+    }
+
+    /// Logs an operation that has just written `key`.
+    fn log(
+        &mut self,
+        number: u64,
+        key: Label,
+        summary: String,
+        op_id: Option<Label>,
+        happened: &mut Happened,
+    ) {
+        let ordinal = self.record.log.last().map_or(0, |last| last.ordinal) + 1;
+        let value = self.record.state.get(key.as_str()).copied();
+        let logged =
+            Logged { ordinal, number, op_id: op_id.clone(), summary: summary.clone(), value };
+        self.known.add(&mut self.record.log, logged, LOG_MAX);
+        let kind = TraceKind::OperationApplied { number, key, summary, op_id };
+        happened.push((kind, decided!("one_writer")));
     }
 
     fn seal(&mut self, seal: Seal, happened: &mut Happened) -> ShardReply {
@@ -333,6 +367,7 @@ impl ShardCoordinator {
         if let Some(reply) = self.refuse_lower(map_epoch, happened) {
             return reply;
         }
+        self.jobs.cancel(self.record.map_epoch, map_epoch);
         self.record.sealed = true;
         self.record.map_epoch = map_epoch;
         let number = self.record.number;
@@ -392,4 +427,17 @@ impl ShardCoordinator {
         happened.push((kind, decided!("check_map_epoch")));
         Some(ShardReply::WrongEpoch { current: current_epoch })
     }
+}
+
+/// The operation's client and `seq`. The map epoch is left out, because a retry may use a newer map.
+fn fingerprint(apply: &Apply) -> String {
+    let position = apply.client.as_ref().zip(apply.seq);
+    position.map(|(client, seq)| format!("{client} {seq}")).unwrap_or_default()
+}
+
+/// Rejects an `op_id` that was already used for a different operation.
+fn conflict(op_id: Label, happened: &mut Happened) -> ShardReply {
+    let kind = TraceKind::OperationConflicted { op_id: op_id.clone() };
+    happened.push((kind, decided!("remember_op_ids")));
+    ShardReply::Conflict { op_id }
 }

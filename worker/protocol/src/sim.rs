@@ -20,6 +20,8 @@ use crate::trace::{DeliveryMode, ObjectRecord, TraceEvent, TraceKind};
 
 mod object;
 #[cfg(test)]
+mod retry_tests;
+#[cfg(test)]
 mod tests;
 
 use object::{Done, Sim, SimObject};

@@ -35,7 +35,9 @@ impl Shard {
                 self.numbered.retain(|(numbered, _, _)| numbered != id);
             }
             (TraceKind::WorkBegun { n, .. }, _) => self.busy_with = Some(*n),
-            (TraceKind::WorkDone { .. }, _) => self.busy_with = None,
+            (TraceKind::WorkDone { .. } | TraceKind::ShardSealed { .. }, _) => {
+                self.busy_with = None
+            }
             (TraceKind::Crashed { .. }, _) => {
                 self.numbered.clear();
                 self.busy_with = None;

@@ -13,10 +13,11 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use super::{
-    FULL, FenceReply, FencedResource, FirstWrite, Happened, Mark, Read, Stored, Write, token,
+    FULL, FenceReply, FencedResource, FirstWrite, Happened, Mark, Read, RememberedWrite, Stored,
+    Write, fingerprint, token,
 };
 use crate::event::{TraceKind, decided};
-use crate::ids::Label;
+use crate::ids::{FencingToken, Label};
 
 /// Where a resource keeps its values.
 #[derive(
@@ -103,14 +104,8 @@ pub struct Row {
 }
 
 /// The error for a retried write whose original outcome can no longer be determined.
-const HAS_GONE_ON: &str = "The store's response to the first attempt was lost, and the key has \
-     been written since.";
-
-/// Whether `row` matches what `write` would have stored.
-fn is_result_of(write: &Write, row: Row) -> bool {
-    // A file without a token does not identify its writer, so a matching value is enough.
-    row.value == write.value.get() && [0, write.token.get()].contains(&row.token)
-}
+const OUTCOME_UNKNOWN: &str =
+    "The outcome of the first attempt is unknown, and the store rejected the retry.";
 
 /// The placeholder row for a key that was never written.
 pub const NOTHING: Row = Row { value: 0, token: 0, version: 0 };
@@ -161,6 +156,7 @@ impl FencedResource {
         if self.is_full_for(&write.key) {
             return Some(FULL);
         }
+        let fingerprint = fingerprint::of(&write);
         write.if_version = write.if_version.filter(|_| self.rules.check_version);
         // A key that was never written cannot match a nonzero version.
         let is_there = self.record.values.contains_key(write.key.as_str());
@@ -168,14 +164,14 @@ impl FencedResource {
             let statement = self.statement(Asked::Write(write));
             return Some(self.hear(statement, Said::Refused(NOTHING), happened));
         }
-        let is_repeated = self.note_asked(&mut write);
+        let is_repeated = self.note_asked(&mut write, fingerprint);
         *asked = Some(Statement { is_repeated, ..self.statement(Asked::Write(write)) });
         None
     }
 
     /// Records the write ID before calling the store, whose response may be lost (FC-32). Returns
     /// true for a retry, which is made conditional so that it cannot overwrite a later write.
-    fn note_asked(&mut self, write: &mut Write) -> bool {
+    fn note_asked(&mut self, write: &mut Write, fingerprint: String) -> bool {
         let write_id = write.write_id.clone().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return false };
         if let Some(known) = self.known.find(&self.record.writes, write_id.as_str()) {
@@ -184,6 +180,7 @@ impl FencedResource {
             return true;
         }
         let over = self.record.values.get(write.key.as_str()).map_or(0, |stored| stored.version);
+        self.known.fingerprints.insert(write_id.to_string(), fingerprint);
         self.remember(write_id, write, 0, Some(over));
         false
     }
@@ -195,7 +192,32 @@ impl FencedResource {
         self.record.writes.retain(|one| one.over.is_none() || one.write_id != *write_id);
         if let Some(row) = stored {
             self.remember(write_id.clone(), write, row.version, None);
+        } else if self.remembered(write).is_none() {
+            self.known.fingerprints.remove(write_id.as_str());
         }
+    }
+
+    fn remembered(&self, write: &Write) -> Option<&RememberedWrite> {
+        let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids)?;
+        self.known.find(&self.record.writes, write_id.as_str())
+    }
+
+    /// The entry of this statement's write, if another attempt has completed it.
+    pub(super) fn completed(&self, statement: &Statement) -> Option<&RememberedWrite> {
+        let Asked::Write(write) = &statement.asked else { return None };
+        self.remembered(write).filter(|known| {
+            known.over.is_none() && known.key == write.key && known.value == write.value.get()
+        })
+    }
+
+    /// If an earlier attempt at `write` stored `row`, returns that attempt's fencing token. The
+    /// attempt may have run under an earlier grant.
+    fn stored_under(&self, write: &Write, row: Row) -> Option<FencingToken> {
+        let first = self.remembered(write).map_or(write.token, |known| known.first.token);
+        // A file without a token does not identify its writer, so a matching value is enough.
+        let writer =
+            [first, write.token].into_iter().find(|one| [0, one.get()].contains(&row.token));
+        writer.filter(|_| row.value == write.value.get())
     }
 
     /// Handles the external store's response.
@@ -205,6 +227,12 @@ impl FencedResource {
         said: Said,
         happened: &mut Happened,
     ) -> FenceReply {
+        if let Some(known) = self.completed(&statement).filter(|_| !matches!(said, Said::Row(_))) {
+            let RememberedWrite { write_id, key, first, .. } = known.clone();
+            let kind = TraceKind::WriteRepeated { write_id, key };
+            happened.push((kind, decided!("remember_write_ids")));
+            return FenceReply::Duplicate { first };
+        }
         let Statement { store, asked, has_fence, is_repeated } = statement;
         let key = match &asked {
             Asked::Read(read) => read.key.clone(),
@@ -246,8 +274,15 @@ impl FencedResource {
                 happened.push((kind, None));
                 FenceReply::Value { value, version: row.version, token: token(row.token) }
             }
-            // The first attempt succeeded, but its response was lost.
-            Asked::Write(write) if is_refused && is_repeated && is_result_of(&write, row) => {
+            Asked::Write(write) if is_refused && is_repeated => {
+                let Some(token) = self.stored_under(&write, row) else {
+                    let reason = OUTCOME_UNKNOWN.to_owned();
+                    let kind = TraceKind::StoreFailed { reason: reason.clone() };
+                    happened.push((kind, decided!("store")));
+                    return FenceReply::NoStore { reason };
+                };
+                // The first attempt succeeded, but its response was lost.
+                let write = Write { token, ..write };
                 self.settle(&write, Some(row));
                 if let Some(write_id) = write.write_id {
                     let kind = TraceKind::WriteRepeated { write_id, key };
@@ -256,12 +291,6 @@ impl FencedResource {
                 FenceReply::Duplicate {
                     first: FirstWrite { version: row.version, token: write.token },
                 }
-            }
-            Asked::Write(_) if is_refused && is_repeated => {
-                let reason = HAS_GONE_ON.to_owned();
-                happened
-                    .push((TraceKind::StoreFailed { reason: reason.clone() }, decided!("store")));
-                FenceReply::NoStore { reason }
             }
             Asked::Write(write) if is_refused => {
                 self.settle(&write, None);

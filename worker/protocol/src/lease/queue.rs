@@ -5,7 +5,7 @@
 
 use super::{
     FencingToken, Happened, Holder, Label, LeaseAuthority, LeaseReply, Leave, REPLIES_MAX,
-    RememberedReply, TraceKind, Waiter, Wanted, conflict, decided, request_key,
+    RememberedReply, TraceKind, Waiter, Wanted, conflict, decided, fingerprint, request_key,
 };
 
 impl LeaseAuthority {
@@ -49,6 +49,11 @@ impl LeaseAuthority {
         self.requests.add(&mut self.record.replies, reply, REPLIES_MAX);
     }
 
+    pub(super) fn remember_terms(&mut self, request_id: &Label, ttl_ms: u64, lock_delay_ms: u64) {
+        let terms = fingerprint(ttl_ms, lock_delay_ms);
+        self.requests.fingerprints.insert(request_key(request_id), terms);
+    }
+
     /// Cancels a queued request. If it has been granted in the meantime, releases the lease.
     pub(super) fn leave(
         &mut self,
@@ -69,6 +74,7 @@ impl LeaseAuthority {
                 return conflict(&request_id, happened);
             }
             let waiter = self.record.waiters.remove(index);
+            self.remember_terms(&request_id, waiter.ttl_ms, waiter.lock_delay_ms);
             self.forget_request(request_id, waiter.holder, happened);
             return LeaseReply::Left;
         }
@@ -99,6 +105,7 @@ impl LeaseAuthority {
     pub(super) fn time_out(&mut self, index: usize, happened: &mut Happened) {
         let waiter = self.record.waiters.remove(index);
         let holder = waiter.holder.name.clone();
+        self.remember_terms(&waiter.request_id, waiter.ttl_ms, waiter.lock_delay_ms);
         self.remember(waiter.request_id, waiter.holder, None, 0);
         happened.push((TraceKind::WaiterTimedOut { holder }, decided!("check_waiter_deadline")));
     }

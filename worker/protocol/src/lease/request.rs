@@ -68,7 +68,8 @@ pub struct Renew {
     pub token: FencingToken,
     /// The new TTL, in ms from now.
     pub ttl_ms: TtlMs,
-    /// The request's idempotency key.
+    /// Idempotency key, used only with `renew_proves_grant` off. Otherwise a renewal keeps its
+    /// token, so it is safe to repeat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_id: Option<Label>,
 }

@@ -189,13 +189,14 @@ fn describe(operation: Operation) -> Call {
             summary: "Simulate load",
             description: "Increments a key `n` times, keeping the shard busy for each \
              increment. Responds immediately. Use it to explore one object's throughput.",
-            outcomes: "begun queued busy sealed out_of_range full",
+            outcomes: "begun queued duplicate conflict busy sealed out_of_range full too_many_ids",
             example: json!({ "key": "done", "n": 10, "each_ms": 100 }),
         },
         Operation::Seal => Call {
             id: "seal",
             summary: "Seal a shard",
-            description: "Stops accepting operations and returns the state to migrate.",
+            description: "Stops accepting operations, cancels unfinished `work` jobs and returns \
+             the state to migrate.",
             outcomes: "sealed wrong_epoch storage_lost",
             example: json!({ "map_epoch": 1 }),
         },

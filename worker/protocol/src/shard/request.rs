@@ -9,7 +9,7 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 use strum::IntoStaticStr;
 
-use super::Work;
+use super::{KeyedWork, Work};
 use crate::ids::{Count, Label, Value};
 
 /// One operation on the shard's state.
@@ -172,6 +172,8 @@ pub enum ShardInput {
     Open(Open),
     /// The alarm fired. A no-op, because the shard has no deadlines.
     Tick,
+    /// Runs simulated load with an idempotency key.
+    KeyedWork(KeyedWork),
 }
 
 /// A response from the shard.

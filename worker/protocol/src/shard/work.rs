@@ -1,7 +1,9 @@
 //! Simulated load, used to measure a shard's throughput.
 //!
 //! Invariant: these operations run one at a time, across all clients. The queue is in memory only,
-//! so a crash loses the unfinished jobs and leaves their keys unchanged.
+//! so a crash loses the unfinished jobs and leaves their keys unchanged. Sealing the shard
+//! cancels them in the same way. An `op_id` is stored only with its job's result, so a client can
+//! retry a lost job.
 
 use std::collections::VecDeque;
 
@@ -27,17 +29,80 @@ pub struct Work {
     pub each_ms: OperationMs,
 }
 
-/// A queued or running `Work` request.
+/// Increments a key `n` times, one operation at a time, with an optional idempotency key.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Work"))]
+#[non_exhaustive]
+pub struct KeyedWork {
+    /// The key.
+    pub key: Label,
+    /// The number of operations.
+    pub n: OperationCount,
+    /// The simulated compute time of each operation, in ms.
+    pub each_ms: OperationMs,
+    /// Idempotency key: a retry with the same ID does not start a second job. It gets `queued` or
+    /// `begun` until the job is done, and then `duplicate`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub op_id: Option<Label>,
+}
+
+impl From<Work> for KeyedWork {
+    fn from(Work { key, n, each_ms }: Work) -> Self {
+        Self { key, n, each_ms, op_id: None }
+    }
+}
+
+impl KeyedWork {
+    /// Stored and compared to detect retries, so the format must not change.
+    fn summary(&self) -> String {
+        format!("work {} + {} at {} ms each", self.key, self.n, self.each_ms)
+    }
+}
+
+/// A queued or running `work` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Job {
+struct Job {
+    /// Identifies the timer that drives this job.
     id: u64,
-    work: Work,
+    work: KeyedWork,
     n_left: i64,
+    queued_ms: u64,
     begun_ms: Option<u64>,
 }
 
-/// The job queue. The running job is at the front.
-pub(super) type Jobs = VecDeque<Job>;
+/// A job that a seal canceled, kept until its timer fires and logs the rejection.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Canceled {
+    id: u64,
+    presented_epoch: u64,
+    current_epoch: u64,
+}
+
+/// The shard's unfinished jobs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Jobs {
+    /// The running job is at the front.
+    queue: VecDeque<Job>,
+    canceled: Vec<Canceled>,
+    next_id: u64,
+}
+
+impl Jobs {
+    /// The summary and current status of the job with this `op_id`.
+    pub(super) fn status(&self, op_id: &Label) -> Option<(String, ShardReply)> {
+        let index = self.queue.iter().position(|job| job.work.op_id.as_ref() == Some(op_id))?;
+        let n_before = self.queue.iter().take(index).map(|job| job.n_left).sum();
+        let status = if index == 0 { ShardReply::Begun } else { ShardReply::Queued { n_before } };
+        Some((self.queue[index].work.summary(), status))
+    }
+
+    /// Cancels every job, so that the state that a seal returns is final.
+    pub(super) fn cancel(&mut self, presented_epoch: u64, current_epoch: u64) {
+        let cancel = |Job { id, .. }| Canceled { id, presented_epoch, current_epoch };
+        self.canceled.extend(self.queue.drain(..).map(cancel));
+    }
+}
 
 /// A job's next wake-up: the delay in ms, and the job ID.
 type Next = (u64, u64);
@@ -57,36 +122,51 @@ impl ShardCoordinator {
     pub(super) fn take_work(
         &mut self,
         now_ms: u64,
-        work: Work,
+        work: KeyedWork,
+        next: &mut Option<Next>,
         happened: &mut Happened,
-    ) -> (ShardReply, Option<Next>) {
+    ) -> ShardReply {
+        if let Some(reply) = self.repeated(work.op_id.as_ref(), &work.summary(), "", happened) {
+            return reply;
+        }
         if self.record.sealed {
-            return (self.sealed(), None);
+            return self.sealed();
         }
         if let Err(reply) = self.result(&sum(&work)) {
-            return (reply, None);
+            return reply;
         }
-        if self.jobs.len() >= JOBS_MAX {
-            return (ShardReply::Busy { jobs_max: JOBS_MAX as u64 }, None);
+        let Jobs { queue, next_id, .. } = &mut self.jobs;
+        if queue.len() >= JOBS_MAX {
+            return ShardReply::Busy { jobs_max: JOBS_MAX as u64 };
         }
-        let n_before: i64 = self.jobs.iter().map(|job| job.n_left).sum();
-        let wait_ms: u64 = self.jobs.iter().map(|job| job.left_ms(now_ms)).sum();
-        let id = self.jobs.back().map_or(0, |last| last.id + 1);
-        let n_left = work.n.get();
-        self.jobs.push_back(Job { id, work, n_left, begun_ms: None });
+        let n_before: i64 = queue.iter().map(|job| job.n_left).sum();
+        let wait_ms: u64 = queue.iter().map(|job| job.left_ms(now_ms)).sum();
+        let (id, n_left) = (*next_id, work.n.get());
+        *next_id += 1;
+        queue.push_back(Job { id, work, n_left, queued_ms: now_ms, begun_ms: None });
         if n_before > 0 {
-            return (ShardReply::Queued { n_before }, Some((wait_ms.max(AGAIN_MS), id)));
+            *next = Some((wait_ms.max(AGAIN_MS), id));
+            return ShardReply::Queued { n_before };
         }
-        (ShardReply::Begun, self.go_on(now_ms, id, happened))
+        *next = self.go_on(now_ms, id, happened);
+        ShardReply::Begun
     }
 
     /// Starts a job, or completes one of its operations.
     pub(super) fn go_on(&mut self, now_ms: u64, id: u64, happened: &mut Happened) -> Option<Next> {
-        let job = self.jobs.front_mut()?;
-        if job.id != id {
+        let Jobs { queue, canceled, .. } = &mut self.jobs;
+        if let Some(index) = canceled.iter().position(|job| job.id == id) {
+            let Canceled { presented_epoch, current_epoch, .. } = canceled.remove(index);
+            let outcome = "sealed".to_owned();
+            let kind = TraceKind::OperationRefused { outcome, presented_epoch, current_epoch };
+            happened.push((kind, decided!("sealed")));
+            return None;
+        }
+        if queue.iter().position(|job| job.id == id)? > 0 {
             return Some((AGAIN_MS, id));
         }
-        let Work { key, n, each_ms } = job.work.clone();
+        let job = queue.front_mut()?;
+        let KeyedWork { key, n, each_ms, .. } = job.work.clone();
         let (n, each_ms) = (n.get(), each_ms.get());
         let Some(begun_ms) = job.begun_ms else {
             job.begun_ms = Some(now_ms);
@@ -97,18 +177,35 @@ impl ShardCoordinator {
         if job.n_left > 0 {
             return Some((each_ms, id));
         }
-        // The sum was in range when the job was queued. If it no longer is, skip the update.
-        if let Ok(value) = self.jobs.pop_front().map(|job| self.result(&sum(&job.work)))? {
-            self.record.state.insert(key.as_str().to_owned(), value);
-        }
+        let done = queue.pop_front()?;
+        self.store_work(&done.work, happened);
         let took_ms = now_ms.saturating_sub(begun_ms);
         happened.push((TraceKind::WorkDone { key, n, took_ms }, decided!("one_writer")));
-        None
+        // A duplicated request queues two jobs in one turn, but a turn has only one timer. Hand
+        // this timer to the second job, which would otherwise block the queue.
+        let is_copy = |job: &&mut Job| job.work == done.work && job.queued_ms == done.queued_ms;
+        self.jobs.queue.front_mut().filter(is_copy)?.id = id;
+        self.go_on(now_ms, id, happened)
+    }
+
+    /// Stores a job's result, unless a check that passed when it was queued now fails.
+    fn store_work(&mut self, work: &KeyedWork, happened: &mut Happened) {
+        // `open` may have imported this `op_id` in the meantime.
+        if self.repeated(work.op_id.as_ref(), &work.summary(), "", happened).is_some() {
+            return;
+        }
+        let Ok(value) = self.result(&sum(work)) else { return };
+        self.record.state.insert(work.key.to_string(), value);
+        if work.op_id.is_some() {
+            self.record.number += 1;
+            let number = self.record.number;
+            self.log(number, work.key.clone(), work.summary(), work.op_id.clone(), happened);
+        }
     }
 }
 
 /// The job's total effect as a single operation.
-fn sum(work: &Work) -> Op {
+fn sum(work: &KeyedWork) -> Op {
     Op::Add { key: work.key.clone(), amount: work.n.into() }
 }
 
@@ -159,7 +256,8 @@ mod tests {
         let mut shard = ShardCoordinator::restore(None, ShardRules::repaired());
         let mut happened = Vec::new();
         let ShardInput::Work(work) = work(1) else { panic!("work") };
-        let replies = (0..=JOBS_MAX).map(|_| shard.take_work(0, work.clone(), &mut happened).0);
+        let replies = (0..=JOBS_MAX)
+            .map(|_| shard.take_work(0, work.clone().into(), &mut None, &mut happened));
         let replies: Vec<_> = replies.collect();
         assert_eq!(replies.last(), Some(&ShardReply::Busy { jobs_max: JOBS_MAX as u64 }));
         assert_eq!(replies[JOBS_MAX - 1], ShardReply::Queued { n_before: JOBS_MAX as i64 - 1 });

@@ -12,6 +12,7 @@ use crate::host::{
     self, Arrival, ControlRefused, Envelope, Host, HostRecord, Outgoing, Turn, Unavailable,
 };
 use crate::ids::NodeId;
+use crate::known::Fingerprints;
 use crate::machine::Machine;
 use crate::object::{Addressed, Request};
 use crate::rules::{Preset, Rules};
@@ -70,6 +71,8 @@ pub(super) trait SimObject {
 /// One object: what is on disk, and the host that runs on it.
 pub(super) struct Sim<M: Machine> {
     disk: (HostRecord<M::Rules>, Option<M::Record>),
+    /// Persisted together with the record.
+    fingerprints: Fingerprints,
     /// What has left the record, by its key.
     known: BTreeMap<String, String>,
     host: Host<M>,
@@ -91,6 +94,7 @@ impl<M: Addressed> Sim<M> {
         let host = Host::restore(node, record.clone(), None);
         Self {
             disk: (record, None),
+            fingerprints: Fingerprints::new(),
             known: BTreeMap::new(),
             host,
             deferred: BTreeMap::new(),
@@ -98,6 +102,13 @@ impl<M: Addressed> Sim<M> {
             leaving: BTreeSet::new(),
             awake_ms: 0,
         }
+    }
+
+    /// Replaces the host with one restored from disk.
+    fn restore(&mut self) {
+        let (record, machine) = self.disk.clone();
+        self.host = Host::restore(self.host.node().clone(), record, machine)
+            .with_fingerprints(self.fingerprints.clone());
     }
 
     /// Comes before whatever the object does. If it has slept it knows what is on its disk, and
@@ -108,8 +119,7 @@ impl<M: Addressed> Sim<M> {
         if is_idle && now_ms >= self.awake_ms + SLEEPS_AFTER_MS {
             self.host.remember();
             self.disk.0 = self.host.record().clone();
-            let (record, machine) = self.disk.clone();
-            self.host = Host::restore(self.host.node().clone(), record, machine);
+            self.restore();
         }
         self.awake_ms = now_ms;
     }
@@ -122,6 +132,7 @@ impl<M: Addressed> Sim<M> {
         }
         if turn.crash != Some(CrashPoint::BeforePersist) {
             self.disk.1 = turn.record.or(self.disk.1.take());
+            self.fingerprints = self.host.machine().fingerprints().cloned().unwrap_or_default();
             self.known.extend(turn.kept);
         }
         let mut done = Done {
@@ -154,8 +165,7 @@ impl<M: Addressed> Sim<M> {
             done.answers.extend(lost.map(|(ticket, _)| (ticket, crashed.clone())));
             self.leaving.clear();
             // Memory is gone: what runs next is restored from disk.
-            let (record, machine) = self.disk.clone();
-            self.host = Host::restore(self.host.node().clone(), record, machine);
+            self.restore();
             self.deferred.clear();
         }
         done
@@ -212,7 +222,9 @@ impl<M: Addressed> SimObject for Sim<M> {
             return Done::default();
         };
         let owner = self.host.node().to_string();
-        let said = M::asks_store(&input).map(|statement| stores.perform(&owner, statement));
+        let statement =
+            M::asks_store(&input).filter(|_| !self.host.machine().is_superseded(&input));
+        let said = statement.map(|statement| stores.perform(&owner, statement));
         if let Some(said) = said {
             input = M::hears_store(input, said);
         }
@@ -272,10 +284,8 @@ impl<M: Addressed> SimObject for Sim<M> {
 
     fn set_delivery(&mut self, mode: DeliveryMode) {
         if mode != self.host.record().delivery {
-            let (mut record, machine) = self.disk.clone();
-            record.delivery = mode;
-            self.host = Host::restore(self.host.node().clone(), record.clone(), machine);
-            self.disk.0 = record;
+            self.disk.0.delivery = mode;
+            self.restore();
         }
     }
 

@@ -1,0 +1,63 @@
+//! Answers retries without storing or logging anything, for a lab that has reached a limit.
+
+use super::Host;
+use crate::machine::{Effect, Effects};
+use crate::object::{Addressed, Operation, Reply, Request};
+
+/// The outcomes that confirm earlier work, provided that the step changed nothing.
+const CONFIRMATIONS: [&str; 12] = [
+    "already",
+    "claimed",
+    "duplicate",
+    "forgotten",
+    "granted",
+    "left",
+    "locked",
+    "opened",
+    "queued",
+    "released",
+    "sealed",
+    "written_off",
+];
+
+impl<M: Addressed> Host<M> {
+    /// The archive key to look up before [`Host::replay`], if any.
+    pub fn asks_for_replay(&self, input: &M::Input) -> Option<String> {
+        self.copy_machine().asks_for(input)
+    }
+
+    /// A state machine with only the durable state of this one.
+    fn copy_machine(&self) -> M {
+        let mut machine = M::restore(Some(self.machine.record().clone()), self.record.rules);
+        machine.restore_fingerprints(self.machine.fingerprints().cloned().unwrap_or_default());
+        machine
+    }
+
+    /// The response to `request` if its work is already done, found by stepping a copy of the state
+    /// machine. `archived` is the entry that [`Host::asks_for_replay`] names.
+    pub fn replay(&self, now_ms: u64, request: &Request, archived: Option<&str>) -> Option<Reply> {
+        if self.record.down {
+            return None;
+        }
+        let mut copy = self.copy_machine();
+        if let Some(entry) = archived {
+            copy.fetch(entry);
+        }
+        let mut effects = Effects::<M>::new();
+        copy.step(self.clock_ms(now_ms), M::input(request.clone())?, &mut effects);
+        let (mut reply, mut has_changes) = (None, false);
+        for effect in effects {
+            match effect {
+                Effect::Reply(response) => reply = Some(M::reply(response)),
+                Effect::Record(..) | Effect::Send { .. } | Effect::Withdraw => {}
+                _ => has_changes = true,
+            }
+        }
+        reply.filter(|reply| match request.operation() {
+            // `run` responds immediately only with a logged decision. It may also start to resend
+            // that decision, which the alarm does anyway.
+            Operation::Run => matches!(reply.outcome(), "committed" | "aborted"),
+            _ => !has_changes && CONFIRMATIONS.contains(&reply.outcome()),
+        })
+    }
+}
