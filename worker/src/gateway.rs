@@ -168,6 +168,10 @@ async fn open_room(env: &Env) -> Result<ApiResponse, Problem> {
     for _ in 0..ROOM_CODE_ATTEMPTS {
         let code = random::room_code()?;
         let response = forward(&open.encode(), env, (bindings::ROOMS, &code), false).await?;
+        // Another room code would not help against a quota or a server error.
+        if matches!(response.status, 429 | 500..) {
+            return Ok(response);
+        }
         if matches!(open.decode_reply(response), Ok(RoomReply::Opened)) {
             return Ok(ApiResponse::with_status(
                 201,

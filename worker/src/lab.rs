@@ -13,6 +13,7 @@ mod events;
 mod instance;
 mod lifecycle;
 mod log;
+mod rate_limit;
 mod records;
 mod registry;
 mod sockets;

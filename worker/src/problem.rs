@@ -8,11 +8,14 @@ use protocol::host::Unavailable;
 use serde_json::json;
 
 use crate::runtime::call_error::{
-    CallError, WRITE_FAILED, WRITE_OVER_QUOTA, is_over_quota, quota_reset_ms,
+    CallError, WRITE_FAILED, WRITE_NO_SPACE, WRITE_OVER_QUOTA, quota_reset_ms,
 };
 
 /// The maximum length of `detail`, in characters. A detail may quote the request.
 const DETAIL_LENGTH_MAX: usize = 600;
+
+/// Names the limit that a full log has reached.
+pub(crate) const LOG_FULL: &str = "The lab's event log is full.";
 
 /// Why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +51,10 @@ pub(crate) enum Problem {
     Unavailable(Unavailable),
     /// A transient failure, such as a reset by the platform.
     Interrupted,
+    /// The disk or the database is full.
+    StorageFull,
+    /// Storage failed for another reason.
+    StorageFailed,
     /// The Cloudflare account has reached its daily quota.
     DailyQuota {
         /// When the quota resets, in Unix milliseconds.
@@ -63,22 +70,38 @@ impl Problem {
     }
 
     pub(crate) fn log_full() -> Self {
-        Self::Quota("The lab's event log is full.".to_owned())
+        Self::Quota(LOG_FULL.to_owned())
     }
 
     /// The problem to report when a Durable Object did not respond.
     pub(crate) fn from_failed_call(error: &worker::Error) -> Self {
-        match CallError::from(error) {
+        let cause = CallError::from(error);
+        if matches!(cause, CallError::Interrupted | CallError::StorageFailed) {
+            worker::console_warn!("a request was interrupted: {error}");
+        }
+        Self::from_call_error(cause)
+            .unwrap_or_else(|| Self::Internal(format!("an object did not respond: {error}")))
+    }
+
+    /// The problem for a recognized error.
+    pub(crate) fn from_call_error(error: CallError) -> Option<Self> {
+        Some(match error {
             CallError::Crashed => Self::Unavailable(Unavailable::Crashed),
             CallError::Interrupted => Self::Interrupted,
             CallError::DailyQuota => Self::daily_quota(),
-            CallError::Failed => Self::Internal(format!("an object did not respond: {error}")),
-        }
+            CallError::StorageFull => Self::StorageFull,
+            CallError::StorageFailed => Self::StorageFailed,
+            CallError::Failed => return None,
+        })
     }
 
     /// The abort reason for an object whose write failed with this problem.
     pub(crate) fn abort_reason(&self) -> &'static str {
-        if matches!(self, Self::DailyQuota { .. }) { WRITE_OVER_QUOTA } else { WRITE_FAILED }
+        match self {
+            Self::DailyQuota { .. } => WRITE_OVER_QUOTA,
+            Self::StorageFull => WRITE_NO_SPACE,
+            _ => WRITE_FAILED,
+        }
     }
 
     /// The status, the `type` suffix, the title and the detail.
@@ -111,8 +134,8 @@ impl Problem {
                 404,
                 "unknown-room",
                 "Room not found",
-                "No room has this code. It never existed, or it expired after a day without use. \
-                 Check the code, or open a new room: POST /api/rooms."
+                "No room has this code. It never existed, or it has expired. Check the code, or \
+                 open a new room: POST /api/rooms."
                     .to_owned(),
             ),
             Self::UnknownObject(node) => (
@@ -194,9 +217,26 @@ impl Problem {
                 503,
                 "interrupted",
                 "Request interrupted",
-                "The Durable Object is temporarily unavailable, as can happen during a deploy or \
-                 under load. The request may or may not have taken effect. Retry with the same \
+                "The Durable Object could not complete the request, which may or may not have \
+                 taken effect. Retry with the same idempotency key. If this continues, check the \
+                 server's log and its free disk space."
+                    .to_owned(),
+            ),
+            Self::StorageFull => (
+                503,
+                "interrupted",
+                "Storage is full",
+                "Storage failed because the disk or database is full. The request may or may not \
+                 have taken effect. Free some space on the server, then retry with the same \
                  idempotency key."
+                    .to_owned(),
+            ),
+            Self::StorageFailed => (
+                503,
+                "interrupted",
+                "Storage failed",
+                "Storage failed, and the request may or may not have taken effect. Retry with the \
+                 same idempotency key. If this continues, check the server's log and its disk."
                     .to_owned(),
             ),
             Self::DailyQuota { .. } => (
@@ -244,7 +284,9 @@ impl Problem {
 
 impl From<worker::Error> for Problem {
     fn from(error: worker::Error) -> Self {
-        if is_over_quota(&error) { Self::daily_quota() } else { Self::Internal(error.to_string()) }
+        Self::from_call_error((&error).into())
+            .inspect(|_| worker::console_error!("{error}"))
+            .unwrap_or_else(|| Self::Internal(error.to_string()))
     }
 }
 

@@ -61,6 +61,13 @@ for (const format of formats) {
 
       const repeated = { op_id: "o1", op: { type: "add", key: "n", amount: 5 } };
       assert.equal((await lab.ask("shards/eu/apply", repeated)).outcome, "duplicate");
+      if (Number(format.slice("format-".length)) >= 8) {
+        assert.equal((await lab.ask("resources/ledger/write", { ...write, lease: "other" })).outcome, "conflict");
+        const job = { key: "jobs", n: 2, each_ms: 1, op_id: "j1" };
+        assert.equal((await lab.ask("shards/eu/work", job)).outcome, "duplicate");
+        const owned = await lab.inspect("kubernetes/apis/coordination.k8s.io/v1/namespaces/default/leases/owned");
+        assert.equal(owned.metadata.ownerReferences[0].name, "a");
+      }
       const { rules, clock_offset_ms } = await lab.inspect("leases/published");
       assert.deepEqual([rules.fifo_queue, rules.keep_token, clock_offset_ms], [false, true, -5_000]);
 

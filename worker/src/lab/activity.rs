@@ -1,4 +1,4 @@
-//! Tracks a lab's activity: dormancy, the hourly rate limit and usage.
+//! Tracks a lab's activity: dormancy and usage.
 //!
 //! Invariant: dormancy never loses work. The objects of a dormant lab cancel their alarms to save
 //! quota, and the next client request to the lab wakes them first.
@@ -12,7 +12,6 @@ use crate::rpc::object::ObjectCall;
 use crate::runtime::awake::AwakeGuard;
 use crate::runtime::clock::now_ms;
 use crate::runtime::fairness::yield_if_busy;
-use crate::runtime::settings::next_hour_ms;
 use crate::storage::usage::{self, Usage};
 
 impl LabObject {
@@ -32,16 +31,6 @@ impl LabObject {
             let awake_ms = self.awake.take_ms();
             stored.metadata.used += Usage { requests: 1, awake_ms, ..Usage::default() };
         }
-    }
-
-    /// Counts `n` requests, and returns whether the hourly limit is exceeded. The counter is not
-    /// persisted, because a busy lab stays in memory.
-    pub(super) fn exceeds_rate_limit(&self, n: u64) -> bool {
-        let end_ms = next_hour_ms(now_ms());
-        let (hour, before) = self.hour.get();
-        let spent = if hour == end_ms { before + n } else { n };
-        self.hour.set((end_ms, spent));
-        spent > self.requests_per_hour
     }
 
     /// Whether the lab has no recent requests and no open WebSockets.

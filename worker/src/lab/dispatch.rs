@@ -17,7 +17,6 @@ use crate::lab::log::object_node;
 use crate::problem::Problem;
 use crate::rpc::lab::{LabCall, LabReply};
 use crate::runtime::clock::now_ms;
-use crate::runtime::settings::next_hour_ms;
 
 /// The default number of events per page.
 const PAGE_EVENTS: u64 = 500;
@@ -61,9 +60,6 @@ impl LabObject {
         match action {
             LabAction::Report => {
                 let events = incoming.json().and_then(parse_events)?;
-                if self.exceeds_rate_limit(1) {
-                    return Err(Problem::RateLimited { until_ms: next_hour_ms(now_ms()) });
-                }
                 self.mark_active().await?;
                 self.append_client_events(&events)
             }
@@ -100,9 +96,9 @@ impl LabObject {
     async fn handle_call(&self, call: LabCall) -> Result<LabReply, Problem> {
         match call {
             LabCall::Create { lab, options } => self.create(&lab, &options),
-            LabCall::Register { node } => {
+            LabCall::Register { node, origin } => {
                 self.mark_active().await?;
-                self.register(&node.to_string()).await
+                self.register(&node.to_string(), origin).await
             }
             LabCall::Report(report) => {
                 self.accept_report(&report).await.map(LabReply::Acknowledged)

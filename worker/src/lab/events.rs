@@ -12,12 +12,12 @@ use crate::problem::Problem;
 use crate::rpc::report::{LabStatus, ObjectReport, RawEvent};
 use crate::runtime::clock::now_ms;
 use crate::runtime::crash::abort_soon;
-use crate::runtime::settings::next_hour_ms;
 
 /// Once the log has this many events, new operations and client events are rejected.
-const EVENTS_MAX: u64 = 20_000;
-/// Events that were in flight when the log filled up are still accepted, up to this limit.
-const EVENTS_HARD_MAX: u64 = EVENTS_MAX + 2_000;
+pub(super) const EVENTS_MAX: u64 = 20_000;
+/// Work that was admitted before the log filled up is still logged, up to this limit. The margin
+/// allows for a transaction in flight at every object.
+const EVENTS_HARD_MAX: u64 = EVENTS_MAX + 10_000;
 /// A lab adds its usage to the deployment's daily total after this many requests.
 const USAGE_FLUSH_REQUESTS: u64 = 500;
 
@@ -30,6 +30,10 @@ impl LabObject {
         }
         self.with_lab(|stored| {
             stored.metadata.used += report.usage;
+            let is_dormant = self.is_dormant(stored);
+            if !is_dormant {
+                self.count_requests(stored, report.usage.requests);
+            }
             let events = report.events.as_deref().unwrap_or_default();
             if !events.is_empty() && stored.log.last_seq < EVENTS_HARD_MAX {
                 self.append(stored, events)?;
@@ -44,12 +48,11 @@ impl LabObject {
             {
                 self.flush_usage(stored)?;
             }
-            let is_dormant = self.is_dormant(stored);
-            let is_busy = !is_dormant && self.exceeds_rate_limit(report.usage.requests);
+            stored.write_hourly_count(&self.state)?;
             Ok(LabStatus {
                 last_seq: stored.log.last_seq,
                 is_full: stored.log.last_seq >= EVENTS_MAX,
-                busy_until_ms: is_busy.then(|| next_hour_ms(now_ms())),
+                busy_until_ms: self.rate_limited_until(stored),
                 is_dormant,
             })
         })
@@ -82,10 +85,17 @@ impl LabObject {
             if stored.log.last_seq >= EVENTS_MAX {
                 return Err(Problem::log_full());
             }
+            if let Some(until_ms) = self.rate_limited_until(stored) {
+                return Err(Problem::RateLimited { until_ms });
+            }
             let outcome = if stored.metadata.tracing { "recorded" } else { "not_recorded" };
             let before_seq = stored.log.last_seq;
+            self.count_requests(stored, 1);
             if stored.metadata.tracing && !events.is_empty() {
                 self.append(stored, &batch)?;
+            }
+            if self.rate_limited_until(stored).is_some() {
+                stored.write_hourly_count(&self.state)?;
             }
             let last_seq = stored.log.last_seq;
             let n_new = last_seq - before_seq;

@@ -20,9 +20,7 @@ pub(crate) struct LabObject {
     pub(super) dormant_after_ms: u64,
     pub(super) touch_every_ms: u64,
     pub(super) is_deleting: Cell<bool>,
-    pub(super) requests_per_hour: u64,
-    /// The rate limit's current window: its end time, and the requests counted in it.
-    pub(super) hour: Cell<(u64, u64)>,
+    pub(super) requests_per_hour: Option<u64>,
     pub(super) awake: AwakeTimer,
     pub(super) reader: RefCell<RecordReader>,
 }
@@ -33,7 +31,7 @@ impl LabObject {
             (idle_ms(&env), dormant_after_ms(&env), touch_every_ms(&env));
         enable_auto_pong(&state);
         let (stored, is_deleting) = (RefCell::new(None), Cell::new(false));
-        let (requests_per_hour, hour) = (requests_per_hour(&env), Cell::new((0, 0)));
+        let requests_per_hour = requests_per_hour(&env);
         Self {
             state,
             env,
@@ -43,7 +41,6 @@ impl LabObject {
             touch_every_ms,
             is_deleting,
             requests_per_hour,
-            hour,
             awake: AwakeTimer::default(),
             reader: RefCell::default(),
         }

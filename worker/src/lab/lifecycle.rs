@@ -10,6 +10,7 @@ use worker::{Response, console_log, console_warn};
 
 use crate::http::body;
 use crate::lab::instance::LabObject;
+use crate::lab::rate_limit::HourlyCount;
 use crate::lab::stored_lab::{Metadata, SCHEMA, StoredLab};
 use crate::problem::Problem;
 use crate::rpc::lab::LabReply;
@@ -59,6 +60,7 @@ impl LabObject {
             active_at_ms: now_ms,
             used: Usage { requests: 1, ..Usage::default() },
             counted: Usage::default(),
+            hour: HourlyCount::default(),
             schema: SCHEMA,
             nodes_seq: 0,
             delivery: DeliveryMode::Auto,

@@ -8,13 +8,15 @@ use protocol::trace::DeliveryMode;
 use serde_json::json;
 
 use crate::http::response::ApiResponse;
+use crate::lab::events::EVENTS_MAX;
 use crate::lab::instance::LabObject;
 use crate::lab::log::object_node;
 use crate::lab::stored_lab::{Metadata, StoredLab};
-use crate::problem::Problem;
+use crate::problem::{LOG_FULL, Problem};
 use crate::rpc::internal::{RpcError, RpcResult};
-use crate::rpc::lab::{LabReply, Registration};
+use crate::rpc::lab::{LabReply, Origin, Registration};
 use crate::rpc::object::{ObjectCall, ObjectReply};
+use crate::runtime::crash::abort_soon;
 
 /// The maximum number of active objects. A finished transaction does not count.
 const OBJECTS_MAX: usize = 64;
@@ -25,16 +27,28 @@ const OBJECTS_HARD_MAX: usize = 800;
 const BROADCAST_CONCURRENCY: usize = 64;
 
 impl LabObject {
-    /// Admits a new object, unless the lab has reached an object limit.
-    pub(super) async fn register(&self, node: &str) -> Result<LabReply, Problem> {
+    /// Admits a new object, unless the lab has reached a limit.
+    pub(super) async fn register(&self, node: &str, origin: Origin) -> Result<LabReply, Problem> {
         let is_full = |stored: &StoredLab| {
             !stored.objects.contains(node)
                 && stored.objects.len() >= OBJECTS_MAX + stored.metadata.over.len()
         };
-        if self.with_lab(|stored| Ok(is_full(stored)))? {
+        let rejection = |stored: &StoredLab| match origin {
+            Origin::Message => None,
+            Origin::Client if stored.log.last_seq >= EVENTS_MAX => {
+                Some(LabReply::Full(LOG_FULL.to_owned()))
+            }
+            Origin::Client => {
+                self.rate_limited_until(stored).map(|until_ms| LabReply::RateLimited { until_ms })
+            }
+        };
+        if self.with_lab(|stored| Ok(is_full(stored) && rejection(stored).is_none()))? {
             self.mark_finished().await?;
         }
         self.with_lab(|stored| {
+            if let Some(rejection) = rejection(stored) {
+                return Ok(rejection);
+            }
             if is_full(stored) {
                 return Ok(LabReply::Full(format!(
                     "The lab has reached its limit of {OBJECTS_MAX} objects, not counting finished \
@@ -50,6 +64,12 @@ impl LabObject {
                 stored.add_object(node);
             }
             let Metadata { tracing, preset, delivery, .. } = stored.metadata;
+            if !tracing {
+                // No event will name the object, and one that only gets messages never reports.
+                stored.confirm_object(&self.state, node).inspect_err(|problem| {
+                    abort_soon(self.state.as_raw(), problem.abort_reason());
+                })?;
+            }
             Ok(LabReply::Registered(Registration { tracing, preset, delivery }))
         })
     }

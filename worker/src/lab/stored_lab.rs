@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use worker::State;
 
 use crate::lab::log::{Log, Sequenced, object_node, paginate};
+use crate::lab::rate_limit::HourlyCount;
 use crate::problem::Problem;
 use crate::storage::migrate;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
@@ -25,7 +26,8 @@ const CREATE: &str = "\
      STRICT, WITHOUT ROWID; \
      CREATE TABLE IF NOT EXISTS batches (first_seq INTEGER PRIMARY KEY, last_seq INTEGER NOT NULL, \
      at_ms INTEGER NOT NULL, requests INTEGER NOT NULL, rows_written INTEGER NOT NULL, \
-     awake_ms INTEGER NOT NULL DEFAULT 0, tops TEXT NOT NULL, events TEXT NOT NULL) STRICT";
+     awake_ms INTEGER NOT NULL DEFAULT 0, tops TEXT NOT NULL, events TEXT NOT NULL, \
+     hour_end_ms INTEGER NOT NULL DEFAULT 0, hour_requests INTEGER NOT NULL DEFAULT 0) STRICT";
 const SELECT_METADATA: &str = "SELECT about FROM lab";
 const PUT_METADATA: &str = "INSERT INTO lab (id, about) VALUES (0, ?) \
      ON CONFLICT (id) DO UPDATE SET about = excluded.about";
@@ -35,12 +37,12 @@ const DELETE_OBJECT: &str = "DELETE FROM objects WHERE node = ?";
 const SELECT_NODES: &str = "SELECT node, local_seq FROM nodes";
 const PUT_NODE: &str = "INSERT INTO nodes (node, local_seq) VALUES (?, ?) \
      ON CONFLICT (node) DO UPDATE SET local_seq = excluded.local_seq";
-const SELECT_LAST: &str = "SELECT last_seq, at_ms, requests, rows_written, awake_ms FROM batches \
-     ORDER BY first_seq DESC LIMIT 1";
+const SELECT_LAST: &str = "SELECT last_seq, at_ms, requests, rows_written, awake_ms, hour_end_ms, \
+     hour_requests FROM batches ORDER BY first_seq DESC LIMIT 1";
 const SELECT_TOPS: &str = "SELECT tops FROM batches WHERE first_seq > CAST(? AS INTEGER) \
      ORDER BY first_seq";
 const PUT_BATCH: &str = "INSERT INTO batches (first_seq, last_seq, at_ms, requests, rows_written, \
-     awake_ms, tops, events) VALUES (?, ?, ?, ?, ?, ?, ?, ?)";
+     awake_ms, tops, events, hour_end_ms, hour_requests) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
 /// Selects the batch that contains a given event, and the batches after it.
 const SELECT_BATCHES: &str = "SELECT first_seq, last_seq, events FROM batches WHERE first_seq >= \
      COALESCE((SELECT MAX(first_seq) FROM batches WHERE first_seq <= CAST(?1 AS INTEGER)), 0) \
@@ -53,7 +55,7 @@ const NOTE_PREFIX: &str = "remark/";
 const CHECKPOINT_BATCHES: usize = 512;
 
 /// The current version of the lab's tables.
-pub(super) const SCHEMA: u64 = 1;
+pub(super) const SCHEMA: u64 = 2;
 
 /// A lab's metadata, stored as JSON in the `about` column. Field names must not change.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -71,6 +73,9 @@ pub(super) struct Metadata {
     /// The part of `used` that has been added to the deployment's daily total.
     #[serde(default)]
     pub(super) counted: Usage,
+    /// The rate limit's count as of this write. A later batch row may have a newer value.
+    #[serde(default)]
+    pub(super) hour: HourlyCount,
     /// The sequence number of the last checkpoint.
     pub(super) nodes_seq: u64,
     /// Whether messages between objects are delivered automatically or manually.
@@ -119,6 +124,8 @@ struct TopsRow {
 struct LastRow {
     last_seq: u64,
     at_ms: u64,
+    hour_end_ms: u64,
+    hour_requests: u64,
     #[serde(flatten)]
     used: Usage,
 }
@@ -139,6 +146,8 @@ pub(super) struct StoredLab {
     pub(super) log: Log,
     /// The last activity time that was persisted.
     active_written_ms: u64,
+    /// The last hourly count that was persisted.
+    hour_written: HourlyCount,
     /// Changes since the last checkpoint.
     since_checkpoint: BTreeMap<String, u64>,
     batches_since_checkpoint: usize,
@@ -172,9 +181,13 @@ impl StoredLab {
             restore_entry(&mut log, node.clone(), *local_seq);
         }
         let last: Vec<LastRow> = select(state, SELECT_LAST, Vec::new())?;
-        if let Some(LastRow { last_seq, at_ms, used }) = last.into_iter().next() {
+        if let Some(LastRow { last_seq, at_ms, hour_end_ms, hour_requests, used }) =
+            last.into_iter().next()
+        {
             log.last_seq = last_seq;
             metadata.active_at_ms = metadata.active_at_ms.max(at_ms);
+            metadata.hour =
+                metadata.hour.max(HourlyCount { end_ms: hour_end_ms, requests: hour_requests });
             // The counters only grow, so keep the larger of each.
             metadata.used += used.since(metadata.used);
         }
@@ -182,6 +195,7 @@ impl StoredLab {
         let objects = objects.into_iter().map(|ObjectRow { node }| node).chain(logged).collect();
         Ok(Some(Self {
             active_written_ms: metadata.active_at_ms,
+            hour_written: metadata.hour,
             metadata,
             objects,
             unconfirmed: BTreeSet::new(),
@@ -201,6 +215,7 @@ impl StoredLab {
         writes.add(CREATE, Vec::new());
         let mut stored = Self {
             active_written_ms: metadata.active_at_ms,
+            hour_written: metadata.hour,
             metadata,
             objects: BTreeSet::new(),
             unconfirmed: BTreeSet::new(),
@@ -236,6 +251,15 @@ impl StoredLab {
         let mut writes = Writes::default();
         self.stage_metadata(&mut writes)?;
         self.commit(state, writes, alarm_at_ms)
+    }
+
+    /// Persists the hourly count, unless another write already has.
+    pub(super) fn write_hourly_count(&mut self, state: &State) -> Result<(), Problem> {
+        if self.hour_written == self.metadata.hour {
+            Ok(())
+        } else {
+            self.write_metadata(state, None)
+        }
     }
 
     /// Sets only the alarm.
@@ -290,8 +314,11 @@ impl StoredLab {
                 integer(self.metadata.used.awake_ms),
                 json.into(),
                 sequenced.events.as_str().into(),
+                integer(self.metadata.hour.end_ms),
+                integer(self.metadata.hour.requests),
             ];
             writes.add(PUT_BATCH, batch);
+            self.hour_written = self.metadata.hour;
             self.active_written_ms = self.metadata.active_at_ms;
         }
         if self.batches_since_checkpoint >= CHECKPOINT_BATCHES {
@@ -352,6 +379,7 @@ impl StoredLab {
 
     fn stage_metadata(&mut self, writes: &mut Writes) -> Result<(), Problem> {
         writes.add(PUT_METADATA, vec![serde_json::to_string(&self.metadata)?.into()]);
+        self.hour_written = self.metadata.hour;
         self.active_written_ms = self.metadata.active_at_ms;
         Ok(())
     }

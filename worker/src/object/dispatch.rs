@@ -1,7 +1,9 @@
 //! The object's entry points: public requests, internal calls and the alarm.
 
+use std::any::Any;
 use std::rc::Rc;
 
+use protocol::apiserver::ApiServer;
 use protocol::control::{Control, OutboxAction};
 use protocol::ids::NodeId;
 use protocol::object::Addressed;
@@ -14,6 +16,7 @@ use crate::http::response::ApiResponse;
 use crate::http::routes::{ObjectAction, Route, path_and_query, route};
 use crate::object::instance::MachineObject;
 use crate::problem::Problem;
+use crate::rpc::lab::Origin;
 use crate::rpc::object::{ObjectCall, ObjectReply};
 use crate::runtime::clock::now_ms;
 use crate::runtime::fairness::yield_if_busy;
@@ -51,7 +54,13 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     async fn handle_public(self: &Rc<Self>, incoming: ApiRequest) -> Result<ApiResponse, Problem> {
         let (path, _) = path_and_query(&incoming.path);
-        let Route::Object { lab, kind, name, action } = route(&incoming.method, path)? else {
+        let route = route(&incoming.method, path)?;
+        if let Route::Kubernetes { lab, .. } = route
+            && let Some(server) = (self as &dyn Any).downcast_ref::<Rc<MachineObject<ApiServer>>>()
+        {
+            return Box::pin(server.handle_kubernetes(lab, &incoming)).await;
+        }
+        let Route::Object { lab, kind, name, action } = route else {
             return Err(Problem::UnknownRoute);
         };
         let node = NodeId::Object(kind, name);
@@ -86,7 +95,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             }
             ObjectAction::Control(word) => {
                 let control = body::parse_control(kind, word, incoming.json()?)?;
-                self.load_or_create(lab, &node).await?;
+                self.load_or_create(lab, &node, Origin::Client).await?;
                 self.mark_active()?;
                 self.control(control).await
             }

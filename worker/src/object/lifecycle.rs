@@ -7,9 +7,7 @@ use protocol::object::Addressed;
 use crate::object::instance::MachineObject;
 use crate::object::stored_object::StoredObject;
 use crate::problem::Problem;
-use crate::rpc::internal::RpcError;
-use crate::rpc::lab::{LabCall, LabReply};
-use crate::runtime::call_error::CallError;
+use crate::rpc::lab::{LabCall, LabReply, Origin};
 use crate::storage::external;
 
 /// The storage key that marks an object as having data in D1 or R2.
@@ -34,7 +32,12 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     /// Loads the object, or creates it after registering with its lab. Nothing is stored for a lab
     /// that does not exist.
-    pub(super) async fn load_or_create(&self, lab: &str, node: &NodeId) -> Result<(), Problem> {
+    pub(super) async fn load_or_create(
+        &self,
+        lab: &str,
+        node: &NodeId,
+        origin: Origin,
+    ) -> Result<(), Problem> {
         if self.restore()? {
             return Ok(());
         }
@@ -44,12 +47,15 @@ impl<M: Addressed + 'static> MachineObject<M> {
             return Err(Problem::Malformed(format!("Invalid object name in the path: {problem}")));
         }
         let generation = self.generation.get();
-        let register = LabCall::Register { node: node.clone() };
+        let register = LabCall::Register { node: node.clone(), origin };
         let registration = match register.send(&self.env, lab).await {
             Ok(LabReply::Registered(registration)) => registration,
             Ok(LabReply::Gone) => return Err(Problem::UnknownLab),
             Ok(LabReply::Full(limit)) => return Err(Problem::Quota(limit)),
-            Err(RpcError::Transport(CallError::DailyQuota)) => return Err(Problem::daily_quota()),
+            Ok(LabReply::RateLimited { until_ms }) => {
+                return Err(Problem::RateLimited { until_ms });
+            }
+            Err(error) => return Err(error.into()),
             result => return Err(Problem::Internal(format!("registering {node}: {result:?}"))),
         };
         if generation != self.generation.get() {
@@ -82,7 +88,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         Err(match LabCall::Exists.send(&self.env, lab).await {
             Ok(LabReply::Exists) => Problem::UnknownObject(node.to_string()),
             Ok(LabReply::Gone) => Problem::UnknownLab,
-            Err(RpcError::Transport(CallError::DailyQuota)) => Problem::daily_quota(),
+            Err(error) => error.into(),
             result => Problem::Internal(format!("checking the lab of {node}: {result:?}")),
         })
     }
@@ -107,14 +113,14 @@ impl<M: Addressed + 'static> MachineObject<M> {
         Ok(())
     }
 
-    /// Whether the state machine has finished, with no messages or events left to send.
+    /// Whether the state machine has finished, with no messages left to send. Unsent events do
+    /// not count, because acknowledged events reappear in that queue after an eviction.
     pub(super) fn is_finished(&self) -> Result<bool, Problem> {
         let is_finished = self.restore()?
             && self.with_stored(|stored| {
                 stored.used.requests += 1;
-                let is_reported = stored.unsent.is_acknowledged(stored.unsent.last_ordinal());
                 let is_empty = stored.host.record().outbox.is_empty();
-                Ok(stored.host.machine().is_over() && is_empty && is_reported)
+                Ok(stored.host.machine().is_over() && is_empty)
             })?;
         Ok(is_finished)
     }

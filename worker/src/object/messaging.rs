@@ -20,6 +20,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::object::instance::MachineObject;
 use crate::problem::Problem;
 use crate::rpc::internal::{RpcError, RpcResult};
+use crate::rpc::lab::Origin;
 use crate::rpc::object::{ObjectCall, ObjectReply, Packet, Receipt};
 use crate::rpc::report::ObjectReport;
 use crate::runtime::call_error::CallError;
@@ -175,7 +176,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
     /// Runs the turn for a message from another object.
     pub(super) async fn receive(self: &Rc<Self>, packet: Packet) -> Result<Receipt, Problem> {
         let Packet { lab, to, arrival, accepts_replies, events } = packet;
-        self.load_or_create(&lab, &to).await?;
+        self.load_or_create(&lab, &to, Origin::Message).await?;
         let id = arrival.id.clone();
         let (turn, ordinal, replies, report) = self.with_running(|stored| {
             let now_ms = now_ms();

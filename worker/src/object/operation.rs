@@ -20,6 +20,7 @@ use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
 use crate::object::instance::MachineObject;
 use crate::problem::Problem;
+use crate::rpc::lab::Origin;
 use crate::runtime::clock::now_ms;
 
 impl<M: Addressed + 'static> MachineObject<M> {
@@ -35,8 +36,11 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let (trace, from) = (incoming.trace.as_deref(), incoming.from.as_deref());
         let mut envelope = parse_envelope(trace, from, &request)?;
         let input = M::input(request.clone()).ok_or(Problem::UnknownRoute)?;
-        self.load_or_create(lab, node).await?;
+        self.load_or_create(lab, node, Origin::Client).await?;
         self.mark_active()?;
+        if let Some(reply) = self.replay_at_limit(&request, &input)? {
+            return self.operation_response(&request, &reply, false);
+        }
         if trace.is_none() {
             self.identify_caller(lab, &request, &mut envelope).await?;
         } else if envelope.is_handed_on {
@@ -47,17 +51,35 @@ impl<M: Addressed + 'static> MachineObject<M> {
         self.operation_response(&request, &reply, envelope.has_unknown_grant)
     }
 
+    /// If the lab has reached a limit, answers a retry of completed work and rejects anything else.
+    fn replay_at_limit(
+        &self,
+        request: &Request,
+        input: &M::Input,
+    ) -> Result<Option<Reply>, Problem> {
+        self.with_running(|stored| {
+            let Err(limit) = stored.check_lab_limits() else { return Ok(None) };
+            let key = stored.host.asks_for_replay(input);
+            let archived = stored.read_known_id(&self.state, key)?;
+            stored.touch(&self.state)?;
+            stored.host.replay(now_ms(), request, archived.as_deref()).map(Some).ok_or(limit)
+        })
+    }
+
     /// Steps the state machine, persists the turn, and returns the reply once it is available.
-    async fn execute(
+    pub(super) async fn execute(
         self: &Rc<Self>,
         request: &Request,
         envelope: &Envelope,
         input: M::Input,
         timeout_ms: u64,
     ) -> Result<Reply, Problem> {
+        // The lab may have reached a limit while this request waited.
+        if let Some(reply) = self.replay_at_limit(request, &input)? {
+            return Ok(reply);
+        }
         let (now_ms, operation) = (now_ms(), request.operation().as_str());
         let (turn, ordinal) = self.with_running(|stored| {
-            stored.check_lab_limits()?;
             if stored.unsent.is_full() {
                 return Err(Problem::Interrupted);
             }

@@ -22,6 +22,8 @@ use crate::runtime::clock::now_ms;
 /// The first retry delay. It doubles up to the maximum.
 const RETRY_FIRST_MS: u64 = 2_000;
 const RETRY_MAX_MS: u64 = 300_000;
+/// Requests that log no events are reported in batches of this size, for the hourly rate limit.
+const UNREPORTED_REQUESTS_MAX: u64 = 25;
 
 impl<M: Addressed + 'static> MachineObject<M> {
     /// Waits until the lab has acknowledged all batches up to `ordinal`, or is unreachable. If the
@@ -62,7 +64,8 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let is_reported = stored.unsent.is_acknowledged(ordinal);
             let now_ms = now_ms();
             let is_heartbeat_due = now_ms > stored.last_ack_ms + self.touch_every_ms
-                || stored.is_in_use && now_ms > stored.activity_reported_ms + self.touch_every_ms;
+                || stored.is_in_use && now_ms > stored.activity_reported_ms + self.touch_every_ms
+                || self.has_rate_limit && stored.used.requests >= UNREPORTED_REQUESTS_MAX;
             if is_reported && (pending.is_some() || !is_heartbeat_due) {
                 return Ok(None);
             }
@@ -109,7 +112,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 Ok(LabReply::Acknowledged(status)) => {
                     stored.unsent.acknowledge(pending_report.ordinal);
                     stored.last_ack_ms = now_ms;
-                    stored.lab_status = *status;
+                    self.abort_on_error(stored.set_lab_status(&self.state, *status))?;
                     stored.n_failures = 0;
                     stored.retry_at_ms = None;
                     if pending_report.is_in_use {

@@ -28,10 +28,12 @@ use crate::storage::usage::Usage;
 
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \
-     tables TEXT, host TEXT) STRICT";
-const PUT_HOST: &str = "INSERT INTO host (id, lab, node, record, schema, events, tables, host) \
-     VALUES (0, ?, ?, '', ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET record = excluded.record, \
-     events = excluded.events, tables = excluded.tables, host = excluded.host";
+     tables TEXT, host TEXT, fingerprints TEXT, lab_status TEXT) STRICT";
+const PUT_HOST: &str = "INSERT INTO host (id, lab, node, record, schema, events, tables, host, \
+     fingerprints) VALUES (0, ?, ?, '', ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET \
+     record = excluded.record, events = excluded.events, tables = excluded.tables, \
+     host = excluded.host, fingerprints = excluded.fingerprints";
+const PUT_LAB_STATUS: &str = "UPDATE host SET lab_status = ?";
 /// Selects `*` because older schemas lack some of the columns.
 const SELECT_HOST: &str = "SELECT * FROM host";
 const TOUCH: &str = "SELECT id FROM host";
@@ -63,6 +65,12 @@ struct HostRow {
     /// The host's record.
     #[serde(default)]
     host: Option<String>,
+    /// See [`Machine::fingerprints`].
+    #[serde(default)]
+    fingerprints: Option<String>,
+    /// The acknowledgment that last changed the lab's limits.
+    #[serde(default)]
+    lab_status: Option<String>,
 }
 
 /// An upper bound on the number of events that exist only in memory.
@@ -107,6 +115,8 @@ pub(super) struct StoredObject<M: Machine> {
     pub(super) n_failures: u32,
     /// The state machine's record as JSON, as of the last turn staged for writing.
     tables: String,
+    /// The fingerprints that belong to `tables`, as JSON.
+    fingerprints: Option<String>,
     has_new_tables: bool,
     /// The host's record as stored, apart from its counters.
     host_written: HostRecord<M::Rules>,
@@ -134,8 +144,17 @@ impl<M: Addressed> StoredObject<M> {
             return Ok(None);
         }
         let hosts: Vec<HostRow> = select(state, SELECT_HOST, Vec::new())?;
-        let Some(HostRow { lab, node, record, schema, events, tables, host }) =
-            hosts.into_iter().next()
+        let Some(HostRow {
+            lab,
+            node,
+            record,
+            schema,
+            events,
+            tables,
+            host,
+            fingerprints,
+            lab_status,
+        }) = hosts.into_iter().next()
         else {
             return Ok(None);
         };
@@ -155,9 +174,28 @@ impl<M: Addressed> StoredObject<M> {
             record.local_seq = record.local_seq.max(local_seq);
         }
         let rows = record_json::restore(state, M::Record::SCHEMA, tables.as_deref())?;
-        let host = Host::restore(node, record, M::Record::from_rows(&rows));
+        let host = Host::restore(node, record, M::Record::from_rows(&rows))
+            .with_fingerprints(serde_json::from_str(fingerprints.as_deref().unwrap_or("{}"))?);
         let tables = record_json::write(M::Record::SCHEMA, &rows);
-        Ok(Some(Self::new(lab, host, unsent, tables)))
+        let lab_status = serde_json::from_str(lab_status.as_deref().unwrap_or("{}"))?;
+        Ok(Some(Self { lab_status, fingerprints, ..Self::new(lab, host, unsent, tables) }))
+    }
+
+    /// Records the lab's acknowledgment. A limit is persisted, so that eviction does not lift it.
+    pub(super) fn set_lab_status(
+        &mut self,
+        state: &State,
+        status: LabStatus,
+    ) -> Result<(), Problem> {
+        let before = core::mem::replace(&mut self.lab_status, status);
+        if (before.is_full, before.busy_until_ms) == (status.is_full, status.busy_until_ms)
+            || self.is_new
+        {
+            return Ok(());
+        }
+        let mut writes = Writes::default();
+        writes.add(PUT_LAB_STATUS, vec![serde_json::to_string(&status)?.into()]);
+        self.commit(state, writes, AlarmUpdate::Keep)
     }
 
     /// Fails if the lab's log is full or the lab is rate limited.
@@ -203,6 +241,7 @@ impl<M: Addressed> StoredObject<M> {
             retry_at_ms: None,
             n_failures: 0,
             tables,
+            fingerprints: None,
             has_new_tables: false,
             alarm: Alarm::Unknown,
             is_new: false,
@@ -347,20 +386,32 @@ impl<M: Addressed> StoredObject<M> {
         state: &State,
         key: Option<String>,
     ) -> Result<(), Problem> {
+        if let Some(entry) = self.read_known_id(state, key)? {
+            self.host.fetch(&entry);
+        }
+        Ok(())
+    }
+
+    /// Reads an evicted idempotency key's outcome.
+    pub(super) fn read_known_id(
+        &mut self,
+        state: &State,
+        key: Option<String>,
+    ) -> Result<Option<String>, Problem> {
         #[derive(Deserialize)]
         struct Known {
             entry: String,
         }
-        let Some(key) = key else { return Ok(()) };
+        let Some(key) = key else { return Ok(None) };
         let has_known = match self.has_known {
             Some(has_known) => has_known,
             None => *self.has_known.insert(has_table(state, KNOWN_IDS)?),
         };
-        if has_known {
-            let found: Vec<Known> = select(state, SELECT_KNOWN_ID, vec![key.into()])?;
-            found.iter().for_each(|known| self.host.fetch(&known.entry));
+        if !has_known {
+            return Ok(None);
         }
-        Ok(())
+        let mut found: Vec<Known> = select(state, SELECT_KNOWN_ID, vec![key.into()])?;
+        Ok(found.pop().map(|known| known.entry))
     }
 
     /// Persists an alarm's turn and sets the next alarm. Backs off if the alarm had no effect,
@@ -485,6 +536,7 @@ impl<M: Addressed> StoredObject<M> {
                 events.map_or(SqlStorageValue::Null, SqlStorageValue::String),
                 self.tables.as_str().into(),
                 json.into(),
+                self.fingerprints.clone().map_or(SqlStorageValue::Null, SqlStorageValue::String),
             ],
         );
         if core::mem::take(&mut self.unsent.has_old_rows) {
@@ -502,6 +554,9 @@ impl<M: Addressed> StoredObject<M> {
         let tables = record_json::write(M::Record::SCHEMA, &record.to_rows());
         if tables != self.tables {
             self.tables = tables;
+            let fingerprints = self.host.machine().fingerprints();
+            self.fingerprints =
+                fingerprints.map(|all| serde_json::to_string(all).expect("a map of strings"));
             self.has_new_tables = true;
         }
     }

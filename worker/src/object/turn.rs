@@ -71,10 +71,19 @@ impl<M: Addressed + 'static> MachineObject<M> {
     /// If the input needs D1 or R2, runs its statement and adds the result to the input.
     async fn query_external_store(&self, input: M::Input) -> Result<M::Input, Problem> {
         let Some(statement) = M::asks_store(&input) else { return Ok(input) };
+        if self.with_stored(|stored| Ok(stored.host.machine().is_superseded(&input)))? {
+            return Ok(input);
+        }
+        let generation = self.generation.get();
         let owner = self.with_stored(|stored| Ok(stored.owner()))?;
         // Set the marker before the write, so that deletion cannot miss external data.
         self.state.storage().put(HAS_EXTERNAL_DATA, true).await?;
         let result = external::execute(&self.env, &owner, statement).await;
+        if generation != self.generation.get() {
+            // The lab was deleted during the call, so the write may have landed after the cleanup.
+            external::delete(&self.env, &owner).await.map_err(Problem::Internal)?;
+            return Err(Problem::UnknownLab);
+        }
         Ok(M::hears_store(input, result))
     }
 

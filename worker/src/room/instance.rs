@@ -1,6 +1,6 @@
 //! [`RoomObject`] and its lifecycle: opening, restoring and expiry.
 
-use core::cell::{Cell, RefCell, RefMut};
+use core::cell::{RefCell, RefMut};
 
 use worker::{Env, Response, State};
 
@@ -13,6 +13,7 @@ use crate::runtime::clock::now_ms;
 use crate::runtime::settings::idle_ms;
 use crate::runtime::websocket::enable_auto_pong;
 use crate::storage::sql::{AlarmUpdate, Writes, reschedule_failed_alarm};
+use crate::storage::usage;
 
 /// The Durable Object of one room.
 pub(crate) struct RoomObject {
@@ -20,15 +21,13 @@ pub(crate) struct RoomObject {
     pub(super) env: Env,
     pub(super) idle_ms: u64,
     pub(super) stored: RefCell<Option<StoredRoom>>,
-    /// Incoming messages that have not been added to the usage yet.
-    pub(super) n_messages: Cell<u32>,
 }
 
 impl RoomObject {
     pub(crate) fn new(state: State, env: Env) -> Self {
         enable_auto_pong(&state);
-        let (idle_ms, stored, n_messages) = (idle_ms(&env), RefCell::new(None), Cell::new(0));
-        Self { state, env, idle_ms, stored, n_messages }
+        let (idle_ms, stored) = (idle_ms(&env), RefCell::new(None));
+        Self { state, env, idle_ms, stored }
     }
 
     /// Handles the gateway's call to open the room, or a public request for its state.
@@ -44,7 +43,9 @@ impl RoomObject {
         if memory.is_some() {
             return Ok(RoomReply::CodeTaken);
         }
-        *memory = Some(StoredRoom::create(&self.state, key, self.idle_ms)?);
+        let stored = memory.insert(StoredRoom::create(&self.state, key, self.idle_ms)?);
+        // No socket can hold this usage yet.
+        self.state.wait_until(usage::add(self.env.clone(), core::mem::take(&mut stored.used)));
         Ok(RoomReply::Opened)
     }
 

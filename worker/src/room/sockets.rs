@@ -38,6 +38,7 @@ impl RoomObject {
                 return Err(Problem::RoomFull { sockets_max: SOCKETS_MAX });
             }
             stored.used.requests += 1;
+            stored.save_counters(None)?;
             let WebSocketPair { client, server } = WebSocketPair::new()?;
             self.state.accept_web_socket(&server);
             Ok(client)
@@ -50,17 +51,20 @@ impl RoomObject {
 
     /// Handles a WebSocket message. `text` is `None` for a binary one.
     pub(crate) fn socket_message(&self, socket: &WebSocket, text: Option<&str>) {
-        self.n_messages.update(|n| n + 1);
         let result = self.with_room(|stored| {
+            stored.n_messages += 1;
             let text = text.filter(|text| text.len() <= MESSAGE_BYTES_MAX);
             let Some(text) = text else {
                 close(socket, CLOSE_POLICY, "invalid message: send JSON text up to 2,048 bytes");
                 return Ok(());
             };
-            match socket.deserialize_attachment::<Attachment>().ok().flatten() {
-                None => self.join(stored, socket, text),
-                Some(attachment) => self.handle_message(stored, socket, attachment, text),
+            let attachment = socket.deserialize_attachment::<Attachment>().ok().flatten();
+            let seat = attachment.as_ref().map(|attachment| attachment.seat);
+            match attachment {
+                None => self.join(stored, socket, text)?,
+                Some(attachment) => self.handle_message(stored, socket, attachment, text)?,
             }
+            stored.save_counters(seat)
         });
         match result {
             Ok(()) => {}
@@ -99,9 +103,17 @@ impl RoomObject {
         if leads {
             stored.hosts.insert(seat);
         }
-        let attachment = Attachment { seat, connection, leads, apart: None };
+        let attachment = Attachment {
+            seat,
+            connection,
+            leads,
+            apart: None,
+            rate_window: (0, 0),
+            used: stored.used,
+            n_messages: stored.n_messages,
+        };
         socket.serialize_attachment(&attachment)?;
-        let present = Attendee { attachment, socket: socket.clone(), rate_window: (0, 0) };
+        let present = Attendee { attachment, socket: socket.clone() };
         if let Some(before) = stored.present.insert(seat, present) {
             close(&before.socket, CLOSE_REPLACED, "replaced by a newer connection");
         }
@@ -179,11 +191,14 @@ impl RoomObject {
             stored.present.remove(&attachment.seat);
             if stored.present.is_empty() {
                 stored.metadata.active_at_ms = now_ms();
-                stored.used.requests += u64::from(self.n_messages.take() / MESSAGES_PER_REQUEST);
+                stored.write_metadata(&self.state, Writes::default())?;
+                let n_messages = core::mem::take(&mut stored.n_messages);
+                stored.used.requests += u64::from(n_messages / MESSAGES_PER_REQUEST);
                 let used = core::mem::take(&mut stored.used);
                 self.state.wait_until(usage::add(self.env.clone(), used));
-                return stored.write_metadata(&self.state, Writes::default());
+                return Ok(());
             }
+            stored.save_counters(None)?;
             stored.notify_hosts(attachment.seat)
         });
         if let Err(problem) = result {
@@ -196,9 +211,8 @@ impl StoredRoom {
     /// Counts a message, and returns whether the attendee has exceeded the rate limit.
     fn exceeds_rate_limit(&mut self, seat: Seat) -> bool {
         let now_ms = now_ms();
-        let Some(Attendee { rate_window: (since_ms, n), .. }) = self.present.get_mut(&seat) else {
-            return false;
-        };
+        let Some(attendee) = self.present.get_mut(&seat) else { return false };
+        let (since_ms, n) = &mut attendee.attachment.rate_window;
         if now_ms > *since_ms + RATE_LIMIT_WINDOW_MS {
             (*since_ms, *n) = (now_ms, 0);
         }

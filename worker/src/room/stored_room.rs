@@ -51,14 +51,21 @@ pub(super) struct Attachment {
     pub(super) leads: bool,
     /// Where the attendee is working independently of the presenter, and since when.
     pub(super) apart: Option<(OwnPlace, u64)>,
+    /// The rate limit's current window: its start time, and the messages counted in it.
+    #[serde(default)]
+    pub(super) rate_window: (u64, u32),
+    /// A snapshot of [`StoredRoom::used`].
+    #[serde(default)]
+    pub(super) used: Usage,
+    /// A snapshot of [`StoredRoom::n_messages`].
+    #[serde(default)]
+    pub(super) n_messages: u32,
 }
 
 /// A connected attendee.
 pub(super) struct Attendee {
     pub(super) attachment: Attachment,
     pub(super) socket: WebSocket,
-    /// The rate limit's current window: its start time, and the messages counted in it.
-    pub(super) rate_window: (u64, u32),
 }
 
 /// The in-memory state of a room that exists.
@@ -70,7 +77,10 @@ pub(super) struct StoredRoom {
     /// Attendees who have ever presented the room's key.
     pub(super) hosts: BTreeSet<Seat>,
     pub(super) present: BTreeMap<Seat, Attendee>,
+    /// Usage since the room was last empty.
     pub(super) used: Usage,
+    /// Incoming messages since the room was last empty.
+    pub(super) n_messages: u32,
 }
 
 impl StoredRoom {
@@ -90,6 +100,7 @@ impl StoredRoom {
             hosts: BTreeSet::new(),
             present: BTreeMap::new(),
             used: Usage { requests: 1, rows_written, ..Usage::default() },
+            n_messages: 0,
         })
     }
 
@@ -130,11 +141,28 @@ impl StoredRoom {
             let Some(attachment) = socket.deserialize_attachment::<Attachment>()? else { continue };
             let is_newer = |other: &Attendee| other.attachment.connection < attachment.connection;
             if present.get(&attachment.seat).is_none_or(is_newer) {
-                present
-                    .insert(attachment.seat, Attendee { attachment, socket, rate_window: (0, 0) });
+                present.insert(attachment.seat, Attendee { attachment, socket });
             }
         }
-        Ok(Some(Self { metadata, room, seats, hosts, present, used: Usage::default() }))
+        // The counters only grow while anyone is present, so the largest snapshot is the latest.
+        let (mut used, mut n_messages) = (Usage::default(), 0);
+        for Attendee { attachment, .. } in present.values() {
+            used += attachment.used.since(used);
+            n_messages = attachment.n_messages.max(n_messages);
+        }
+        Ok(Some(Self { metadata, room, seats, hosts, present, used, n_messages }))
+    }
+
+    /// Saves the counters in the attachment of `seat`, or else of any attendee, so that they survive
+    /// hibernation without a row write.
+    pub(super) fn save_counters(&mut self, seat: Option<Seat>) -> Result<(), Problem> {
+        let attendee = match seat.filter(|seat| self.present.contains_key(seat)) {
+            Some(seat) => self.present.get_mut(&seat),
+            None => self.present.values_mut().next(),
+        };
+        let Some(Attendee { attachment, socket }) = attendee else { return Ok(()) };
+        (attachment.used, attachment.n_messages) = (self.used, self.n_messages);
+        Ok(socket.serialize_attachment(&*attachment)?)
     }
 
     /// Records where an attendee is working independently. An attachment costs no row write.

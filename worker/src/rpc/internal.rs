@@ -42,6 +42,21 @@ impl From<ApiResponse> for RpcError {
     }
 }
 
+/// The problem to report to a client whose request depended on the failed call.
+impl From<RpcError> for Problem {
+    fn from(error: RpcError) -> Self {
+        let known = match &error {
+            RpcError::Transport(error) => Self::from_call_error(*error),
+            RpcError::Unexpected { body, .. } => {
+                let causes = [Self::StorageFull, Self::StorageFailed, Self::Interrupted];
+                causes.into_iter().find(|cause| cause.to_json() == *body)
+            }
+            RpcError::Unavailable(_) | RpcError::Codec(_) => None,
+        };
+        known.unwrap_or_else(|| Self::Internal(format!("an internal call failed: {error:?}")))
+    }
+}
+
 impl From<serde_json::Error> for RpcError {
     fn from(error: serde_json::Error) -> Self {
         Self::Codec(error.into())

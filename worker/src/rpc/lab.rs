@@ -10,9 +10,10 @@ use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
 use crate::http::routes::query_number;
 use crate::problem::Problem;
-use crate::rpc::internal::{self, RpcResult, json_response};
+use crate::rpc::internal::{self, RpcError, RpcResult, json_response};
 use crate::rpc::report::{LabStatus, ObjectReport};
 use crate::runtime::bindings::LABS;
+use crate::runtime::call_error::CallError;
 use crate::storage::usage::Usage;
 
 #[derive(Debug)]
@@ -21,13 +22,22 @@ pub(crate) enum LabCall {
     /// idempotent, so the gateway sends it once and relays the response.
     Create { lab: String, options: String },
     /// Asks the lab to admit a new object.
-    Register { node: NodeId },
+    Register { node: NodeId, origin: Origin },
     /// Reports an object's events and usage.
     Report(ObjectReport),
     /// A report in an older release's encoding, accepted during a rolling deploy.
     LegacyReport(ObjectReport),
     /// Checks that the lab exists.
     Exists,
+}
+
+/// What is creating an object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// A client's request, which is new work.
+    Client,
+    /// A message from another object. Its transaction was already admitted and must be able to end.
+    Message,
 }
 
 #[derive(Clone, Debug)]
@@ -37,6 +47,10 @@ pub(crate) enum LabReply {
     Registered(Registration),
     /// The lab cannot admit another object. The text names the limit for the client.
     Full(String),
+    /// The lab admits no new work until this time, in Unix milliseconds.
+    RateLimited {
+        until_ms: u64,
+    },
     Acknowledged(LabStatus),
     LegacyAcknowledged(LabStatus),
     Exists,
@@ -63,7 +77,10 @@ impl LabCall {
     pub(crate) fn encode(&self) -> serde_json::Result<ApiRequest> {
         Ok(match self {
             Self::Create { lab, options } => internal::request(&format!("create/{lab}"), options),
-            Self::Register { node } => internal::request(&format!("register?node={node}"), ""),
+            Self::Register { node, origin } => {
+                let client = if *origin == Origin::Client { "&client=1" } else { "" };
+                internal::request(&format!("register?node={node}{client}"), "")
+            }
             // The legacy encoding is only ever decoded.
             Self::Report(report) | Self::LegacyReport(report) => {
                 internal::request("report", &serde_json::to_string(report)?)
@@ -79,7 +96,11 @@ impl LabCall {
         Ok(Some(match segments[..] {
             ["create", lab] => Self::Create { lab: lab.to_owned(), options: request.body.clone() },
             ["register"] => match NodeId::try_from(node_parameter(query)) {
-                Ok(node @ NodeId::Object(..)) => Self::Register { node },
+                Ok(node @ NodeId::Object(..)) => {
+                    let is_client = query_number(query, "client", 0, 0..=1)? == 1;
+                    let origin = if is_client { Origin::Client } else { Origin::Message };
+                    Self::Register { node, origin }
+                }
                 _ => return Err(Problem::Internal(format!("{query} does not name an object"))),
             },
             ["report"] => Self::Report(serde_json::from_str(&request.body)?),
@@ -96,7 +117,14 @@ impl LabCall {
             (Self::Register { .. }, 200) => {
                 LabReply::Registered(serde_json::from_str(&response.body)?)
             }
+            // A limit of the lab is plain text. The only 429 with a JSON body is the daily quota.
+            (_, 429) if response.body.starts_with('{') => {
+                return Err(RpcError::Transport(CallError::DailyQuota));
+            }
             (Self::Register { .. }, 429) => LabReply::Full(response.body),
+            (Self::Register { .. }, 423) => {
+                LabReply::RateLimited { until_ms: serde_json::from_str(&response.body)? }
+            }
             (Self::Report(_) | Self::LegacyReport(_), 200) => {
                 LabReply::Acknowledged(serde_json::from_str(&response.body)?)
             }
@@ -112,6 +140,7 @@ impl LabReply {
             Self::Created(body) => ApiResponse::with_status(201, body),
             Self::Registered(registration) => json_response(&registration)?,
             Self::Full(limit) => ApiResponse::with_status(429, limit),
+            Self::RateLimited { until_ms } => ApiResponse::with_status(423, until_ms.to_string()),
             Self::Acknowledged(status) => json_response(&status)?,
             Self::LegacyAcknowledged(status) => ApiResponse::with_status(legacy_status(status), ""),
             Self::Exists => ApiResponse::ok("{}"),

@@ -12,7 +12,7 @@ use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
 use crate::problem::Problem;
 use crate::rpc::internal::RpcError;
-use crate::rpc::lab::{LabCall, LabReply, Registration};
+use crate::rpc::lab::{LabCall, LabReply, Origin, Registration};
 use crate::rpc::object::{GrantInfo, ObjectCall, ObjectReply, Packet, Receipt};
 use crate::rpc::report::{LabStatus, ObjectReport};
 use crate::rpc::room::{RoomCall, RoomReply};
@@ -64,7 +64,7 @@ fn create() -> LabCall {
 }
 
 fn register() -> LabCall {
-    LabCall::Register { node: node("lease/a") }
+    LabCall::Register { node: node("lease/a"), origin: Origin::Message }
 }
 
 fn post(path: &str, body: &str) -> ApiRequest {

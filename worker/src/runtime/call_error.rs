@@ -14,6 +14,8 @@ use crate::runtime::clock::now_ms;
 pub(crate) const INJECTED: &str = "an injected crash";
 /// The abort reason after a failed storage write.
 pub(crate) const WRITE_FAILED: &str = "a write failed";
+/// The abort reason after a write found no space. It contains [`SQLITE_FULL`].
+pub(crate) const WRITE_NO_SPACE: &str = "a write failed: SQLITE_FULL";
 /// The abort reason after a write exceeded the daily quota. It contains [`FREE_TIER`].
 pub(crate) const WRITE_OVER_QUOTA: &str =
     "a write failed: the Durable Objects free tier is used up";
@@ -21,6 +23,12 @@ pub(crate) const WRITE_OVER_QUOTA: &str =
 /// The daily quota error is undocumented, but every known version contains this text.
 /// "free tier" alone would also match D1's separate quota.
 const FREE_TIER: &str = "Durable Objects free tier";
+const SQLITE_FULL: &str = "SQLITE_FULL";
+/// Failures of the storage itself, as opposed to errors in a statement.
+const STORAGE_FAILURES: [&str; 5] =
+    [WRITE_FAILED, "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_CORRUPT"];
+/// The runtime logs the cause of its own failures, including a full disk, and throws only this.
+const UNDISCLOSED: &str = "internal error; reference";
 /// Overload errors. They are matched by text because their flags are undocumented.
 const OVERLOADED: [&str; 2] = ["generating too much load", "too many concurrent"];
 /// For a few seconds after a deploy, an object may run a release that lacks the RPC method.
@@ -32,10 +40,14 @@ const DAY_MS: u64 = 86_400_000;
 pub(crate) enum CallError {
     /// An injected crash aborted it.
     Crashed,
-    /// A transient platform error: a reset, a lost connection or an overload.
+    /// A reset with no known cause, a lost connection or an overload.
     Interrupted,
     /// The Cloudflare account has reached its daily quota.
     DailyQuota,
+    /// The disk or the database is full.
+    StorageFull,
+    /// Storage failed for another reason.
+    StorageFailed,
     /// Any other error, which is treated as a bug.
     Failed,
 }
@@ -50,9 +62,16 @@ impl From<&Error> for CallError {
         }
         let flags = ["durableObjectReset", "retryable", "overloaded"];
         let text = error.to_string();
+        if text.contains(SQLITE_FULL) {
+            return Self::StorageFull;
+        }
+        if STORAGE_FAILURES.iter().any(|phrase| text.contains(phrase)) {
+            return Self::StorageFailed;
+        }
         let is_overloaded = OVERLOADED.iter().any(|phrase| text.contains(phrase));
         if is_older_release(error)
             || is_overloaded
+            || text.contains(UNDISCLOSED)
             || flags.iter().any(|flag| has_flag(error, flag))
         {
             Self::Interrupted
@@ -74,7 +93,7 @@ fn is_older_release(error: &Error) -> bool {
 }
 
 /// Whether the error reports an exhausted daily quota.
-pub(crate) fn is_over_quota(error: &Error) -> bool {
+fn is_over_quota(error: &Error) -> bool {
     error.to_string().contains(FREE_TIER)
 }
 

@@ -12,8 +12,8 @@ const IDLE_MS: u64 = 86_400_000;
 const DORMANT_AFTER_MS: u64 = 600_000;
 
 /// A lab's hourly request limit, including calls between its objects. Unlimited by default.
-pub(crate) fn requests_per_hour(env: &Env) -> u64 {
-    setting(env, "LAB_REQUESTS_PER_HOUR", u64::MAX)
+pub(crate) fn requests_per_hour(env: &Env) -> Option<u64> {
+    Some(setting(env, "LAB_REQUESTS_PER_HOUR", 0)).filter(|limit| *limit > 0)
 }
 
 /// The end of the current rate limit window.

@@ -15,7 +15,7 @@ use crate::problem::Problem;
 use crate::storage::sql::{AlarmUpdate, Writes, integer, select};
 
 /// The current version of the `host` table. The first release's was 1.
-pub(crate) const SCHEMA: u64 = 5;
+pub(crate) const SCHEMA: u64 = 6;
 
 /// Adds the columns that an object's `host` table lacks.
 pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
@@ -26,6 +26,8 @@ pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
         ("events", "ALTER TABLE host ADD COLUMN events TEXT"),
         ("tables", "ALTER TABLE host ADD COLUMN tables TEXT"),
         ("host", "ALTER TABLE host ADD COLUMN host TEXT"),
+        ("fingerprints", "ALTER TABLE host ADD COLUMN fingerprints TEXT"),
+        ("lab_status", "ALTER TABLE host ADD COLUMN lab_status TEXT"),
     ] {
         if !known.contains(name) {
             writes.add(add, Vec::new());
@@ -39,9 +41,12 @@ pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
 /// Adds the columns that a lab's tables lack. The new version is persisted with the lab's next
 /// metadata write, so every cold start repeats the check until then.
 pub(crate) fn migrate_lab(state: &State) -> Result<(), Problem> {
-    if !columns_of(state, "batches")?.contains("awake_ms") {
-        let add = "ALTER TABLE batches ADD COLUMN awake_ms INTEGER NOT NULL DEFAULT 0";
-        state.storage().sql().exec(add, None)?;
+    let known = columns_of(state, "batches")?;
+    for name in ["awake_ms", "hour_end_ms", "hour_requests"] {
+        if !known.contains(name) {
+            let add = format!("ALTER TABLE batches ADD COLUMN {name} INTEGER NOT NULL DEFAULT 0");
+            state.storage().sql().exec(&add, None)?;
+        }
     }
     Ok(())
 }

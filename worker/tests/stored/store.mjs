@@ -22,7 +22,7 @@ const TEN_YEARS_MS = String(10 * 365 * 86_400_000);
 const [, , folder] = process.argv;
 assert.ok(folder, "use: store.mjs FOLDER");
 const persist = mkdtempSync(join(tmpdir(), "fencepost-stored-"));
-const server = await start({ vars: { LAB_IDLE_MS: TEN_YEARS_MS }, persist });
+const server = await start({ vars: { LAB_IDLE_MS: TEN_YEARS_MS, LAB_REQUESTS_PER_HOUR: "10000" }, persist });
 const lab = await Lab.create(server);
 
 // A lease that B waits for, and a fence that has seen its token.
@@ -62,6 +62,19 @@ await until(async () => (await in_doubt("b")) === 2, "both transfers at b");
 // An elector's record, as Kubernetes keeps it.
 const spec = { holderIdentity: "a", leaseDurationSeconds: 15 };
 await lab.ask("apiservers/kubernetes/put", { name: "jobs", version: 0, spec });
+
+// Two Leases from the Kubernetes API: one with an owner, and one that was deleted.
+const leases = "/kubernetes/apis/coordination.k8s.io/v1/namespaces/default/leases";
+const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "a", uid: "1" }];
+for (const metadata of [{ name: "owned", ownerReferences }, { name: "deleted" }]) {
+  const created = await lab.call("POST", leases, { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec });
+  assert.equal(created.status, 201, created.text);
+}
+assert.equal((await lab.call("DELETE", `${leases}/deleted`)).status, 200);
+
+// A finished job with an idempotency key.
+const job = { key: "jobs", n: 2, each_ms: 1, op_id: "j1" };
+await until(async () => (await lab.ask("shards/eu/work", job)).outcome === "duplicate", "the job to finish");
 
 const log = await lab.log();
 await server.stop();

@@ -1,0 +1,142 @@
+// Limits apply to new objects too, and give the same responses with and without eviction.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { test } from "node:test";
+
+import WebSocket from "ws";
+
+import { balances, bank, isDone, run } from "./bank.mjs";
+import { evict, evictAll } from "./eviction.mjs";
+import { assertProblem, call, Client, Lab, serverForTests, until, untilTime } from "./support.mjs";
+
+const HOUR_MS = 3_600_000;
+const HOURLY_LIMIT = 8;
+const ACQUIRE = { holder: "A", ttl_ms: HOUR_MS };
+const ADD = { op: { type: "add", key: "k", amount: 1 } };
+
+const unlimited = serverForTests();
+const limited = serverForTests({ LAB_REQUESTS_PER_HOUR: String(HOURLY_LIMIT) });
+
+async function fillLog(lab) {
+  const client = new Client("filler");
+  for (let lastSeq = 0; lastSeq < 20_000;) {
+    const events = Array.from({ length: 400 }, () => client.note("client_paused"));
+    lastSeq = (await lab.ask("events", { events })).last_seq;
+  }
+}
+
+test("finished transactions do not count toward the object limit after eviction", async () => {
+  const lab = await bank(unlimited.server);
+  await Promise.all(Array.from({ length: 57 }, (_, n) => lab.acquire(ACQUIRE, `l${n}`)));
+  for (const [n, outcome] of ["committed", "committed", "committed", "aborted"].entries()) {
+    assert.equal((await run(lab, `t${n}`)).body.outcome, outcome);
+    await until(isDone(lab, `t${n}`));
+  }
+  await evictAll(lab);
+  for (let n = 0; n < 4; n += 1) await lab.acquire(ACQUIRE, `more${n}`);
+  await evictAll(lab);
+  assertProblem(await run(lab, "extra"), 429, /64 objects/);
+});
+
+test("an untraced lab remembers an object that a message created", async () => {
+  const lab = await Lab.create(unlimited.server, { tracing: false });
+  await run(lab);
+  await until(isDone(lab));
+  await evictAll(lab);
+  assert.deepEqual(
+    (await lab.inspect()).objects.map(({ name }) => name),
+    ["a", "b", "t"],
+  );
+});
+
+test("a full lab rejects new work and answers retries, with and without eviction", async () => {
+  const lab = await bank(unlimited.server);
+  const grant = { lease: "l", token: 1 };
+  const write = { ...grant, key: "k", value: 1 };
+  const retries = [
+    ["leases/l/acquire", { ...ACQUIRE, request_id: "r" }, "granted"],
+    ["resources/r/claim", grant, "claimed"],
+    ["resources/r/write", { ...write, write_id: "w" }, "duplicate"],
+    ["shards/s/apply", { ...ADD, op_id: "o" }, "duplicate"],
+    ["accounts/a/open", { balance: 100 }, "already"],
+  ];
+  for (const [path, body] of retries) await lab.ask(path, body);
+  await run(lab);
+  await until(isDone(lab));
+  await fillLog(lab);
+  // An existing object learns of the limit from its next report.
+  for (const [path, body] of retries) await lab.ask(path, body);
+  await run(lab);
+  const before = await lab.inspect();
+
+  for (const betweenSteps of [() => {}, evictAll]) {
+    for (const [path, body] of [
+      ["leases/new/acquire", ACQUIRE],
+      ["accounts/new/open", { balance: 1 }],
+      ["shards/new/apply", ADD],
+      ["objects/server/new/clock", { offset_ms: 1 }],
+      ["leases/l/release", { token: 1 }],
+      ["resources/r/write", write],
+      ["shards/s/apply", ADD],
+    ]) {
+      await betweenSteps(lab);
+      assertProblem(await lab.call("POST", `/${path}`, body), 429, /log is full/);
+    }
+    for (const [path, body, outcome] of retries) {
+      await betweenSteps(lab);
+      assert.equal((await lab.ask(path, body)).outcome, outcome);
+    }
+    assertProblem(await run(lab, "new"), 429, /log is full/);
+    assert.equal((await run(lab)).body.outcome, "committed");
+  }
+  const after = await lab.inspect();
+  assert.deepEqual([after.last_seq, after.objects], [before.last_seq, before.objects]);
+  assert.deepEqual(await balances(lab), [70, 130, 100]);
+});
+
+for (const tracing of [true, false]) {
+  for (const evicts of [true, false]) {
+    test(`the hourly limit holds (tracing: ${tracing}, eviction: ${evicts})`, async () => {
+      // The count resets on the hour, so do not start just before it.
+      const resetMs = Math.ceil(Date.now() / HOUR_MS) * HOUR_MS;
+      if (resetMs - Date.now() < 30_000) await untilTime(resetMs);
+      const lab = await Lab.create(limited.server, { tracing });
+      const apply = async (shard, id) => {
+        if (evicts) await evictAll(lab);
+        return lab.call("POST", `/shards/${shard}/apply`, { ...ADD, op_id: `o${id}` });
+      };
+      // An untraced object reports its requests in batches of 25.
+      const acceptedMax = HOURLY_LIMIT + (tracing ? 1 : 25);
+      let accepted = 0;
+      while (accepted <= acceptedMax && (await apply("s", accepted)).status === 200) accepted += 1;
+      assert.ok(accepted > HOURLY_LIMIT && accepted <= acceptedMax, `${accepted} accepted`);
+      for (const shard of ["s", "new"]) {
+        assert.equal(assertProblem(await apply(shard, "x"), 429).type, "urn:fencepost:problem:busy");
+      }
+      assert.equal((await apply("s", 0)).body.outcome, "duplicate");
+    });
+  }
+}
+
+test("a room's usage survives hibernation", async () => {
+  const { server } = limited;
+  const usage = async () => (await call(server, "GET", "/api/usage")).body;
+  const before = await usage();
+  const { code } = (await call(server, "POST", "/api/rooms")).body;
+  const sockets = [];
+  for (let n = 0; n < 3; n += 1) {
+    await evict(server, "Room", code);
+    const socket = new WebSocket(`${server.url.replace("http", "ws")}/api/rooms/${code}/socket`);
+    await once(socket, "open");
+    socket.send("{}");
+    await once(socket, "message");
+    sockets.push(socket);
+  }
+  for (const socket of sockets) {
+    await evict(server, "Room", code);
+    socket.close();
+    await once(socket, "close");
+  }
+  await until(async () => (await usage()).requests === before.requests + 4, "the room and three connections");
+});
