@@ -22,6 +22,7 @@ mod faults;
 mod in_flight;
 mod inspect;
 mod instance;
+mod leases;
 mod lifecycle;
 mod messaging;
 mod operation;

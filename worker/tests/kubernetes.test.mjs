@@ -71,12 +71,12 @@ test("an elector looks as often as it likes, and the log does not grow", async (
   assert.equal((await lab.log()).length, before);
 });
 
-test("a watch tells what is new, and ends", async () => {
+test("a watch reports changes and ends at its timeout", async () => {
   const lab = await Lab.create(holder.server);
   const { body: made } = await lab.call("POST", LEASES, lease("a"));
   const version = made.metadata.resourceVersion;
   const watch = async (more) => {
-    const { text } = await lab.call("GET", `${LEASES}?watch=true${more}`);
+    const { text } = await lab.call("GET", `${LEASES}?watch=true&timeoutSeconds=1${more}`);
     return text.trim().split("\n").filter(Boolean).map((line) => JSON.parse(line));
   };
   assert.deepEqual(await watch(""), [{ type: "ADDED", object: made }]);

@@ -29,6 +29,12 @@ pub const LEASES_MAX: usize = 64;
 /// The name of the server that leader election clients reach. Scripts can use other names.
 pub const NAME: &str = "kubernetes";
 
+/// The archive key of the lease that was deleted at `version`. Keys sort by version. The entry is
+/// `[version, lease]` as JSON, from which a watch reports the deletion.
+pub fn tombstone_key(version: u64) -> String {
+    format!("{version:020}")
+}
+
 switches! {
     /// The API server's safety rules.
     ApiserverRules {
@@ -233,6 +239,8 @@ impl ApiServer {
         self.record.leases.retain(|lease| *lease != old);
         let deleted = TraceKind::ElectionDeleted { lease: old.full_name() };
         effects.push(Effect::Persist(self.record.clone()));
+        let entry = serde_json::to_string(&(self.record.version, old)).unwrap_or_default();
+        effects.push(Effect::Keep { key: tombstone_key(self.record.version), entry });
         effects.push(Effect::Record(deleted, None));
         ApiserverReply::Deleted
     }

@@ -13,6 +13,11 @@ pub(super) fn at(path: &str) -> Option<&'static str> {
         "/apis/coordination.k8s.io/v1" => {
             r#"{"kind":"APIResourceList","apiVersion":"v1","groupVersion":"coordination.k8s.io/v1","resources":[{"name":"leases","singularName":"lease","namespaced":true,"kind":"Lease","verbs":["create","delete","get","list","patch","update","watch"]}]}"#
         }
+        "/openapi/v3" => {
+            r#"{"paths":{"apis/coordination.k8s.io/v1":{"serverRelativeURL":"/openapi/v3/apis/coordination.k8s.io/v1"}}}"#
+        }
+        // Tells `kubectl` that the server validates fields, and which patch type to send.
+        "/openapi/v3/apis/coordination.k8s.io/v1" => include_str!("openapi.json"),
         _ => return None,
     })
 }

@@ -3,6 +3,7 @@
 use protocol::apiserver::Lease;
 
 use super::status::Status;
+use super::validation::{is_label_key, is_label_value};
 
 /// The conditions that a Lease must all meet.
 #[derive(Debug, PartialEq)]
@@ -32,7 +33,10 @@ impl Selector {
                 "labelSelector" => label,
                 _ => continue,
             };
-            let parts = text.split(',').map(str::trim).filter(|part| !part.is_empty());
+            // Only a field selector may have empty terms.
+            let skips_empty = key == "fieldSelector" || text.trim().is_empty();
+            let parts =
+                text.split(',').map(str::trim).filter(|part| !(skips_empty && part.is_empty()));
             for part in parts {
                 conditions.push(read(part)?);
             }
@@ -40,17 +44,35 @@ impl Selector {
         Ok(Self(conditions))
     }
 
+    /// Restricts the selector to the namespace in the URL, if there is one.
+    pub(super) fn in_namespace(mut self, namespace: Option<&str>) -> Self {
+        if let value @ Some(_) = namespace.map(ToOwned::to_owned) {
+            self.0.push(Condition { subject: Subject::Namespace, value, is_negated: false });
+        }
+        self
+    }
+
     pub(super) fn selects(&self, lease: &Lease) -> bool {
-        self.0.iter().all(|one| {
-            let found = match &one.subject {
-                Subject::Name => Some(&lease.name),
-                Subject::Namespace => Some(&lease.namespace),
-                Subject::Label(key) => lease.labels.get(key),
-            };
-            let matches =
-                found.is_some_and(|found| one.value.as_ref().is_none_or(|it| it == found));
-            matches != one.is_negated
-        })
+        self.0.iter().all(|condition| condition.holds_for(lease))
+    }
+
+    /// Whether different labels could change the result for this Lease.
+    pub(super) fn depends_on_labels(&self, lease: &Lease) -> bool {
+        let is_label = |condition: &Condition| matches!(condition.subject, Subject::Label(_));
+        self.0.iter().any(is_label)
+            && self.0.iter().all(|one| is_label(one) || one.holds_for(lease))
+    }
+}
+
+impl Condition {
+    fn holds_for(&self, lease: &Lease) -> bool {
+        let found = match &self.subject {
+            Subject::Name => Some(&lease.name),
+            Subject::Namespace => Some(&lease.namespace),
+            Subject::Label(key) => lease.labels.get(key),
+        };
+        let matches = found.is_some_and(|found| self.value.as_ref().is_none_or(|it| it == found));
+        matches != self.is_negated
     }
 }
 
@@ -64,7 +86,8 @@ fn comparison(text: &str) -> Option<(&str, &str, bool)> {
 }
 
 fn field(text: &str) -> Result<Condition, Status> {
-    let (key, value, is_negated) = comparison(text).ok_or_else(|| {
+    let parsed = comparison(text).filter(|(_, value, _)| !value.contains(['=', '\\']));
+    let (key, value, is_negated) = parsed.ok_or_else(|| {
         Status::bad_request(format!("invalid selector: '{text}'; can't understand '{text}'"))
     })?;
     let subject = match key {
@@ -82,12 +105,12 @@ fn field(text: &str) -> Result<Condition, Status> {
 fn label(text: &str) -> Result<Condition, Status> {
     let (key, value, is_negated) = match comparison(text) {
         Some((key, value, is_negated)) => (key, Some(value.to_owned()), is_negated),
-        None => (text.trim_start_matches('!'), None, text.starts_with('!')),
+        None => (text.strip_prefix('!').unwrap_or(text).trim(), None, text.starts_with('!')),
     };
     // Set-based selectors, such as `key in (a, b)`, are not supported.
-    if key.contains([' ', '(', ')']) {
+    if !is_label_key(key) || !value.as_deref().is_none_or(is_label_value) {
         return Err(Status::bad_request(format!(
-            "unable to parse requirement '{text}': set-based selectors are not supported; use = or !="
+            "unable to parse requirement '{text}': use key, !key, key=value or key!=value"
         )));
     }
     Ok(Condition { subject: Subject::Label(key.to_owned()), value, is_negated })
@@ -95,7 +118,58 @@ fn label(text: &str) -> Result<Condition, Status> {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
+
+    const WORD: &str = "[a-zA-Z0-9]([-_.a-z]{0,4}[a-z])?";
+
+    fn parse(parameter: &str, text: &str) -> Result<Selector, Status> {
+        let text: String = form_urlencoded::byte_serialize(text.as_bytes()).collect();
+        Selector::from_query(&format!("{parameter}={text}"))
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn any_selector_is_parsed_or_rejected(
+            parameter in "(label|field)Selector",
+            text in "(metadata\\.name|[a=!, ()%/]|.){0,8}",
+        ) {
+            prop_assert!(parse(&parameter, &text).err().is_none_or(|status| status.code == 400));
+        }
+
+        #[test]
+        fn a_label_selector_is_the_conjunction_of_its_terms(
+            labels in prop::collection::btree_map("[ab]", "[xy]?", 0..3),
+            terms in prop::collection::vec(("[ab]", 0..5, "[xy]?"), 0..4),
+        ) {
+            let term = |(key, operator, value): &(String, i32, String)| match operator {
+                0 => (key.clone(), labels.contains_key(key)),
+                1 => (format!("!{key}"), !labels.contains_key(key)),
+                2 => (format!("{key}={value}"), labels.get(key) == Some(value)),
+                3 => (format!("{key} == {value}"), labels.get(key) == Some(value)),
+                _ => (format!("{key}!={value}"), labels.get(key) != Some(value)),
+            };
+            let (texts, results): (Vec<_>, Vec<_>) = terms.iter().map(term).unzip();
+            let selector = parse("labelSelector", &texts.join(",")).unwrap();
+            let lease = Lease { labels, ..Lease::default() };
+            prop_assert_eq!(selector.selects(&lease), !results.contains(&false));
+        }
+
+        #[test]
+        fn an_unsupported_operator_is_rejected(
+            key in WORD,
+            operator in "[<>~]=?|===|=!| in | notin ",
+            value in WORD,
+        ) {
+            prop_assert!(parse("labelSelector", &[key, operator, value].concat()).is_err());
+        }
+    }
 
     fn selected(query: &str) -> Result<bool, u16> {
         let labels = [("app".to_owned(), "mail".to_owned())].into();

@@ -15,6 +15,12 @@ pub(super) struct Status {
     message: String,
 }
 
+impl From<worker::Error> for Status {
+    fn from(error: worker::Error) -> Self {
+        Self::from_problem(&error.into())
+    }
+}
+
 impl Status {
     fn new(code: u16, reason: &'static str, message: impl Into<String>) -> Self {
         Self { code, reason, message: message.into() }
@@ -37,6 +43,37 @@ impl Status {
         Self::new(409, "Conflict", message)
     }
 
+    pub(super) fn wrong_uid(name: &str, expected: &str, actual: &str) -> Self {
+        let message = format!(
+            "Operation cannot be fulfilled on leases.coordination.k8s.io \"{name}\": Precondition \
+             failed: UID in precondition: {expected}, UID in object meta: {actual}"
+        );
+        Self::new(409, "Conflict", message)
+    }
+
+    pub(super) fn apply_conflict(manager: &str, field: &str) -> Self {
+        Self::new(409, "Conflict", format!("Apply failed: conflict with {manager:?}: {field}"))
+    }
+
+    pub(super) fn expired(wanted: u64, current: u64) -> Self {
+        let message = format!(
+            "resource version {wanted} is not available (current: {current}): list the Leases again"
+        );
+        Self::new(410, "Expired", message)
+    }
+
+    pub(super) fn too_large(message: String) -> Self {
+        Self::new(413, "RequestEntityTooLarge", message)
+    }
+
+    pub(super) fn not_acceptable() -> Self {
+        Self::new(
+            406,
+            "NotAcceptable",
+            "only the following media types are accepted: application/json",
+        )
+    }
+
     pub(super) fn version_needed(name: &str) -> Self {
         Self::invalid(
             name,
@@ -46,7 +83,20 @@ impl Status {
 
     pub(super) fn invalid(name: &str, what: &str) -> Self {
         let message = format!("Lease.coordination.k8s.io \"{name}\" is invalid: {what}");
+        Self::unprocessable(message)
+    }
+
+    pub(super) fn unprocessable(message: impl Into<String>) -> Self {
         Self::new(422, "Invalid", message)
+    }
+
+    pub(super) fn bad_json(error: serde_json::Error) -> Self {
+        Self::bad_request(format!("the body cannot be decoded: {error}"))
+    }
+
+    pub(super) fn yaml() -> Self {
+        let message = "a lab only accepts the JSON subset of YAML: send the Lease as a JSON object";
+        Self::new(415, "UnsupportedMediaType", message)
     }
 
     pub(super) fn bad_request(message: impl Into<String>) -> Self {
@@ -60,7 +110,8 @@ impl Status {
     }
 
     pub(super) fn unknown_patch() -> Self {
-        let message = "unsupported patch type: use application/merge-patch+json or \
+        let message = "unsupported patch type: use application/merge-patch+json, \
+                       application/json-patch+json, application/apply-patch+yaml or \
                        application/strategic-merge-patch+json";
         Self::new(415, "UnsupportedMediaType", message)
     }

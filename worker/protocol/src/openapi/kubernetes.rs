@@ -73,6 +73,7 @@ fn leases() -> Vec<Endpoint> {
             "Get a Lease",
             "Returns the Lease, or a `Table` if the `accept` header asks for one.",
         )
+        .errors(&[406, 410])
         .returns(200, json!({ "anyOf": [lease(), reference("KubernetesTable")] })),
         write(endpoint(
             "PUT",
@@ -138,11 +139,13 @@ fn mutation(endpoint: Endpoint) -> Endpoint {
     let all = json!({ "type": "string", "enum": ["All"] });
     endpoint
         .query("dryRun", all, "Validate the request, but change nothing.")
-        .errors(&[409, 415, 422])
+        .errors(&[406, 409, 415, 422])
 }
 
 fn write(endpoint: Endpoint) -> Endpoint {
+    let modes = json!({ "type": "string", "enum": ["Ignore", "Warn", "Strict"] });
     mutation(endpoint)
+        .query("fieldValidation", modes, "How to handle unknown fields. The default is `Warn`.")
         .query("fieldManager", of_type("string"), "The name of the client that makes the change.")
         .returns(201, reference("KubernetesLease"))
 }
@@ -155,18 +158,26 @@ fn list(endpoint: Endpoint) -> Endpoint {
         .query("fieldSelector", of_type("string"), "Filter by field, such as `metadata.name=jobs`.")
         .query("watch", of_type("boolean"), "Stream changes instead of returning a list.")
         .query("resourceVersion", version(), "For a watch: start after this version.")
-        .query("timeoutSeconds", seconds, "For a watch: the longest time to stay open.")
+        .query(
+            "timeoutSeconds",
+            seconds,
+            "For a watch: the longest time to stay open, capped at 30.",
+        )
+        .errors(&[406, 410, 422])
         .returns(200, json!({ "anyOf": bodies }))
 }
 
 fn discovery() -> Vec<Endpoint> {
     let group = format!("/apis/{API_VERSION}");
+    let schema = format!("/openapi/v3{group}");
     let documents = [
         ("/version", "version", "Get the Kubernetes version", "Returns the emulated version."),
         ("/api", "core-versions", "List core API versions", "Lists `v1`."),
         ("/api/v1", "core-resources", "List core resources", "Returns an empty list."),
         ("/apis", "groups", "List API groups", "Lists `coordination.k8s.io`."),
         (&group, "resources", "List coordination resources", "Lists `leases` and its verbs."),
+        ("/openapi/v3", "schemas", "List OpenAPI documents", "Lists `coordination.k8s.io/v1`."),
+        (&schema, "schema", "Get the Lease API's features", "Advertises `fieldValidation`."),
     ];
     let documents = documents.map(|(path, id, summary, description)| {
         endpoint("GET", path, id, summary, description).returns_as(200, JSON, of_type("object"))
@@ -203,9 +214,10 @@ pub(super) fn add_schemas(schemas: &mut Map<String, Json>) {
         "items": { "type": "array", "items": reference("KubernetesLease") },
     });
     let table = json!({ "kind": { "const": "Table" }, "rows": of_type("array") });
+    let objects = ["KubernetesLease", "KubernetesTable", "KubernetesStatus"].map(reference);
     let event = json!({
         "type": { "enum": ["ADDED", "MODIFIED", "DELETED", "ERROR"] },
-        "object": { "anyOf": [reference("KubernetesLease"), reference("KubernetesStatus")] },
+        "object": { "anyOf": objects },
     });
     let status = json!({
         "kind": { "const": "Status", "description": "The object type." },
@@ -243,6 +255,9 @@ pub(super) fn add_schemas(schemas: &mut Map<String, Json>) {
 fn lease_schema(mut spec: Json) -> Json {
     spec["additionalProperties"] = json!(true);
     spec["properties"]["leaseDurationSeconds"]["minimum"] = json!(1);
+    for field in ["leaseDurationSeconds", "leaseTransitions"] {
+        spec["properties"][field]["maximum"] = json!(i32::MAX);
+    }
     for field in ["acquireTime", "renewTime"] {
         spec["properties"][field]["format"] = json!("date-time");
         spec["properties"][field]["pattern"] = json!(r"\.[0-9]{6}[Z+-]");
@@ -250,6 +265,8 @@ fn lease_schema(mut spec: Json) -> Json {
     let part = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
     let string = of_type("string");
     let strings = json!({ "type": "object", "additionalProperties": string });
+    let owner = json!({ "apiVersion": string, "kind": string, "name": string, "uid": string });
+    let owner = object("An owner of the Lease.", &["apiVersion", "kind", "name", "uid"], owner);
     let metadata = json!({
         "name": {
             "type": "string", "maxLength": LEASE_NAME_LENGTH_MAX,
@@ -257,6 +274,7 @@ fn lease_schema(mut spec: Json) -> Json {
         },
         "namespace": string, "uid": string, "resourceVersion": version(),
         "labels": strings, "annotations": strings,
+        "ownerReferences": { "type": "array", "items": owner, "maxItems": 64 },
     });
     let properties = json!({
         "apiVersion": { "const": API_VERSION, "description": "The API group and version." },
