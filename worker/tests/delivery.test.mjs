@@ -86,9 +86,11 @@ test("what was delivered by hand stays delivered, over a long sleep and a SIGKIL
   await holder.server.kill();
   await holder.server.restart();
   const left = [await waiting("transaction/t"), await waiting("account/a")].flat();
+  assert.ok(left.every((one) => one.held), "no message is sent without being released");
+  // Alarms add inquiries and later attempts, depending on how long the restart takes.
   assert.deepEqual(
-    left.map(({ to, held }) => ({ to, held })),
-    [{ to: "account/b", held: true }, { to: "transaction/t", held: true }],
+    left.filter(({ body }) => body.attempt === 1).map(({ body, to }) => [body.message, to]),
+    [["commit", "account/b"], ["ack", "transaction/t"]],
     "exactly the undelivered COMMIT and ACK survive the restart",
   );
   const delivered = (await lab.log()).filter((event) => event.kind === "message_delivered");
