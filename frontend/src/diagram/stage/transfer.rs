@@ -34,7 +34,7 @@ const GAP: f64 = 26.0;
 /// The same where there are many: then their words need the height more.
 const GAP_CROWDED: f64 = 12.0;
 /// The least width with the columns beside each other.
-const WIDTH_MIN: f64 = 690.0;
+const WIDTH_MIN: f64 = 700.0;
 /// A wider drawing has wider margins instead of longer ways.
 const WIDTH_MAX: f64 = 860.0;
 const MARGIN: f64 = 16.0;
@@ -151,8 +151,8 @@ impl Columns {
         let caller_w = self.caller().0;
         let (first, last) = (margin + caller_w / 2.0, width - margin - ACCOUNT.0 / 2.0);
         let ways = last - first - caller_w / 2.0 - COORDINATOR.0 - ACCOUNT.0 / 2.0;
-        // A caller says little and hears little; the letters need the longer way.
-        let second = first + caller_w / 2.0 + ways * 0.36 + COORDINATOR.0 / 2.0;
+        // The second gap is wider, so that a label such as "PREPARE +$30" fits in it.
+        let second = first + caller_w / 2.0 + ways * 0.34 + COORDINATOR.0 / 2.0;
         let (head, second_head) = (self.head(), self.coordinators_head());
         let accounts = self.accounts.iter().map(|node| (node.clone(), ACCOUNT.1)).collect();
         let columns = [
