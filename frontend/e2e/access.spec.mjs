@@ -126,7 +126,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     assert.equal(await isWide(), false);
     await lesson.runToEnd();
     assert.equal(await isWide(), false);
-    for (const tab of ["Tables", "Source", "Transcript", "Timeline"]) {
+    for (const tab of ["Objects", "Source", "Transcript", "Timeline"]) {
       await page.getByRole("tab", { name: tab }).click();
       assert.equal(await isWide(), false, tab);
     }

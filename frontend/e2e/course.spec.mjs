@@ -32,7 +32,6 @@ test("a lesson says in words which cases it is about, and each can be looked up"
     const source = page.getByRole("link", { name: "OptimalBits/bull#1416" });
     assert.equal(await source.getAttribute("href"), "https://github.com/OptimalBits/bull/issues/1416");
     await page.goto("/claims#FC-07");
-    await page.locator("#shell").waitFor({ state: "detached" });
     const found = page.getByRole("listitem").filter({ hasText: "FC-07" });
     await found.waitFor();
     assert.equal(new URL(page.url()).hash, "#FC-07");

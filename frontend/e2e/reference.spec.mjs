@@ -31,13 +31,7 @@ const RELEASED_ANCHORS = {
   ],
 };
 
-/** Opens a page and waits until the wasm bundle has replaced the prerendered HTML. */
-async function openApp(page, path) {
-  await page.goto(path);
-  await page.locator("#shell").waitFor({ state: "detached" });
-}
-
-for (const path of ["/glossary", "/docs", "/docs/cli"]) {
+for (const path of ["/glossary", "/docs", "/docs/cli", "/in-our-system", "/trial", "/claims"]) {
   test(`${path} is accessible, fits a phone and requests no wasm`, () =>
     browser.visit({}, async (page) => {
       const wasmRequests = [];
@@ -71,21 +65,34 @@ test("a glossary link opens the lesson step that teaches the term", () =>
     assert.equal(await lesson.step(), 4);
   }));
 
-test("/claims links an incident to its external source", () =>
+test("/claims filters by verdict and links an incident to its source", () =>
   browser.visit({}, async (page) => {
-    await openApp(page, "/claims");
+    await page.goto("/claims");
+    await page.locator("#verdict-filter [value=refuted]").click();
+    const verdicts = await page
+      .locator("[data-verdict]:visible")
+      .evaluateAll((rows) => rows.map((row) => row.dataset.verdict));
+    assert.deepEqual(new Set(verdicts), new Set(["refuted"]));
     const link = page.locator("#FC-07").getByRole("link", { name: "OptimalBits/bull#1416" });
     assert.equal(await link.getAttribute("href"), "https://github.com/OptimalBits/bull/issues/1416");
   }));
 
 test("the link to fencepost.sql downloads the file", () =>
   browser.visit({}, async (page) => {
-    await openApp(page, "/in-our-system");
+    await page.goto("/in-our-system");
     const link = page.getByRole("link", { name: "fencepost.sql" });
     const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
     assert.equal(download.suggestedFilename(), "fencepost.sql");
     const expected = await readFile(new URL("../../assets/fencepost.sql", import.meta.url), "utf8");
     assert.equal(await readFile(await download.path(), "utf8"), expected);
+  }));
+
+test("an experiment reports a bundle that fails to load", () =>
+  browser.visit({ expectErrors: true }, async (page) => {
+    await page.route("**/*.wasm", (route) => route.abort());
+    await page.goto("/in-our-system");
+    await page.getByRole("button", { name: "Pause the job" }).click();
+    await page.getByRole("status").getByText("The lab failed to load.").waitFor();
   }));
 
 test("every source link in /docs/architecture returns 200", () =>
@@ -102,7 +109,7 @@ test("every source link in /docs/architecture returns 200", () =>
 for (const [path, anchors] of Object.entries(RELEASED_ANCHORS)) {
   test(`${path} keeps its released anchors`, () =>
     browser.visit({}, async (page) => {
-      await openApp(page, path);
+      await page.goto(path);
       for (const anchor of anchors) await page.locator(`h2#${anchor}`).waitFor();
     }));
 }

@@ -7,10 +7,8 @@ use leptos::prelude::*;
 
 use crate::client::live::MakeLab;
 use crate::client::simulated;
-use crate::components::theme::Theme;
-use crate::pages::article::ArticlePage;
+use crate::components::experiment;
 use crate::pages::break_it::BreakPage;
-use crate::pages::claims::ClaimsPage;
 use crate::pages::embedded::EmbeddedPage;
 use crate::pages::home::HomePage;
 use crate::pages::labs::{LabPage, LabsPage};
@@ -23,17 +21,12 @@ use crate::pages::workbench::WorkbenchPage;
 /// The page.
 #[component]
 pub(crate) fn App() -> impl IntoView {
-    provide_context(Theme::restore());
     provide_context(MakeLab(simulated::lab));
     let path = web_sys::window().and_then(|window| window.location().pathname().ok());
     let path = path.unwrap_or_default();
     match path.trim_end_matches('/').split('/').collect::<Vec<_>>()[..] {
         [""] => view! { <HomePage /> }.into_any(),
         ["", "break"] => view! { <BreakPage /> }.into_any(),
-        ["", "claims"] => view! { <ClaimsPage /> }.into_any(),
-        ["", "in-our-system"] => view! { <ArticlePage slug="in-our-system" /> }.into_any(),
-        ["", "electors"] => view! { <ArticlePage slug="electors" /> }.into_any(),
-        ["", "trial"] => view! { <ArticlePage slug="trial" /> }.into_any(),
         ["", "lab"] => view! { <WorkbenchPage /> }.into_any(),
         ["", "embed"] => view! { <EmbeddedPage /> }.into_any(),
         ["", "progress"] => view! { <ProgressPage /> }.into_any(),
@@ -48,9 +41,11 @@ pub(crate) fn App() -> impl IntoView {
     }
 }
 
-/// The first page alone.
+/// Makes the experiments in a static article interactive.
 #[component]
-pub(crate) fn FirstApp() -> impl IntoView {
-    provide_context(Theme::restore());
-    view! { <HomePage /> }
+pub(crate) fn ArticleExperiments() -> impl IntoView {
+    provide_context(MakeLab(simulated::lab));
+    if let Some(article) = document().get_element_by_id("main") {
+        experiment::mount_in(&article);
+    }
 }

@@ -25,6 +25,7 @@ mod components;
 mod diagram;
 mod explain;
 mod hand_over;
+mod inspector;
 mod kinds;
 mod narration;
 mod notify;
@@ -41,19 +42,31 @@ mod sharing;
 mod stills;
 mod wording;
 
+use leptos::mount::{mount_to, mount_to_body};
+use wasm_bindgen::JsCast as _;
+
 pub use player::play;
 
 /// Mounts the full app, which renders the page for the current URL.
 pub fn mount() {
     log_panics();
-    leptos::mount::mount_to_body(app::App);
+    match app_root() {
+        Some(root) => mount_to(root, app::App).forget(),
+        None => mount_to_body(app::ArticleExperiments),
+    }
 }
 
 /// Mounts only the home page.
 pub fn mount_first() {
     log_panics();
-    let Some(body) = web_sys::window().and_then(|window| window.document()?.body()) else { return };
-    hand_over::keep(leptos::mount::mount_to(body, app::FirstApp));
+    if let Some(root) = app_root() {
+        hand_over::keep(mount_to(root, pages::home::HomePage));
+    }
+}
+
+/// The element that views render into. Static pages have none.
+fn app_root() -> Option<web_sys::HtmlElement> {
+    web_sys::window()?.document()?.get_element_by_id("app")?.dyn_into().ok()
 }
 
 fn log_panics() {

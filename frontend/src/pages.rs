@@ -15,9 +15,7 @@ fn replace_address(address: &str) -> Option<()> {
     history.replace_state_with_url(&JsValue::NULL, "", Some(address)).ok()
 }
 
-pub(crate) mod article;
 pub(crate) mod break_it;
-pub(crate) mod claims;
 pub(crate) mod embedded;
 mod history;
 pub(crate) mod home;

@@ -1,7 +1,7 @@
 // What cannot wait for the program, on every page and before anything is drawn: the colors that the
 // reader has chosen, room for what the program adds, and a press on the first page.
 
-// As frontend/src/browser/storage.rs keeps it.
+// Saved by site/header.js.
 try {
   const theme = JSON.parse(localStorage.getItem("fencepost.theme"));
   if (theme) document.documentElement.dataset.theme = theme;
@@ -23,4 +23,24 @@ addEventListener("click", ({ target }) => {
     for (const one of button.parentElement.children) one.ariaPressed = String(one === button);
     for (const one of document.querySelectorAll("#shell .fence-switch .soft")) one.hidden = !one.hidden;
   }
+});
+
+// Moves an invitation's access code from the URL to storage before the page creates a lab.
+function acceptInvitation() {
+  if (!location.hash.startsWith("#access=")) return;
+  let [code, previous] = [location.hash.slice("#access=".length), null];
+  history.replaceState(history.state, "", location.pathname + location.search);
+  try {
+    previous = JSON.parse(localStorage.getItem("fencepost.access"));
+    code = decodeURIComponent(code);
+    localStorage.setItem("fencepost.access", JSON.stringify(code));
+  } catch {
+    // verifyInvitation reports the problem.
+  }
+  import("/deployment/access.js").then((access) => access.verifyInvitation(code, previous));
+}
+acceptInvitation();
+addEventListener("hashchange", () => location.hash.startsWith("#access=") && location.reload());
+addEventListener("click", ({ target }) => {
+  if (target.closest?.("[data-access-code]")) import("/deployment/access.js").then((access) => access.askForCode());
 });

@@ -4,6 +4,7 @@
 // has mounted is hidden as long as #shell stands before it (frontend/site/templates/layout.html).
 
 const shell = document.getElementById("shell");
+const app = document.getElementById("app");
 const { page } = shell?.dataset ?? {};
 
 /** Whether the program has drawn everything that it has to load first. */
@@ -15,11 +16,14 @@ function isDrawn() {
 /** Whether the program has less to read than the text: the file that it is drawn from did not come. */
 function isWorse() {
   const complaint = document.querySelector("#shell ~ main.lone, #shell ~ main .notice.inline[role=alert]");
-  return complaint !== null && (page === "lesson" || page === "reading");
+  return complaint !== null && page === "lesson";
 }
 
+/** The section of the lesson's text that the URL names, as search results do. */
+const linkedSection = () => [...shell.querySelectorAll(".reading [id]")].find(({ id }) => `#${id}` === location.hash);
+
 /** A lesson is played from its beginning; whoever reads further down is left there. */
-const isReading = () => page === "lesson" && scrollY > 0;
+const isReading = () => page === "lesson" && (scrollY > 0 || linkedSection() !== undefined);
 
 function makeWay() {
   const focused = shell.contains(document.activeElement) ? document.activeElement : null;
@@ -29,23 +33,36 @@ function makeWay() {
     const same = alike.find((one) => one.textContent === focused.textContent);
     (same ?? document.getElementById("main")).focus({ preventScroll: true });
   }
-  // On paper it is the text again.
-  if (page === "lesson" || page === "reading") {
-    addEventListener("beforeprint", () => document.body.prepend(shell));
-    addEventListener("afterprint", () => shell.remove());
-  }
+}
+
+/** Brings a running lesson's text back for printing, and for a link to one of its sections. */
+function keepTextAvailable() {
+  addEventListener("beforeprint", () => {
+    if (shell.isConnected) return;
+    app.prepend(shell);
+    addEventListener("afterprint", () => shell.remove(), { once: true });
+  });
+  addEventListener("hashchange", () => {
+    if (shell.isConnected || !linkedSection()) return;
+    app.prepend(shell);
+    waitForReader();
+    linkedSection().scrollIntoView();
+  });
 }
 
 /** Lets the reader go on until the button is pressed. */
 function waitForReader() {
   const stay = new AbortController();
-  // The program's keys are not the reader's yet.
-  addEventListener("keydown", (event) => event.stopPropagation(), { capture: true, signal: stay.signal });
+  // The lesson's shortcuts listen on the window.
+  document.addEventListener("keydown", (event) => event.stopPropagation(), { signal: stay.signal });
   shell.dataset.state = "ready";
-  shell.querySelector("[data-when=ready] button").addEventListener("click", () => {
+  const play = () => {
     stay.abort();
+    // Without the anchor, a reload resumes the lesson.
+    history.replaceState(null, "", location.pathname + location.search);
     makeWay();
-  });
+  };
+  shell.querySelector("[data-when=ready] button").addEventListener("click", play, { once: true });
 }
 
 /** The next change of the page: known before it is painted. */
@@ -69,6 +86,7 @@ export async function replaceBy(start) {
   // The first page's program may have brought the whole one: then there is no text any more.
   if (!shell?.isConnected) return;
   while (!isDrawn()) await change();
+  if (page === "lesson") keepTextAvailable();
   if (isWorse()) shell.dataset.state = "failed";
   else if (isReading()) waitForReader();
   else makeWay();

@@ -13,6 +13,7 @@ use anyhow::{Context as _, Result, ensure};
 use askama::Template;
 
 use crate::layout::{Kind, Page};
+use crate::navigation::Outline;
 use markdown::{Document, INDEX, Link};
 
 #[derive(Template)]
@@ -23,7 +24,7 @@ struct DocsPage<'a> {
 }
 
 /// Returns the manual's pages, and the repository files that they link to.
-pub(crate) fn files(root: &Path) -> Result<Vec<(String, String)>> {
+pub(crate) fn files(root: &Path, outline: &Outline) -> Result<Vec<(String, String)>> {
     let documents = read(root)?;
     let problems = broken_links(root, &documents);
     ensure!(problems.is_empty(), "{}", problems.join("\n"));
@@ -34,8 +35,7 @@ pub(crate) fn files(root: &Path) -> Result<Vec<(String, String)>> {
         let main = DocsPage { document, menu: &menu }.render()?;
         let page =
             Page::new(Kind::Static, &document.url[1..], &document.title, &document.summary, main);
-        let page = if document.url == "/docs" { page } else { page.with_parent("/docs", "Docs") };
-        files.push(page.into_file()?);
+        files.push(page.into_file(outline)?);
         sources.extend(document.links.iter().map(|link| &link.path));
     }
     for path in sources.into_iter().filter(|path| !path.starts_with("docs/")) {
@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn the_manual_has_no_broken_links() {
-        let files = files(Path::new(ROOT)).unwrap();
+        let files = files(Path::new(ROOT), &Outline::default()).unwrap();
         assert!(files.iter().any(|(path, _)| path == "docs.html"));
     }
 

@@ -1,33 +1,25 @@
 //! The HTML document around each page's content.
 
 use askama::Template;
+use lessons::catalogue::{Entry, FIRST_LESSON, Part};
+
+use crate::navigation::{Outline, SECTIONS};
 
 /// Decides which bundle a page loads and how the bundle replaces the prerendered text.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// Has its own smaller bundle, styles and fonts.
+    /// Has its own smaller bundle, styles and fonts. Only its opening scenario is interactive.
     Home,
     Lesson,
-    /// An article, which is complete without the bundle.
-    Reading,
     /// An interactive page with little text.
     Tool,
-    /// Loads no wasm.
+    /// A tool in another site's frame, without the header and footer.
+    Embed,
+    /// Loads no wasm, unless the reader runs an experiment.
     Static,
 }
 
 impl Kind {
-    /// The `data-page` attribute, which `scripts/shell.js` and the styles read.
-    fn attribute(self) -> &'static str {
-        match self {
-            Self::Home => "home",
-            Self::Lesson => "lesson",
-            Self::Reading => "reading",
-            Self::Tool => "tool",
-            Self::Static => "static",
-        }
-    }
-
     fn bundle(self) -> &'static str {
         if self == Self::Home { "home" } else { "app" }
     }
@@ -39,6 +31,11 @@ impl Kind {
 
 #[derive(Template)]
 #[template(path = "layout.html")]
+struct Layout<'a> {
+    page: &'a Page,
+    outline: &'a Outline,
+}
+
 pub(crate) struct Page {
     kind: Kind,
     /// Relative to the site's root, without `.html`.
@@ -47,8 +44,6 @@ pub(crate) struct Page {
     description: String,
     /// A JSON file that the bundle fetches on startup.
     preload: Option<String>,
-    /// The URL and label of the breadcrumb's first link.
-    parent: Option<(&'static str, &'static str)>,
     main_html: String,
 }
 
@@ -66,7 +61,6 @@ impl Page {
             title: title.to_owned(),
             description: description.replace('`', ""),
             preload: None,
-            parent: None,
             main_html,
         }
     }
@@ -75,12 +69,12 @@ impl Page {
         Self { preload: Some(url.to_owned()), ..self }
     }
 
-    pub(crate) fn with_parent(self, url: &'static str, label: &'static str) -> Self {
-        Self { parent: Some((url, label)), ..self }
+    fn is_lesson(&self, entry: &Entry) -> bool {
+        self.path.strip_prefix("lessons/") == Some(entry.slug.as_str())
     }
 
-    pub(crate) fn into_file(self) -> askama::Result<(String, String)> {
-        Ok((format!("{}.html", self.path), self.render()?))
+    pub(crate) fn into_file(self, outline: &Outline) -> askama::Result<(String, String)> {
+        Ok((format!("{}.html", self.path), Layout { page: &self, outline }.render()?))
     }
 }
 
@@ -89,7 +83,8 @@ mod tests {
     use super::*;
 
     fn render(kind: Kind) -> String {
-        Page::new(kind, "x", "A < B", "`If-Match` & \"more\"", "<main></main>".into()).to_string()
+        let page = Page::new(kind, "x", "A < B", "`If-Match` & \"more\"", "<main></main>".into());
+        page.into_file(&Outline::default()).unwrap().1
     }
 
     #[test]

@@ -23,6 +23,8 @@ struct LessonText<'a> {
 
 /// A variant's description, or a step.
 struct Section<'a> {
+    /// The anchor that search results link to.
+    id: String,
     title: &'a str,
     blocks_html: Vec<&'a str>,
     question: Option<Question<'a>>,
@@ -50,21 +52,22 @@ pub(crate) fn page(
     answer_diagram: &str,
 ) -> Result<Page> {
     let entry = &lesson.entry;
-    // An extra lesson has number 0 and is outside the sequence.
+    // An extra lesson is outside the sequence.
     let neighbor = |number: u32| {
-        catalog.iter().find(|other| other.number == number && number > 0 && entry.number > 0)
+        catalog
+            .iter()
+            .find(|other| other.number == number && other.is_numbered() && entry.is_numbered())
     };
     let text = LessonText {
         lesson,
         diagram_html: initial_diagram,
         sections: sections(lesson, &script::parse(&lesson.script)?, answer_diagram),
         next: neighbor(entry.number + 1),
-        previous: neighbor(entry.number.saturating_sub(1)),
+        previous: entry.number.checked_sub(1).and_then(neighbor),
     };
     let path = format!("lessons/{}", entry.slug);
     Ok(Page::new(Kind::Lesson, &path, &entry.heading(), &entry.summary, text.render()?)
-        .with_preload(&format!("/{path}.json"))
-        .with_parent("/", entry.part.title()))
+        .with_preload(&format!("/{path}.json")))
 }
 
 /// Lists the first variant's steps, then only what differs in each other variant.
@@ -78,6 +81,7 @@ fn sections<'a>(
     for (index, variant) in lesson.variants.iter().enumerate() {
         if index > 0 || lesson.then.is_none() {
             sections.push(Section {
+                id: format!("text-{}", variant.id),
                 title: &variant.title,
                 blocks_html: vec![&variant.html],
                 question: None,
@@ -94,7 +98,8 @@ fn sections<'a>(
             let blocks_html: Vec<_> =
                 common.into_iter().chain(prose.in_variant(&variant.id)).collect();
             if !blocks_html.is_empty() || question.is_some() {
-                sections.push(Section { title: &prose.title, blocks_html, question });
+                let id = format!("text-{}-{}", variant.id, prose.id);
+                sections.push(Section { id, title: &prose.title, blocks_html, question });
             }
         }
     }

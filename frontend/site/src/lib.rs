@@ -1,16 +1,18 @@
 //! The static site generator. It runs natively, at build time.
 //!
 //! Every page is prerendered, so its text is readable before the wasm bundle loads, without
-//! JavaScript, and in print. The templates use the same markup as the Leptos views in
+//! JavaScript, and in print. Interactive pages use the same markup as their Leptos views in
 //! `frontend/src/pages`, so nothing moves when the bundle takes over. The browser test
 //! `frontend/e2e/text.spec.mjs` compares the two.
 //!
 //! Pages refer to assets by plain names such as `/app.js`. The build adds content hashes.
 
+mod deployment;
 mod docs;
 mod inline;
 mod layout;
 mod lesson;
+mod navigation;
 mod pages;
 mod redirects;
 mod service_worker;
@@ -26,12 +28,15 @@ pub use service_worker::service_worker;
 pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     let course = Course::load().context("the course has errors")?;
     let mut files = course.json_files()?;
-    for page in pages::all(root, &course)? {
-        files.push(page.into_file()?);
+    let outline = navigation::Outline::new(&course.lessons);
+    for page in pages::all(root, &course, &outline.catalog)? {
+        files.push(page.into_file(&outline)?);
     }
-    files.extend(docs::files(root)?);
+    files.extend(docs::files(root, &outline)?);
+    files.extend(deployment::scripts());
     files.extend([
         ("openapi.json".to_owned(), serde_json::to_string_pretty(&protocol::openapi::document())?),
+        ("glossary.json".to_owned(), pages::glossary_json(&course.glossary)),
         ("_headers".to_owned(), include_str!("../headers.txt").to_owned()),
         ("_redirects".to_owned(), redirects::file()),
         ("again.js".to_owned(), include_str!("../scripts/again.js").to_owned()),

@@ -8,7 +8,8 @@ use askama::Template;
 use lessons::article::Article;
 use lessons::catalogue::{Entry, Part};
 use lessons::claim::{Claim, Findings, Verdict};
-use lessons::publish::{self, Course, GlossaryEntry};
+use lessons::publish::{Course, GlossaryEntry};
+use serde_json::{Value, json};
 
 use crate::layout::{Kind, Page};
 use crate::{inline, lesson};
@@ -22,12 +23,12 @@ const GLOSSARY_DESCRIPTION: &str =
     "The terms that the course teaches, each linked to the step where you see it happen.";
 
 /// Pages with fixed content: path, title, description and HTML.
-const TOOLS: [(&str, &str, &str, &str); 7] = [
+const TOOLS: [(&str, &str, &str, &str); 6] = [
     (
         "break",
         "Model checker",
-        "Disable safety rules, find the shortest schedule that violates an invariant, and \
-         replay it on real Durable Objects.",
+        "Turn off a safety rule, find the fewest steps that make the protocol fail, and \
+         replay them on real Durable Objects.",
         include_str!("../templates/model_checker.html"),
     ),
     (
@@ -36,12 +37,6 @@ const TOOLS: [(&str, &str, &str, &str); 7] = [
         "Build a scenario with clients, leases, fenced resources and transfers. Inject \
          faults, then share it as a link, script or image.",
         include_str!("../templates/sandbox.html"),
-    ),
-    (
-        "embed",
-        "Scenario",
-        "An interactive scenario from the Fencepost sandbox.",
-        include_str!("../templates/embed.html"),
     ),
     (
         "progress",
@@ -86,10 +81,10 @@ struct Claims<'a> {
 }
 
 impl Claims<'_> {
-    fn counts(&self) -> [(&str, usize); 4] {
+    fn counts(&self) -> [(Verdict, usize); 4] {
         let claims = &self.findings.claims;
         Verdict::ALL.map(|verdict| {
-            (verdict.word(), claims.iter().filter(|claim| claim.verdict == verdict).count())
+            (verdict, claims.iter().filter(|claim| claim.verdict == verdict).count())
         })
     }
 
@@ -114,37 +109,48 @@ impl<'a> Glossary<'a> {
     }
 }
 
-pub(crate) fn all(root: &Path, course: &Course) -> Result<Vec<Page>> {
+/// The glossary, as input to the search index.
+pub(crate) fn glossary_json(terms: &[GlossaryEntry]) -> String {
+    let records = terms
+        .iter()
+        .map(|term| json!({ "id": term.id, "name": term.name, "definition": term.definition }));
+    records.collect::<Value>().to_string()
+}
+
+pub(crate) fn all(root: &Path, course: &Course, catalog: &[Entry]) -> Result<Vec<Page>> {
     // A new lesson has no prerendered diagram until the test in `frontend/src/stills.rs` writes it.
     let diagram = |name: &str| {
         fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
     };
-    let catalog = publish::catalogue(&course.lessons);
-    let home = Home { course: &catalog, diagram_html: diagram("index") }.render()?;
+    let home = Home { course: catalog, diagram_html: diagram("index") }.render()?;
     let claims = Claims { findings: &course.findings }.render()?;
     let glossary = Glossary::new(&course.glossary).render()?;
     let mut pages = vec![
-        Page::new(Kind::Home, "index", HOME_TITLE, HOME_DESCRIPTION, home)
-            .with_preload("/lessons/index.json"),
-        Page::new(Kind::Reading, "claims", "What the papers claim", CLAIMS_DESCRIPTION, claims)
-            .with_preload("/findings.json"),
-        Page::new(Kind::Static, "glossary", "Glossary", GLOSSARY_DESCRIPTION, glossary)
-            .with_parent("/", "Course"),
+        crate::deployment::status_page(),
+        Page::new(Kind::Home, "index", HOME_TITLE, HOME_DESCRIPTION, home),
+        Page::new(Kind::Static, "claims", "What the papers claim", CLAIMS_DESCRIPTION, claims),
+        Page::new(Kind::Static, "glossary", "Glossary", GLOSSARY_DESCRIPTION, glossary),
+        Page::new(
+            Kind::Embed,
+            "embed",
+            "Scenario",
+            "An interactive scenario from the Fencepost sandbox.",
+            include_str!("../templates/embed.html").to_owned(),
+        ),
     ];
     for (path, title, description, html) in TOOLS {
         pages.push(Page::new(Kind::Tool, path, title, description, html.to_owned()));
     }
     for article in &course.articles {
         let Article { slug, title, summary, .. } = article;
-        let page =
-            Page::new(Kind::Reading, slug, title, summary, ArticleText { article }.render()?);
-        pages.push(page.with_preload(&format!("/articles/{slug}.json")));
+        let page = Page::new(Kind::Static, slug, title, summary, ArticleText { article }.render()?);
+        pages.push(page);
     }
     for lesson in &course.lessons {
         let slug = &lesson.entry.slug;
         pages.push(lesson::page(
             lesson,
-            &catalog,
+            catalog,
             &diagram(&format!("{slug}-begins")),
             &diagram(slug),
         )?);

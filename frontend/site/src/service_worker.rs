@@ -3,8 +3,18 @@
 use crate::redirects;
 
 /// Path prefixes of the files that are not precached.
-const ONLINE_ONLY: &[&str] =
-    &["source/", "pictures/", "docs/http-api", "_", "404.", "openapi.", "reload.", "build-id."];
+const ONLINE_ONLY: &[&str] = &[
+    "source/",
+    "pictures/",
+    "pagefind/",
+    "glossary.json",
+    "docs/http-api",
+    "_",
+    "404.",
+    "openapi.",
+    "reload.",
+    "build-id.",
+];
 
 /// Renders `offline.js`, given the path and content hash of every file in the finished site.
 pub fn service_worker(files: &[(String, String)]) -> serde_json::Result<String> {

@@ -1,4 +1,4 @@
-//! Web Storage for progress, scenarios, rooms and the theme. The site also works without it.
+//! Web Storage for progress, scenarios and rooms. The site also works without it.
 //!
 //! Values are small, and the event log is never stored here. Reads fall back to a lesson's former
 //! slug; writes use the current slug.
@@ -170,31 +170,11 @@ pub(crate) fn set_deployment_url(address: &str) {
     set("copy", &address);
 }
 
-/// `light` or `dark`, or `None` to follow the system setting.
-pub(crate) fn theme() -> Option<String> {
-    get("theme")
+pub(crate) fn set_last_room(room: &str) {
+    set("last-room", &room);
 }
 
-pub(crate) fn set_theme(theme: Option<&str>) {
-    set("theme", &theme);
-}
-
-/// The attendee's secret, and whether this tab stored it.
-pub(crate) fn seat(room: &str) -> Option<(String, bool)> {
-    let key = format!("{PREFIX}room.{room}");
-    let stored = |storage: Option<web_sys::Storage>| storage?.get_item(&key).ok().flatten();
-    let of_page = stored(session_storage()).map(|secret| (secret, true));
-    of_page.or_else(|| stored(storage()).map(|secret| (secret, false)))
-}
-
-/// Saves the attendee's secret for this tab and for later visits.
-pub(crate) fn set_seat(room: &str, secret: &str) {
-    for storage in [session_storage(), storage()].into_iter().flatten() {
-        let _ = storage.set_item(&format!("{PREFIX}room.{room}"), secret);
-    }
-}
-
-/// An attendee's answer to a poll.
+/// A vote that release 0.1 saved for the workshop notes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Vote {
     pub(crate) lesson: String,
@@ -209,39 +189,22 @@ pub(crate) fn votes(room: &str) -> Vec<Vote> {
     get(&format!("votes.{room}")).unwrap_or_default()
 }
 
-/// Saves a vote, replacing any earlier vote on the same question.
-pub(crate) fn save_vote(room: &str, vote: Vote) {
-    let mut all = votes(room);
-    let is_same = |one: &Vote| (&one.lesson, &one.question) == (&vote.lesson, &vote.question);
-    all.retain(|one| !is_same(one));
-    all.push(vote);
-    set(&format!("votes.{room}"), &all);
+/// A private deployment's access code, saved by `site/scripts/deployment/access.js`.
+pub(crate) fn access_code() -> Option<String> {
+    get("access")
 }
 
-/// The index of the room's running plan, and its start time in Unix milliseconds.
-pub(crate) fn plan(room: &str) -> Option<(usize, u64)> {
-    get(&format!("plan.{room}"))
+/// The room that this browser joined last. While it is open, its code admits new labs.
+pub(crate) fn last_room() -> Option<String> {
+    get("last-room")
 }
 
-pub(crate) fn set_plan(room: &str, plan: Option<(usize, u64)>) {
-    set(&format!("plan.{room}"), &plan);
+pub(crate) fn is_access_notice_dismissed() -> bool {
+    get::<String>("access-notice").is_some()
 }
 
-/// The room's key, if this tab was opened with it.
-pub(crate) fn room_key(room: &str) -> Option<String> {
-    session_storage()?.get_item(&format!("{PREFIX}key.{room}")).ok().flatten()
-}
-
-/// Saves the key for this tab only, because another window may be on a projector.
-pub(crate) fn set_room_key(room: &str, key: &str) {
-    if let Some(storage) = session_storage() {
-        let _ = storage.set_item(&format!("{PREFIX}key.{room}"), key);
-    }
-}
-
-/// Per-tab storage that survives a reload.
-fn session_storage() -> Option<web_sys::Storage> {
-    web_sys::window()?.session_storage().ok().flatten()
+pub(crate) fn dismiss_access_notice() {
+    set("access-notice", &"dismissed");
 }
 
 fn storage() -> Option<web_sys::Storage> {

@@ -3,10 +3,12 @@
 
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::object::has_alarm;
+use protocol::object::{has_alarm, rules};
+use protocol::rules::Preset;
 use protocol::transaction::message::Message;
 
 use super::icon::Icon;
+use crate::browser::scroll;
 use crate::kinds;
 use crate::kinds::by_hand::ByHand;
 use crate::kinds::scenario::Scenario;
@@ -43,6 +45,7 @@ pub(crate) fn FaultTray(
     Effect::new(move |_| {
         if let Some(node) = node.get() {
             let _ = node.focus();
+            scroll::page_to("stage");
         }
     });
     view! {
@@ -299,6 +302,12 @@ fn number_form(
     .into_any()
 }
 
+fn uses_preset(object: &Object, preset: Preset) -> bool {
+    rules(object.kind, preset)
+        .iter()
+        .all(|(name, value)| object.condition.rule(name) == Some(value))
+}
+
 fn object_row(
     node: NodeId,
     scenario: &Scenario,
@@ -397,13 +406,19 @@ fn object_row(
         });
         groups.push(group("fencing", guards.into()));
     }
-    groups.push(group(
-        "rules",
-        vec![
-            button(act, "Paper's version", word("rules @ published")),
-            button(act, "Fixed", word("rules @ repaired")),
-        ],
-    ));
+    let presets = [
+        (Preset::Published, "Paper's version", "rules @ published"),
+        (Preset::Repaired, "Fixed", "rules @ repaired"),
+    ];
+    let presets = presets.map(|(preset, label, command)| {
+        let node = place.clone();
+        choice(act, label.to_owned(), word(command), move || {
+            Some(scene.with(|scene| {
+                scene.object(&node).is_some_and(|object| uses_preset(object, preset))
+            }))
+        })
+    });
+    groups.push(group("rules", presets.into()));
     let heading = wording::title(&place);
     let restart = word("restart @");
     let state = move || {

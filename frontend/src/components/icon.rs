@@ -19,11 +19,6 @@ pub(crate) fn Icon(
         "check" => "m3 8.5 3.2 3L13 4.5",
         "cross" => "m4 4 8 8M12 4l-8 8",
         "arrow" => "M2.5 8h11M9 3.5 13.5 8 9 12.5",
-        "sun" => {
-            "M8 1v1.6M8 13.4V15M1 8h1.6M13.4 8H15M3 3l1.2 1.2M11.8 11.8 13 13M13 3l-1.2 1.2M4.2 11.8 3 13M8 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6"
-        }
-        "moon" => "M13.2 9.6A5.6 5.6 0 0 1 6.4 2.8a5.6 5.6 0 1 0 6.8 6.8",
-        "auto" => "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M8 2v12M8 5h4.6M8 8h6M8 11h4.6",
         "key" => "M1.8 4.2h12.4v7.6H1.8zM4 6.6h.2M6.6 6.6h.2M9.2 6.6h.2M11.8 6.6h.2M4.4 9.4h7.2",
         "present" => "M2 3h12v7.5H2zM8 10.5v2.5M5.5 13.5h5",
         "compare" => "M2 3.5h5v9H2zM9 3.5h5v9H9z",
@@ -46,25 +41,6 @@ pub(crate) fn Icon(
             aria-hidden="true"
         >
             <path d=d></path>
-        </svg>
-    }
-}
-
-/// Two posts and two rails.
-#[component]
-pub(crate) fn Logo() -> impl IntoView {
-    view! {
-        <svg
-            width="22"
-            height="22"
-            viewBox="0 0 22 22"
-            fill="none"
-            stroke="currentColor"
-            stroke-width="1.8"
-            stroke-linecap="round"
-            aria-hidden="true"
-        >
-            <path d="M5 19V6l2-2.6L9 6v13M13 19V6l2-2.6L17 6v13M2 10h18M2 15h18"></path>
         </svg>
     }
 }

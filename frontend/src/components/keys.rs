@@ -25,7 +25,7 @@ pub(crate) enum Wish {
 }
 
 /// What the sheet says.
-const SHEET: [(&[&str], &str); 11] = [
+const SHEET: [(&[&str], &str); 12] = [
     (&["→", "Page Down"], "Run or replay the next step"),
     (&["←", "Page Up"], "Go back one step"),
     (&["Shift →", "Shift ←"], "Next or previous event"),
@@ -36,6 +36,7 @@ const SHEET: [(&[&str], &str); 11] = [
     (&["B"], "Inject faults and send requests"),
     (&["C"], "Compare two variants"),
     (&["P"], "Presentation mode: diagram, caption and question only"),
+    (&["Ctrl K", "Cmd K"], "Search lessons, glossary and docs"),
     (&["?", "Esc"], "Show these shortcuts; close the open panel"),
 ];
 
@@ -69,7 +70,10 @@ pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<Wish> {
     }
     // Where there is something to scroll, the keys that scroll go on doing so. At the end of a
     // text the next page is the next step.
-    let pane = target.as_ref().and_then(|one| one.closest(".prose, .pane, .tray").ok().flatten());
+    let closest = |selector| target.as_ref()?.closest(selector).ok()?;
+    let pane = closest(".pane, .tray")
+        .or_else(|| closest("main:has(.debrief)"))
+        .or_else(|| closest(".prose"));
     let scrolls = pane.is_some();
     let is_at_end = pane.is_none_or(|pane| {
         pane.scroll_top() + pane.client_height() >= pane.scroll_height() - SCROLL_SLACK

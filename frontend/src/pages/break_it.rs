@@ -21,7 +21,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::browser::clock::uptime_ms;
 use crate::browser::tab_title::set_title;
-use crate::components::header::Header;
 use crate::components::icon::Icon;
 use crate::pages::history;
 use crate::pages::lesson::Opened;
@@ -221,7 +220,6 @@ fn Form(search: Search) -> impl IntoView {
         searches
     });
     view! {
-        <Header />
         <main id="main" class="break-page" tabindex="-1">
             <header class="break-lead">
                 <h1 class="serif">"Model checker"</h1>

@@ -1,4 +1,4 @@
-//! A lesson: prose on the left, the stage in the middle, lanes below, details on the right,
+//! A lesson: prose on the left, the stage on the right with details below it, and
 //! one bar at the bottom. On a phone they follow one another: the words of the step, the stage,
 //! what came of it, the details.
 
@@ -27,22 +27,24 @@ use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::client::api;
 use crate::components::badge::Badge;
-use crate::components::header::Header;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
 use crate::components::take_along::{Share, Shown};
+use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::replace_address;
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
+use crate::room::notices::RoomNotices;
+use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::{LabError, Session};
 
 use compare::Compare;
 use divergence_notice::DivergenceNotice;
-use figure::{Details, FOLDED, Figure};
+use figure::{Details, Figure};
 use prose::Prose;
 
 /// `/lessons/{slug}`
@@ -97,7 +99,6 @@ fn lead_on(slug: &str) {
 
 fn waiting() -> AnyView {
     view! {
-        <Header />
         <main id="main" class="lone" aria-busy="true" tabindex="-1">
             <p class="soft">"Loading the lesson…"</p>
         </main>
@@ -109,7 +110,6 @@ pub(crate) fn missing(problem: &str) -> AnyView {
     set_title("Not found");
     let problem = problem.to_owned();
     view! {
-        <Header />
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Lesson unavailable"</p>
             <h1 class="serif">{problem}</h1>
@@ -145,24 +145,10 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     });
 
     let narrow = narrow_screen();
-    let pane = RwSignal::new(if narrow.get_untracked() { "lanes" } else { FOLDED });
-    Effect::new(move |_| {
-        if narrow.get() && pane.get_untracked() == FOLDED {
-            pane.set("lanes");
-        }
-    });
-    Effect::new(move |before: Option<&'static str>| {
-        let now = pane.get();
-        if narrow.get_untracked() && before.is_some_and(|before| before != now) {
-            scroll::page_to("tab-lanes");
-        }
-        now
-    });
-    let cast = session.cast();
-    let n_lanes = cast.clients.len() + cast.objects.len();
+    let pane = figure::initial_pane();
     let tray = RwSignal::new(false);
     let keys_open = RwSignal::new(false);
-    let presents = RwSignal::new(false);
+    let presents = present_mode();
     let compare_open = RwSignal::new(false);
     let can_compare = lesson.variants.len() > 1;
     let lesson = Arc::new(lesson);
@@ -185,6 +171,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     keys::listen(move |wish| match wish {
         // Somebody else goes on.
         wish if is_led && !matches!(wish, Wish::Present | Wish::Keys | Wish::Close) => {}
+        Wish::Back if is_presenter.is_some_and(|room| room.intercept_back(session)) => {}
         Wish::Next if !goes_on() => {}
         Wish::Next => next::press_key(session, narrow),
         Wish::Chapter(nth) if next::mark_option(session, &asked, nth) => {}
@@ -204,7 +191,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     let chapters = chapters(session, &lesson);
     let (way_up, above) = match lesson.entry.slug.is_empty() {
         true => ("/break", "Model checker"),
-        false => ("/", lesson.entry.part.title()),
+        false => ("/#course", lesson.entry.part.title()),
     };
     let crumb = view! {
         <p class="crumb">
@@ -229,7 +216,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
             data-presents=move || presents.get().then_some("")
             data-role=room.map(|room| room.role.word())
         >
-            <Header crumb=crumb>
+            <Toolbar crumb=crumb>
                 {room.map(|room| view! { <RoomMenu seat=room.seat /> })}
                 {room
                     .filter(|room| room.role == Role::Solo)
@@ -260,32 +247,23 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                             </button>
                         }
                     })}
-                <button
-                    class="pill present"
-                    type="button"
-                    aria-pressed=move || presents.get().to_string()
-                    on:click=move |_| presents.update(|on| *on = !*on)
-                >
-                    <Icon name="present" />
-                    <span>"Present"</span>
-                    <kbd class="key">"P"</kbd>
-                </button>
+                <PresentButton is_on=presents />
                 {room.is_none().then(|| view! { <Share watch=session title=heading scene=Some(shown.into()) /> })}
                 <KeysButton open=keys_open />
-            </Header>
+            </Toolbar>
             <main
                 id="main"
                 class="lesson"
                 data-pane=move || pane.get()
                 data-words=move || is_between_steps(session).then_some("")
-                style=format!("--n-lanes:{n_lanes}")
                 tabindex="-1"
             >
                 <Prose session=session lesson=lesson.clone() on_source=on_source pane=pane narrow=narrow />
                 <Figure session=session chapters=chapters scene=scene newest=newest />
-                <Details session=session scene=scene newest=newest pane=pane narrow=narrow tray=tray />
+                <Details session=session scene=scene newest=newest pane=pane tray=tray />
             </main>
             <div class="lesson-notices">
+                {room.map(|room| view! { <RoomNotices seat=room.seat /> })}
                 <DivergenceNotice session is_attendee=is_led />
                 {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
             </div>

@@ -3,14 +3,12 @@
 use leptos::prelude::*;
 
 use crate::browser::tab_title::set_title;
-use crate::components::header::Header;
 
 /// Says so, and where to go.
 #[component]
 pub(crate) fn NotFoundPage() -> impl IntoView {
     set_title("Not found");
     view! {
-        <Header />
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Not found"</p>
             <h1 class="serif">"There is no page at this URL."</h1>

@@ -8,7 +8,6 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::browser::storage::{self, ExportedProgress};
 use crate::browser::tab_title::set_title;
-use crate::components::header::Header;
 use crate::sharing::file;
 
 /// The newest form of the file that this page reads.
@@ -52,7 +51,6 @@ pub(crate) fn ProgressPage() -> impl IntoView {
         });
     };
     view! {
-        <Header />
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Your progress"</p>
             <h1 class="serif">"Move your progress to another browser"</h1>

@@ -24,15 +24,15 @@ use crate::browser::scroll;
 use crate::browser::storage::{self, SavedScenario};
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
-use crate::components::header::Header;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::take_along::{Share, Shown, TakeAlong};
+use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::labs::RecordingPage;
-use crate::pages::lesson::figure::{Details, FOLDED, Figure};
+use crate::pages::lesson::figure::{Details, Figure, initial_pane};
 use crate::pages::lesson::{narrow_screen, scroll_up};
 use crate::pages::{history, replace_address};
 use crate::session::open::Start;
@@ -50,9 +50,6 @@ use turn::TURN;
 /// What stands beside the picture.
 const PARTS: [Tab; 3] =
     [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
-
-/// How high the page is, in pixels, when there is room for the lanes below the picture.
-const ROOM_FOR_LANES: f64 = 860.0;
 
 /// `/lab`
 #[component]
@@ -81,7 +78,6 @@ pub(crate) fn WorkbenchPage() -> impl IntoView {
 
 fn nothing_yet() -> AnyView {
     view! {
-        <Header />
         <main id="main" class="lone" aria-busy="true" tabindex="-1">
             <p class="soft">"Loading the scenario…"</p>
         </main>
@@ -91,7 +87,6 @@ fn nothing_yet() -> AnyView {
 
 fn unreadable(problem: String) -> AnyView {
     view! {
-        <Header />
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Sandbox"</p>
             <h1 class="serif">"This scenario can't be opened"</h1>
@@ -199,10 +194,7 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
 
     let part = bench.part;
     let narrow = narrow_screen();
-    // On a low screen the picture needs the room, and what stands below it.
-    let height = window().inner_height().ok().and_then(|height| height.as_f64());
-    let is_high = height.is_none_or(|height| height >= ROOM_FOR_LANES);
-    let pane = RwSignal::new(if is_high || narrow.get_untracked() { "lanes" } else { FOLDED });
+    let pane = initial_pane();
     let tray = RwSignal::new(false);
     let keys_open = RwSignal::new(false);
     let on_next = Callback::new(move |()| {
@@ -253,22 +245,19 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
         steps.chain(["Share and export".to_owned()]).collect::<Vec<_>>()
     });
     let title = Signal::derive(move || title_of(&script.read()));
-    // For more lanes than this the picture above them does not get smaller.
-    let n_lanes = move || scene.with(|scene| scene.clients.len() + scene.objects.len()).clamp(2, 5);
     let hidden = move |id: &'static str| part.get() != id;
     let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
     view! {
         <div class="lesson-page lab-page workbench">
-            <Header crumb=crumb>
+            <Toolbar crumb=crumb>
                 <Badge watch=session />
                 <Share watch=session title=title scene=Some(shown.into()) />
                 <KeysButton open=keys_open />
-            </Header>
+            </Toolbar>
             <main
                 id="main"
                 class="lesson"
                 data-pane=move || pane.get()
-                style=move || format!("--n-lanes:{}", n_lanes())
                 tabindex="-1"
             >
                 <section class="prose" aria-label="Scenario" tabindex="0" on:click=move |event| if narrow.get_untracked() { to_part(&event) }>
@@ -288,7 +277,7 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
                     </div>
                 </section>
                 <Figure session=session chapters=titles scene=scene newest=newest />
-                <Details session=session scene=scene newest=newest pane=pane narrow=narrow tray=tray />
+                <Details session=session scene=scene newest=newest pane=pane tray=tray />
             </main>
             <Notices watch=session on_again=on_again />
             <Transport session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Your turn" />

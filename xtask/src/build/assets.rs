@@ -12,7 +12,7 @@ use crate::progress;
 use crate::project::{Profile, Project};
 
 /// File name prefixes of the stylesheets that the home page needs.
-const HOME_SHEETS: &[&str] = &["10-", HOME_FONTS, "20-", "22-", "30-", "32-", "40-"];
+const HOME_SHEETS: &[&str] = &["10-", HOME_FONTS, "20-", "21-", "22-", "30-", "32-", "40-"];
 /// Only the home page uses this stylesheet.
 const HOME_FONTS: &str = "12-";
 /// Replaced by inline styles, which saves a round trip before the first paint.
@@ -59,6 +59,7 @@ pub(crate) fn write(
         let text = manifest.rewrite(&fs::read_to_string(bundles.join(&script))?);
         manifest.add(dist, &script, text.as_bytes())?;
     }
+    manifest.add(dist, "site.js", manifest.rewrite(&site_script(project, profile)?).as_bytes())?;
     let home_styles = format!("<style>{home_css}</style>");
     let reload = if profile == Profile::Dev { LIVE_RELOAD } else { "" };
     let mut hashes = Vec::new();
@@ -76,6 +77,20 @@ pub(crate) fn write(
     }
     fs::write(dist.join("offline.js"), site::service_worker(&hashes)?)?;
     Ok(())
+}
+
+/// Bundles the script that every page loads.
+fn site_script(project: &Project, profile: Profile) -> Result<String> {
+    let output = project.scratch(profile.name()).join("site.js");
+    let mut command = project.command(project.node_bin("esbuild"));
+    command
+        .arg(project.path(SCRIPTS).join("site.js"))
+        .args(["--bundle", "--format=esm", "--target=es2022", "--log-level=warning"])
+        .arg("--external:/app.js")
+        .args((profile == Profile::Release).then_some("--minify"))
+        .arg(format!("--outfile={}", output.display()));
+    progress::run(project, "page: site script", &mut command)?;
+    fs::read_to_string(&output).with_context(|| format!("cannot read {}", output.display()))
 }
 
 /// Concatenates the selected stylesheets in name order. A release build also minifies them.

@@ -1,5 +1,5 @@
 //! Assembles the static assets in `dist/`: generated pages and JSON, bundles, styles, fonts, state
-//! machine sources for the Source tab, and the contents of `assets/`.
+//! machine sources for the Source tab, the search index, and the contents of `assets/`.
 //!
 //! Invariant: a content-hashed file is immutable and cached indefinitely. All other files are
 //! revalidated on each request.
@@ -13,6 +13,7 @@ use crate::build::assets;
 use crate::build::bundles::SCRIPTS;
 use crate::fingerprint::{Fingerprint, Stamp};
 use crate::install;
+use crate::progress;
 use crate::project::{Profile, Project};
 
 const SOURCES: &[&str] =
@@ -73,6 +74,9 @@ pub(crate) fn assemble(
         fs::copy(project.path(SCRIPTS).join("reload.js"), next.join("reload.js"))?;
         fs::write(next.join("build-id.txt"), stamp.digest())?;
     }
+    let mut indexer = project.command("node");
+    indexer.arg(project.path("xtask/src/build/search.mjs")).arg(&next);
+    progress::run(project, "search index", &mut indexer)?;
     assets::write(project, profile, page, &next)?;
     Ok(Built { stamp, next: Some(next) })
 }

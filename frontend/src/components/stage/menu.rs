@@ -1,4 +1,7 @@
-//! What can be done to the thing that a person has taken hold of, beside it in the picture.
+//! The action menu of a diagram's node or held message.
+//!
+//! A message's menu is small and opens beside it. A node's actions affect other nodes too, so the
+//! styles place its menu outside the diagram.
 //!
 //! It closes with Escape, with a press anywhere else, and when the thing offers nothing any more.
 
@@ -9,13 +12,12 @@ use wasm_bindgen::JsCast as _;
 use super::hold::{Hold, Menus, Picture, Thing};
 use super::letters;
 use crate::browser::focus::focus;
+use crate::browser::scroll;
 use crate::diagram::frame::Frame;
 use crate::diagram::layout::Layout;
 
 /// Between a thing and its menu, in pixels of the screen.
 const GAP: f64 = 8.0;
-/// Width of a menu.
-const WIDTH: f64 = 304.0;
 /// Width and height of a letter's, which is a row of three buttons.
 const ROW: (f64, f64) = (232.0, 50.0);
 
@@ -44,13 +46,9 @@ fn opened(picture: Picture, hold: Hold, acts: Callback<Thing, AnyView>) -> AnyVi
         let place = {
             let thing = thing.clone();
             move || {
-                layout.with(|layout| {
-                    let frame = match &thing {
-                        Thing::Node(node) => layout.frame(node),
-                        Thing::Letter(letter) => shown.with(|shown| letters::place(shown, letter)),
-                    };
-                    frame.map(|frame| place(frame, layout, is_letter))
-                })
+                let Thing::Letter(letter) = &thing else { return None };
+                let frame = shown.with(|shown| letters::place(shown, letter))?;
+                Some(layout.with(|layout| place(frame, layout)))
             }
         };
         Some(view! { <Menu hold is_letter place=Signal::derive(place)>{acts.run(thing)}</Menu> })
@@ -58,22 +56,15 @@ fn opened(picture: Picture, hold: Hold, acts: Callback<Thing, AnyView>) -> AnyVi
     menu.into_any()
 }
 
-/// Where the menu begins, in pixels of the screen. A client's or an object's may need all of the
-/// height; the styles see to that.
-fn place(thing: Frame, layout: &Layout, is_letter: bool) -> String {
+/// Positions a message's menu below the message, or above it if there is no room.
+fn place(thing: Frame, layout: &Layout) -> String {
     let zoom = layout.zoom;
     let (left, right) = (thing.left() * zoom, thing.right() * zoom);
     let (top, bottom) = (thing.top() * zoom, thing.bottom() * zoom);
-    let (room, width) = (layout.width * zoom, if is_letter { ROW.0 } else { WIDTH });
-    let (x, y) = if is_letter {
-        let is_low = bottom + GAP + ROW.1 > layout.height * zoom;
-        ((left + right - width) / 2.0, if is_low { top - GAP - ROW.1 } else { bottom + GAP })
-    } else if left > room - right {
-        (left - GAP - width, top)
-    } else {
-        (right + GAP, top)
-    };
-    let x = x.clamp(4.0, (room - width - 4.0).max(4.0));
+    let (room, (width, height)) = (layout.width * zoom, ROW);
+    let is_low = bottom + GAP + height > layout.height * zoom;
+    let y = if is_low { top - GAP - height } else { bottom + GAP };
+    let x = ((left + right - width) / 2.0).clamp(4.0, (room - width - 4.0).max(4.0));
     format!("--x:{x:.0}px;--y:{:.0}px;--width:{width}px", y.max(0.0))
 }
 
@@ -91,6 +82,9 @@ fn Menu(
         let first = menu.query_selector("button").ok().flatten().filter(|_| is_letter);
         let first = first.and_then(|first| first.dyn_into::<web_sys::HtmlElement>().ok());
         let _ = first.map_or_else(|| menu.focus(), |first| first.focus());
+        if !is_letter {
+            scroll::page_to("stage");
+        }
     });
     let elsewhere = window_event_listener(leptos::ev::pointerdown, move |event| {
         let target = event.target().and_then(|one| one.dyn_into::<web_sys::Element>().ok());
@@ -114,6 +108,7 @@ fn Menu(
             <div
                 class="stage-menu"
                 class:of-letter=is_letter
+                class:of-node=!is_letter
                 data-testid="menu"
                 role="group"
                 aria-label="Actions"

@@ -3,12 +3,14 @@
 //! Invariant: every number on the page comes from the log. The buttons only move the story on.
 
 use leptos::prelude::*;
+use lessons::catalogue::FIRST_LESSON;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::story::{Act, Ending, Story};
 use crate::browser::focus::{self, focus_in_place};
 use crate::browser::scroll;
 use crate::client::watch::now::stage_clock;
+use crate::components::badge::Badge;
 use crate::components::icon::Icon;
 use crate::components::notice::Notices;
 use crate::components::stage::Stage;
@@ -50,26 +52,24 @@ pub(super) fn Opening(
             <div class="opening-text">
                 <p class="tagline">
                     "A hands-on course on leases, fencing tokens and two-phase commit. It runs on \
-                     Cloudflare Durable Objects."
+                     Cloudflare Durable Objects: tiny servers that each have their own database."
                 </p>
                 <h1 id="opening-title" class="serif">
                     "A paused process does not know that it was paused."
                 </h1>
                 <p class="serif lead">
-                    "A lease is a lock that expires. Each grant carries a higher number, its \
-                     fencing token. Only the holder should write to the ledger. Try to break \
-                     that rule."
+                    "Clients A and B share a balance, stored in a ledger. To change it, a client \
+                     needs the lease: a lock that expires. Try to make A write without it."
                 </p>
                 <nav class="home-links" aria-label="Start here">
                     <a href="#one-hour-path">"The one-hour path"</a>
-                    <a href="/lab">"Sandbox"</a>
-                    <a href="/glossary" rel="external">"Glossary"</a>
-                    <a href="/docs" rel="external">"Docs"</a>
+                    <a href=first_lesson_url()>"New to Durable Objects?"</a>
                 </nav>
                 <Controls story=story />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
                 <Stage scene=scene now_ms=stage_clock(watch, scene) hold=hold draw_object=draw_object />
+                <Badge watch />
                 <Verdict story=story />
             </div>
             <Notices watch=watch on_again=move |_| story.begin() />
@@ -168,7 +168,7 @@ fn Controls(story: Story) -> impl IntoView {
         };
     view! {
         <ol class="acts">
-            {step(1, "Pause A", "like a long GC pause or a closed laptop", Act::Works, Story::pause)}
+            {step(1, "Pause A", "freeze client A, like a long GC pause", Act::Works, Story::pause)}
             {step(2, "Let B take over", "B waits for A's lease to expire", Act::Paused, Story::let_in)}
             {step(3, "Resume A", "A writes as if it still held the lease", Act::Entered, Story::wake)}
         </ol>
@@ -205,9 +205,13 @@ fn Controls(story: Story) -> impl IntoView {
     }
 }
 
+fn first_lesson_url() -> String {
+    format!("/lessons/{FIRST_LESSON}")
+}
+
 /// Where the course begins.
 fn first_lesson() -> impl IntoView {
-    view! { <a class="button" href="/lessons/the-lease">"Start the course"</a> }
+    view! { <a class="button" href=first_lesson_url()>"Start the course"</a> }
 }
 
 #[component]
@@ -229,8 +233,8 @@ fn Verdict(story: Story) -> impl IntoView {
     });
     let waiting = move || match story.act.get() {
         Act::Works => {
-            "Client A holds the lease and keeps renewing it. This is a recording. Pause A to run \
-             it live on Durable Objects."
+            "Client A holds the lease. Its token is a number that grows with each takeover. \
+             Freeze client A with the first button to start a live run."
         }
         Act::Opening => "Setting up your Durable Objects…",
         Act::Paused => "A is paused and cannot renew, so its lease will expire.",

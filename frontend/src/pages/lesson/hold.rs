@@ -24,7 +24,6 @@ pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Wait
             }
         }
     });
-    // What it leads to is to be seen in the picture, which the menu covers.
     let act = Callback::new(move |text: String| {
         taken.set(None);
         session.perform_line(&text);

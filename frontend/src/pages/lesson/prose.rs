@@ -6,13 +6,12 @@ use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use wasm_bindgen::JsCast as _;
 
-use crate::browser::clipboard;
 use crate::browser::scroll;
 use crate::components::prediction::{Grading, PredictionCard};
 use crate::pages::lesson::figure::PANES;
 use crate::pages::lesson::next;
 use crate::room::context::{InRoom, Role};
-use crate::room::vote::Vote;
+use crate::room::vote::lesson_vote;
 use crate::session::Session;
 
 mod aftermath;
@@ -59,11 +58,7 @@ pub(super) fn Prose(
             class="prose"
             aria-label="Lesson"
             tabindex="0"
-            data-clipboard=clipboard::mark()
-            on:click=move |event| {
-                clipboard::copy_code_block(&event);
-                open_pane(&event, pane);
-            }
+            on:click=move |event| open_pane(&event, pane)
             node_ref=node
         >
             {body}
@@ -81,6 +76,8 @@ fn open_pane(event: &web_sys::MouseEvent, pane: RwSignal<&'static str>) {
     if let Some((id, _)) = named {
         event.prevent_default();
         pane.set(id);
+        // In a debrief and on a phone, the panel is below the text.
+        scroll::page_to(&format!("tab-{id}"));
     }
 }
 
@@ -108,25 +105,14 @@ fn step_page(
     let outcome = Memo::new(move |_| told.get().map(|(_, outcome)| outcome));
     let prediction = untrack(|| session.question(step)).and_then(|id| {
         let prediction = prose.prediction(&id)?.clone();
-        let id_of_question = id.clone();
+        if let Some(room) = use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
+            return Some(lesson_vote(room, &prediction, outcome, narrow));
+        }
         let chosen = Memo::new(move |_| session.answers.read().get(&id).copied());
         let node = NodeRef::<leptos::html::Div>::new();
-        let room = use_context::<InRoom>().filter(|room| room.role != Role::Solo);
-        let question = id_of_question.clone();
-        let answer = Callback::new(move |option: usize| match room {
-            Some(room) if room.role == Role::Attendee => room.vote(session, &question, option),
-            // Whoever drives looks on while the room answers.
-            Some(_) => {}
-            None => next::answer(session, narrow, option),
-        });
-        // On a phone what has been answered stands below the picture. A vote stays until it counts.
-        let is_answered = move || match room {
-            Some(_) => outcome.get().is_some(),
-            None => chosen.get().is_some(),
-        };
-        let vote = room.map(|room| {
-            view! { <Vote room session prediction=prediction.clone() /> }
-        });
+        let answer = Callback::new(move |option: usize| next::answer(session, narrow, option));
+        // On a phone, an answered question moves below the diagram.
+        let is_answered = move || chosen.get().is_some();
         Effect::new(move |before: Option<bool>| {
             let is_known = outcome.get().is_some();
             // The verdict has just come: what it says, and why, into sight.
@@ -139,25 +125,26 @@ fn step_page(
             }
             is_known
         });
-        Some(view! {
-            <div
-                id=next::QUESTION
-                class="question-place"
-                data-answered=move || is_answered().then_some("")
-                tabindex="-1"
-                node_ref=node
-            >
-                {vote}
-                <PredictionCard
-                    prediction=prediction
-                    picked=session.picked
-                    chosen=chosen
-                    grading=outcome
-                    on_answer=answer
-                    submit_label=if room.is_some() { "Vote" } else { "See what happens" }
-                />
-            </div>
-        })
+        Some(
+            view! {
+                <div
+                    id=next::QUESTION
+                    class="question-place"
+                    data-answered=move || is_answered().then_some("")
+                    tabindex="-1"
+                    node_ref=node
+                >
+                    <PredictionCard
+                        prediction=prediction
+                        picked=session.picked
+                        chosen=chosen
+                        grading=outcome
+                        on_answer=answer
+                    />
+                </div>
+            }
+            .into_any(),
+        )
     });
     // In the other half it is said at every step what is different.
     let is_other = lesson.then.as_ref().is_some_and(|then| then.variant == variant);

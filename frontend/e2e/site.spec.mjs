@@ -1,0 +1,106 @@
+// Tests what every page shares: the header, course navigation, search and footer.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
+
+test("the main destinations are two taps from a deep link, even without JavaScript", () =>
+  browser.visit({ ...PHONE, javaScriptEnabled: false }, async (page) => {
+    await page.route("**/*.wasm", (route) => route.fulfill());
+    await page.goto("/lessons/the-fence");
+    for (const [name, path] of [
+      ["Sandbox", "/lab"],
+      ["Workshop room", "/room"],
+      ["Deploy guide", "/docs/deployment"],
+      ["API reference", "/docs/http-api"],
+    ]) {
+      await page.getByRole("button", { name: "Menu" }).tap();
+      const link = page.getByRole("navigation", { name: "Site map" }).getByRole("link", { name });
+      const { y, height } = await link.boundingBox();
+      assert.ok(y + height <= PHONE.viewport.height, `${name} needs no scrolling`);
+      await link.tap();
+      await page.waitForURL(path);
+    }
+    assert.match(await page.locator(".site-footer").innerText(), /^Version \d+\.\d+\.\d+ .*Status$/);
+    for (const link of await page.locator("#site-menu a").all()) {
+      const url = new URL(await link.getAttribute("href"), page.url());
+      const response = await page.request.get(url.href);
+      assert.equal(response.status(), 200, url.href);
+      if (url.hash) assert.ok((await response.text()).includes(`id="${url.hash.slice(1)}"`), url.href);
+    }
+    await page.goto("/embed");
+    assert.equal(await page.locator(".site-header, .site-footer").count(), 0);
+  }));
+
+test("Start the course becomes Continue, and the theme is saved", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/glossary");
+    await page.getByRole("button", { name: "Menu" }).click();
+    await page.getByLabel("Theme").selectOption("Dark");
+    const link = page.locator("#continue");
+    const done = { step: 6, of: 6 };
+    for (const [key, value, label, slug] of [
+      ["progress", { "the-lease": null }, "Start the course", "what-is-a-durable-object"],
+      ["progress", { "03-the-paused-holder": { step: 2, of: 6 } }, "Continue", "the-paused-holder"],
+      ["progress", { "the-paused-holder": done }, "Continue", "the-fence"],
+      // Part 2 is still open.
+      ["finished.the-paused-holder", [], "Continue", "the-paused-holder"],
+      ["last-lesson", "redlock", "Continue", "redlock"],
+    ]) {
+      await page.evaluate((item) => localStorage.setItem(...item), [`fencepost.${key}`, JSON.stringify(value)]);
+      await page.reload();
+      assert.deepEqual([await link.innerText(), await link.getAttribute("href")], [label, `/lessons/${slug}`]);
+    }
+    assert.equal(await page.locator("html").getAttribute("data-theme"), "dark");
+  }));
+
+test("search loads on first use, recovers from a failure, and covers lessons, glossary and docs", () =>
+  browser.visit({ ...PHONE, expectErrors: true }, async (page) => {
+    let requests = 0;
+    await page.route("**/pagefind/**", (route) => (requests++ === 0 ? route.abort() : route.continue()));
+    await page.goto("/docs");
+    await page.getByRole("button", { name: "Search the site" }).tap();
+    assert.equal(requests, 0);
+    const dialog = page.getByRole("dialog");
+    const input = dialog.getByRole("searchbox");
+    await input.fill("fencing token");
+    await dialog.getByRole("button", { name: "Retry" }).tap();
+    await dialog.locator("a[href='/glossary#fencing-token']").waitFor();
+    await assertAccessible(page, "search results");
+    await dialog.getByRole("button", { name: "Show more" }).tap();
+    await dialog.locator("li:nth-child(9) :focus").waitFor();
+    await input.fill("redlock");
+    await dialog.locator("a[href^='/lessons/redlock']").waitFor();
+    await input.fill('"<b>zebra crossing"');
+    await dialog.getByText(/No results for .*<b>zebra/).waitFor();
+    await input.fill("deploy");
+    await dialog.locator("a[href^='/docs/deployment']").tap();
+    await page.waitForURL(/\/docs\/deployment/);
+  }));
+
+test("the lesson list and a search result leave the running lesson where it was", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await lesson.run();
+    await page.getByRole("button", { name: "Lessons" }).click();
+    const current = page.getByRole("navigation", { name: "Lessons" }).locator("[aria-current]:focus");
+    assert.match(await current.innerText(), /The paused holder.*step 1 of 5/s);
+    await page.keyboard.press("ArrowRight");
+    await assertAccessible(page, "the lesson list");
+    await page.keyboard.press("Escape");
+
+    await page.keyboard.press("Control+k");
+    await page.getByRole("searchbox").fill('"resumes and writes"');
+    await page.getByRole("dialog").locator("a[href^='/lessons/the-paused-holder#']").click();
+    await page.getByRole("heading", { level: 2, name: "A resumes and writes" }).first().waitFor();
+    await page.getByRole("button", { name: "Play this lesson" }).click();
+    assert.equal(await lesson.step(), 1);
+
+    await page.keyboard.press("p");
+    await page.getByRole("banner").waitFor({ state: "hidden" });
+  }));

@@ -1,0 +1,16 @@
+// Runs on every page and needs no wasm: the header, and the controls in prerendered text.
+
+import { enableClaimFilter } from "./site/claims.js";
+import { enableCopyButtons } from "./site/copy.js";
+import { enableExperiments } from "./site/experiments.js";
+import { enableMenus, enableThemePicker } from "./site/header.js";
+import { trackProgress } from "./site/progress.js";
+import { enableSearch } from "./site/search.js";
+
+enableMenus();
+enableThemePicker();
+enableSearch();
+enableCopyButtons();
+enableClaimFilter();
+enableExperiments();
+trackProgress();
