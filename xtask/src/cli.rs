@@ -4,12 +4,16 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
 
+use crate::release::deploy;
 use crate::{bench, dev, smoke, test};
 
 /// Build, test and deploy Fencepost.
 #[derive(Parser)]
 #[command(bin_name = "cargo xtask", args_override_self = true)]
 pub(crate) struct Cli {
+    /// Print the version and commit
+    #[arg(long)]
+    pub(crate) version: bool,
     #[command(subcommand)]
     pub(crate) command: Option<Command>,
 }
@@ -20,6 +24,13 @@ impl Cli {
         // `bench -- --only room` means the same as `bench --only room`.
         if args.get(1..3).is_some_and(|start| start == ["bench", "--"]) {
             args.remove(2);
+        }
+        // Decided here, because clap drops a leading `--`.
+        if let [_, command, rest @ ..] = args.as_mut_slice()
+            && command == "deploy"
+            && deploy::is_for_wrangler(rest)
+        {
+            *command = "wrangler-deploy".to_owned();
         }
         Self::try_parse_from(args)
     }
@@ -64,9 +75,22 @@ pub(crate) enum Command {
         #[arg(long, value_name = "NAME")]
         branch: Option<String>,
     },
-    /// Deploy to your Cloudflare account and verify it; with ARGS, only run `wrangler deploy ARGS`
+    /// Deploy to your Cloudflare account, or upgrade and keep labs and settings
+    #[command(after_help = deploy::help())]
     Deploy(Forwarded),
-    /// Run the project's version of Wrangler, for example `login` or `delete`
+    /// `deploy -- ARGS`
+    #[command(hide = true)]
+    WranglerDeploy(Forwarded),
+    /// Delete a deployment, its labs and its database
+    Remove {
+        /// Name of the deployment
+        #[arg(long, default_value = "fencepost")]
+        name: String,
+        /// Show what would be deleted
+        #[arg(long)]
+        dry_run: bool,
+    },
+    /// Run the project's version of Wrangler, for example `login` or `tail`
     #[command(disable_help_flag = true)]
     Wrangler(Forwarded),
     /// Test your lock client under injected faults: `trial TASK -- COMMAND`
@@ -125,7 +149,6 @@ mod tests {
     #[test]
     fn arguments_are_forwarded_without_a_leading_separator() {
         for (line, expected) in [
-            ("deploy -- --dry-run", "--dry-run"),
             ("deploy --dry-run --name x", "--dry-run --name x"),
             ("wrangler --help", "--help"),
             ("trial", ""),
@@ -138,6 +161,22 @@ mod tests {
                 panic!("{line}")
             };
             assert_eq!(rest.args.join(" "), expected);
+        }
+    }
+
+    #[test]
+    fn deploy_is_guarded_unless_its_arguments_are_for_wrangler() {
+        for args in ["", "--name x", "--name=x --minify", "--dry-run", "--temporary", "--no-logs"] {
+            let Ok(Some(Command::Deploy(rest))) = parse(&format!("deploy {args}")) else {
+                panic!("{args}")
+            };
+            assert_eq!(rest.args.join(" "), args);
+        }
+        for args in ["-- --dry-run", "-- --name x", "--minify", "--dry-run --outdir out"] {
+            let Ok(Some(Command::WranglerDeploy(rest))) = parse(&format!("deploy {args}")) else {
+                panic!("{args}")
+            };
+            assert_eq!(rest.args.join(" "), args.trim_start_matches("-- "));
         }
     }
 

@@ -19,6 +19,7 @@ mod runtime;
 mod setup;
 mod smoke;
 mod test;
+mod version;
 
 use std::process::ExitCode;
 
@@ -49,6 +50,10 @@ fn main() -> ExitCode {
 }
 
 fn run(cli: Cli) -> Result<()> {
+    if cli.version {
+        println!("fencepost {}", version::label(&Project::locate()?));
+        return Ok(());
+    }
     let Some(command) = cli.command else { return Ok(Cli::command().print_help()?) };
     let project = &Project::locate()?;
     match command {
@@ -61,6 +66,8 @@ fn run(cli: Cli) -> Result<()> {
         }
         Command::Package { branch } => package::package(project, branch.as_deref()),
         Command::Deploy(rest) => deploy::deploy(project, &rest.args),
+        Command::WranglerDeploy(rest) => deploy::with_wrangler(project, &rest.args),
+        Command::Remove { name, dry_run } => deploy::remove(project, &name, dry_run),
         Command::Wrangler(rest) => deploy::wrangler(project, &rest.args),
         Command::Trial(rest) => package::trial(project, &rest.args),
         Command::Smoke(options) => smoke::run(project, &options),

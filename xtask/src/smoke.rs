@@ -67,6 +67,16 @@ pub(crate) struct Options {
     /// Wait between steps, as a reader would
     #[arg(long, value_name = "SECONDS", default_value_t = 0)]
     think: u16,
+    /// The deployment's access code [default: $FENCEPOST_ACCESS_CODE]
+    #[arg(long, value_name = "CODE")]
+    access_code: Option<String>,
+}
+
+impl Options {
+    fn access_code(&self) -> Option<String> {
+        let code = self.access_code.clone().or_else(|| std::env::var("FENCEPOST_ACCESS_CODE").ok());
+        code.filter(|code| !code.is_empty())
+    }
 }
 
 /// One script in one variant.
@@ -92,7 +102,8 @@ impl Job {
         let (lesson, variant) = query.split_once(' ').unwrap_or((query, ""));
         let former = former_names::before(source.slug).unwrap_or_default();
         let is_lesson = lesson == source.slug
-            || lesson == source.number().to_string()
+            || (lesson == source.number().to_string()
+                && (lesson != "0" || source.slug == lessons::catalogue::FIRST_LESSON))
             || (lesson.len() > 1 && former.starts_with(lesson));
         is_lesson && (variant.is_empty() || variant == format!("[{}]", self.variant))
     }
@@ -131,6 +142,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
     if !lab::has_bucket(url)? {
         jobs = skip_bucket_jobs(jobs)?;
     }
+    lab::check_access(url, options.access_code().as_deref())?;
     let n_jobs = jobs.len();
     let queue = Mutex::new(jobs);
     let n_failed = Mutex::new(0);
@@ -216,7 +228,7 @@ fn next(queue: &Mutex<VecDeque<Job>>) -> Option<Job> {
 
 fn play(url: &str, job: &Job, options: &Options) -> Result<JobResult> {
     let started_at = Instant::now();
-    let lab = Lab::create(url, job.script.preset(&job.variant))?;
+    let lab = Lab::create(url, job.script.preset(&job.variant), options.access_code().as_deref())?;
     let driver = Rc::new(HttpDriver::new(lab.clone()));
     let mut runner = Runner::with_variant(job.script.clone(), &job.variant, driver);
     let reports = block_on(async {

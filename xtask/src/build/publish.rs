@@ -12,6 +12,7 @@ use anyhow::{Context as _, Result};
 use crate::install;
 use crate::progress;
 use crate::project::Project;
+use crate::version;
 
 /// Generates the site and returns its folder.
 pub(crate) fn run(project: &Project) -> Result<PathBuf> {
@@ -25,7 +26,11 @@ pub(crate) fn run(project: &Project) -> Result<PathBuf> {
 
 /// The subprocess: writes the generated files into `folder`.
 pub(crate) fn write(project: &Project, folder: &Path) -> Result<()> {
-    for (path, text) in site::generate(&project.path(""))? {
+    let label = version::label(project);
+    for (path, mut text) in site::generate(&project.path(""))? {
+        if path.ends_with(".html") {
+            text = text.replace(version::PLACEHOLDER, &label);
+        }
         let file = folder.join(path);
         if let Some(parent) = file.parent() {
             fs::create_dir_all(parent)

@@ -12,6 +12,7 @@ use crate::install;
 use crate::progress;
 use crate::project::{Profile, Project};
 use crate::setup::tools;
+use crate::version;
 
 const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol"];
 
@@ -36,13 +37,13 @@ impl Built {
         self.next.is_some()
     }
 
-    /// Replaces the installed Worker.
+    /// Replaces the installed Worker, and updates its commit even if the code is unchanged.
     pub(crate) fn install(self, project: &Project, profile: Profile) -> Result<()> {
         if let Some(next) = self.next {
             install::folder(project, &next, &project.worker_build(profile))?;
             self.stamp.write()?;
         }
-        Ok(())
+        version::stamp_worker(project, &project.worker_build(profile).join("index.js"))
     }
 }
 

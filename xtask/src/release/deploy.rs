@@ -1,8 +1,7 @@
-//! `cargo xtask deploy` and `cargo xtask wrangler`.
+//! `cargo xtask deploy`, `remove` and `wrangler`.
 //!
-//! `deploy` always builds a release first. It then runs the package's deploy command, or plain
-//! `wrangler deploy` if given arguments. `wrangler` runs the pinned Wrangler with this project's
-//! configuration. Both inherit the terminal, so that Wrangler can prompt for a login.
+//! `deploy` and `remove` run the package's commands, with their guards. `deploy -- ARGS` and
+//! `wrangler` run the pinned Wrangler directly. All inherit the terminal, to prompt for a login.
 
 use std::process::{Command, Stdio};
 
@@ -14,23 +13,54 @@ use crate::project::{Profile, Project};
 use crate::release::package;
 use crate::setup;
 
+/// The package's flags that choose or configure a deployment.
+const SETTINGS: &[&str] = &["name", "domain", "access-code", "budget", "bucket", "logs"];
+/// Flags that both the package and Wrangler accept.
+const SHARED: &[&str] = &["--dry-run", "--temporary", "--help", "-h"];
+
+/// The rest of `deploy --help`.
+pub(crate) fn help() -> String {
+    format!(
+        "Settings (see docs/deployment.md): --{}\n\
+         Add --dry-run to show what would change, or --temporary for a one-hour account.\n\
+         `deploy -- ARGS` runs plain `wrangler deploy ARGS`, with no guards.",
+        SETTINGS.join(", --")
+    )
+}
+
+/// Whether the arguments of `deploy` are Wrangler's. Version 0.1.0 needed no `--` before them, so
+/// it stays optional unless they include a setting.
+pub(crate) fn is_for_wrangler(args: &[String]) -> bool {
+    let is_setting = |arg: &String| {
+        let flag = arg.split('=').next().and_then(|flag| flag.strip_prefix("--"));
+        flag.is_some_and(|flag| SETTINGS.contains(&flag.trim_start_matches("no-")))
+    };
+    let is_unknown = |arg: &String| !SHARED.contains(&arg.as_str());
+    args.first().is_some_and(|first| first == "--")
+        || (args.iter().any(is_unknown) && !args.iter().any(is_setting))
+}
+
 pub(crate) fn deploy(project: &Project, args: &[String]) -> Result<()> {
     build::build(project, Profile::Release)?;
-    let mut deploy = if args.is_empty() {
-        let mut deploy = project.command("node");
-        let folder = package::assemble(project, Profile::Release)?;
-        deploy.arg(folder.join("fencepost.mjs")).arg("deploy");
-        deploy
-    } else {
-        progress::line("  wrangler deploy");
-        let mut deploy = command(project);
-        deploy.args(args);
-        deploy
-    };
-    if !deploy.stdin(Stdio::inherit()).status().context("could not run node")?.success() {
-        bail!("the deployment failed; see the output above");
-    }
-    Ok(())
+    let cli = package::assemble(project, Profile::Release)?.join("fencepost.mjs");
+    run("the deployment", project.command("node").arg(cli).arg("deploy").args(args))
+}
+
+pub(crate) fn with_wrangler(project: &Project, args: &[String]) -> Result<()> {
+    progress::line(
+        "warning: plain `wrangler deploy` overwrites any Worker with the same name, and resets \
+         the settings that are in wrangler.toml",
+    );
+    build::build(project, Profile::Release)?;
+    run("the deployment", command(project).args(args))
+}
+
+/// Runs the CLI from its sources, because removing needs no build.
+pub(crate) fn remove(project: &Project, name: &str, dry_run: bool) -> Result<()> {
+    setup::ensure(project)?;
+    let mut command = project.command("node");
+    command.args(["worker/npm/fencepost.mjs", "remove", &format!("--name={name}")]);
+    run("the removal", command.args(dry_run.then_some("--dry-run")))
 }
 
 pub(crate) fn wrangler(project: &Project, args: &[String]) -> Result<()> {
@@ -40,9 +70,12 @@ pub(crate) fn wrangler(project: &Project, args: &[String]) -> Result<()> {
     if !has_config {
         command.arg("--config").arg(project.path("worker/wrangler.toml"));
     }
-    let status = command.args(args).stdin(Stdio::inherit()).status();
-    if !status.context("could not run node")?.success() {
-        bail!("wrangler {} failed; see the output above", args.join(" "));
+    run(&format!("wrangler {}", args.join(" ")), command.args(args))
+}
+
+fn run(what: &str, command: &mut Command) -> Result<()> {
+    if !command.stdin(Stdio::inherit()).status().context("could not run node")?.success() {
+        bail!("{what} failed; see the output above");
     }
     Ok(())
 }

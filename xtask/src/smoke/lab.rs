@@ -17,6 +17,7 @@ use super::cost::Cost;
 
 /// Exceeds the longest request: a transaction with a ten-minute vote timeout.
 const TIMEOUT: Duration = Duration::from_secs(11 * 60);
+const ACCESS_HEADER: &str = "fencepost-access";
 const PAGE: usize = 1_000;
 
 /// A temporary lab for one script.
@@ -56,11 +57,24 @@ pub(super) fn has_bucket(server: &str) -> Result<bool> {
     Ok(ParsedResponse::read(answer)?.expect(200)?["has_bucket"] == true)
 }
 
+/// Fails once, before any script runs, if the access code is missing or wrong.
+pub(super) fn check_access(server: &str, code: Option<&str>) -> Result<()> {
+    let url = format!("{server}/api/access");
+    let request = agent(server).get(&url).header(ACCESS_HEADER, code.unwrap_or_default());
+    // Older releases have no access code, and respond with 404.
+    if request.call().with_context(|| format!("GET {url}"))?.status() == 401 {
+        let cause = if code.is_some() { "rejected the" } else { "needs an" };
+        bail!("{server} {cause} access code; set FENCEPOST_ACCESS_CODE to the code from its owner");
+    }
+    Ok(())
+}
+
 impl Lab {
-    pub(super) fn create(server: &str, preset: Preset) -> Result<Self> {
+    pub(super) fn create(server: &str, preset: Preset, access_code: Option<&str>) -> Result<Self> {
         let mut lab =
             Self { agent: agent(server), url: format!("{server}/api/labs"), created_at_ms: 0 };
-        let made = lab.post("", &json!({ "preset": preset }), None)?.expect(201)?;
+        let header = access_code.map(|code| (ACCESS_HEADER, code));
+        let made = lab.post("", &json!({ "preset": preset }), header)?.expect(201)?;
         let name = made["lab"].as_str().context("no `lab` in the response")?;
         lab.url = format!("{}/{name}", lab.url);
         lab.created_at_ms = made["now_ms"].as_u64().context("no `now_ms` in the response")?;
@@ -93,7 +107,11 @@ impl Lab {
         let kind = request.kind();
         let path = format!("/{}/{}/{}", kind.plural(), to.name(), request.operation().as_str());
         let envelope = envelope.to_header();
-        let parsed = self.post(&path, &serde_json::to_value(request)?, Some(&envelope))?;
+        let parsed = self.post(
+            &path,
+            &serde_json::to_value(request)?,
+            Some(("fencepost-trace", &envelope)),
+        )?;
         if parsed.status == 503 {
             let reason = parsed.body["reason"].clone();
             let why: Unavailable = serde_json::from_value(reason)
@@ -130,8 +148,13 @@ impl Lab {
         }
     }
 
-    fn post(&self, path: &str, body: &Value, envelope: Option<&str>) -> Result<ParsedResponse> {
-        self.fetch("POST", path, body.to_string(), envelope)
+    fn post(
+        &self,
+        path: &str,
+        body: &Value,
+        header: Option<(&str, &str)>,
+    ) -> Result<ParsedResponse> {
+        self.fetch("POST", path, body.to_string(), header)
     }
 
     fn fetch(
@@ -139,13 +162,13 @@ impl Lab {
         method: &str,
         path: &str,
         body: String,
-        envelope: Option<&str>,
+        header: Option<(&str, &str)>,
     ) -> Result<ParsedResponse> {
         let url = format!("{}{path}", self.url);
         let request = if method == "PUT" { self.agent.put(&url) } else { self.agent.post(&url) };
         let mut request = request.header("content-type", "application/json");
-        if let Some(envelope) = envelope {
-            request = request.header("fencepost-trace", envelope);
+        if let Some((name, value)) = header {
+            request = request.header(name, value);
         }
         let answer = request.send(body).with_context(|| format!("{method} {url}"))?;
         ParsedResponse::read(answer)

@@ -27,6 +27,8 @@ struct TestResult {
     file: Option<String>,
     passed: bool,
     message: String,
+    /// Why the test did not run.
+    skipped: Option<String>,
 }
 
 impl NodeTests<'_> {
@@ -117,9 +119,11 @@ impl NodeTests<'_> {
 fn read(lines: &str) -> Result<Report> {
     let mut report = Report::default();
     for line in lines.lines() {
-        let TestResult { name, file, passed, message } = serde_json::from_str(line)
+        let TestResult { name, file, passed, message, skipped } = serde_json::from_str(line)
             .with_context(|| format!("reporter.mjs wrote a line that is no test: {line}"))?;
-        if passed {
+        if let Some(reason) = skipped {
+            report.skipped.push(format!("{name} ({reason})"));
+        } else if passed {
             // A file with no matching test is reported as a pass. Do not count it.
             let is_file = file.as_ref().is_some_and(|file| file == &name);
             report.passed += u32::from(!is_file);
@@ -139,6 +143,14 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_skipped_test_is_reported_with_its_reason() {
+        let line = r#"{"name":"a","passed":true,"message":"","skipped":"no Firefox"}"#;
+        let report = read(line).unwrap().retried(|_| false);
+        assert_eq!(report.to_string(), "0 passed, 0 failed, 1 skipped");
+        assert_eq!(report.recap("browser"), "skipped: browser: a (no Firefox)\n");
+    }
 
     #[test]
     fn reads_what_the_reporter_writes() {
