@@ -28,6 +28,10 @@ import { finished } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
+import { refuse } from "./npm/refuse.mjs";
+import { withCompressedAssets } from "./npm/serve/compression.mjs";
+import { FolderInUse, lockFolder } from "./npm/serve/lock.mjs";
+
 const here = fileURLToPath(import.meta.url);
 const root = resolve(dirname(here), "..");
 
@@ -260,12 +264,14 @@ async function runAsChild() {
     const log = createWriteStream(logFile(settings.persist), { flags: "a" });
     // Wrangler describes a Worker in the form that Miniflare had before its fifth version.
     const options = convertV4MiniflareOptions({
-      ...workerOptions,
-      bindings: { ...workerOptions.bindings, LAB_REQUESTS_PER_HOUR: "0", ...settings.vars },
-      // Not in the configuration: an account without a payment card could not deploy it.
-      r2Buckets: settings.hasBucket ? { FILES: "fencepost" } : {},
-      name: "fencepost",
-      ...modulesOf(settings.build),
+      workers: withCompressedAssets({
+        ...workerOptions,
+        bindings: { ...workerOptions.bindings, LAB_REQUESTS_PER_HOUR: "0", ...settings.vars },
+        // Not in the configuration: an account without a payment card could not deploy it.
+        r2Buckets: settings.hasBucket ? { FILES: "fencepost" } : {},
+        name: "fencepost",
+        ...modulesOf(settings.build),
+      }),
       host: "127.0.0.1",
       port: settings.port,
       cf: false,
@@ -343,6 +349,12 @@ async function runAsProgram() {
   const { values } = parseArgs({
     options: { port: { type: "string" }, persist: { type: "string" } },
   });
+  try {
+    if (values.persist) lockFolder(values.persist);
+  } catch (error) {
+    if (!(error instanceof FolderInUse)) throw error;
+    refuse(`${error.message} Stop it first.`);
+  }
   const server = await start({ port: Number(values.port ?? 0), persist: values.persist });
   const end = async () => {
     await server.stop();

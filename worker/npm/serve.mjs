@@ -1,11 +1,17 @@
 // Serves Fencepost on this machine: the same Worker, on the same runtime, as a deployment.
 
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { networkInterfaces } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
+import { parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
 import { refuse } from "./refuse.mjs";
+import { withCompressedAssets } from "./serve/compression.mjs";
+import { FolderInUse, lockFolder } from "./serve/lock.mjs";
+import { watchRuntimes } from "./serve/watchdog.mjs";
 
 const here = import.meta.dirname;
 
@@ -15,23 +21,12 @@ function addresses(port) {
   return all.filter((one) => one.family === "IPv4" && !one.internal).map((one) => `http://${one.address}:${port}`);
 }
 
-/** Two runtimes on the same files would break them. The file names the process that has them. */
-function claim(data) {
-  const claim = join(data, "in-use");
-  const other = existsSync(claim) ? Number(readFileSync(claim, "utf8")) : 0;
-  if (other && isRunning(other)) {
-    refuse(`Another Fencepost server (process ${other}) is using ${data}. Stop it, or choose another folder with --data.`);
-  }
-  writeFileSync(claim, String(process.pid));
-  process.on("exit", () => rmSync(claim, { force: true }));
-}
-
-function isRunning(pid) {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return error.code === "EPERM";
-  }
+async function freePort() {
+  const probe = createServer().listen(0);
+  await once(probe, "listening");
+  const { port } = probe.address();
+  await once(probe.close(), "close");
+  return port;
 }
 
 function openBrowser(url) {
@@ -40,39 +35,42 @@ function openBrowser(url) {
   spawn(program, [...args, url], { stdio: "ignore", detached: true }).on("error", () => {}).unref();
 }
 
-async function showForRoom(port) {
+async function showForRoom(port, publicUrl) {
   const { renderUnicodeCompact } = await import("uqr");
-  const [first, ...others] = addresses(port);
+  const [first, ...others] = publicUrl ? [publicUrl] : addresses(port);
   if (!first) return console.log("No external IPv4 address found. Connect to a network so that attendees can join.");
   console.log(`\n${renderUnicodeCompact(first)}\n\nAttendees can open ${[first, ...others].join(" or ")}`);
-  console.log("Many guest networks block traffic between devices. If attendees can't connect, try another network.");
+  if (!publicUrl) console.log("Many guest networks block traffic between devices. If attendees can't connect, try another network.");
 }
 
 /** Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself. */
-export async function start({ port: asked, host = false, data, isQuiet = false, errorCode = 1 }) {
+export async function start({ port: asked, host = false, data, vars = {}, isQuiet = false, errorCode = 1 }) {
   try {
-    mkdirSync(data, { recursive: true });
-    claim(data);
+    lockFolder(data);
   } catch (error) {
-    refuse(`Cannot store labs in ${data} (${error.code}). Choose another folder with --data.`, errorCode);
+    if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`, errorCode);
+    refuse(`Cannot store labs in ${data} (${error.errstr ?? error.code}). Choose another folder with --data.`, errorCode);
   }
+  watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";
   const { Miniflare, Log, LogLevel, convertV4MiniflareOptions } = await import("miniflare");
   const options = JSON.parse(readFileSync(join(here, "options.json"), "utf8"));
   const miniflare = new Miniflare(
     convertV4MiniflareOptions({
-      ...options,
-      rootPath: here,
-      modulesRoot: join(here, "worker"),
-      modules: options.modules.map((one) => ({ ...one, path: join(here, "worker", one.path) })),
-      assets: { ...options.assets, directory: join(here, "page") },
-      // A room draws its way in from them: others do not reach this machine as 127.0.0.1.
-      bindings: { ...options.bindings, ADDRESSES: host && asked ? addresses(asked).join(" ") : "" },
+      workers: withCompressedAssets({
+        ...options,
+        rootPath: here,
+        modulesRoot: join(here, "worker"),
+        modules: options.modules.map((one) => ({ ...one, path: join(here, "worker", one.path) })),
+        assets: { ...options.assets, directory: join(here, "page") },
+        // A room's invitation uses ADDRESSES, because attendees cannot reach this computer at 127.0.0.1.
+        bindings: { ...options.bindings, ...vars, ADDRESSES: host ? addresses(asked).join(" ") : "" },
+      }),
       host: host ? "0.0.0.0" : "127.0.0.1",
       port: asked,
       cf: false,
-      resourcePersistencePath: data,
+      resourcePersistencePath: resolve(data),
       log: new Log(isQuiet ? LogLevel.NONE : LogLevel.ERROR),
       ...(isQuiet && { handleStructuredLogs: () => {} }),
     }),
@@ -91,9 +89,17 @@ export async function serve(args) {
   if (!(Number.isInteger(asked) && asked >= 0 && asked < 65536)) {
     refuse(`Invalid --port "${args.port}". Use an integer from 1 to 65535, or 0 for any free port.`);
   }
-  const { port, url, end: stop } = await start({ port: asked, host: args.host, data: args.data });
+  const vars = {
+    ACCESS_CODE: takeAccessCode(args["access-code"]) ?? "",
+    DAILY_BUDGET: args.budget === undefined ? "" : parseBudget(args.budget),
+    ...(args["public-url"] !== undefined && { PUBLIC_URL: parsePublicUrl(args["public-url"]) }),
+  };
+  // With --host, the Worker needs to know its port before it starts.
+  const chosen = args.host && asked === 0 ? await freePort() : asked;
+  const { port, url, end: stop } = await start({ port: chosen, host: args.host, data: args.data, vars });
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
-  if (args.host) await showForRoom(port);
+  if (vars.ACCESS_CODE) console.log(`New labs and rooms need the access code. For an invitation link, enter it at ${url}/status`);
+  if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
   const end = async () => {
     await stop();

@@ -1,0 +1,67 @@
+// Validates flag values. Each parser returns the normalized value, or exits with an error.
+
+import { domainToASCII } from "node:url";
+
+import { refuse } from "./refuse.mjs";
+
+const DNS_LABEL = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
+const BUDGET_MAX = 1_000_000_000;
+
+/** @param {string} text */
+export function parseName(text) {
+  if (DNS_LABEL.test(text)) return text;
+  refuse(`Invalid --name "${text}". Use up to 63 lowercase letters, digits and hyphens, with no hyphen at either end.`);
+}
+
+/** @param {string} text */
+export function parseBucket(text) {
+  if (DNS_LABEL.test(text) && text.length >= 3) return text;
+  refuse(
+    `Invalid --bucket "${text}". Use 3 to 63 lowercase letters, digits and hyphens, with no hyphen at either end.`,
+  );
+}
+
+/** @param {string} text */
+export function parseBudget(text) {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= BUDGET_MAX) return text;
+  refuse(`Invalid --budget "${text}". Use a whole number of requests per day, from 1 to ${BUDGET_MAX}.`);
+}
+
+/** @param {string} text */
+export function parseDomain(text) {
+  // domainToASCII would silently drop a path, query or fragment.
+  const hostname = /[\s/\\?#%]/.test(text) ? "" : domainToASCII(text);
+  const hasTopLevelDomain = /\.[a-z][^.]+$/.test(hostname);
+  if (!hasTopLevelDomain || hostname.length > 253 || !hostname.split(".").every((label) => DNS_LABEL.test(label))) {
+    refuse(`Invalid --domain "${text}". Use a hostname such as lab.example.com, with no scheme, port or path.`);
+  }
+  if (hostname.endsWith(".workers.dev")) refuse(`Invalid --domain "${text}". To choose a workers.dev URL, use --name.`);
+  return hostname;
+}
+
+/** @param {string} text */
+export function parsePublicUrl(text) {
+  const url = URL.parse(text);
+  if (url && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`) return url.origin;
+  refuse(`Invalid --public-url "${text}". Use a URL with no path, such as https://lab.example.com.`);
+}
+
+/**
+ * Reads the access code from its flag or the environment. Removes the variable, so that child processes cannot log it.
+ *
+ * @param {string | undefined} flag
+ */
+export function takeAccessCode(flag, exitCode = 1) {
+  // CI systems expand a missing secret to an empty string.
+  const code = flag ?? (process.env.FENCEPOST_ACCESS_CODE || undefined);
+  delete process.env.FENCEPOST_ACCESS_CODE;
+  if (code === undefined || /^[!-~]{8,128}$/.test(code)) return code;
+  const source = flag === undefined ? "FENCEPOST_ACCESS_CODE" : "--access-code";
+  refuse(`Invalid ${source}. Use 8 to 128 printable ASCII characters, with no spaces.`, exitCode);
+}
+
+/**
+ * @param {string | null | undefined} code
+ * @returns {Record<string, string>}
+ */
+export const accessHeaders = (code) => (code ? { "fencepost-access": code } : {});

@@ -1,0 +1,75 @@
+// Keeps two runtimes from using one data folder.
+//
+// A process ID proves nothing: IDs are reused, and each container has its own. So this module relies on file locks,
+// which the operating system releases when their holder exits. SQLite is Node's only portable way to take one.
+
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const SQLITE_BUSY = 5;
+/** How long to wait for a server that is still shutting down. */
+const WAIT_MS = 2_000;
+/** The runtime keeps this database of alarms open for as long as it runs. */
+const RUNTIME_DATABASE = "do/fencepost-Lab/metadata.sqlite";
+
+export class FolderInUse extends Error {}
+
+/**
+ * Creates the folder if needed, and locks it until this process exits.
+ *
+ * @param {string} folder
+ */
+export function lockFolder(folder) {
+  mkdirSync(folder, { recursive: true });
+  // Only for the error message, and for version 0.1.0, which treats this file as the lock.
+  const pidFile = join(folder, "in-use");
+  const lock = tryLock(join(folder, "lock"), "NORMAL");
+  if (!lock) {
+    const holder = existsSync(pidFile) ? ` (process ${readFileSync(pidFile, "utf8")})` : "";
+    throw new FolderInUse(`Another Fencepost server${holder} is using ${folder}.`);
+  }
+  // A runtime can outlive the server that started it, so check the runtime's own lock too.
+  const database = join(folder, RUNTIME_DATABASE);
+  if (existsSync(database)) {
+    // The runtime uses a write-ahead log, so only this mode conflicts with its idle connection.
+    const probe = tryLock(database, "EXCLUSIVE");
+    if (!probe) throw new FolderInUse(`Another runtime (workerd) still has ${database} open.`);
+    probe.close();
+  }
+  writeFileSync(pidFile, String(process.pid));
+  // This handler also keeps the lock from being garbage collected.
+  process.on("exit", () => {
+    rmSync(pidFile, { force: true });
+    lock.close();
+  });
+}
+
+/**
+ * Returns a connection that holds an exclusive lock, or undefined if another process has the file locked.
+ *
+ * @param {string} file
+ * @param {"NORMAL" | "EXCLUSIVE"} mode SQLite's locking mode
+ */
+function tryLock(file, mode) {
+  const { DatabaseSync } = loadSqlite();
+  const database = new DatabaseSync(file, { timeout: WAIT_MS });
+  try {
+    database.exec(`PRAGMA locking_mode = ${mode}; BEGIN EXCLUSIVE`);
+    return database;
+  } catch (error) {
+    database.close();
+    if (Object(error).errcode === SQLITE_BUSY) return undefined;
+    throw error;
+  }
+}
+
+/** Loads `node:sqlite` without Node 22's warning that it is experimental. */
+function loadSqlite() {
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    return process.getBuiltinModule("node:sqlite");
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
