@@ -7,6 +7,8 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
+import { experimental_readRawConfig as readRawConfig } from "wrangler";
+
 import { modulesOf, readConfig } from "../server.mjs";
 
 const [build, dist, programs, folder] = process.argv.slice(2).map((path) => resolve(path));
@@ -19,10 +21,7 @@ cpSync(dist, join(folder, "page"), { recursive: true });
 const { modules } = modulesOf(build);
 for (const { path } of modules) cpSync(join(build, path), join(folder, "worker", path));
 for (const name of ["player.js", "player.wasm"]) cpSync(join(programs, name), join(folder, "player", name));
-for (const name of ["fencepost.mjs", "serve.mjs", "deploy.mjs", "refuse.mjs", "README.md"]) {
-  cpSync(join(root, "worker/npm", name), join(folder, name));
-}
-cpSync(join(root, "worker/npm/trial"), join(folder, "trial"), { recursive: true });
+cpSync(import.meta.dirname, folder, { recursive: true, filter: (path) => path !== import.meta.filename });
 for (const name of ["LICENSE", "LICENSE-APACHE", "LICENSE-MIT"]) cpSync(join(root, name), join(folder, name));
 
 // The program says where it is.
@@ -40,17 +39,23 @@ for (const [here, there] of Object.entries(places)) {
   wrangler = wrangler.replace(here, there);
 }
 writeFileSync(join(folder, "wrangler.toml"), wrangler);
+const { rawConfig } = readRawConfig({ config: join(folder, "wrangler.toml") });
+writeFileSync(join(folder, "config.json"), JSON.stringify(rawConfig));
+
+// Written by xtask/src/version.rs.
+const stamp = /^globalThis\.FENCEPOST_COMMIT = "(.*)";$/m.exec(readFileSync(join(build, "index.js"), "utf8"));
 
 const about = {
   name: "fencepost",
   version,
+  commit: stamp?.[1] ?? null,
   description: "An interactive lab for leases, fencing tokens and two-phase commit",
   license,
   type: "module",
   engines,
   bin: { fencepost: "fencepost.mjs" },
   scripts: { start: "node fencepost.mjs", deploy: "wrangler deploy" },
-  dependencies: Object.fromEntries(["cross-spawn", "miniflare", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
+  dependencies: Object.fromEntries(["cross-spawn", "miniflare", "undici", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
 };
 writeFileSync(join(folder, "package.json"), `${JSON.stringify(about, null, 2)}\n`);
 // Wrangler leaves something open.

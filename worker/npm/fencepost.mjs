@@ -2,15 +2,12 @@
 // Fencepost with Node alone: serves it here, puts a program on trial, or puts a copy on Cloudflare and
 // takes it away again.
 
-import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 
+import { about, release } from "./about.mjs";
 import { refuse } from "./refuse.mjs";
-
-// `import.meta.dirname` is younger than some Node that has to be told that it is too old.
-const about = JSON.parse(readFileSync(new URL("package.json", import.meta.url), "utf8"));
 
 const USAGE = `fencepost ${about.version}: a lab for leases, fencing tokens and two-phase commit
 
@@ -21,45 +18,68 @@ Usage: fencepost [COMMAND] [OPTIONS]
     --host                Accept connections from your network, for a workshop
     --data FOLDER         Where to store labs (default: ~/.fencepost)
     --no-open             Don't open a browser
+    --access-code CODE    Require this code to create a lab or room
+    --budget N            Stop new labs and rooms after N requests in a day
+    --public-url URL      The URL that attendees use, behind a reverse proxy or tunnel
 
   trial TASK -- COMMAND   Test your lock client under injected faults; \`trial\` lists the tasks
     --only CASE           Run only this case, after the baseline without faults
     --at URL              Use this deployment instead of a local server
+    --access-code CODE    That deployment's access code
     --seed N              Seed for the case with random faults (default: 1)
     --start-timeout N     Seconds to wait for the client's first request (default: 20)
     --junit FILE          Write a JUnit XML report
 
-  deploy                  Deploy to your Cloudflare account, or upgrade and keep existing labs
-    --name NAME           Name of the Worker and its database (default: fencepost)
+  deploy                  Deploy to your Cloudflare account, or upgrade and keep labs and settings
+    --name NAME           Name of the Worker and its database (default: your deployment, or fencepost)
+    --domain HOST         Serve on this custom domain (undo: --no-domain)
+    --access-code CODE    Require this code to create a lab or room (undo: --no-access-code)
+    --budget N            Stop new labs and rooms after N requests in a day (undo: --no-budget)
+    --bucket NAME         Use this R2 bucket, creating it if needed (undo: --no-bucket)
+    --no-logs             Don't keep logs at Cloudflare (undo: --logs)
+    --dry-run             Show what would change
     --temporary           Try a temporary one-hour account, which may lack required features
 
   remove                  Delete a deployment, its labs and its database
     --name NAME           Name of the deployment (default: fencepost)
+    --dry-run             Show what would be deleted
 
-  --help                  Show this help`;
+  --version               Show the version and commit
+  --help                  Show this help
 
+To keep the access code out of your shell history and npm's log, set FENCEPOST_ACCESS_CODE instead of the flag.`;
+
+const TEXT = { type: "string" };
+const SWITCH = { type: "boolean" };
 const SERVE = {
   port: { type: "string", default: "8787" },
   host: { type: "boolean", default: false },
   data: { type: "string", default: join(homedir(), ".fencepost") },
   "no-open": { type: "boolean", default: false },
+  "access-code": TEXT,
+  budget: TEXT,
+  "public-url": TEXT,
 };
-const REMOVE = { name: { type: "string", default: "fencepost" } };
-const DEPLOY = { ...REMOVE, temporary: { type: "boolean", default: false } };
+const REMOVE = { name: { type: "string", default: "fencepost" }, "dry-run": SWITCH };
+const SETTINGS = { domain: TEXT, "access-code": TEXT, budget: TEXT, bucket: TEXT, logs: SWITCH };
+const UNDO = Object.fromEntries(Object.keys(SETTINGS).map((flag) => [`no-${flag}`, SWITCH]));
+const DEPLOY = { name: TEXT, ...SETTINGS, ...UNDO, "dry-run": SWITCH, temporary: SWITCH };
 const TRIAL = {
+  "access-code": TEXT,
   only: { type: "string" },
   at: { type: "string" },
   seed: { type: "string", default: "1" },
   "start-timeout": { type: "string" },
   junit: { type: "string" },
 };
-const HELP = { help: { type: "boolean", default: false } };
+const HELP = { help: SWITCH, version: SWITCH };
 
 /** What each command takes, and what does it. */
 const COMMANDS = {
+  __proto__: null,
   serve: [SERVE, async (args) => (await import("./serve.mjs")).serve(args)],
   deploy: [DEPLOY, async (args) => (await import("./deploy.mjs")).deploy(args)],
-  remove: [REMOVE, async (args) => (await import("./deploy.mjs")).remove(args)],
+  remove: [REMOVE, async (args) => (await import("./remove.mjs")).remove(args)],
 };
 
 function checkNode(code) {
@@ -85,6 +105,7 @@ async function onTrial(args) {
   const cut = args.includes("--") ? args.indexOf("--") : args.length;
   const { values, positionals } = readArgs(TRIAL, args.slice(0, cut), { allowPositionals: true, code: 3 });
   if (values.help) return console.log(USAGE);
+  if (values.version) return console.log(`fencepost ${release}`);
   const { trial } = await import("./trial/trial.mjs");
   return trial(positionals, values, args.slice(cut + 1), about.version);
 }
@@ -98,5 +119,6 @@ if (first === "trial") {
   const [options, run] = COMMANDS[isServed ? "serve" : first] ?? refuse(`Unknown command "${first}".\n\n${USAGE}`);
   const { values } = readArgs(options, isServed ? process.argv.slice(2) : others);
   if (values.help) console.log(USAGE);
+  else if (values.version) console.log(`fencepost ${release}`);
   else await run(values);
 }

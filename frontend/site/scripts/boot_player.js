@@ -15,11 +15,14 @@ export function judgeOf(log) {
   return judge(log);
 }
 
-/** The function that plays a script in one variant at this address. */
-export function playerOf(address) {
+/** Returns a function that plays one variant of a script at this URL, adding `extraHeaders` to each request. */
+export function playerOf(address, extraHeaders = {}) {
   const fetchAnything = globalThis.fetch;
   globalThis.Window = Object;
-  globalThis.fetch = (path, init) => fetchAnything(new URL(path, address), init);
+  globalThis.fetch = (path, init) => {
+    const headers = { ...Object.fromEntries(new Headers(init?.headers)), ...extraHeaders };
+    return fetchAnything(new URL(path, address), { ...init, headers });
+  };
   prepare();
   return play;
 }

@@ -1,5 +1,6 @@
 // A lab in which one case of a trial is played, and the other machine that works in it.
 
+import { accessHeaders } from "../flags.mjs";
 import { TIMEOUT_MS, USER_AGENT, checkResponse, networkError, objectIn } from "./upstream.mjs";
 
 const HOUR_MS = 3_600_000;
@@ -23,8 +24,14 @@ export class Lab {
   #rounds = 0;
 
   /** Makes one at this address. */
-  static async create(address) {
-    const answer = await call(address, "/api/labs", { method: "POST" });
+  static async create(address, accessCode) {
+    // A redirect would carry the access code to another host.
+    const redirect = accessCode ? "manual" : "follow";
+    const answer = await call(address, "/api/labs", { method: "POST", headers: accessHeaders(accessCode), redirect });
+    if (answer.status === 401) {
+      const cause = accessCode ? "rejected the access code" : "needs an access code";
+      throw new Error(`${address} ${cause}. Set FENCEPOST_ACCESS_CODE to the code from its owner.`);
+    }
     if (answer.status !== 201) throw new Error(`Cannot create a lab at ${address}: ${answer.text}`);
     return new Lab(address, answer.json.lab);
   }

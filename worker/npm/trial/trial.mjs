@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { takeAccessCode } from "../flags.mjs";
 import { judgeOf } from "../player/player.js";
 import { refuse } from "../refuse.mjs";
 import { TASKS, casesOf, fitted, picker, settings, timesOf } from "./cases.mjs";
@@ -48,7 +49,7 @@ ROUNDS, ORDERS, TTL and SECONDS are environment variables. Your client also gets
 For starter clients, run fencepost without a command and open /trial. For options, use --help.`;
 
 /** The Fencepost that is played at: the one that is named, one of this version that runs here, or a new one. */
-async function playground(asked, version, folder) {
+async function playground(asked, version, folder, accessCode) {
   const healthOf = async (address) => (await call(address, "/api/health", { timeoutMs: 10_000 })).json;
   if (asked) {
     const address = asked.replace(/\/+$/, "");
@@ -58,7 +59,7 @@ async function playground(asked, version, folder) {
     return { address, end: async () => {} };
   }
   const health = await healthOf(USUAL).catch(() => null);
-  if (health?.version === version) return { address: USUAL, end: async () => {} };
+  if (health?.version === version && (accessCode || !health.needs_access_code)) return { address: USUAL, end: async () => {} };
   const { start } = await import("../serve.mjs");
   const { url, end } = await start({ port: 0, data: join(folder, "labs"), isQuiet: true, errorCode: 3 });
   return { address: url, end, isOwn: true };
@@ -68,14 +69,14 @@ class Trial {
   /** What the program asked for in quiet times, by operation. */
   counts = new Map();
 
-  constructor(name, command, address, folder, startMs) {
-    Object.assign(this, { name, task: TASKS[name], command, address, folder, startMs });
+  constructor(name, command, address, folder, startMs, accessCode) {
+    Object.assign(this, { name, task: TASKS[name], command, address, folder, startMs, accessCode });
   }
 
   /** Plays one case in a lab of its own. */
   async play(one) {
     const began = Date.now();
-    const lab = await Lab.create(this.address);
+    const lab = await Lab.create(this.address, this.accessCode);
     await this.task.prepare(lab, one);
     const copies = await Promise.all(Array.from({ length: one.nPrograms ?? 1 }, (_, n) => this.#begin(lab, one, n + 1)));
     await Promise.all(copies.map((copy) => this.#end(one, copy)));
@@ -152,6 +153,7 @@ export async function trial([name, ...more], options, command, version) {
   const { cases, one } = check(name, options, command);
   const startMs = Number(options["start-timeout"] ?? START_TIMEOUT_SECONDS) * 1000;
   if (!(startMs > 0)) fail(`Invalid --start-timeout "${options["start-timeout"]}". Use a positive number of seconds.`);
+  const accessCode = takeAccessCode(options["access-code"], 3);
   const replay = (failed) => replayCommand(name, failed, options, command);
   const folder = mkdtempSync(join(tmpdir(), "fencepost-trial-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -160,8 +162,8 @@ export async function trial([name, ...more], options, command, version) {
     process.on(signal, () => process.exit(signalCode(signal)));
   }
   const began = Date.now();
-  const place = await playground(options.at, version, folder);
-  const session = new Trial(name, command, place.address, folder, startMs);
+  const place = await playground(options.at, version, folder, accessCode);
+  const session = new Trial(name, command, place.address, folder, startMs, accessCode);
   const results = [];
   const take = (result) => {
     results.push(result);

@@ -1,0 +1,13 @@
+// The package's version and the commit that it was built from.
+
+import { existsSync, readFileSync } from "node:fs";
+
+const packaged = new URL("package.json", import.meta.url);
+// `cargo xtask remove` runs the CLI from the source tree, because it needs no build.
+const manifest = existsSync(packaged) ? packaged : new URL("../../package.json", import.meta.url);
+
+/** @type {{ version: string, commit?: string | null, engines: { node: string } }} */
+export const about = JSON.parse(readFileSync(manifest, "utf8"));
+
+/** For example, `0.2.0 (1a2b3c4)`. */
+export const release = about.commit ? `${about.version} (${about.commit})` : about.version;

@@ -1,0 +1,59 @@
+// Logs in to Cloudflare and selects an account.
+
+import { refuse } from "../refuse.mjs";
+import { Account } from "./account.mjs";
+import { Api, ApiError, TOKEN_ADVICE } from "./api.mjs";
+import { prompt } from "./prompt.mjs";
+import { query, wrangler } from "./wrangler.mjs";
+
+/** Returns the user's account, prompting for a login if needed. */
+export async function logIn() {
+  const account = await currentAccount();
+  if (account) return account;
+  if (!process.stdin.isTTY) {
+    refuse("You are not logged in to Cloudflare. Run this in an interactive terminal, or set CLOUDFLARE_API_TOKEN.");
+  }
+  wrangler(["login", ...(hasBrowser() ? [] : ["--device"])]);
+  return (
+    (await currentAccount()) ??
+    refuse(
+      "Cloudflare login failed. To create a free account, visit https://dash.cloudflare.com/sign-up\n" +
+        "If no browser opened, log in from another device first: npx wrangler login --device",
+    )
+  );
+}
+
+/** Returns the user's account, or undefined if they are not logged in. */
+export async function currentAccount() {
+  const token = process.env.CLOUDFLARE_API_TOKEN;
+  const login = token ? { token } : query(["auth", "token"]).json;
+  if (!login) return undefined;
+  const api = new Api(
+    login.token ? { authorization: `Bearer ${login.token}` } : { "x-auth-key": login.key, "x-auth-email": login.email },
+  );
+  const accounts = await api.list("/accounts").catch((error) => {
+    if (!token || !(error instanceof ApiError)) throw error;
+    const [cause] = error.message.split("\n");
+    refuse(`Could not log in with CLOUDFLARE_API_TOKEN: ${cause} If it is invalid or expired, create ${TOKEN_ADVICE}`);
+  });
+  return new Account(api, process.env.CLOUDFLARE_ACCOUNT_ID || (await chooseAccount(accounts)));
+}
+
+/** Whether the user would see a browser that opens on this computer. */
+function hasBrowser() {
+  const { SSH_CONNECTION, CODESPACES, DISPLAY, WAYLAND_DISPLAY } = process.env;
+  return !SSH_CONNECTION && !CODESPACES && (process.platform !== "linux" || Boolean(DISPLAY ?? WAYLAND_DISPLAY));
+}
+
+/** @param {{ id: string, name: string }[]} accounts */
+async function chooseAccount(accounts) {
+  if (accounts.length === 1) return accounts[0].id;
+  const list = accounts.map(({ id, name }, index) => `  ${index + 1}  ${name}  ${id}`).join("\n");
+  if (!process.stdin.isTTY || accounts.length === 0)
+    refuse(`Set CLOUDFLARE_ACCOUNT_ID to the account to use:\n${list}`);
+  const number = await prompt(`Your accounts:\n${list}\nAccount number: `);
+  return (
+    accounts[Number(number) - 1]?.id ??
+    refuse(`Invalid choice "${number}". Enter a number from 1 to ${accounts.length}.`)
+  );
+}

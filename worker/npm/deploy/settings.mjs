@@ -1,0 +1,166 @@
+// A deployment's settings. The deployed Worker is their only store, so they survive a deploy from another machine,
+// and changes made in the dashboard survive too.
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { release } from "../about.mjs";
+import { parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
+import { refuse } from "../refuse.mjs";
+import { bindingOf } from "./account.mjs";
+
+/**
+ * @typedef {import("./account.mjs").Worker} Worker
+ * @typedef {string | null | undefined} Change a new value, null to remove the setting, or undefined to keep it
+ * @typedef {{ domain: Change, accessCode: Change, budget: Change, bucket: Change, logs?: boolean }} Changes
+ *
+ * @typedef {object} Settings
+ * @property {string[]} domains
+ * @property {boolean} hasWorkersDev
+ * @property {boolean} hasAccessCode
+ * @property {{ bucket_name: string, jurisdiction?: string } | undefined} bucket
+ * @property {boolean} logs
+ * @property {number | undefined} logSampling
+ * @property {Record<string, any>} vars the Worker's variables, including its budget and release
+ */
+
+const PACKAGE = join(import.meta.dirname, "..");
+
+/** The project's wrangler.toml. */
+const BASE = JSON.parse(readFileSync(join(PACKAGE, "config.json"), "utf8"));
+
+/** The unedited `[vars]` of wrangler.toml. A deployed value overrides these, and an edit to that file overrides both. */
+const STOCK_VARS = new Map([["LAB_REQUESTS_PER_HOUR", "10000"]]);
+
+/**
+ * @param {Record<string, any>} flags
+ * @returns {Changes}
+ */
+export function parseChanges(flags) {
+  for (const flag of Object.keys(flags)) {
+    if (flags[`no-${flag}`]) refuse(`--${flag} and --no-${flag} conflict. Use only one.`);
+  }
+  /** @type {(flag: string, parse: (text: string) => string) => Change} */
+  const change = (flag, parse) => {
+    if (flags[`no-${flag}`]) return null;
+    return flags[flag] === undefined ? undefined : parse(flags[flag]);
+  };
+  const accessCode = takeAccessCode(flags["access-code"]);
+  return {
+    domain: change("domain", parseDomain),
+    accessCode: flags["no-access-code"] ? null : accessCode,
+    budget: change("budget", parseBudget),
+    bucket: change("bucket", parseBucket),
+    logs: flags["no-logs"] ? false : flags.logs,
+  };
+}
+
+/**
+ * Reads a deployment's settings, or returns the defaults for a new one.
+ *
+ * @param {Worker | undefined} worker
+ * @returns {Settings}
+ */
+export function settingsOf(worker) {
+  const { observability } = worker ?? BASE;
+  const bucket = bindingOf(worker, "FILES");
+  const vars = worker?.bindings.filter(({ type }) => type === "plain_text" || type === "json") ?? [];
+  return {
+    domains: worker?.domains.map(({ hostname }) => hostname) ?? [],
+    hasWorkersDev: worker?.hasWorkersDev ?? BASE.workers_dev,
+    hasAccessCode: Boolean(bindingOf(worker, "ACCESS_CODE")),
+    bucket: bucket && { bucket_name: bucket.bucket_name, jurisdiction: bucket.jurisdiction },
+    logs: Boolean(observability?.logs?.enabled ?? observability?.enabled),
+    logSampling: observability?.head_sampling_rate ?? undefined,
+    vars: Object.fromEntries(vars.map(({ name, text, json }) => [name, text ?? json])),
+  };
+}
+
+/**
+ * @param {Settings} current
+ * @param {Changes} changes
+ * @returns {Settings}
+ */
+export function applyChanges(current, { domain, accessCode, budget, bucket, logs }) {
+  const edited = Object.entries(BASE.vars ?? {}).filter(([name, value]) => value !== STOCK_VARS.get(name));
+  const vars = { ...BASE.vars, ...current.vars, ...Object.fromEntries(edited), FENCEPOST_RELEASE: release };
+  const next = {
+    ...current,
+    vars,
+    bucket: current.bucket ?? BASE.r2_buckets?.[0],
+    logs: logs ?? (current.logs && Boolean(BASE.observability?.enabled)),
+  };
+  if (domain === null) {
+    next.domains = [];
+    next.hasWorkersDev = true;
+  } else if (domain && !current.domains.includes(domain)) {
+    next.domains = [domain];
+  }
+  if (accessCode !== undefined) {
+    next.hasAccessCode = accessCode !== null;
+    // The owner may have entered the old code in the dashboard as a plain variable.
+    delete vars.ACCESS_CODE;
+  }
+  if (budget !== undefined) vars.DAILY_BUDGET = budget ?? undefined;
+  if (bucket !== undefined && bucket !== next.bucket?.bucket_name) {
+    next.bucket = bucket === null ? undefined : { bucket_name: bucket };
+  }
+  return next;
+}
+
+/**
+ * Formats the settings as a table, with an arrow for each change.
+ *
+ * @param {Settings | undefined} current undefined for a new deployment
+ * @param {Settings} next
+ * @param {Changes} changes
+ */
+export function describe(current, next, changes) {
+  const [before, after] = [rows(current ?? next), rows(next)];
+  if (current?.hasAccessCode && changes.accessCode) after["Access code"] = "replaced";
+  const lines = Object.entries(after).map(([label, value]) => {
+    const from = before[label] === value ? "" : `${before[label]} -> `;
+    return `  ${label.padEnd(16)}${from}${value}`;
+  });
+  return lines.join("\n");
+}
+
+/**
+ * @param {Settings} settings
+ * @returns {Record<string, string>}
+ */
+function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, vars }) {
+  /** @param {unknown} limit */
+  const requests = (limit) => (Number(limit) > 0 ? String(limit) : "none");
+  return {
+    Version: vars.FENCEPOST_RELEASE ?? "unknown",
+    "Custom domain": domains.join(", ") || "none",
+    "workers.dev": hasWorkersDev ? "on" : "off",
+    "Access code": hasAccessCode ? "set" : "none",
+    "Daily budget": requests(vars.DAILY_BUDGET),
+    "Hourly limit": requests(vars.LAB_REQUESTS_PER_HOUR),
+    "R2 bucket": bucket?.bucket_name ?? "none",
+    Logs: logs ? "on" : "off",
+  };
+}
+
+/**
+ * @param {string} name
+ * @param {Settings} settings
+ * @param {import("./account.mjs").Database | undefined} database undefined to have Wrangler create one
+ */
+export function wranglerConfig(name, settings, database) {
+  return {
+    ...BASE,
+    name,
+    main: join(PACKAGE, "worker/index.js"),
+    assets: { ...BASE.assets, directory: join(PACKAGE, "page") },
+    workers_dev: settings.hasWorkersDev,
+    // `vars` is complete, so a variable that is missing from it must be removed.
+    keep_vars: false,
+    vars: settings.vars,
+    d1_databases: [{ binding: "TABLES", database_name: database?.name ?? name, database_id: database?.uuid }],
+    r2_buckets: settings.bucket ? [{ binding: "FILES", ...settings.bucket }] : [],
+    observability: { enabled: settings.logs, head_sampling_rate: settings.logSampling },
+  };
+}

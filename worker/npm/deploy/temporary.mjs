@@ -1,0 +1,61 @@
+// A temporary one-hour account. Wrangler does not reveal its token, so every operation is a Wrangler command.
+
+import { refuse } from "../refuse.mjs";
+import { NO_SUCH_WORKER } from "./account.mjs";
+import { confirm } from "./prompt.mjs";
+import { query, wrangler } from "./wrangler.mjs";
+
+export class TemporaryAccount {
+  /** Asks for consent here, because Wrangler cannot prompt while its output is captured. */
+  static async create() {
+    if (process.env.CLOUDFLARE_API_TOKEN) {
+      refuse("CLOUDFLARE_API_TOKEN is set, so you already have an account. Omit --temporary.");
+    }
+    console.log(
+      "This creates a temporary account for one hour. By continuing, you accept Cloudflare's terms and privacy policy:\n" +
+        "  https://www.cloudflare.com/terms/\n  https://www.cloudflare.com/privacypolicy/",
+    );
+    if (!(await confirm("Continue?"))) refuse("Canceled. Nothing was uploaded.");
+    return new TemporaryAccount();
+  }
+
+  /**
+   * @param {string} name
+   * @returns {Promise<import("./account.mjs").Worker | undefined>}
+   */
+  async worker(name) {
+    const deployment = read(["deployments", "status", "--name", name]);
+    if (!deployment) return undefined;
+    const version = read(["versions", "view", deployment.versions[0].version_id, "--name", name]);
+    // Wrangler cannot read the log setting. Leaving it out turns logs off, which is the safe choice.
+    return { bindings: version?.resources?.bindings ?? [], domains: [], hasWorkersDev: true };
+  }
+
+  /** @returns {Promise<import("./account.mjs").Database[]>} */
+  async databases() {
+    return read(["d1", "list"]);
+  }
+
+  /** @param {import("./account.mjs").Database} database */
+  async deleteDatabase({ name }) {
+    run(["d1", "delete", name]);
+  }
+
+  /** @param {string} name */
+  async deleteAccessCode(name) {
+    run(["secret", "delete", "ACCESS_CODE", "--name", name]);
+  }
+}
+
+/** @param {string[]} args */
+function read(args) {
+  const { json, error } = query([...args, "--temporary"]);
+  if (error === undefined || error.includes(`code: ${NO_SUCH_WORKER}]`)) return json;
+  throw new Error(`wrangler ${args.join(" ")} failed:\n${error}`);
+}
+
+/** @param {string[]} args */
+function run(args) {
+  const { ok, stderr } = wrangler([...args, "--temporary"], { capture: true });
+  if (!ok) throw new Error(`wrangler ${args.join(" ")} failed:\n${stderr}`);
+}

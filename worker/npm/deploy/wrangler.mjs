@@ -1,0 +1,76 @@
+// Runs Wrangler in a private temporary folder, where it cannot pick up another project's `.env` or cached account.
+
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const CLI = fileURLToPath(import.meta.resolve("wrangler"));
+
+const folder = mkdtempSync(join(tmpdir(), "fencepost-deploy-"));
+process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+// By default a signal skips exit handlers, which would leave the secrets file behind.
+for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 })) {
+  process.on(signal, () => process.exit(code));
+}
+
+/**
+ * @param {string[]} args
+ * @param {{ capture?: boolean, env?: NodeJS.ProcessEnv }} options without `capture`, Wrangler can prompt the user
+ */
+export function wrangler(args, { capture = false, env } = {}) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["--no-warnings", CLI, ...args], {
+    cwd: folder,
+    env: {
+      ...process.env,
+      // CI systems expand a missing secret to an empty string.
+      CLOUDFLARE_ACCOUNT_ID: process.env.CLOUDFLARE_ACCOUNT_ID || undefined,
+      WRANGLER_SEND_METRICS: "false",
+      WRANGLER_HIDE_BANNER: "true",
+      // Wrangler copies its output to a log file, and captured output can contain a token.
+      ...(capture && { WRANGLER_WRITE_LOGS: "false", WRANGLER_LOG: "log" }),
+      ...env,
+    },
+    stdio: capture ? ["ignore", "pipe", "pipe"] : "inherit",
+    encoding: "utf8",
+  });
+  return { ok: status === 0, stdout, stderr };
+}
+
+/**
+ * Runs a command that prints JSON.
+ *
+ * @param {string[]} args
+ * @returns {{ json?: any, error?: string }}
+ */
+export function query(args) {
+  const { ok, stdout, stderr } = wrangler([...args, "--json"], { capture: true });
+  return ok ? { json: JSON.parse(stdout.slice(stdout.search(/^[[{]/m))) } : { error: (stderr + stdout).trim() };
+}
+
+/**
+ * Uploads the Worker and its access code as one version, so that a new deployment is never briefly open.
+ *
+ * @param {object} config
+ * @param {string | null | undefined} accessCode
+ * @param {string[]} flags
+ * @returns {{ targets?: string[] } | undefined} undefined on failure; no targets after a dry run or a declined prompt
+ */
+export function upload(config, accessCode, flags) {
+  writeFileSync(join(folder, "wrangler.json"), JSON.stringify(config));
+  const args = ["deploy", "--config", "wrangler.json", ...flags];
+  const secrets = join(folder, "secrets.json");
+  if (accessCode) {
+    writeFileSync(secrets, JSON.stringify({ ACCESS_CODE: accessCode }), { mode: 0o600 });
+    args.push("--secrets-file", secrets);
+  }
+  const report = join(folder, "report.ndjson");
+  // The default log level lists every asset.
+  const env = { WRANGLER_OUTPUT_FILE_PATH: report, WRANGLER_LOG: "warn", WRANGLER_LOG_SANITIZE: "true" };
+  const { ok } = wrangler(args, { env });
+  rmSync(secrets, { force: true });
+  if (!ok) return undefined;
+  const lines = readFileSync(report, "utf8").trim().split("\n");
+  return lines.map((line) => JSON.parse(line)).find(({ type }) => type === "deploy") ?? {};
+}

@@ -1,0 +1,50 @@
+// `fencepost remove`: deletes a deployment, and only the resources that belong to it alone.
+
+import { bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
+import { logIn } from "./deploy/login.mjs";
+import { confirm } from "./deploy/prompt.mjs";
+import { parseName } from "./flags.mjs";
+import { refuse } from "./refuse.mjs";
+
+/** @param {{ name: string, "dry-run"?: boolean }} flags */
+export async function remove(flags) {
+  const name = parseName(flags.name);
+  const { account, database, summary } = await plan(name).catch((error) =>
+    refuse(`Nothing was deleted.\n${error.message}`),
+  );
+  console.log(summary);
+  if (flags["dry-run"]) return console.log("Dry run: nothing was changed.");
+  if (!(await confirm("This cannot be undone. Continue?"))) refuse("Canceled. Nothing was deleted.");
+  await account.deleteWorker(name).catch((error) => refuse(`Could not delete deployment "${name}".\n${error.message}`));
+  if (database) {
+    await account.deleteDatabase(database).catch((error) => {
+      refuse(
+        `The Worker was deleted, but its database was not. To delete it, run: npx wrangler d1 delete ${name}\n${error.message}`,
+      );
+    });
+  }
+  console.log(`Removed deployment "${name}".`);
+}
+
+/** @param {string} name */
+async function plan(name) {
+  const account = await logIn();
+  const worker = await findDeployment(account, name);
+  const others = await account.deployments();
+  others.delete(name);
+  if (!worker) {
+    const advice = others.size > 0 ? ` Choose one with --name: ${[...others.keys()].join(", ")}.` : "";
+    throw new Error(`Your account has no deployment named "${name}".${advice}`);
+  }
+  const database = databaseOf(worker, await account.databases());
+  // Plain `wrangler deploy --name` binds every Worker to the database "fencepost", whoever created it.
+  const ownsDatabase = database?.name === name && ![...others.values()].some((other) => databaseOf(other, [database]));
+  const bucket = bindingOf(worker, "FILES")?.bucket_name;
+  const lines = [
+    `  Delete  Worker "${name}", with all its labs, rooms and settings`,
+    database &&
+      (ownsDatabase ? `  Delete  database "${name}"` : `  Keep    database "${database.name}", which may be shared`),
+    bucket && `  Keep    R2 bucket "${bucket}"`,
+  ];
+  return { account, database: ownsDatabase ? database : undefined, summary: lines.filter(Boolean).join("\n") };
+}
