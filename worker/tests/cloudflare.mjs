@@ -1,118 +1,266 @@
-// An account at a Cloudflare of our own: so much of the API as a deploy asks for. What is put there
-// is kept as it came, and `bindings` are what the account then says of it.
+// A mock Cloudflare account, with the API routes that Wrangler and the CLI use.
+//
+// A deployed Worker really runs: the local runtime gets the uploaded modules, variables and secrets.
 
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
 
-const ACCOUNT = "/client/v4/accounts/ours";
+import { start } from "../server.mjs";
+
+const ACCOUNT = { id: "ours", name: "Ours" };
+
+function reject(status, code, message) {
+  throw Object.assign(new Error(message), { status, code });
+}
+
+const matching = (items, query, ...fields) =>
+  items.filter((item) => fields.every((field) => !query.has(field) || query.get(field) === item[field]));
+
+function page(items, query) {
+  const size = Number(query.get("per_page") ?? 20);
+  const first = (Number(query.get("page") ?? 1) - 1) * size;
+  return items.slice(first, first + size);
+}
 
 export class Cloudflare {
-  /** Workers by name: their bindings. */
+  /** By name: `{ bindings, observability, migration_tag, hasWorkersDev, build }`. */
   workers = new Map();
   databases = new Map();
-  #server = createServer((request, response) => this.#answer(request, response));
+  buckets = new Set();
+  /** Custom domains by hostname. The account's only zone is example.test. */
+  domains = new Map();
+  dnsRecords = new Set();
+  /** The method and URL of every request, including those to a deployed Worker. */
+  requests = [];
+  /** API requests that match this pattern fail. */
+  failing = null;
 
-  static async start() {
+  #folder = mkdtempSync(join(tmpdir(), "fencepost-cloudflare-"));
+  #server = createServer((request, response) => this.#respond(request, response));
+  #versions = new Map();
+  #assets = new Set();
+  #runtimes = new Map();
+
+  /** Serves until the test ends. */
+  static async start(t) {
     const cloudflare = new Cloudflare();
-    cloudflare.#server.listen(0, "127.0.0.1");
-    await once(cloudflare.#server, "listening");
+    await once(cloudflare.#server.listen(0, "127.0.0.1"), "listening");
+    t.after(() => cloudflare.#stop());
     return cloudflare;
   }
 
-  stop() {
-    this.#server.close();
-    this.#server.closeAllConnections();
+  async #stop() {
+    this.#server.close().closeAllConnections();
+    for (const name of this.#runtimes.keys()) await this.#stopRuntime(name);
+    rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** What wrangler needs to ask this account and no other. */
+  /** Points Wrangler and the CLI at this account. */
   get env() {
-    const { port } = this.#server.address();
     return {
-      CLOUDFLARE_API_BASE_URL: `http://127.0.0.1:${port}/client/v4`,
+      CLOUDFLARE_API_BASE_URL: `http://127.0.0.1:${this.#server.address().port}/client/v4`,
       CLOUDFLARE_API_TOKEN: "ours",
-      CLOUDFLARE_ACCOUNT_ID: "ours",
     };
   }
 
-  async #answer(request, response) {
-    const chunks = [];
-    for await (const chunk of request) chunks.push(chunk);
-    const { pathname } = new URL(request.url, "http://localhost");
-    const asked = `${request.method} ${pathname.replace(ACCOUNT, "")}`;
-    const token = request.headers.authorization?.replace("Bearer ", "");
-    if (token === "expired" || (token === "no-d1" && asked.includes("/d1/"))) {
-      const errors = [{ code: 10000, message: "Authentication error" }];
-      response.writeHead(401, { "content-type": "application/json" });
-      response.end(JSON.stringify({ success: false, errors, messages: [], result: null }));
-      return;
-    }
-    const result = await this.#result(asked, Buffer.concat(chunks), request.headers["content-type"]);
-    const code = asked.includes("/d1/") ? 7404 : 10007;
-    const errors = result ? [] : [{ code, message: "there is none" }];
-    response.writeHead(result ? 200 : 404, { "content-type": "application/json" });
-    response.end(JSON.stringify({ success: Boolean(result), errors, messages: [], result: result ?? null }));
+  /** The requests that could have changed something. */
+  get writes() {
+    return this.requests.filter((request) => !request.startsWith("GET "));
   }
 
-  async #result(asked, body, type) {
-    const [, worker, rest] = /^\w+ \/workers\/(?:scripts|services|workers)\/([^/]+)(.*)/.exec(asked) ?? [];
-    const [, database] = /^\w+ \/d1\/database\/(.+)/.exec(asked) ?? [];
-    const bindings = this.workers.get(worker);
-    const version = { id: "version", resources: { bindings } };
-    const known = {
-      "GET /client/v4/user": () => ({ id: "somebody", email: "somebody@example.test" }),
-      "GET /client/v4/user/tokens/verify": () => ({ id: "token", status: "active" }),
-      "GET /client/v4/accounts": () => [{ id: "ours", name: "Ours" }],
-      "GET /client/v4/memberships": () => [{ account: { id: "ours", name: "Ours" } }],
-      "POST /client/v4/provisioning/previews/challenge": () => ({
-        challengeToken: "one that is quickly solved",
+  addDatabase(name) {
+    this.databases.set(name, { uuid: `id-of-${name}`, name, version: "production" });
+    return this.databases.get(name);
+  }
+
+  /** The folder with a Worker's Durable Objects. */
+  storage(name) {
+    return join(this.#folder, name);
+  }
+
+  /** The runtime for a Worker's current version, started on first use. */
+  runtime(name) {
+    if (!this.#runtimes.has(name)) {
+      const { build, bindings } = this.#worker(name);
+      const vars = Object.fromEntries(bindings.filter(({ text }) => text).map(({ name, text }) => [name, text]));
+      const hasBucket = bindings.some(({ type }) => type === "r2_bucket");
+      this.#runtimes.set(name, start({ build, dist: null, persist: this.storage(name), vars, hasBucket }));
+    }
+    return this.#runtimes.get(name);
+  }
+
+  async #stopRuntime(name) {
+    await (await this.#runtimes.get(name))?.stop();
+    this.#runtimes.delete(name);
+  }
+
+  async #respond(request, response) {
+    const send = (status, result, errors) =>
+      response
+        .writeHead(status, { "content-type": "application/json", connection: "close" })
+        .end(JSON.stringify({ success: status === 200, result, errors, messages: [] }));
+    try {
+      send(200, (await this.#route(request)) ?? {}, []);
+    } catch ({ status = 500, code, message }) {
+      send(status, null, [{ code, message }]);
+    }
+  }
+
+  async #route(request) {
+    const body = new Response(await buffer(request), { headers: request.headers });
+    const { pathname, searchParams: query } = new URL(request.url, "http://localhost");
+    const route = `${request.method} ${pathname.replace(/^\/client\/v4(\/accounts\/ours)?/, "")}`;
+    this.requests.push(`${request.method} ${decodeURIComponent(request.url)}`);
+    const token = request.headers.authorization?.replace("Bearer ", "");
+    if (token === "expired" || (token === "no-d1" && route.includes("/d1/")))
+      reject(401, 10000, "Authentication error");
+    if (this.failing?.test(route)) reject(400, 10001, "Injected failure");
+
+    const [, name, rest] = /^\w+ \/workers\/(?:scripts|services|workers)\/([^/]+)(.*)/.exec(route) ?? [];
+    const handler = name
+      ? this.#workerRoutes(name, body)[`${request.method} ${rest || "/"}`]
+      : this.#accountRoutes(route.split("/").at(-1), query, body)[route];
+    return handler ? handler() : reject(404, 7003, `The mock has no route for ${route}`);
+  }
+
+  #accountRoutes(id, query, body) {
+    const database = () => this.databases.get(id.replace("id-of-", "")) ?? reject(404, 7404, "No such database");
+    const expiresAt = new Date(Date.now() + 3_600_000).toISOString();
+    return {
+      // Not part of Cloudflare's API: package/network.mjs uses this in place of DNS.
+      "GET /resolve": async () => {
+        const { hostname } = new URL(query.get("url"));
+        const name = hostname.replace(".ours.workers.dev", "");
+        return (await this.runtime(this.workers.get(name)?.hasWorkersDev ? name : this.domains.get(hostname)?.service))
+          .url;
+      },
+      "GET /user": () => ({ id: "user", email: "user@example.test" }),
+      "GET /user/tokens/verify": () => ({ id: "token", status: "active" }),
+      "GET /accounts": () => [ACCOUNT],
+      "GET /memberships": () => [{ account: ACCOUNT }],
+      "POST /provisioning/previews/challenge": () => ({
+        challengeToken: "easy",
         seed: Buffer.alloc(32).toString("base64url"),
         k: 1,
         g: 1,
       }),
-      "POST /client/v4/provisioning/previews": () => {
-        const expiresAt = new Date(Date.now() + 3_600_000).toISOString();
-        return {
-          account: { id: "ours", name: "Lent", apiToken: "lent", expiresAt },
-          claim: { url: "https://dash.example.test/claim", expiresAt },
-        };
-      },
+      "POST /provisioning/previews": () => ({
+        account: { ...ACCOUNT, apiToken: "temporary", expiresAt },
+        claim: { url: "https://dash.example.test/claim", expiresAt },
+      }),
       "GET /workers/subdomain": () => ({ subdomain: "ours" }),
-      "GET /storage/kv/namespaces": () => [],
-      "GET /workers/durable_objects/namespaces": () => [],
-      "GET /d1/database": () => [...this.databases.values()],
-      "POST /d1/database": () => {
-        const { name } = JSON.parse(body);
-        this.databases.set(name, { uuid: `id-of-${name}`, name, version: "production" });
-        return this.databases.get(name);
+      "GET /workers/durable_objects/namespaces": () => {
+        const all = [...this.workers].flatMap(([script, { bindings }]) =>
+          bindings.map((binding) => ({ script, class: binding.class_name })),
+        );
+        return page(
+          all.filter((namespace) => namespace.class),
+          query,
+        );
       },
-      [`GET /d1/database/${database}`]: () =>
-        [...this.databases.values()].find((one) => one.name === database || one.uuid === database),
-      [`DELETE /d1/database/${database}`]: () => this.databases.delete(database.replace("id-of-", "")) && {},
-      [`POST /workers/scripts/${worker}/assets-upload-session`]: () => {
-        const files = Object.values(JSON.parse(body).manifest);
-        return { jwt: "session", buckets: [files.map((file) => file.hash)] };
+      "POST /workers/assets/upload": () => ({ jwt: "complete" }),
+      "GET /d1/database": () => page([...this.databases.values()], query),
+      "POST /d1/database": async () => this.addDatabase((await body.json()).name),
+      [`GET /d1/database/${id}`]: database,
+      [`DELETE /d1/database/${id}`]: () => this.databases.delete(database().name),
+      "GET /r2/buckets": () => ({ buckets: [...this.buckets].map((name) => ({ name })) }),
+      "POST /r2/buckets": async () => this.buckets.add((await body.json()).name),
+      [`GET /r2/buckets/${id}`]: () => (this.buckets.has(id) ? { name: id } : reject(404, 10006, "No such bucket")),
+      "GET /zones": () => matching([{ id: "zone", name: "example.test" }], query, "name"),
+      "GET /workers/domains": () => matching([...this.domains.values()], query, "service", "hostname"),
+      "PUT /workers/domains": async () => {
+        const { hostname, service, zone_id: zone } = await body.json();
+        if (zone !== "zone") reject(400, 10001, "No such zone");
+        if (this.dnsRecords.has(hostname)) reject(409, 100117, `${hostname} already has DNS records`);
+        this.domains.set(hostname, { id: `id-of-${hostname}`, hostname, service });
       },
-      "POST /workers/assets/upload": () => ({ jwt: "all of it" }),
-      [`PUT /workers/scripts/${worker}`]: async () => {
-        const form = await new Response(body, { headers: { "content-type": type } }).formData();
-        const { bindings } = JSON.parse(form.get("metadata"));
-        // It takes `database_id` and gives `id`.
-        this.workers.set(worker, bindings.map((one) => ({ id: one.database_id, ...one })));
-        return { id: worker, startup_time_ms: 5, deployment_id: "deployment" };
-      },
-      [`DELETE /workers/services/${worker}`]: () => this.workers.delete(worker) && {},
+      [`DELETE /workers/domains/${id}`]: () => this.domains.delete(id.replace("id-of-", "")),
     };
-    if (asked.includes("/workers/tails/by-consumer/")) return [];
-    if (known[asked]) return known[asked]();
-    if (!bindings) return undefined;
+  }
+
+  #workerRoutes(name, body) {
+    const worker = () => this.#worker(name);
+    // A secret's value cannot be read back.
+    const bindings = () =>
+      worker().bindings.map((binding) => (binding.type === "secret_text" ? { ...binding, text: undefined } : binding));
+    const subdomain = () => ({ enabled: Boolean(worker().hasWorkersDev), previews_enabled: false });
     return {
-      "": { id: worker, subdomain: { enabled: true, previews_enabled: false }, default_environment: { environment: "production", script: {} } },
-      "/deployments": { deployments: [{ id: "deployment", versions: [{ version_id: "version", percentage: 100 }] }] },
-      "/versions/version": version,
-      "/subdomain": { enabled: true, previews_enabled: false },
-      "/settings": { bindings },
-      "/script-settings": {},
-      "/references": { services: { incoming: [], outgoing: [] }, durable_objects: [], dispatch_outbounds: [] },
-    }[rest];
+      "GET /": () => ({
+        id: name,
+        subdomain: subdomain(),
+        default_environment: { environment: "production", script: { migration_tag: worker().migration_tag } },
+      }),
+      "PUT /": async () => {
+        const { version, metadata } = await this.#readUpload(name, body);
+        const { observability, migrations } = metadata;
+        if (migrations?.old_tag !== this.workers.get(name)?.migration_tag) reject(400, 10079, "Wrong migration tag");
+        await this.#update(name, { ...version, observability, migration_tag: migrations.new_tag });
+        return { id: name, deployment_id: randomUUID() };
+      },
+      "DELETE /": () => worker() && this.workers.delete(name),
+      "POST /assets-upload-session": async () => {
+        const hashes = Object.values((await body.json()).manifest).map(({ hash }) => hash);
+        const missing = hashes.filter((hash) => !this.#assets.has(hash));
+        this.#assets = new Set(hashes);
+        return { jwt: "session", buckets: missing.length > 0 ? [missing] : [] };
+      },
+      "POST /versions": async () => {
+        const id = randomUUID();
+        this.#versions.set(id, (await this.#readUpload(name, body)).version);
+        return { id, resources: { script: {} } };
+      },
+      "GET /versions/current": () => ({ id: "current", resources: { bindings: bindings() } }),
+      "GET /deployments": () =>
+        worker() && { deployments: [{ id: "latest", versions: [{ version_id: "current", percentage: 100 }] }] },
+      "POST /deployments": async () =>
+        this.#update(name, this.#versions.get((await body.json()).versions[0].version_id)),
+      "GET /settings": () => ({ bindings: bindings() }),
+      "GET /script-settings": () => ({ observability: worker().observability ?? null }),
+      "PATCH /script-settings": async () => {
+        worker().observability = (await body.json()).observability ?? worker().observability;
+      },
+      "GET /secrets": () => bindings().filter(({ type }) => type === "secret_text"),
+      "DELETE /secrets/ACCESS_CODE": () =>
+        this.#update(name, { bindings: worker().bindings.filter((binding) => binding.name !== "ACCESS_CODE") }),
+      "GET /subdomain": subdomain,
+      "POST /subdomain": async () => {
+        worker().hasWorkersDev = (await body.json()).enabled;
+        return subdomain();
+      },
+    };
+  }
+
+  #worker(name) {
+    return this.workers.get(name) ?? reject(404, 10007, "No such Worker");
+  }
+
+  async #update(name, changes) {
+    await this.#stopRuntime(name);
+    this.workers.set(name, { ...this.workers.get(name), ...changes });
+  }
+
+  /** An upload replaces all bindings, except those that it inherits or whose type it keeps. */
+  async #readUpload(name, body) {
+    const form = await body.formData();
+    const metadata = JSON.parse(form.get("metadata"));
+    const build = mkdtempSync(join(this.#folder, "version-"));
+    for (const [file, content] of form) {
+      if (file !== "metadata") writeFileSync(join(build, file), await content.bytes());
+    }
+    const previous = new Map(this.workers.get(name)?.bindings.map((binding) => [binding.name, binding]));
+    const bindings = new Map([...previous].filter(([, { type }]) => metadata.keep_bindings?.includes(type)));
+    for (const binding of metadata.bindings) {
+      // The API takes `database_id` and returns `id`.
+      bindings.set(
+        binding.name,
+        binding.type === "inherit" ? previous.get(binding.name) : { id: binding.database_id, ...binding },
+      );
+    }
+    return { metadata, version: { build, bindings: [...bindings.values()] } };
   }
 }

@@ -1,4 +1,4 @@
-// The `trial` command, with a mock server and a stub judge. packaged.mjs tests it with the real ones.
+// The `trial` command, with a mock server and a stub judge. package/trial.test.mjs uses the real ones.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -49,6 +49,7 @@ for (const [args, message, env] of [
   ["count --only quiet --junit .", /Cannot write the report: EISDIR/],
   ["count --start-timeout soon", /Invalid --start-timeout "soon"/],
   ["count", /could not continue.*mkdtemp/, { TMPDIR: join(cwd, "missing") }],
+  ["count --access-code short", /Invalid --access-code/],
   ["constructor", /Unknown task/],
   ["--only quiet", /Missing the task/],
   ["lead", /never acquires or renews a lease/],
@@ -92,6 +93,19 @@ test("the replay command keeps package URLs, and quotes for Windows", () => {
     "npx --allow-git=all 'git+https://example.test/f#release'",
   );
   assert.equal(quote('C:\\a "b"\\', "win32"), '"C:\\a \\"b\\"\\\\"');
+});
+
+test("the access code goes only to lab creation, never to the client or the report", LIMIT, async (t) => {
+  const sentTo = new Set();
+  const server = await mockServer(t, ({ url, headers }) => {
+    if (headers["fencepost-access"] === "open-sesame") sentTo.add(url);
+  });
+  const client = ["sh", "-c", 'echo "code=[$FENCEPOST_ACCESS_CODE]"'];
+  const env = { FENCEPOST_ACCESS_CODE: "open-sesame" };
+  const { output } = await trial(t, server, "count --only many --access-code open-sesame", client, env).result;
+  assert.deepEqual([...sentTo], ["/api/labs"]);
+  assert.match(output, /code=\[\]/);
+  assert.doesNotMatch(output, /open-sesame/);
 });
 
 test("death by signal is logged with the signal's name", LIMIT, async (t) => {

@@ -1,0 +1,242 @@
+// `fencepost deploy` and `remove`, with the real Wrangler and a mock Cloudflare account.
+
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { Cloudflare } from "../cloudflare.mjs";
+import stored from "../stored/format-8/lab.json" with { type: "json" };
+// The Worker that the `deploy` command of that release left in the mock account.
+import released from "./deployed-e3e6d91.json" with { type: "json" };
+import { CODE, Computer, LIMIT, MANIFEST, ROOT, createLab, request } from "./support.mjs";
+
+const LOGGED_OUT = { CLOUDFLARE_API_TOKEN: undefined };
+
+async function setUp(t) {
+  const cloudflare = await Cloudflare.start(t);
+  return { cloudflare, computer: new Computer(t, cloudflare.env) };
+}
+
+function addReleased(cloudflare, name) {
+  cloudflare.addDatabase("fencepost");
+  cloudflare.workers.set(name, structuredClone(released));
+  return cloudflare.workers.get(name);
+}
+
+function setVariable(worker, name, text) {
+  worker.bindings = [...worker.bindings.filter((binding) => binding.name !== name), { name, type: "plain_text", text }];
+}
+
+/** A deployment's settings, as the account has them. */
+function settings(cloudflare, name) {
+  const { bindings, observability } = cloudflare.workers.get(name);
+  const binding = (name, type) => bindings.find((other) => other.name === name && other.type === type);
+  return {
+    domains: [...cloudflare.domains.keys()],
+    code: binding("ACCESS_CODE", "secret_text")?.text,
+    budget: binding("DAILY_BUDGET", "plain_text")?.text,
+    bucket: binding("FILES", "r2_bucket")?.bucket_name,
+    logs: observability.enabled,
+  };
+}
+
+function filesContaining({ home }, text) {
+  const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  assert.ok(
+    files.some(({ name }) => name.endsWith(".log")),
+    "Wrangler's log is among the files",
+  );
+  return files
+    .filter(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(text))
+    .map(({ name }) => name);
+}
+
+test(
+  "settings survive a deploy from another machine, and the access code is in no output, log or URL",
+  LIMIT,
+  async (t) => {
+    const { cloudflare, computer } = await setUp(t);
+    const env = { FENCEPOST_ACCESS_CODE: CODE, CLOUDFLARE_ACCOUNT_ID: "" };
+    const created = await computer.run(
+      "deploy --name class --domain Lab.example.test --budget 50000 --bucket files --no-logs",
+      { env },
+    );
+    assert.match(created.stdout, /Smoke test passed[^]*Fencepost is on https:\/\/lab\.example\.test/);
+    const expected = { domains: ["lab.example.test"], code: CODE, budget: "50000", bucket: "files", logs: false };
+    assert.deepEqual(settings(cloudflare, "class"), expected);
+    assert.deepEqual([...cloudflare.databases.keys(), ...cloudflare.buckets], ["class", "files"]);
+
+    // The other computer has a Wrangler login instead of a token. The owner has also turned off workers.dev.
+    const other = new Computer(t, { ...cloudflare.env, ...LOGGED_OUT });
+    mkdirSync(join(other.home, ".wrangler/config"), { recursive: true });
+    writeFileSync(
+      join(other.home, ".wrangler/config/default.toml"),
+      'oauth_token = "mock-login"\nexpiration_time = "2999-01-01T00:00:00Z"\n',
+    );
+    cloudflare.workers.get("class").hasWorkersDev = false;
+    assert.match(
+      (await other.run("deploy")).stdout,
+      /Upgrading deployment "class"[^]*Smoke test skipped: it needs the access code/,
+    );
+    assert.deepEqual(settings(cloudflare, "class"), expected);
+    assert.equal(cloudflare.workers.get("class").hasWorkersDev, false);
+    assert.deepEqual(filesContaining(other, "mock-login"), ["default.toml"]);
+    const server = await cloudflare.runtime("class");
+    assert.equal((await createLab(server)).status, 401);
+    const { lab, status } = await createLab(server, CODE);
+    assert.equal(status, 201);
+    // Usage is added in batches. The next deploy sets a budget that is already used up.
+    while ((await request(server, "/api/usage")).requests === 0) await request(server, `/api/labs/${lab}`);
+
+    const changes = "deploy --domain new.example.test --access-code new-sesame --budget 1";
+    const { writes } = cloudflare;
+    const { stdout } = await computer.run(`${changes} --dry-run`);
+    assert.deepEqual(stdout.match(/\w.* -> .*/g), [
+      "Custom domain   lab.example.test -> new.example.test",
+      "Access code     set -> replaced",
+      "Daily budget    50000 -> 1",
+    ]);
+    assert.deepEqual(cloudflare.writes, writes);
+    assert.match((await computer.run(changes)).stdout, /Smoke test skipped: .*budget/);
+    assert.deepEqual(settings(cloudflare, "class"), {
+      ...expected,
+      domains: ["new.example.test"],
+      code: "new-sesame",
+      budget: "1",
+    });
+
+    const reset = await computer.run("deploy --no-domain --no-access-code --no-budget --no-bucket --logs", { env });
+    assert.match(reset.stdout, /Smoke test passed[^]*Fencepost is on https:\/\/class\.ours\.workers\.dev/);
+    assert.deepEqual(settings(cloudflare, "class"), {
+      domains: [],
+      code: undefined,
+      budget: undefined,
+      bucket: undefined,
+      logs: true,
+    });
+
+    assert.doesNotMatch([computer.output, other.output, server.log(), ...cloudflare.requests].join("\n"), /sesame/);
+    assert.deepEqual(filesContaining(computer, "sesame"), []);
+  },
+);
+
+test(
+  "an upgrade from e3e6d91 keeps labs and dashboard settings, and a failed deploy changes nothing",
+  LIMIT,
+  async (t) => {
+    const { cloudflare, computer } = await setUp(t);
+    const worker = addReleased(cloudflare, "fencepost");
+    setVariable(worker, "LAB_REQUESTS_PER_HOUR", "7777");
+    setVariable(worker, "LAB_IDLE_MS", String(10 * 365 * 86_400_000));
+    cloudflare.domains.set("old.example.test", {
+      id: "id-of-old.example.test",
+      hostname: "old.example.test",
+      service: "fencepost",
+    });
+    cpSync(join(import.meta.dirname, "../stored/format-8"), cloudflare.storage("fencepost"), { recursive: true });
+
+    const { stdout } = await computer.run("deploy");
+    assert.match(stdout, /Upgrading deployment "fencepost"\. Existing labs are kept[^]*Smoke test passed/);
+    const upgraded = JSON.parse(JSON.stringify(cloudflare.workers.get("fencepost").bindings));
+    for (const binding of worker.bindings)
+      assert.deepEqual(
+        upgraded.find(({ name }) => name === binding.name),
+        binding,
+      );
+
+    const snapshot = () => structuredClone([cloudflare.workers, cloudflare.databases, cloudflare.domains]);
+    const before = snapshot();
+    cloudflare.failing = /^(PUT \/workers\/scripts\/[^/]+|POST .*\/versions)$/;
+    await computer.fails(
+      "deploy --no-domain --no-logs --budget 5 --access-code new-sesame",
+      /Injected failure[^]*Deployment failed/,
+    );
+    await computer.fails("deploy --name second", /Injected failure[^]*Deployment failed/);
+    assert.deepEqual(snapshot(), before);
+    assert.doesNotMatch(computer.output, /sesame/);
+    assert.deepEqual(filesContaining(computer, "sesame"), []);
+
+    const server = await cloudflare.runtime("fencepost");
+    assert.equal((await request(server, "/api/health")).version, MANIFEST.version);
+    const { events } = await request(server, `/api/labs/${stored.lab}/events?limit=${stored.log.length}`);
+    assert.deepEqual(events, stored.log);
+
+    cloudflare.failing = null;
+    cloudflare.dnsRecords.add("www.example.test");
+    await computer.fails("deploy --domain www.example.test", /new version is deployed, but[^]*already has DNS records/);
+    assert.deepEqual([...cloudflare.domains.keys()], ["old.example.test"]);
+  },
+);
+
+test("deploy and remove leave an unrelated Worker or database alone", LIMIT, async (t) => {
+  const { cloudflare, computer } = await setUp(t);
+  cloudflare.workers.set("shop", { bindings: [{ name: "LABS", class_name: "Lab" }] });
+  cloudflare.domains.set("shop.example.test", { hostname: "shop.example.test", service: "shop" });
+  // Enough databases to need a second page.
+  for (let n = 0; n < 60; n += 1) cloudflare.addDatabase(`ledger-${n}`);
+  const unrelated = [...cloudflare.databases.keys()];
+  addReleased(cloudflare, "one");
+  setVariable(addReleased(cloudflare, "two"), "FENCEPOST_RELEASE", "10.0.0 (1a2b3c4)");
+  for (const [args, message] of [
+    [
+      "deploy --name shop",
+      /Worker "shop" in your account is not a Fencepost deployment\. Choose another name with --name/,
+    ],
+    ["remove --name shop", /Worker "shop" in your account is not a Fencepost deployment/],
+    ["deploy --name ledger-59", /has a database "ledger-59" but no such deployment\. Choose another name/],
+    ["deploy --name one --domain shop.example.test", /belongs to the Worker "shop"/],
+    ["deploy --name one --domain lab.other.test", /Found no zone for lab\.other\.test/],
+    ["deploy --name two", /runs 10\.0\.0 .* Use 10\.0\.0 or newer/],
+    ["deploy", /several deployments: one, two\. Choose one with --name/],
+    ["remove", /no deployment named "fencepost"\. Choose one with --name: one, two/],
+  ]) {
+    await computer.fails(args, message);
+  }
+  addReleased(cloudflare, "fencepost");
+  assert.match((await computer.run("remove --dry-run")).stdout, /Keep +database "fencepost", which may be shared/);
+  assert.deepEqual(cloudflare.writes, []);
+
+  // This is how `cargo xtask remove` runs the CLI.
+  const checkout = new Computer(t, cloudflare.env, [process.execPath, join(ROOT, "worker/npm/fencepost.mjs")]);
+  for (const name of ["one", "two", "fencepost"]) {
+    assert.ok(cloudflare.databases.has("fencepost"));
+    await checkout.run(`remove --name ${name}`);
+  }
+  assert.deepEqual([...cloudflare.workers.keys(), ...cloudflare.databases.keys()], ["shop", ...unrelated]);
+});
+
+test("invalid settings and credentials are rejected before any upload", LIMIT, async (t) => {
+  const { cloudflare, computer } = await setUp(t);
+  const invalid = {
+    domain: ["", "https://lab.example.test", "example.test/lab", "*.example.test", "lab", "x.workers.dev"],
+    budget: ["0", "-1", "1.5", "1000000001"],
+    bucket: ["ab"],
+    "access-code": ["sesame", "open sesame"],
+  };
+  for (const [flag, values] of Object.entries(invalid)) {
+    for (const value of values)
+      await computer.failsInOneLine(["deploy", `--${flag}=${value}`], new RegExp(`^Invalid --${flag}`));
+  }
+  assert.doesNotMatch(computer.output, /sesame/);
+  await computer.failsInOneLine(["deploy", "--name", "No Name"], /Use up to 63 lowercase letters/);
+  await computer.failsInOneLine("deploy --budget 5 --no-budget", /--budget and --no-budget conflict/);
+  await computer.failsInOneLine("deploy --temporary", /you already have an account\. Omit --temporary/);
+  await computer.failsInOneLine("deploy", /set CLOUDFLARE_API_TOKEN/, LOGGED_OUT);
+  assert.deepEqual(cloudflare.requests, []);
+
+  for (const [token, message] of [
+    ["expired", /If it is invalid or expired, create a token from the template/],
+    ["no-d1", /nothing was changed[^]*denied access\. Set CLOUDFLARE_API_TOKEN to a token from the template/],
+  ]) {
+    await computer.fails("deploy", message, { CLOUDFLARE_API_TOKEN: token });
+  }
+  assert.deepEqual(cloudflare.writes, []);
+});
+
+test("a temporary account gets a deployment and a claim URL", LIMIT, async (t) => {
+  const { computer } = await setUp(t);
+  const { stdout, stderr } = await computer.run("deploy --temporary", { env: LOGGED_OUT });
+  assert.match(stderr, /Claim URL: https:\/\/dash\.example\.test\/claim/);
+  assert.match(stdout, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
+});

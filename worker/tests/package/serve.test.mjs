@@ -1,0 +1,92 @@
+// `fencepost serve`: its flags, its data folder lock and its compressed assets.
+
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { start } from "../../server.mjs";
+import { CODE, Computer, LIMIT, MANIFEST, PACKAGE, createLab, request, stop } from "./support.mjs";
+
+test("serve applies its flags, reports one version everywhere, and rejects bad input", LIMIT, async (t) => {
+  const computer = new Computer(t);
+  const server = await computer.serve(
+    `--data labs --access-code ${CODE} --budget 500 --public-url https://lab.example.test/`.split(" "),
+  );
+  assert.equal((await createLab(server)).status, 401);
+  assert.equal((await createLab(server, CODE)).status, 201);
+  assert.equal((await request(server, "/api/usage")).budget, 500);
+  const { version, commit, addresses } = await request(server, "/api/health");
+  assert.deepEqual(addresses, ["https://lab.example.test"]);
+
+  assert.deepEqual([version, commit], [MANIFEST.version, MANIFEST.commit]);
+  const release = commit ? `${version} (${commit})` : version;
+  assert.equal((await computer.run("--version")).stdout, `fencepost ${release}\n`);
+  assert.ok((await (await fetch(server.url)).text()).includes(`Version ${release} `), "the footer");
+
+  writeFileSync(join(computer.home, "file"), "");
+  for (const [args, message] of [
+    ["--port 99999", /Use an integer from 1 to 65535/],
+    ["--port=", /Use an integer from 1 to 65535/],
+    [`--port ${new URL(server.url).port}`, /is in use\. Choose another with --port/],
+    ["--port 0 --data file/labs", /Choose another folder with --data/],
+    ["--port 0 --data labs", /Another Fencepost server \(process \d+\) is using/],
+    ["--port 0 --budget 1e3", /Invalid --budget "1e3"/],
+    ["--port 0 --access-code=", /Invalid --access-code/],
+    ["--port 0 --public-url https://example.test/lab", /Use a URL with no path/],
+  ]) {
+    await computer.failsInOneLine(args, message);
+  }
+});
+
+test("a data folder has one runtime at most, and is usable after any kill", LIMIT, async (t) => {
+  const computer = new Computer(t);
+  const data = join(computer.home, ".fencepost");
+  const race = await Promise.allSettled([computer.serve(), computer.serve()]);
+  assert.deepEqual(race.map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
+  const first = race.find(({ value }) => value).value;
+  const { lab } = await createLab(first);
+
+  // Only the launcher is killed. Its runtime must stop too.
+  first.child.kill("SIGKILL");
+  const second = await computer.serve();
+
+  // All processes are killed, and the recorded ID is in use again, as after a container's restart.
+  await stop(second, "SIGKILL");
+  writeFileSync(join(data, "in-use"), String(process.pid));
+  const third = await computer.serve();
+  assert.equal((await request(third, `/api/labs/${lab}`)).status, 200);
+  await stop(third);
+
+  // An idle runtime that has no launcher, and so no lock file.
+  const orphan = await start({ persist: data, dist: null });
+  try {
+    await computer.failsInOneLine("--port 0", /Another runtime \(workerd\) still has .* open\. Stop it/);
+  } finally {
+    await orphan.stop();
+  }
+});
+
+test("assets come from the cache of compressed files, with their usual headers", LIMIT, async (t) => {
+  const { url } = await new Computer(t).serve();
+  const wasm = readdirSync(join(PACKAGE, "page")).find((name) => name.endsWith(".wasm"));
+  const file = readFileSync(join(PACKAGE, "page", wasm));
+  const download = async (encoding) => {
+    const response = await fetch(`${url}/${wasm}`, { headers: { "accept-encoding": encoding } });
+    assert.ok(file.equals(await response.bytes()), encoding);
+    return response.headers;
+  };
+  const [plain, ...compressed] = await Promise.all(["identity", "gzip, deflate", "gzip, deflate, br"].map(download));
+  assert.equal(plain.get("content-encoding"), null);
+  for (const headers of compressed) {
+    assert.equal(headers.get("content-encoding"), "gzip");
+    // A response that is compressed while it is sent has no known length.
+    assert.ok(Number(headers.get("content-length") ?? Infinity) < file.length / 2);
+    for (const name of ["content-type", "cache-control", "content-security-policy", "etag"]) {
+      assert.equal(headers.get(name), plain.get(name), name);
+    }
+  }
+  assert.equal((await fetch(`${url}/${wasm}`, { headers: { "if-none-match": plain.get("etag") } })).status, 304);
+  assert.equal((await fetch(`${url}/missing.wasm`)).status, 404);
+  assert.equal((await fetch(`${url}/index.html`, { redirect: "manual" })).status, 307);
+});

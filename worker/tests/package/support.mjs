@@ -1,0 +1,106 @@
+// Runs the package that `cargo xtask test --only deploy` assembles, as a user with no Cloudflare login.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+
+export const ROOT = resolve(import.meta.dirname, "../../..");
+export const PACKAGE = join(ROOT, ".fencepost/package");
+export const MANIFEST = JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8"));
+export const LIMIT = { timeout: 300_000 };
+/** Includes characters that a shell, a URL or a dotenv file would interpret. */
+export const CODE = 'sesame$HOME#"&\\n';
+
+const INHERITED = Object.entries(process.env).filter(([name]) => !/^(CLOUDFLARE|CF|FENCEPOST|WRANGLER)_/.test(name));
+
+/** A user's computer: an empty home folder, and processes that stop when the test ends. */
+export class Computer {
+  home = mkdtempSync(join(tmpdir(), "fencepost-package-"));
+  /** Everything that finished commands have printed. */
+  output = "";
+  #running = new Set();
+
+  constructor(t, env = {}, launcher = [process.execPath, join(PACKAGE, "fencepost.mjs")]) {
+    this.launcher = launcher;
+    this.env = {
+      ...Object.fromEntries(INHERITED),
+      HOME: this.home,
+      XDG_CONFIG_HOME: this.home,
+      TMPDIR: this.home,
+      npm_config_cache: join(this.home, "cache"),
+      NODE_OPTIONS: `--import=${import.meta.resolve("./network.mjs")}`,
+      // Saves parsing Wrangler and Miniflare on every start.
+      NODE_COMPILE_CACHE: join(ROOT, ".fencepost/node-cache"),
+      WRANGLER_SEND_ERROR_REPORTS: "false",
+      ...env,
+    };
+    t.after(async () => {
+      await Promise.all([...this.#running].map((child) => stop({ child })));
+      rmSync(this.home, { recursive: true, force: true, maxRetries: 5 });
+    });
+  }
+
+  /** `args` is an array, or a string to split at spaces. */
+  #spawn(args, env) {
+    const [file, ...rest] = [...this.launcher, ...(Array.isArray(args) ? args : args.split(" "))];
+    const child = spawn(file, rest, {
+      cwd: this.home,
+      env: { ...this.env, ...env },
+      detached: true,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+    this.#running.add(child);
+    return child.once("exit", () => this.#running.delete(child));
+  }
+
+  /** Runs a command, asserts its exit code, and returns its output. */
+  async run(args, { code = 0, env } = {}) {
+    const child = this.#spawn(args, env);
+    const [stdout, stderr, [actual]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
+    this.output += stdout + stderr;
+    assert.equal(actual, code, `${args}\n${stdout}${stderr}`);
+    return { stdout, stderr };
+  }
+
+  /** Asserts that a command exits with code 1 and this error. */
+  async fails(args, message, env) {
+    const { stderr } = await this.run(args, { code: 1, env });
+    assert.match(stderr, message);
+    return stderr;
+  }
+
+  async failsInOneLine(args, message, env) {
+    assert.match(await this.fails(args, message, env), /^.+\n$/);
+  }
+
+  /** Starts a server on a free port, and waits for its URL. */
+  async serve(args = [], env = {}) {
+    const child = this.#spawn(["--port", "0", "--no-open", ...args], env);
+    const stderr = text(child.stderr);
+    for await (const line of createInterface({ input: child.stdout })) {
+      const [, url] = /^Fencepost is on (\S+)/.exec(line) ?? [];
+      if (url) return { url, child };
+    }
+    throw new Error(await stderr);
+  }
+}
+
+/** Signals a server's whole process group. */
+export async function stop({ child }, signal = "SIGTERM") {
+  const exited = once(child, "exit");
+  process.kill(-child.pid, signal);
+  await exited;
+}
+
+export async function request({ url }, path, init) {
+  const response = await fetch(url + path, init);
+  return { ...(await response.json()), status: response.status };
+}
+
+export const createLab = (server, code) =>
+  request(server, "/api/labs", { method: "POST", headers: code ? { "fencepost-access": code } : {} });
