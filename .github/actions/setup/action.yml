@@ -1,0 +1,15 @@
+name: Set up
+description: Install the pinned Rust toolchain and restore the build tools. `cargo xtask` installs the rest.
+
+runs:
+  using: composite
+  steps:
+    - run: rustup toolchain install
+      shell: bash
+    - uses: actions/cache@v5
+      with:
+        path: |
+          ~/.cache/fencepost
+          ~/.cargo/registry/cache
+        key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'xtask/src/setup/**') }}
+        restore-keys: tools-${{ runner.os }}-

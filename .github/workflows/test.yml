@@ -1,0 +1,32 @@
+name: Test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      # The runner image already has Chrome and PostgreSQL.
+      - run: cargo xtask test
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs
+          path: .fencepost/logs
+          include-hidden-files: true
