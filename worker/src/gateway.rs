@@ -1,11 +1,16 @@
 //! The stateless Worker: routes each public HTTP request and forwards it to a Durable Object.
 
+mod admission;
+mod status;
+
+use std::time::Duration;
+
 use protocol::control::{ControlReply, ControlWord};
 use serde_json::json;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use worker::worker_sys::web_sys::{Request, Response};
-use worker::{Env, Headers, ResponseBuilder};
+use worker::{Delay, Env, Headers, ResponseBuilder};
 
 use crate::http::request::ApiRequest;
 use crate::http::response::{ApiResponse, respond};
@@ -20,18 +25,31 @@ use crate::rpc::room::{RoomCall, RoomReply};
 use crate::rpc::transport::{ATTEMPTS_MAX, back_off, send, send_with_retry, stub};
 use crate::runtime::bindings;
 use crate::runtime::call_error::{CallError, is_retryable};
-use crate::runtime::random;
-use crate::storage::external;
-use crate::storage::usage;
-
-/// The variable that lists a local server's URLs. Set by worker/npm/serve.mjs.
-const ADDRESSES: &str = "ADDRESSES";
+use crate::runtime::{random, settings};
 
 /// There are 148 million room codes, so collisions are rare.
 const ROOM_CODE_ATTEMPTS: usize = 5;
 
+/// The longest delay for a rejected lab creation. A page waits for it before it starts simulating.
+const CREATE_THROTTLE_MS: u64 = 500;
+
 /// Handles one public HTTP request.
+///
+/// A 429 is delayed, which slows down a client that ignores `Retry-After`. The gateway does the
+/// waiting because a Worker, unlike a Durable Object, is not billed for duration.
 pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Response> {
+    let response = dispatch(&request, env).await?;
+    if response.status() == 429 {
+        let mut delay_ms = settings::throttle_ms(env);
+        if request_target(&request.url()) == "/api/labs" {
+            delay_ms = delay_ms.min(CREATE_THROTTLE_MS);
+        }
+        Delay::from(Duration::from_millis(delay_ms)).await;
+    }
+    Ok(response)
+}
+
+async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
     let (method, url) = (request.method(), request.url());
     let target = request_target(&url);
     let (path, query) = path_and_query(target);
@@ -42,15 +60,15 @@ pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Respons
         _ => None,
     };
     if let Some(object) = socket
-        && is_upgrade(&request)?
+        && is_upgrade(request)?
     {
-        return open_socket(&request, env, object).await;
+        return open_socket(request, env, object).await;
     }
     if let Ok(Route::Kubernetes { lab, path }) = route {
-        let call = Call { request: &request, env, lab, method: &method, url: &url, path, query };
+        let call = Call { request, env, lab, method: &method, url: &url, path, query };
         return Ok(kubernetes::serve(&call).await?.into());
     }
-    let response = match (route, ApiRequest::read(&request, &method, target).await) {
+    let response = match (route, ApiRequest::read(request, &method, target).await) {
         (Ok(Route::Gateway(GatewayAction::Preflight)), _) => return Ok(preflight()?.into()),
         (Err(problem), _) | (_, Err(problem)) => Err(problem),
         (Ok(Route::Lab { lab, .. }), Ok(incoming)) => {
@@ -67,26 +85,17 @@ pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Respons
         }
         (Ok(Route::Kubernetes { .. }), Ok(_)) => Err(Problem::UnknownRoute),
         (Ok(Route::Gateway(GatewayAction::CreateLab)), Ok(incoming)) => {
-            create_lab(&incoming, env).await
+            create_lab(request, &incoming, env).await
         }
-        (Ok(Route::Gateway(GatewayAction::OpenRoom)), Ok(_)) => open_room(env).await,
+        (Ok(Route::Gateway(GatewayAction::OpenRoom)), Ok(_)) => open_room(request, env).await,
         (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => openapi(env).await,
-        (Ok(Route::Gateway(GatewayAction::Usage)), _) => {
-            Ok(ApiResponse::ok(usage::read_today(env).await.to_string()))
+        (Ok(Route::Gateway(GatewayAction::Usage)), _) => Ok(status::usage_today(env).await),
+        (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(status::health(env)),
+        (Ok(Route::Gateway(GatewayAction::CheckAccess)), _) => {
+            admission::check_access_code(request, env).map(|()| ApiResponse::ok(r#"{"ok":true}"#))
         }
-        (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(health(env)),
     };
     Ok(respond(response)?.into())
-}
-
-fn health(env: &Env) -> ApiResponse {
-    let (version, has_bucket) = (env!("CARGO_PKG_VERSION"), external::has_bucket(env));
-    // Only a local server knows the URLs at which it can be reached.
-    let addresses = env.var(ADDRESSES).map(|text| text.to_string()).unwrap_or_default();
-    let addresses: Vec<&str> = addresses.split_whitespace().collect();
-    let health =
-        json!({ "ok": true, "version": version, "has_bucket": has_bucket, "addresses": addresses });
-    ApiResponse::ok(health.to_string())
 }
 
 /// Whether the request is a WebSocket upgrade.
@@ -155,14 +164,20 @@ async fn forward(
 }
 
 /// Creates a lab with an unguessable ID. The ID is a capability: knowing it grants full access.
-async fn create_lab(incoming: &ApiRequest, env: &Env) -> Result<ApiResponse, Problem> {
+async fn create_lab(
+    request: &Request,
+    incoming: &ApiRequest,
+    env: &Env,
+) -> Result<ApiResponse, Problem> {
+    admission::admit_lab(request, env).await?;
     let (options, lab) = (incoming.json()?.to_owned(), random::secret()?);
     let create = LabCall::Create { lab: lab.clone(), options }.encode()?;
     forward(&create, env, (bindings::LABS, &lab), false).await
 }
 
 /// Opens a room. The code admits attendees, and the key identifies the room's hosts.
-async fn open_room(env: &Env) -> Result<ApiResponse, Problem> {
+async fn open_room(request: &Request, env: &Env) -> Result<ApiResponse, Problem> {
+    admission::admit_room(request, env).await?;
     let key = random::secret()?;
     let open = RoomCall::Open { key: key.clone() };
     for _ in 0..ROOM_CODE_ATTEMPTS {
@@ -201,7 +216,10 @@ fn preflight() -> worker::Result<worker::Response> {
     let headers = Headers::new();
     headers.set("access-control-allow-origin", "*")?;
     headers.set("access-control-allow-methods", "GET, POST, PUT, DELETE, OPTIONS")?;
-    headers.set("access-control-allow-headers", "content-type, fencepost-trace, fencepost-from")?;
+    headers.set(
+        "access-control-allow-headers",
+        "content-type, fencepost-trace, fencepost-from, fencepost-access, fencepost-room",
+    )?;
     headers.set("access-control-max-age", "86400")?;
     Ok(ResponseBuilder::new().with_status(204).with_headers(headers).empty())
 }

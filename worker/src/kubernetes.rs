@@ -13,8 +13,11 @@ use protocol::object::Request as ObjectRequest;
 use worker::worker_sys::web_sys::Request;
 use worker::{Env, Response};
 
+use crate::http::origin::client_origin;
 use crate::http::request::{header, read_body};
 use crate::http::response::ApiResponse;
+use crate::http::routes::request_target;
+use crate::runtime::settings::public_url;
 use backend::Backend;
 use format::Format;
 use options::{Query, unsupported};
@@ -75,7 +78,11 @@ struct Target<'a> {
 pub(crate) async fn serve(call: &Call<'_>) -> worker::Result<Response> {
     let path = call.path;
     if path == "/config" && call.method == "GET" {
-        return respond(ApiResponse::ok(config::kubeconfig(call.url)), "application/yaml");
+        let origin = public_url(call.env).unwrap_or_else(|| {
+            client_origin(call.url, &|name| header(call.request, name).ok().flatten())
+        });
+        let url = format!("{origin}{}", request_target(call.url));
+        return respond(ApiResponse::ok(config::kubeconfig(&url)), "application/yaml");
     }
     let body = read_body(call.request).await;
     let known = discovery::at(path).filter(|_| call.method == "GET");

@@ -13,6 +13,8 @@ mod events;
 mod instance;
 mod lifecycle;
 mod log;
+mod long_poll;
+mod metering;
 mod rate_limit;
 mod records;
 mod registry;

@@ -25,6 +25,7 @@ mod instance;
 mod leases;
 mod lifecycle;
 mod messaging;
+mod metering;
 mod operation;
 mod reporting;
 mod stored_object;

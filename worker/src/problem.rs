@@ -8,7 +8,8 @@ use protocol::host::Unavailable;
 use serde_json::json;
 
 use crate::runtime::call_error::{
-    CallError, WRITE_FAILED, WRITE_NO_SPACE, WRITE_OVER_QUOTA, quota_reset_ms,
+    CallError, WRITE_FAILED, WRITE_NO_SPACE, WRITE_OVER_QUOTA, WRITE_OVER_SPENDING_CAP,
+    quota_reset_ms,
 };
 
 /// The maximum length of `detail`, in characters. A detail may quote the request.
@@ -22,6 +23,9 @@ pub(crate) const LOG_FULL: &str = "The lab's event log is full.";
 pub(crate) enum Problem {
     /// The request is invalid. The text says what to send instead.
     Malformed(String),
+    /// The deployment has an access code, and the request has none.
+    MissingAccessCode,
+    WrongAccessCode,
     /// No endpoint has this path.
     UnknownRoute,
     /// The request needs the read-write lab ID, but used the read-only one.
@@ -41,7 +45,9 @@ pub(crate) enum Problem {
     /// The lab has reached a limit, which the text names.
     Quota(String),
     /// The room has reached its connection limit.
-    RoomFull { sockets_max: usize },
+    RoomFull {
+        sockets_max: usize,
+    },
     /// The lab has reached its hourly request limit.
     RateLimited {
         /// When the limit resets, in Unix milliseconds.
@@ -60,6 +66,15 @@ pub(crate) enum Problem {
         /// When the quota resets, in Unix milliseconds.
         until_ms: u64,
     },
+    /// The deployment has reached the daily budget that its owner set, in requests.
+    DailyBudget {
+        budget: u64,
+        until_ms: u64,
+    },
+    /// The daily budget cannot be checked.
+    UsageUnknown,
+    /// The Cloudflare account has reached its spending limit for Durable Objects.
+    SpendingLimit,
     /// A bug or an unexpected platform error. The text is logged and never sent.
     Internal(String),
 }
@@ -89,6 +104,7 @@ impl Problem {
             CallError::Crashed => Self::Unavailable(Unavailable::Crashed),
             CallError::Interrupted => Self::Interrupted,
             CallError::DailyQuota => Self::daily_quota(),
+            CallError::SpendingLimit => Self::SpendingLimit,
             CallError::StorageFull => Self::StorageFull,
             CallError::StorageFailed => Self::StorageFailed,
             CallError::Failed => return None,
@@ -99,6 +115,7 @@ impl Problem {
     pub(crate) fn abort_reason(&self) -> &'static str {
         match self {
             Self::DailyQuota { .. } => WRITE_OVER_QUOTA,
+            Self::SpendingLimit => WRITE_OVER_SPENDING_CAP,
             Self::StorageFull => WRITE_NO_SPACE,
             _ => WRITE_FAILED,
         }
@@ -108,6 +125,21 @@ impl Problem {
     fn parts(&self) -> (u16, &'static str, &'static str, String) {
         match self {
             Self::Malformed(detail) => (400, "malformed", "Invalid request", detail.clone()),
+            Self::MissingAccessCode => (
+                401,
+                "access-code",
+                "Access code required",
+                "This deployment requires an access code to create labs and rooms. Ask its owner \
+                 for the code, and send it in the `fencepost-access` header."
+                    .to_owned(),
+            ),
+            Self::WrongAccessCode => (
+                401,
+                "access-code",
+                "Incorrect access code",
+                "The access code is incorrect. Ask the deployment's owner for the current one."
+                    .to_owned(),
+            ),
             Self::UnknownRoute => (
                 404,
                 "unknown-route",
@@ -247,6 +279,31 @@ impl Problem {
                  after it resets at 00:00 UTC. Stored data is kept."
                     .to_owned(),
             ),
+            Self::DailyBudget { budget, .. } => (
+                429,
+                "used-up",
+                "Daily budget reached",
+                format!(
+                    "This deployment has reached its daily budget of {budget} requests. Retry \
+                     after it resets at 00:00 UTC. Existing labs and rooms keep working."
+                ),
+            ),
+            Self::UsageUnknown => (
+                503,
+                "interrupted",
+                "Usage unavailable",
+                "The daily budget could not be checked, so nothing was created. Retry. If this \
+                 continues, check the server's log and its D1 database."
+                    .to_owned(),
+            ),
+            Self::SpendingLimit => (
+                429,
+                "used-up",
+                "Spending limit reached",
+                "The Cloudflare account has reached its spending limit for Durable Objects. Ask \
+                 its owner to raise the limit. Stored data is kept."
+                    .to_owned(),
+            ),
             Self::Internal(_) => (
                 500,
                 "internal",
@@ -267,10 +324,16 @@ impl Problem {
             "status": status,
             "detail": detail,
         });
-        if let Self::Unavailable(reason) = self {
-            body["reason"] = json!(reason.as_str());
+        match self {
+            Self::Unavailable(reason) => body["reason"] = json!(reason.as_str()),
+            Self::DailyBudget { .. } => body["reason"] = json!("budget"),
+            Self::SpendingLimit => body["reason"] = json!("spending-limit"),
+            _ => {}
         }
-        if let Self::DailyQuota { until_ms } | Self::RateLimited { until_ms } = self {
+        if let Self::DailyQuota { until_ms }
+        | Self::DailyBudget { until_ms, .. }
+        | Self::RateLimited { until_ms } = self
+        {
             body["until_ms"] = json!(until_ms);
         }
         body.to_string()

@@ -8,4 +8,5 @@ pub(crate) mod crash;
 pub(crate) mod fairness;
 pub(crate) mod random;
 pub(crate) mod settings;
+pub(crate) mod wakeup;
 pub(crate) mod websocket;

@@ -7,7 +7,7 @@ import { Lab, serverForTests } from "./support.mjs";
 
 const holder = serverForTests();
 
-test("pages run only what comes with them, and tell no other site where a visitor was", async () => {
+test("pages allow only same-origin scripts and send no referrer", async () => {
   for (const path of ["/", "/lessons/the-paused-holder", "/labs/q", "/nothing", "/lessons/index.json"]) {
     const { headers } = await holder.server.fetch(path);
     const policy = new Map(headers.get("content-security-policy").split("; ").map((rule) => rule.split(/ (.*)/)));

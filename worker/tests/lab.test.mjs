@@ -10,7 +10,7 @@ import { Client, Lab, assertNumbered, assertProblem, call, serverForTests, until
 const IDLE_MS = 2_000;
 
 const holder = serverForTests();
-const hurried = serverForTests({ LAB_REQUESTS_PER_HOUR: "50" });
+const hurried = serverForTests({ LAB_REQUESTS_PER_HOUR: "50", THROTTLE_MS: "1" });
 const shortLived = serverForTests({ LAB_IDLE_MS: String(IDLE_MS) });
 
 /** Every file of the runtime's state in which a text still stands. */
@@ -75,7 +75,7 @@ test("the time that an object is awake counts, a caller's wait as well", async (
   assert.ok(awake_ms <= 4 * (Date.now() - begun), "four objects cannot be awake for longer than this");
 });
 
-test("whoever has a lab's other name looks on, and does nothing", async () => {
+test("the read-only ID allows no writes and does not reveal the lab ID", async () => {
   const lab = await Lab.create(holder.server);
   await lab.acquire({ holder: "A" });
   const { view } = await lab.inspect();
@@ -121,7 +121,7 @@ test("an object that has nothing to tell is the lab's all the same", async () =>
   assert.deepEqual((await lab.inspect()).objects, [{ kind: "lease", name: "silent" }]);
 });
 
-test("labs are worlds of their own", async () => {
+test("labs are isolated from each other", async () => {
   const [one, two] = [await Lab.create(holder.server), await Lab.create(holder.server)];
   await one.acquire({ holder: "A" });
   assert.equal((await two.acquire({ holder: "B" })).token, 1);
@@ -129,7 +129,7 @@ test("labs are worlds of their own", async () => {
   assert.notEqual(one.id, two.id);
 });
 
-test("a lab that was never made has nothing and stores nothing", async () => {
+test("an unknown lab ID gets 404 and stores nothing", async () => {
   const lab = new Lab(holder.server, "q".repeat(26));
   for (const [method, path, body] of [
     ["GET", "", undefined],
@@ -231,7 +231,7 @@ for (const tracing of [true, false]) {
   });
 }
 
-test("a lab has 64 objects under way at most", async () => {
+test("a lab has at most 64 active objects", async () => {
   const lab = await Lab.create(holder.server);
   const acquire = (name) => lab.call("POST", `/leases/${name}/acquire`, { holder: "A", ttl_ms: 60_000 });
   const made = await Promise.all(Array.from({ length: 64 }, (_, n) => acquire(`l${n}`)));

@@ -11,12 +11,14 @@ import { evict, evictAll } from "./eviction.mjs";
 import { assertProblem, call, Client, Lab, serverForTests, until, untilTime } from "./support.mjs";
 
 const HOUR_MS = 3_600_000;
-const HOURLY_LIMIT = 8;
+const HOURLY_LIMIT = 12;
 const ACQUIRE = { holder: "A", ttl_ms: HOUR_MS };
 const ADD = { op: { type: "add", key: "k", amount: 1 } };
 
 const unlimited = serverForTests();
-const limited = serverForTests({ LAB_REQUESTS_PER_HOUR: String(HOURLY_LIMIT) });
+const limited = serverForTests({ LAB_REQUESTS_PER_HOUR: String(HOURLY_LIMIT), THROTTLE_MS: "1" });
+/** No lab adds to this server's daily total. */
+const roomsOnly = serverForTests();
 
 async function fillLog(lab) {
   const client = new Client("filler");
@@ -95,32 +97,69 @@ test("a full lab rejects new work and answers retries, with and without eviction
   assert.deepEqual(await balances(lab), [70, 130, 100]);
 });
 
-for (const tracing of [true, false]) {
-  for (const evicts of [true, false]) {
-    test(`the hourly limit holds (tracing: ${tracing}, eviction: ${evicts})`, async () => {
-      // The count resets on the hour, so do not start just before it.
-      const resetMs = Math.ceil(Date.now() / HOUR_MS) * HOUR_MS;
-      if (resetMs - Date.now() < 30_000) await untilTime(resetMs);
-      const lab = await Lab.create(limited.server, { tracing });
-      const apply = async (shard, id) => {
-        if (evicts) await evictAll(lab);
-        return lab.call("POST", `/shards/${shard}/apply`, { ...ADD, op_id: `o${id}` });
-      };
-      // An untraced object reports its requests in batches of 25.
-      const acceptedMax = HOURLY_LIMIT + (tracing ? 1 : 25);
-      let accepted = 0;
-      while (accepted <= acceptedMax && (await apply("s", accepted)).status === 200) accepted += 1;
-      assert.ok(accepted > HOURLY_LIMIT && accepted <= acceptedMax, `${accepted} accepted`);
-      for (const shard of ["s", "new"]) {
-        assert.equal(assertProblem(await apply(shard, "x"), 429).type, "urn:fencepost:problem:busy");
-      }
-      assert.equal((await apply("s", 0)).body.outcome, "duplicate");
-    });
-  }
+/** The count resets on the hour, so a test must not start just before it. */
+async function limitedLab(options) {
+  const resetMs = Math.ceil(Date.now() / HOUR_MS) * HOUR_MS;
+  if (resetMs - Date.now() < 30_000) await untilTime(resetMs);
+  return Lab.create(limited.server, options);
 }
 
+function assertBusy(response) {
+  assert.equal(assertProblem(response, 429).type, "urn:fencepost:problem:busy");
+  assert.match(response.headers.get("retry-after"), /^[1-9]\d*$/);
+}
+
+/** Repeats a request until it is rate limited, and returns how many were accepted. */
+async function countAccepted(send) {
+  for (let n = 0; n < 100; n += 1) {
+    const response = await send(n);
+    if (response.status === 200) continue;
+    assertBusy(response);
+    return n;
+  }
+  assert.fail("the limit was never reached");
+}
+
+test("the hourly limit counts reads and untraced calls, and survives eviction", async () => {
+  for (const tracing of [true, false]) {
+    for (const evicts of [true, false]) {
+      const lab = await limitedLab({ tracing });
+      const send = async (...request) => {
+        const response = await lab.call(...request);
+        if (evicts) {
+          await evict(lab.server, "ShardCoordinator", `${lab.id}/shard/s`);
+          await evict(lab.server, "Lab", lab.id);
+        }
+        return response;
+      };
+      const apply = (shard, id) => send("POST", `/shards/${shard}/apply`, { ...ADD, op_id: `o${id}` });
+      // Each request is one call to the object and one report to the lab.
+      assert.equal(await countAccepted((n) => (n % 2 ? send("GET", "/shards/s") : apply("s", n))), HOURLY_LIMIT / 2);
+      for (const shard of ["s", "new"]) {
+        assertBusy(await apply(shard, "x"));
+        assertBusy(await send("GET", `/shards/${shard}`));
+        assertBusy(await send("POST", `/shards/${shard}/apply`, "{"));
+      }
+      assertBusy(await send("GET", "/events"));
+      assert.equal((await apply("s", 0)).body.outcome, "duplicate");
+      const kubernetes = await send("GET", "/kubernetes/apis/coordination.k8s.io/v1/leases");
+      assert.deepEqual([kubernetes.status, kubernetes.headers.get("retry-after")], [429, "5"]);
+      assert.equal((await lab.call("DELETE", "")).status, 200);
+    }
+  }
+});
+
+test("viewers have their own hourly limit and cannot stop the lab's owner", async () => {
+  const lab = await limitedLab();
+  const viewer = new Lab(lab.server, (await lab.inspect()).view);
+  assert.equal(await countAccepted(() => viewer.call("GET", "/events")), 4 * HOURLY_LIMIT);
+  await evictAll(lab);
+  assertBusy(await viewer.call("GET", "/events"));
+  assert.equal((await lab.acquire(ACQUIRE)).outcome, "granted");
+});
+
 test("a room's usage survives hibernation", async () => {
-  const { server } = limited;
+  const { server } = roomsOnly;
   const usage = async () => (await call(server, "GET", "/api/usage")).body;
   const before = await usage();
   const { code } = (await call(server, "POST", "/api/rooms")).body;

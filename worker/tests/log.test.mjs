@@ -140,7 +140,7 @@ test("who asks for changes is told what is new in a record, and not all of it ea
   await socket.close();
 });
 
-test("a client speaks for nobody else", async () => {
+test("a client can log only its own events", async () => {
   const lab = await newLab();
   const event = { at_ms: 1, node: "client/A", lamport: 1, local_seq: 1, kind: "client_paused" };
   for (const [change, detail] of [

@@ -118,6 +118,17 @@ test("a day that is used up is said to be, wherever it shows", async () => {
   assert.equal((await lab.log()).filter((event) => event.kind === "object_crashed").length, 0);
 });
 
+test("the spending limit is recognized in calls and in writes", async () => {
+  const cap = { message: "Exceeded the account's spending cap for Durable Objects" };
+  for (const where of [{ calls: [cap] }, { calls: [null, cap] }, { writes: cap }]) {
+    await trouble(where);
+    const response = await lab.call("POST", "/leases/capped/acquire", { holder: "A", ttl_ms: 1_000 });
+    const { type, reason, until_ms } = assertProblem(response, 429, /raise the limit/);
+    assert.deepEqual([type, reason, until_ms], ["urn:fencepost:problem:used-up", "spending-limit", undefined]);
+  }
+  await trouble({});
+});
+
 test("what may be asked twice is, and the rest is said to be interrupted", async () => {
   for (const calls of [[UPDATED], [OLDER]]) {
     await trouble({ calls });

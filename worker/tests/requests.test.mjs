@@ -95,7 +95,7 @@ test("what is no JSON is refused, and what is JSON is read whatever it is called
   }
 });
 
-test("a body over 64 kB is refused, however it is sent", async () => {
+test("a body over 64 KiB is rejected, however it is sent", async () => {
   const lab = await newLab();
   const body = JSON.stringify({ ...ACQUIRE, holder: "x".repeat(70_000) });
   for (const path of ["/leases/orders/acquire", "/events", "/objects/lease/orders/rules"]) {
@@ -196,7 +196,7 @@ test("unknown paths are 404, known paths with another method 405 with Allow", as
   assertProblem(await call(holder.server, "GET", "/api/labs/short"), 404, /POST \/api\/labs/);
 });
 
-test("what objects tell each other cannot be said from outside", async () => {
+test("internal calls are not reachable over HTTP", async () => {
   const lab = await newLab();
   for (const path of ["/internal/forget", "/internal/append", "/api/internal/forget", `/internal/create/${lab.id}`]) {
     const answer = await call(holder.server, "POST", path, "[]");

@@ -33,7 +33,7 @@ async function inDoubt(lab) {
   assert.equal(answer.status, 503);
 }
 
-test("accounts in doubt stop asking when nobody is there, and the next request wakes them", async () => {
+test("an idle lab suspends its alarms until the next request", async () => {
   const lab = await Lab.create(holder.server);
   await inDoubt(lab);
   await until(() => alarms("Account") === 2, "both accounts to have an alarm");

@@ -3,6 +3,10 @@
 use worker::{Headers, Response, ResponseBuilder};
 
 use crate::problem::Problem;
+use crate::runtime::clock::now_ms;
+
+/// The `Retry-After` of a 429 whose body names no reset time.
+const RETRY_AFTER_DEFAULT_S: u64 = 5;
 
 /// A buffered response, as returned by a Durable Object over RPC.
 #[derive(Clone, Debug)]
@@ -47,7 +51,7 @@ thread_local! {
     /// Built once, because each string must be copied from wasm to JavaScript.
     static COMMON_HEADERS: Headers = Headers::from_iter([
         ("access-control-allow-origin", "*"),
-        ("access-control-expose-headers", "fencepost-lamport, fencepost-seq, allow"),
+        ("access-control-expose-headers", "fencepost-lamport, fencepost-seq, allow, retry-after"),
         ("cache-control", "no-store"),
         ("x-content-type-options", "nosniff"),
     ]);
@@ -70,9 +74,21 @@ impl TryFrom<ApiResponse> for Response {
         if let Some(allow) = api.allow {
             headers.set("allow", allow)?;
         }
+        match api.status {
+            401 => headers.set("www-authenticate", "Fencepost-Access")?,
+            429 => headers.set("retry-after", &retry_after_s(&api.body).to_string())?,
+            _ => {}
+        }
         let response = ResponseBuilder::new().with_status(api.status).with_headers(headers);
         // A 204 response must not have a body.
         let is_empty = api.status == 204;
         Ok(if is_empty { response.empty() } else { response.fixed(api.body.into_bytes()) })
     }
+}
+
+/// Reads the reset time from the body, because headers do not cross the RPC boundary.
+fn retry_after_s(problem: &str) -> u64 {
+    let problem: serde_json::Value = serde_json::from_str(problem).unwrap_or_default();
+    let seconds_until = |until_ms: u64| until_ms.saturating_sub(now_ms()).div_ceil(1_000).max(1);
+    problem["until_ms"].as_u64().map_or(RETRY_AFTER_DEFAULT_S, seconds_until)
 }

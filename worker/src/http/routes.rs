@@ -46,6 +46,8 @@ pub(crate) enum GatewayAction {
     OpenApi,
     /// Today's usage across all labs.
     Usage,
+    /// Validates an access code without creating anything.
+    CheckAccess,
     CreateLab,
     OpenRoom,
     /// A CORS preflight request.
@@ -68,6 +70,8 @@ pub(crate) enum LabAction {
 pub(crate) enum RoomAction {
     Inspect,
     Socket,
+    /// Long polling, for networks that block WebSockets.
+    Messages,
 }
 
 /// A public request to a state machine's Durable Object.
@@ -92,10 +96,12 @@ pub(crate) fn route<'a>(method: &str, path: &'a str) -> Result<Route<'a>, Proble
         ["health"] => entry(&["GET"], GatewayAction::Health),
         ["openapi.json"] => entry(&["GET"], GatewayAction::OpenApi),
         ["usage"] => entry(&["GET"], GatewayAction::Usage),
+        ["access"] => entry(&["GET"], GatewayAction::CheckAccess),
         ["labs"] => entry(&["POST"], GatewayAction::CreateLab),
         ["rooms"] => entry(&["POST"], GatewayAction::OpenRoom),
         ["rooms", code] => room_route(method, code, RoomAction::Inspect),
         ["rooms", code, "socket"] => room_route(method, code, RoomAction::Socket),
+        ["rooms", code, "messages"] => room_route(method, code, RoomAction::Messages),
         ["labs", lab, "kubernetes", ..] => {
             check_lab(lab)?;
             let path = path.split_once("/kubernetes").map_or("", |(_, path)| path);
@@ -160,6 +166,7 @@ fn require_method(method: &str, allowed: &'static [&'static str]) -> Result<(), 
         ["POST"] => "POST, OPTIONS",
         ["PUT", "POST"] => "PUT, POST, OPTIONS",
         ["GET", "POST"] => "GET, POST, OPTIONS",
+        ["GET", "POST", "DELETE"] => "GET, POST, DELETE, OPTIONS",
         _ => "GET, DELETE, OPTIONS",
     }))
 }
@@ -182,11 +189,17 @@ fn lab_action(method: &str, segment: &str) -> Result<LabAction, Problem> {
 }
 
 fn room_route<'a>(method: &str, code: &'a str, action: RoomAction) -> Result<Route<'a>, Problem> {
-    require_method(method, &["GET"])?;
+    match action {
+        RoomAction::Messages => require_method(method, &["GET", "POST", "DELETE"])?,
+        _ => require_method(method, &["GET"])?,
+    }
     // Reject a malformed code here, without instantiating a Durable Object.
-    let is_code =
-        code.len() == ROOM_CODE_LENGTH && code.bytes().all(|byte| ROOM_LETTERS.contains(&byte));
-    if is_code { Ok(Route::Room { code, action }) } else { Err(Problem::UnknownRoom) }
+    if is_room_code(code) { Ok(Route::Room { code, action }) } else { Err(Problem::UnknownRoom) }
+}
+
+/// Whether this has the form of a room code.
+pub(crate) fn is_room_code(code: &str) -> bool {
+    code.len() == ROOM_CODE_LENGTH && code.bytes().all(|byte| ROOM_LETTERS.contains(&byte))
 }
 
 fn lab_route<'a>(lab: &'a str, action: Result<LabAction, Problem>) -> Result<Route<'a>, Problem> {

@@ -1,4 +1,4 @@
-//! Tracks a lab's activity: dormancy and usage.
+//! Tracks a lab's activity and dormancy.
 //!
 //! Invariant: dormancy never loses work. The objects of a dormant lab cancel their alarms to save
 //! quota, and the next client request to the lab wakes them first.
@@ -12,7 +12,6 @@ use crate::rpc::object::ObjectCall;
 use crate::runtime::awake::AwakeGuard;
 use crate::runtime::clock::now_ms;
 use crate::runtime::fairness::yield_if_busy;
-use crate::storage::usage::{self, Usage};
 
 impl LabObject {
     /// Yields under load, then meters the request. Awake time counts until the guard is dropped.
@@ -21,16 +20,6 @@ impl LabObject {
         yield_if_busy(|idle| self.state.wait_until(idle)).await;
         self.meter();
         awake
-    }
-
-    /// Adds one request, and the awake time so far, to the lab's usage.
-    pub(super) fn meter(&self) {
-        if let Ok(mut memory) = self.restored()
-            && let Some(stored) = memory.as_mut()
-        {
-            let awake_ms = self.awake.take_ms();
-            stored.metadata.used += Usage { requests: 1, awake_ms, ..Usage::default() };
-        }
     }
 
     /// Whether the lab has no recent requests and no open WebSockets.
@@ -50,6 +39,7 @@ impl LabObject {
             }
             // The expiry alarm may have been lost while the daily quota was exhausted.
             stored.write_alarm(&self.state, stored.metadata.active_at_ms + self.idle_ms)?;
+            stored.metadata.flush_at_ms = 0;
             Ok(Some((stored.metadata.lab.clone(), stored.active_objects())))
         })?;
         let Some((lab, nodes)) = to_wake else { return Ok(()) };
@@ -58,14 +48,6 @@ impl LabObject {
                 console_warn!("could not wake {node}: {error:?}");
             }
         }
-        Ok(())
-    }
-
-    /// Adds the lab's new usage to the deployment's daily total.
-    pub(super) fn flush_usage(&self, stored: &mut StoredLab) -> Result<(), Problem> {
-        let used = stored.metadata.take_uncounted();
-        stored.write_metadata(&self.state, None)?;
-        self.state.wait_until(usage::add(self.env.clone(), used));
         Ok(())
     }
 }

@@ -27,9 +27,18 @@ impl LabObject {
     pub(crate) async fn handle(&self, request: ApiRequest) -> Result<ApiResponse, Problem> {
         let _awake = self.begin_request().await;
         let Some(call) = LabCall::decode(&request)? else {
-            return self.handle_public(&request).await;
+            let response = self.handle_public(&request).await;
+            self.save_usage();
+            return response;
         };
-        match self.handle_call(call).await {
+        // Internal calls count but are not rejected: admitted work must be able to finish.
+        self.count_own_request(false);
+        let reply = self.handle_call(call).await;
+        // A report follows these replies, and its write includes the counters.
+        if !matches!(reply, Ok(LabReply::Created(_) | LabReply::Registered(_))) {
+            self.save_usage();
+        }
+        match reply {
             Err(Problem::UnknownLab) => LabReply::Gone.encode(),
             reply => reply?.encode(),
         }
@@ -46,6 +55,8 @@ impl LabObject {
             });
         };
         let _awake = self.begin_request().await;
+        // Not rejected, because a browser cannot see why and would keep reconnecting.
+        self.count_own_request(is_read_only_id(lab));
         match self.open_socket(query, is_read_only_id(lab)).await {
             Ok(client) => Response::from_websocket(client),
             Err(problem) => respond(Err(problem)),
@@ -57,6 +68,12 @@ impl LabObject {
         let Route::Lab { lab, action } = route(&incoming.method, path)? else {
             return Err(Problem::UnknownRoute);
         };
+        // A lab over its limit can still be deleted, and inspected for its read-only ID.
+        if let Some(limit) = self.count_own_request(is_read_only_id(lab))
+            && !matches!(action, LabAction::Inspect | LabAction::Delete)
+        {
+            return Err(limit);
+        }
         match action {
             LabAction::Report => {
                 let events = incoming.json().and_then(parse_events)?;
@@ -68,6 +85,7 @@ impl LabObject {
                 let limit = query_number(query, "limit", PAGE_EVENTS, 1..=PAGE_EVENTS_MAX)?;
                 let wants_changes = query_number(query, "changes", 0, 0..=1)? == 1;
                 self.mark_active().await?;
+                self.wait_for_events(after, query).await?;
                 self.read_page(after, limit, wants_changes)
             }
             LabAction::Socket => {
@@ -98,7 +116,11 @@ impl LabObject {
             LabCall::Create { lab, options } => self.create(&lab, &options),
             LabCall::Register { node, origin } => {
                 self.mark_active().await?;
-                self.register(&node.to_string(), origin).await
+                let reply = self.register(&node.to_string(), origin).await?;
+                if !matches!(reply, LabReply::Registered(_)) {
+                    self.count_object_requests(1);
+                }
+                Ok(reply)
             }
             LabCall::Report(report) => {
                 self.accept_report(&report).await.map(LabReply::Acknowledged)
@@ -106,7 +128,11 @@ impl LabObject {
             LabCall::LegacyReport(report) => {
                 self.accept_report(&report).await.map(LabReply::LegacyAcknowledged)
             }
-            LabCall::Exists => self.with_lab(|_| Ok(LabReply::Exists)),
+            LabCall::Exists => {
+                self.count_object_requests(1);
+                let until_ms = self.with_lab(|stored| Ok(self.rate_limited_until(stored)))?;
+                Ok(until_ms.map_or(LabReply::Exists, |until_ms| LabReply::RateLimited { until_ms }))
+            }
         }
     }
 

@@ -18,8 +18,6 @@ pub(super) const EVENTS_MAX: u64 = 20_000;
 /// Work that was admitted before the log filled up is still logged, up to this limit. The margin
 /// allows for a transaction in flight at every object.
 const EVENTS_HARD_MAX: u64 = EVENTS_MAX + 10_000;
-/// A lab adds its usage to the deployment's daily total after this many requests.
-const USAGE_FLUSH_REQUESTS: u64 = 500;
 
 impl LabObject {
     /// Records an object's events and usage, and returns the lab's status.
@@ -29,11 +27,8 @@ impl LabObject {
             self.mark_active().await?;
         }
         self.with_lab(|stored| {
-            stored.metadata.used += report.usage;
+            self.add_usage(stored, report.usage);
             let is_dormant = self.is_dormant(stored);
-            if !is_dormant {
-                self.count_requests(stored, report.usage.requests);
-            }
             let events = report.events.as_deref().unwrap_or_default();
             if !events.is_empty() && stored.log.last_seq < EVENTS_HARD_MAX {
                 self.append(stored, events)?;
@@ -43,12 +38,6 @@ impl LabObject {
                     abort_soon(self.state.as_raw(), problem.abort_reason());
                 })?;
             }
-            if stored.metadata.used.requests
-                > stored.metadata.counted.requests + USAGE_FLUSH_REQUESTS
-            {
-                self.flush_usage(stored)?;
-            }
-            stored.write_hourly_count(&self.state)?;
             Ok(LabStatus {
                 last_seq: stored.log.last_seq,
                 is_full: stored.log.last_seq >= EVENTS_MAX,
@@ -66,7 +55,7 @@ impl LabObject {
     ) -> Result<(), Problem> {
         let mut events = Vec::new();
         for report in reports {
-            stored.metadata.used += report.usage;
+            self.add_usage(stored, report.usage);
             events.extend(report.events.unwrap_or_default());
         }
         if events.is_empty() || stored.log.last_seq >= EVENTS_HARD_MAX {
@@ -85,17 +74,10 @@ impl LabObject {
             if stored.log.last_seq >= EVENTS_MAX {
                 return Err(Problem::log_full());
             }
-            if let Some(until_ms) = self.rate_limited_until(stored) {
-                return Err(Problem::RateLimited { until_ms });
-            }
             let outcome = if stored.metadata.tracing { "recorded" } else { "not_recorded" };
             let before_seq = stored.log.last_seq;
-            self.count_requests(stored, 1);
             if stored.metadata.tracing && !events.is_empty() {
                 self.append(stored, &batch)?;
-            }
-            if self.rate_limited_until(stored).is_some() {
-                stored.write_hourly_count(&self.state)?;
             }
             let last_seq = stored.log.last_seq;
             let n_new = last_seq - before_seq;

@@ -8,7 +8,10 @@ use crate::lab::records::RecordReader;
 use crate::lab::stored_lab::StoredLab;
 use crate::problem::Problem;
 use crate::runtime::awake::AwakeTimer;
-use crate::runtime::settings::{dormant_after_ms, idle_ms, requests_per_hour, touch_every_ms};
+use crate::runtime::settings::{
+    dormant_after_ms, idle_ms, is_metered, requests_per_hour, touch_every_ms,
+};
+use crate::runtime::wakeup::Wakeup;
 use crate::runtime::websocket::enable_auto_pong;
 
 /// The Durable Object of one lab.
@@ -21,6 +24,11 @@ pub(crate) struct LabObject {
     pub(super) touch_every_ms: u64,
     pub(super) is_deleting: Cell<bool>,
     pub(super) requests_per_hour: Option<u64>,
+    pub(super) is_metered: bool,
+    /// The requests that this instance has handled.
+    pub(super) n_handled: Cell<u64>,
+    /// Wakes long polls when the log grows.
+    pub(super) appended: Wakeup,
     pub(super) awake: AwakeTimer,
     pub(super) reader: RefCell<RecordReader>,
 }
@@ -32,6 +40,7 @@ impl LabObject {
         enable_auto_pong(&state);
         let (stored, is_deleting) = (RefCell::new(None), Cell::new(false));
         let requests_per_hour = requests_per_hour(&env);
+        let is_metered = is_metered(&env);
         Self {
             state,
             env,
@@ -41,6 +50,9 @@ impl LabObject {
             touch_every_ms,
             is_deleting,
             requests_per_hour,
+            is_metered,
+            n_handled: Cell::new(0),
+            appended: Wakeup::default(),
             awake: AwakeTimer::default(),
             reader: RefCell::default(),
         }

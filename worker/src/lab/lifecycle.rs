@@ -51,6 +51,8 @@ impl LabObject {
         if memory.is_some() {
             return Err(Problem::Internal("a lab with this ID already exists".to_owned()));
         }
+        // The creation counts at once, so that a loop that only creates labs reaches the budget.
+        let counted = Usage::of_requests(self.is_metered.into());
         let metadata = Metadata {
             lab: lab.to_owned(),
             created_at_ms: now_ms,
@@ -58,9 +60,11 @@ impl LabObject {
             preset: options.preset,
             forgotten: false,
             active_at_ms: now_ms,
-            used: Usage { requests: 1, ..Usage::default() },
-            counted: Usage::default(),
+            used: Usage::of_requests(1),
+            counted,
             hour: HourlyCount::default(),
+            viewer_hour: HourlyCount::default(),
+            flush_at_ms: 0,
             schema: SCHEMA,
             nodes_seq: 0,
             delivery: DeliveryMode::Auto,
@@ -73,11 +77,14 @@ impl LabObject {
             self.commit_events(&mut stored, &sequenced)?;
         }
         *memory = Some(stored);
+        if self.is_metered {
+            self.state.wait_until(usage::add(self.env.clone(), counted));
+        }
         let body = json!({ "lab": lab, "expires_at_ms": now_ms + self.idle_ms, "now_ms": now_ms });
         Ok(LabReply::Created(body.to_string()))
     }
 
-    /// The alarm handler. Deletes an expired lab, or resumes an incomplete deletion.
+    /// The alarm handler. Flushes usage, deletes an expired lab, or resumes an incomplete deletion.
     pub(crate) async fn alarm(&self) -> worker::Result<Response> {
         let _awake = self.awake.guard();
         self.meter();
@@ -95,7 +102,8 @@ impl LabObject {
             let expires_at_ms = stored.metadata.active_at_ms + self.idle_ms;
             if !stored.metadata.forgotten && now_ms() < expires_at_ms {
                 stored.write_alarm(&self.state, expires_at_ms)?;
-                return Ok(());
+                stored.metadata.flush_at_ms = 0;
+                return self.flush_usage(stored);
             }
             expires_at_ms
         };
@@ -114,6 +122,7 @@ impl LabObject {
         if !outcome? {
             return Ok(());
         }
+        self.appended.wake_all();
         for socket in self.state.get_websockets() {
             close(&socket, CLOSE_GONE, "the lab was deleted or has expired");
         }
@@ -131,6 +140,8 @@ impl LabObject {
             stored.metadata.forgotten = true;
             let backoff_ms = DELETE_RETRY_FIRST_MS << stored.metadata.n_deletions_failed.min(16);
             stored.metadata.n_deletions_failed += 1;
+            // The calls below must be counted before the last flush.
+            stored.metadata.used.requests += stored.objects.len() as u64;
             self.state.wait_until(usage::add(self.env.clone(), stored.metadata.take_uncounted()));
             let retry_at_ms = now_ms() + backoff_ms.min(DELETE_RETRY_MAX_MS);
             stored.write_metadata(&self.state, Some(retry_at_ms))?;

@@ -124,6 +124,7 @@ impl LabObject {
         nodes: &BTreeSet<String>,
         call: &ObjectCall,
     ) -> Vec<(String, RpcResult<ObjectReply>)> {
+        self.count_object_requests(nodes.len() as u64);
         let calls = nodes.iter().filter_map(|text| {
             let node = object_node(text)?;
             Some(async move { (text.clone(), call.send(&self.env, lab, &node).await) })

@@ -76,6 +76,12 @@ pub(super) struct Metadata {
     /// The rate limit's count as of this write. A later batch row may have a newer value.
     #[serde(default)]
     pub(super) hour: HourlyCount,
+    /// The same count for requests with the read-only ID. Batch rows do not hold it.
+    #[serde(default)]
+    pub(super) viewer_hour: HourlyCount,
+    /// When the alarm will add `used` to the daily total. In the past if that is not scheduled.
+    #[serde(default)]
+    pub(super) flush_at_ms: u64,
     /// The sequence number of the last checkpoint.
     pub(super) nodes_seq: u64,
     /// Whether messages between objects are delivered automatically or manually.
@@ -146,8 +152,12 @@ pub(super) struct StoredLab {
     pub(super) log: Log,
     /// The last activity time that was persisted.
     active_written_ms: u64,
-    /// The last hourly count that was persisted.
-    hour_written: HourlyCount,
+    /// The last request count that was persisted.
+    requests_written: u64,
+    /// Viewers' requests since the metadata was persisted.
+    pub(super) unsaved_viewer_requests: u64,
+    /// An hourly limit was exceeded since the metadata was persisted.
+    pub(super) has_unsaved_limit: bool,
     /// Changes since the last checkpoint.
     since_checkpoint: BTreeMap<String, u64>,
     batches_since_checkpoint: usize,
@@ -195,7 +205,9 @@ impl StoredLab {
         let objects = objects.into_iter().map(|ObjectRow { node }| node).chain(logged).collect();
         Ok(Some(Self {
             active_written_ms: metadata.active_at_ms,
-            hour_written: metadata.hour,
+            requests_written: metadata.used.requests,
+            unsaved_viewer_requests: 0,
+            has_unsaved_limit: false,
             metadata,
             objects,
             unconfirmed: BTreeSet::new(),
@@ -215,7 +227,9 @@ impl StoredLab {
         writes.add(CREATE, Vec::new());
         let mut stored = Self {
             active_written_ms: metadata.active_at_ms,
-            hour_written: metadata.hour,
+            requests_written: metadata.used.requests,
+            unsaved_viewer_requests: 0,
+            has_unsaved_limit: false,
             metadata,
             objects: BTreeSet::new(),
             unconfirmed: BTreeSet::new(),
@@ -253,13 +267,9 @@ impl StoredLab {
         self.commit(state, writes, alarm_at_ms)
     }
 
-    /// Persists the hourly count, unless another write already has.
-    pub(super) fn write_hourly_count(&mut self, state: &State) -> Result<(), Problem> {
-        if self.hour_written == self.metadata.hour {
-            Ok(())
-        } else {
-            self.write_metadata(state, None)
-        }
+    /// The number of requests that an eviction would lose from any counter.
+    pub(super) fn unsaved_requests(&self) -> u64 {
+        (self.metadata.used.requests - self.requests_written).max(self.unsaved_viewer_requests)
     }
 
     /// Sets only the alarm.
@@ -318,7 +328,7 @@ impl StoredLab {
                 integer(self.metadata.hour.requests),
             ];
             writes.add(PUT_BATCH, batch);
-            self.hour_written = self.metadata.hour;
+            self.requests_written = self.metadata.used.requests;
             self.active_written_ms = self.metadata.active_at_ms;
         }
         if self.batches_since_checkpoint >= CHECKPOINT_BATCHES {
@@ -379,7 +389,8 @@ impl StoredLab {
 
     fn stage_metadata(&mut self, writes: &mut Writes) -> Result<(), Problem> {
         writes.add(PUT_METADATA, vec![serde_json::to_string(&self.metadata)?.into()]);
-        self.hour_written = self.metadata.hour;
+        self.requests_written = self.metadata.used.requests;
+        (self.unsaved_viewer_requests, self.has_unsaved_limit) = (0, false);
         self.active_written_ms = self.metadata.active_at_ms;
         Ok(())
     }

@@ -141,6 +141,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let lease = lease.map_or("", Name::as_str);
         let mut known = GrantInfo::default();
         if self.restore()? {
+            self.count_request();
             let own = self.with_stored(|stored| Ok(M::traced(stored.host.machine().record())))?;
             let leader =
                 apiserver_record(&own).and_then(|record| record.leader_at(lease, token.get()));

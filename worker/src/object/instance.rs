@@ -15,7 +15,7 @@ use crate::problem::Problem;
 use crate::rpc::object::GrantInfo;
 use crate::runtime::awake::AwakeTimer;
 use crate::runtime::crash::abort_soon;
-use crate::runtime::settings::{requests_per_hour, touch_every_ms};
+use crate::runtime::settings::{is_metered, touch_every_ms};
 
 /// A Durable Object that hosts the state machine `M`.
 pub(crate) struct MachineObject<M: Machine> {
@@ -36,14 +36,14 @@ pub(crate) struct MachineObject<M: Machine> {
     pub(super) n_heals: Cell<u64>,
     /// While in use, the object reports to the lab at least this often.
     pub(super) touch_every_ms: u64,
-    pub(super) has_rate_limit: bool,
+    pub(super) is_metered: bool,
     pub(super) awake: AwakeTimer,
 }
 
 impl<M: Addressed + 'static> MachineObject<M> {
     pub(crate) fn new(state: State, env: Env) -> Self {
         let touch_every_ms = touch_every_ms(&env);
-        let has_rate_limit = requests_per_hour(&env).is_some();
+        let is_metered = is_metered(&env);
         Self {
             state,
             env,
@@ -55,7 +55,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             is_crashing: Cell::new(false),
             n_heals: Cell::new(0),
             touch_every_ms,
-            has_rate_limit,
+            is_metered,
             awake: AwakeTimer::default(),
         }
     }

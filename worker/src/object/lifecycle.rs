@@ -65,6 +65,10 @@ impl<M: Addressed + 'static> MachineObject<M> {
         if !self.restore()? {
             *self.borrow_state()? = Some(StoredObject::create(lab, node, &registration));
         }
+        if origin == Origin::Client {
+            // The request arrived before there was an object to count it.
+            self.count_request();
+        }
         Ok(())
     }
 
@@ -87,6 +91,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         }
         Err(match LabCall::Exists.send(&self.env, lab).await {
             Ok(LabReply::Exists) => Problem::UnknownObject(node.to_string()),
+            Ok(LabReply::RateLimited { until_ms }) => Problem::RateLimited { until_ms },
             Ok(LabReply::Gone) => Problem::UnknownLab,
             Err(error) => error.into(),
             result => Problem::Internal(format!("checking the lab of {node}: {result:?}")),
@@ -105,7 +110,6 @@ impl<M: Addressed + 'static> MachineObject<M> {
     pub(super) fn wake(&self) -> Result<(), Problem> {
         if self.restore()? {
             self.with_stored(|stored| {
-                stored.used.requests += 1;
                 stored.n_wakes += 1;
                 self.abort_on_error(stored.write_alarm(&self.state))
             })?;
@@ -118,7 +122,6 @@ impl<M: Addressed + 'static> MachineObject<M> {
     pub(super) fn is_finished(&self) -> Result<bool, Problem> {
         let is_finished = self.restore()?
             && self.with_stored(|stored| {
-                stored.used.requests += 1;
                 let is_empty = stored.host.record().outbox.is_empty();
                 Ok(stored.host.machine().is_over() && is_empty)
             })?;

@@ -83,7 +83,6 @@ impl<M: Addressed + 'static> MachineObject<M> {
             if stored.unsent.is_full() {
                 return Err(Problem::Interrupted);
             }
-            stored.used.requests += 1;
             stored.load_known_id(&self.state, stored.host.asks_for(&input))?;
             let turn = stored.host.request(now_ms, envelope, operation, input);
             self.mark_crashing(&turn);

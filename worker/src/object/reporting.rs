@@ -22,8 +22,6 @@ use crate::runtime::clock::now_ms;
 /// The first retry delay. It doubles up to the maximum.
 const RETRY_FIRST_MS: u64 = 2_000;
 const RETRY_MAX_MS: u64 = 300_000;
-/// Requests that log no events are reported in batches of this size, for the hourly rate limit.
-const UNREPORTED_REQUESTS_MAX: u64 = 25;
 
 impl<M: Addressed + 'static> MachineObject<M> {
     /// Waits until the lab has acknowledged all batches up to `ordinal`, or is unreachable. If the
@@ -64,9 +62,10 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let is_reported = stored.unsent.is_acknowledged(ordinal);
             let now_ms = now_ms();
             let is_heartbeat_due = now_ms > stored.last_ack_ms + self.touch_every_ms
-                || stored.is_in_use && now_ms > stored.activity_reported_ms + self.touch_every_ms
-                || self.has_rate_limit && stored.used.requests >= UNREPORTED_REQUESTS_MAX;
-            if is_reported && (pending.is_some() || !is_heartbeat_due) {
+                || stored.is_in_use && now_ms > stored.activity_reported_ms + self.touch_every_ms;
+            // Unlike a heartbeat, new usage is not covered by the report in flight.
+            let is_usage_due = self.is_metered && !*has_tried && stored.is_usage_due();
+            if is_reported && !is_usage_due && (pending.is_some() || !is_heartbeat_due) {
                 return Ok(None);
             }
             if pending.is_some() {

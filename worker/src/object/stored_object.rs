@@ -24,7 +24,7 @@ use crate::runtime::clock::now_ms;
 use crate::storage::migrate;
 use crate::storage::record_json;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
-use crate::storage::usage::Usage;
+use crate::storage::usage::{Usage, is_batch_due};
 
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \
@@ -99,6 +99,8 @@ pub(super) struct StoredObject<M: Machine> {
     pub(super) unsent: UnsentEvents,
     /// Usage since the last report.
     pub(super) used: Usage,
+    /// The requests that this instance has reported.
+    n_reported: u64,
     /// A client has used the object since the last report.
     pub(super) is_in_use: bool,
     /// When the lab last acknowledged a report.
@@ -200,11 +202,11 @@ impl<M: Addressed> StoredObject<M> {
 
     /// Fails if the lab's log is full or the lab is rate limited.
     pub(super) fn check_lab_limits(&self) -> Result<(), Problem> {
-        let LabStatus { is_full, busy_until_ms, .. } = self.lab_status;
-        if is_full {
-            return Err(Problem::log_full());
-        }
-        match busy_until_ms.filter(|until_ms| now_ms() < *until_ms) {
+        if self.lab_status.is_full { Err(Problem::log_full()) } else { self.check_rate_limit() }
+    }
+
+    pub(super) fn check_rate_limit(&self) -> Result<(), Problem> {
+        match self.lab_status.busy_until_ms.filter(|until_ms| now_ms() < *until_ms) {
             Some(until_ms) => Err(Problem::RateLimited { until_ms }),
             None => Ok(()),
         }
@@ -233,6 +235,7 @@ impl<M: Addressed> StoredObject<M> {
             host,
             unsent,
             used: Usage::default(),
+            n_reported: 0,
             is_in_use: false,
             last_ack_ms: 0,
             activity_reported_ms: 0,
@@ -331,8 +334,14 @@ impl<M: Addressed> StoredObject<M> {
         ObjectReport { events, usage, is_in_use, ..ObjectReport::default() }
     }
 
+    /// Whether the request count needs a report, even without events.
+    pub(super) fn is_usage_due(&self) -> bool {
+        is_batch_due(self.used.requests, self.n_reported)
+    }
+
     /// Takes the unreported usage and activity flag, and resets both.
     pub(super) fn take_usage(&mut self) -> (Usage, bool) {
+        self.n_reported += self.used.requests;
         (core::mem::take(&mut self.used), core::mem::take(&mut self.is_in_use))
     }
 

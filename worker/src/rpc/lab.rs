@@ -27,7 +27,7 @@ pub(crate) enum LabCall {
     Report(ObjectReport),
     /// A report in an older release's encoding, accepted during a rolling deploy.
     LegacyReport(ObjectReport),
-    /// Checks that the lab exists.
+    /// Checks that the lab exists, and has it count a request to an object that does not.
     Exists,
 }
 
@@ -117,12 +117,15 @@ impl LabCall {
             (Self::Register { .. }, 200) => {
                 LabReply::Registered(serde_json::from_str(&response.body)?)
             }
-            // A limit of the lab is plain text. The only 429 with a JSON body is the daily quota.
+            (_, 429) if response.body == Problem::SpendingLimit.to_json() => {
+                return Err(RpcError::Transport(CallError::SpendingLimit));
+            }
+            // A limit of the lab is plain text. Any other 429 with a JSON body is the daily quota.
             (_, 429) if response.body.starts_with('{') => {
                 return Err(RpcError::Transport(CallError::DailyQuota));
             }
             (Self::Register { .. }, 429) => LabReply::Full(response.body),
-            (Self::Register { .. }, 423) => {
+            (Self::Register { .. } | Self::Exists, 423) => {
                 LabReply::RateLimited { until_ms: serde_json::from_str(&response.body)? }
             }
             (Self::Report(_) | Self::LegacyReport(_), 200) => {

@@ -19,7 +19,12 @@ pub(crate) const WRITE_NO_SPACE: &str = "a write failed: SQLITE_FULL";
 /// The abort reason after a write exceeded the daily quota. It contains [`FREE_TIER`].
 pub(crate) const WRITE_OVER_QUOTA: &str =
     "a write failed: the Durable Objects free tier is used up";
+/// The abort reason after a write hit the spending limit. It contains [`SPENDING_CAP`].
+pub(crate) const WRITE_OVER_SPENDING_CAP: &str =
+    "a write failed: exceeded the spending cap for Durable Objects";
 
+/// See <https://developers.cloudflare.com/durable-objects/platform/spend-management/>.
+const SPENDING_CAP: &str = "spending cap for Durable Objects";
 /// The daily quota error is undocumented, but every known version contains this text.
 /// "free tier" alone would also match D1's separate quota.
 const FREE_TIER: &str = "Durable Objects free tier";
@@ -44,6 +49,8 @@ pub(crate) enum CallError {
     Interrupted,
     /// The Cloudflare account has reached its daily quota.
     DailyQuota,
+    /// The Cloudflare account has reached its spending limit.
+    SpendingLimit,
     /// The disk or the database is full.
     StorageFull,
     /// Storage failed for another reason.
@@ -62,6 +69,9 @@ impl From<&Error> for CallError {
         }
         let flags = ["durableObjectReset", "retryable", "overloaded"];
         let text = error.to_string();
+        if text.contains(SPENDING_CAP) {
+            return Self::SpendingLimit;
+        }
         if text.contains(SQLITE_FULL) {
             return Self::StorageFull;
         }

@@ -1,6 +1,8 @@
 //! Deployment settings, read from the Worker's environment variables.
 
+use wasm_bindgen::JsValue;
 use worker::Env;
+use worker::js_sys::{self, Reflect};
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -10,6 +12,46 @@ const IDLE_MS: u64 = 86_400_000;
 /// The default for `LAB_REST_MS`. Dormancy saves quota: an in-doubt participant would otherwise
 /// query its coordinator every minute.
 const DORMANT_AFTER_MS: u64 = 600_000;
+
+/// The default for `THROTTLE_MS`. It is short enough that clients see the error before a timeout.
+const THROTTLE_MS: u64 = 3_000;
+
+/// The secret that creating a lab or room requires, if any.
+pub(crate) fn access_code(env: &Env) -> Option<String> {
+    text(env, "ACCESS_CODE")
+}
+
+/// The number of Durable Object requests per UTC day after which no lab or room is created.
+pub(crate) fn daily_budget(env: &Env) -> Option<u64> {
+    Some(setting(env, "DAILY_BUDGET", 0)).filter(|budget| *budget > 0)
+}
+
+/// Whether a limit depends on the usage counters. Only then are they worth extra calls and writes.
+pub(crate) fn is_metered(env: &Env) -> bool {
+    requests_per_hour(env).is_some() || daily_budget(env).is_some()
+}
+
+/// How long a 429 response is delayed.
+pub(crate) fn throttle_ms(env: &Env) -> u64 {
+    setting(env, "THROTTLE_MS", if is_metered(env) { THROTTLE_MS } else { 0 })
+}
+
+/// The origin of the reverse proxy or tunnel in front of this server.
+pub(crate) fn public_url(env: &Env) -> Option<String> {
+    text(env, "PUBLIC_URL").map(|url| url.trim_end_matches('/').to_owned())
+}
+
+/// The origins at which other devices can reach a self-hosted server, best first.
+pub(crate) fn addresses(env: &Env) -> Vec<String> {
+    let (public, local) = (public_url(env), text(env, "ADDRESSES").unwrap_or_default());
+    let local = local.split_whitespace().filter(|url| Some(*url) != public.as_deref());
+    public.as_deref().into_iter().chain(local).map(str::to_owned).collect()
+}
+
+/// The Git commit. The build appends it to the script, so a new commit needs no recompilation.
+pub(crate) fn commit() -> Option<String> {
+    text(&js_sys::global(), "FENCEPOST_COMMIT")
+}
 
 /// A lab's hourly request limit, including calls between its objects. Unlimited by default.
 pub(crate) fn requests_per_hour(env: &Env) -> Option<u64> {
@@ -37,6 +79,14 @@ pub(crate) fn touch_every_ms(env: &Env) -> u64 {
 }
 
 fn setting(env: &Env, name: &str, default: u64) -> u64 {
-    let setting = env.var(name).ok().and_then(|text| text.to_string().parse().ok());
+    let setting = text(env, name).and_then(|text| text.trim().parse().ok());
     setting.filter(|number| *number > 0).unwrap_or(default)
+}
+
+/// Reads a nonempty property. Unlike `Env::var`, it accepts a number, so that a value without
+/// quotes in `wrangler.toml` does not turn a protection off.
+fn text(object: &JsValue, name: &str) -> Option<String> {
+    let value = Reflect::get(object, &name.into()).ok()?;
+    let text = value.as_string().or_else(|| Some((value.as_f64()? as u64).to_string()))?;
+    (!text.is_empty()).then_some(text)
 }

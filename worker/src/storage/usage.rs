@@ -1,12 +1,10 @@
 //! The deployment's daily usage across all labs and rooms, kept in D1.
 //!
-//! A lab adds its usage when a socket closes, when it is deleted, and every few hundred requests. A
-//! deployment without D1 records nothing.
+//! Labs and rooms add their usage in batches. A deployment without D1 records nothing.
 
 use core::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use worker::js_sys::Date as JsDate;
 use worker::wasm_bindgen::JsValue;
 use worker::{D1Database, Env, console_warn};
@@ -30,6 +28,17 @@ const FREE_REQUESTS: f64 = 100_000.0;
 const FREE_ROWS: f64 = 100_000.0;
 const FREE_AWAKE_MS: f64 = 13_000_000.0 / 0.128;
 
+/// The largest number of requests that are counted in one batch.
+const BATCH_REQUESTS_MAX: u64 = 25;
+
+/// Whether to save `pending` requests, in an instance that has handled `total` since it started.
+///
+/// The runtime evicts an object without notice, and saving every count would double the cost of a
+/// read. So batches grow with the instance's traffic, and an eviction loses at most 1 request in 16.
+pub(crate) fn is_batch_due(pending: u64, total: u64) -> bool {
+    pending > total / 16 || pending >= BATCH_REQUESTS_MAX
+}
+
 /// Usage of the three metered resources.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -40,6 +49,10 @@ pub(crate) struct Usage {
 }
 
 impl Usage {
+    pub(crate) fn of_requests(requests: u64) -> Self {
+        Self { requests, ..Self::default() }
+    }
+
     /// The increase since `earlier`.
     pub(crate) fn since(self, earlier: Self) -> Self {
         Self {
@@ -65,7 +78,7 @@ impl AddAssign for Usage {
     }
 }
 
-/// Adds to today's total. This is best effort, because the total is only informational.
+/// Adds to today's total. A failure is logged, and does not fail the request that caused it.
 pub(crate) async fn add(env: Env, used: Usage) {
     let Ok(tables) = env.d1(TABLES) else { return };
     if let Err(error) = try_add(&tables, used).await {
@@ -91,24 +104,10 @@ async fn try_add(tables: &D1Database, used: Usage) -> worker::Result<()> {
     }
 }
 
-/// The usage since 00:00 UTC. The figures are `null` if D1 is not bound or fails, for example
-/// because of its own daily quota.
-pub(crate) async fn read_today(env: &Env) -> serde_json::Value {
-    let day = today();
-    let used = match env.d1(TABLES) {
-        Ok(tables) => read_day(&tables, &day)
-            .await
-            .inspect_err(|error| console_warn!("could not read today's usage: {error}"))
-            .ok(),
-        Err(_) => None,
-    };
-    json!({
-        "day": day,
-        "requests": used.map(|used| used.requests),
-        "rows_written": used.map(|used| used.rows_written),
-        "awake_ms": used.map(|used| used.awake_ms),
-        "share_of_free_day": used.map(Usage::share_of_daily_quota),
-    })
+/// A day's total. `None` if D1 is not bound or fails, for example because of its own daily quota.
+pub(crate) async fn read(env: &Env, day: &str) -> Option<Usage> {
+    let used = read_day(&env.d1(TABLES).ok()?, day).await;
+    used.inspect_err(|error| console_warn!("could not read the usage of {day}: {error}")).ok()
 }
 
 async fn read_day(tables: &D1Database, day: &str) -> worker::Result<Usage> {
@@ -119,7 +118,25 @@ async fn read_day(tables: &D1Database, day: &str) -> worker::Result<Usage> {
 }
 
 /// The UTC date, for example `2026-12-19`.
-fn today() -> String {
+pub(crate) fn today() -> String {
     let now = JsDate::new(&(now_ms() as f64).into());
     String::from(now.to_iso_string()).chars().take(10).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn batching_bounds_both_the_loss_and_the_overhead() {
+        let (mut pending, mut n_batches) = (0, 0);
+        for total in 1..=10_000 {
+            pending += 1;
+            if is_batch_due(pending, total) {
+                (pending, n_batches) = (0, n_batches + 1);
+            }
+            assert!(pending * 16 <= total && pending < 25, "{pending} of {total} are unsaved");
+        }
+        assert!(n_batches < 500, "{n_batches}");
+    }
 }

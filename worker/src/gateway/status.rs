@@ -1,0 +1,36 @@
+//! The deployment's health and usage, as shown at `/status`.
+
+use serde_json::json;
+use worker::Env;
+
+use crate::http::response::ApiResponse;
+use crate::runtime::settings;
+use crate::storage::external;
+use crate::storage::usage::{self, Usage};
+
+pub(super) fn health(env: &Env) -> ApiResponse {
+    let health = json!({
+        "ok": true,
+        "version": env!("CARGO_PKG_VERSION"),
+        "commit": settings::commit(),
+        "has_bucket": external::has_bucket(env),
+        "needs_access_code": settings::access_code(env).is_some(),
+        "addresses": settings::addresses(env),
+    });
+    ApiResponse::ok(health.to_string())
+}
+
+/// The usage since 00:00 UTC. The figures are `null` if they cannot be read.
+pub(super) async fn usage_today(env: &Env) -> ApiResponse {
+    let day = usage::today();
+    let used = usage::read(env, &day).await;
+    let body = json!({
+        "day": day,
+        "requests": used.map(|used| used.requests),
+        "rows_written": used.map(|used| used.rows_written),
+        "awake_ms": used.map(|used| used.awake_ms),
+        "share_of_free_day": used.map(Usage::share_of_daily_quota),
+        "budget": settings::daily_budget(env),
+    });
+    ApiResponse::ok(body.to_string())
+}

@@ -1,0 +1,89 @@
+// Compares the reported usage with the calls that Durable Objects really received.
+
+import assert from "node:assert/strict";
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+
+import { placesOf, start } from "../server.mjs";
+import { bank, isDone, run } from "./bank.mjs";
+import { evictAll } from "./eviction.mjs";
+import { call, until } from "./support.mjs";
+
+/** The Worker, with a count of calls at `/calls`. */
+const COUNTING = `
+import Worker, * as classes from "./worker.mjs";
+export * from "./worker.mjs";
+
+let calls = 0;
+for (const { prototype } of new Set(Object.values(classes))) {
+  for (const name of prototype?.ask ? ["ask", "fetch", "alarm"] : []) {
+    const handler = prototype[name];
+    prototype[name] = function (...args) {
+      calls += 1;
+      return handler.apply(this, args);
+    };
+  }
+}
+
+export default {
+  fetch: (request, env, ctx) =>
+    request.url.endsWith("/calls") ? Response.json(calls) : new Worker(ctx, env).fetch(request),
+};
+`;
+
+const folder = mkdtempSync(join(tmpdir(), "fencepost-metering-"));
+let server;
+
+before(async () => {
+  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, folder, { recursive: true });
+  renameSync(join(folder, "index.js"), join(folder, "worker.mjs"));
+  writeFileSync(join(folder, "index.js"), COUNTING);
+  // A short dormancy period also shortens the delay before a lab adds to the daily total.
+  server = await start({ build: folder, dist: null, vars: { DAILY_BUDGET: "100000", LAB_REST_MS: "3000" } });
+});
+
+after(async () => {
+  await server?.stop();
+  rmSync(folder, { recursive: true });
+});
+
+const calls = async () => (await call(server, "GET", "/calls")).body;
+const today = async () => (await call(server, "GET", "/api/usage")).body.requests;
+
+const WORKLOADS = {
+  operations: (lab) => lab.acquire({ holder: "A", ttl_ms: 3_600_000 }),
+  "object reads": (lab) => lab.inspect("accounts/a"),
+  bursts: (lab) => Promise.all(Array.from({ length: 20 }, () => lab.inspect("accounts/a"))),
+  "log reads": (lab) => lab.inspect("events?limit=1"),
+  "missing objects": (lab) => lab.call("GET", "/leases/missing"),
+  "invalid requests": (lab, n) => lab.call("POST", `/accounts/${n % 2 ? "a" : "missing"}/open`, "{"),
+  transfers: async (lab, n) => (await run(lab, `t${n}`)) && until(isDone(lab, `t${n}`)),
+};
+const REPEATS = { bursts: 1, transfers: 3 };
+
+test("reported usage is within 10% of the real calls, across evictions", async (t) => {
+  for (const tracing of [true, false]) {
+    const lab = await bank(server, { tracing });
+    const sample = async () => [(await lab.inspect()).usage.requests, await calls()];
+    for (const [name, send] of Object.entries(WORKLOADS)) {
+      const first = await sample();
+      for (let n = 0; n < (REPEATS[name] ?? 20); n += 1) await send(lab, n);
+      await evictAll(lab);
+      const [reported, real] = (await sample()).map((count, index) => count - first[index]);
+      const summary = `${name}, tracing ${tracing}: ${reported} of ${real}`;
+      t.diagnostic(summary);
+      assert.ok(real >= 20 && Math.abs(reported - real) <= real / 10, summary);
+    }
+  }
+  await until(async () => (await today()) >= 0.97 * (await calls()), "idle labs to add to the daily total");
+  assert.ok((await today()) <= (await calls()));
+});
+
+test("reads of an empty room are counted", async () => {
+  const first = await today();
+  const { code } = (await call(server, "POST", "/api/rooms")).body;
+  for (let n = 0; n < 10; n += 1) await call(server, "GET", `/api/rooms/${code}`);
+  await until(async () => (await today()) >= first + 11);
+});
