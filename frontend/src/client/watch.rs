@@ -69,6 +69,8 @@ pub(crate) enum LabError {
     Unreadable(String),
     /// The deployment has reached its daily quota, so the page falls back to the simulator.
     QuotaExceeded(String),
+    /// The deployment requires an access code, so the page falls back to the simulator.
+    AccessRequired,
     /// The server sends events that this version cannot parse.
     Outdated,
 }

@@ -28,6 +28,7 @@ pub(crate) fn settings() -> String {
     let default = |name| duration(worker("runtime/settings.rs", name));
     let rows = [
         ("LAB_REQUESTS_PER_HOUR", count(rate), "Requests per lab, including calls between objects"),
+        ("THROTTLE_MS", default("THROTTLE_MS"), "Delay before a 429 response"),
         ("LAB_REST_MS", default("DORMANT_AFTER_MS"), "Idle time until a lab suspends its alarms"),
         ("LAB_IDLE_MS", default("IDLE_MS"), "Idle time until a lab or room is deleted"),
     ];
@@ -68,14 +69,17 @@ pub(crate) fn objects() -> String {
 }
 
 pub(crate) fn rooms() -> String {
-    let socket = |name| worker("room/sockets.rs", name);
+    let socket = |name| worker("room/messages.rs", name);
     let window = duration(socket("RATE_LIMIT_WINDOW_MS"));
     let own_labs = constant("frontend/src/room/attendee.rs", "OWN_LABS_MAX");
     limits([
         ("Attendees", count(room::SEATS_MAX)),
         ("Room size up to which **Try it yourself** uses Durable Objects", count(own_labs)),
         ("Raised hands", count(constant("worker/protocol/src/room/machine.rs", "HANDS_MAX"))),
-        ("Message size, in bytes", count(socket("MESSAGE_BYTES_MAX"))),
+        ("Stops in a plan", count(room::plan::STOPS_MAX)),
+        ("Plan size as JSON, in bytes", count(room::plan::PLAN_BYTES_MAX)),
+        ("Earlier rounds of voting kept", count(room::ROUNDS_MAX)),
+        ("Attendee's message size, in bytes", count(socket("MESSAGE_BYTES_MAX"))),
         ("Messages per connection", format!("{} per {window}", socket("RATE_LIMIT_MESSAGES"))),
     ])
 }

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use protocol::trace::TraceEvent;
 
 use super::{Heading, LabError, Mode, Watch};
+use crate::browser::storage;
 use crate::client::api::{self, ApiError};
 use crate::client::live::LabDriver;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
@@ -62,8 +63,10 @@ impl Watch {
                 (driver, Mode::Live(created.lab))
             }
             Err(error) => {
-                if self.is_current(generation) && matches!(error, ApiError::QuotaExceeded(_)) {
-                    self.lab_error.set(Some(LabError::QuotaExceeded(error.to_string())));
+                if self.is_current(generation)
+                    && let Some(notice) = fallback_notice(&error)
+                {
+                    self.lab_error.set(Some(notice));
                 }
                 match self.make_lab {
                     Some(make_lab) => (LabDriver::in_page(make_lab, preset), Mode::Simulated),
@@ -120,4 +123,12 @@ impl Watch {
             }
         });
     }
+}
+
+/// Explains why a lab is simulated, if the server gave a reason.
+fn fallback_notice(error: &ApiError) -> Option<LabError> {
+    if matches!(error, ApiError::AccessRequired) {
+        return (!storage::is_access_notice_dismissed()).then_some(LabError::AccessRequired);
+    }
+    error.is_over_quota().then(|| LabError::QuotaExceeded(error.to_string()))
 }

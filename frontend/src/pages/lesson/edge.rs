@@ -161,7 +161,7 @@ fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> im
                     <p class="soft">
                         {move || match watch.mode.get() {
                             Mode::Starting => "Setting up a lab…",
-                            Mode::Simulated => "No server is available, so this run is simulated in your browser.",
+                            Mode::Simulated => "Live labs are unavailable, so this run is simulated in your browser.",
                             _ => "Running on Durable Objects, in a separate lab.",
                         }}
                     </p>

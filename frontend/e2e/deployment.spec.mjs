@@ -1,0 +1,89 @@
+// A private deployment: the access code, invitations, attendees and the status page.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { serverForTests } from "../../worker/tests/support.mjs";
+import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const CODE = "horse&100%#<b>";
+const INVITATION = `#access=${encodeURIComponent(CODE)}`;
+
+const holder = serverForTests({ ACCESS_CODE: CODE, DAILY_BUDGET: "50000" });
+const browser = browserForTests();
+
+/** The browser logs each 401 as an error, so only uncaught exceptions fail a visit. */
+const visit = (act) =>
+  browser.visit({ baseURL: holder.server.url, expectErrors: true }, async (page) => {
+    const exceptions = [];
+    page.on("pageerror", (error) => exceptions.push(error));
+    await act(page);
+    assert.deepEqual(exceptions, []);
+  });
+const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
+const press = (page, name) => page.getByRole("button", { name }).click();
+
+test("a visitor gets the simulated course until they enter the access code", () =>
+  visit(async (page) => {
+    const home = new HomePage(page);
+    await home.open();
+    await home.play();
+    await badge(page, "simulated");
+    await new LessonPage(page).open("the-fence");
+    await press(page, "Enter access code");
+    const input = page.getByLabel("Access code", { exact: true });
+    await input.fill("wrong");
+    await input.press("Enter");
+    await page.getByText("That access code is incorrect").waitFor();
+    await assertAccessible(page, "the dialog");
+    await input.fill(` ${CODE} `);
+    await input.press("Enter");
+    await badge(page, "live");
+  }));
+
+test("an invitation's code reaches no request URL, and attendees need only the room code", () =>
+  visit(async (page) => {
+    const urls = [];
+    page.on("request", (request) => urls.push(request.url()));
+    await page.goto(`/room${INVITATION}`);
+    assert.equal(new URL(page.url()).hash, "");
+    await page.getByTestId("open-room").click();
+    await page.waitForURL(/\/room\/[a-z]{6}$/);
+    assert.doesNotMatch(urls.join(), /horse/);
+    await visit(async (attendee) => {
+      await attendee.goto(page.url());
+      await attendee.getByTestId("waiting").waitFor();
+      await attendee.goto("/lessons/the-fence");
+      await badge(attendee, "live");
+      await attendee.goto("/room");
+      await attendee.getByTestId("open-room").click();
+      await attendee.getByRole("button", { name: "Enter access code" }).waitFor();
+    });
+  }));
+
+test("the status page shows the deployment, and its self-test finds blocked WebSockets", () =>
+  visit(async (page) => {
+    await page.goto("/status#access=%E0%A4");
+    await page.getByText("invitation link is incorrect").waitFor();
+    await page.goto(`/status${INVITATION}`);
+    await page.getByText("Show the invitation link").click();
+    await page.getByText(`${holder.server.url}/${INVITATION}`).waitFor();
+    await press(page, "Run self-test");
+    await page.getByText("All checks passed.").waitFor();
+    await page.getByText(/^[1-9]\d* of 50,000 requests$/).waitFor();
+    const { version, commit } = await (await holder.server.fetch("/api/health")).json();
+    assert.deepEqual(await page.locator("#version, #commit").allInnerTexts(), [version, commit ?? "Unknown"]);
+    await assertAccessible(page, "the status page");
+
+    await page.routeWebSocket(/socket/, (socket) => socket.close());
+    // An outdated invitation must not replace the working code.
+    await page.goto("/status?again#access=outdated", { waitUntil: "commit" });
+    await page.waitForFunction(() => performance.getEntriesByType("navigation")[0].type === "reload");
+    await page.getByText("saved in this browser").waitFor();
+    await press(page, "Run self-test");
+    await page.getByText("1 of 4 checks failed.").waitFor();
+    await page.getByRole("link", { name: "fall back to polling" }).waitFor();
+
+    await press(page, "Remove the code");
+    await page.getByRole("button", { name: "Enter access code" }).waitFor();
+  }));

@@ -1,0 +1,114 @@
+// Fills in templates/status.html and runs its self-test.
+
+import { askForCode } from "./access.js";
+import { HttpError, isAccepted, messageOf, request, saveAccessCode, savedAccessCode } from "./api.js";
+import { CHECKS } from "./self-test.js";
+
+const LOOPBACK = ["localhost", "127.0.0.1", "[::1]"];
+
+/** @param {string} id */
+const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+/** @param {number} n */
+const format = (n) => n.toLocaleString("en-US", { maximumFractionDigits: 1 });
+
+/**
+ * @param {string} id
+ * @param {string} text
+ * @param {"" | "good" | "bad"} [tone]
+ */
+function show(id, text, tone = "") {
+  element(id).textContent = text;
+  element(id).dataset.tone = tone;
+}
+
+async function showDeployment() {
+  const health = await request("GET", "health");
+  show("version", health.version);
+  show("commit", health.commit ?? "Unknown");
+  show("bucket", health.has_bucket ? "Connected" : "None");
+  const code = health.needs_access_code ? savedAccessCode() : null;
+  const hasAccess = code !== null && (await isAccepted(code));
+  const required = hasAccess ? "Required, and saved in this browser" : "Required";
+  show("access", health.needs_access_code ? required : "Not required");
+  element("enter-code").hidden = hasAccess || !health.needs_access_code;
+  element("has-code").hidden = !hasAccess;
+  const origin = (LOOPBACK.includes(location.hostname) && health.addresses[0]) || location.origin;
+  show("invitation-link", hasAccess ? `${origin}/#access=${encodeURIComponent(code)}` : "");
+}
+
+async function showUsage() {
+  const { requests, rows_written, awake_ms, share_of_free_day, budget } = await request("GET", "usage");
+  if (requests === null) throw new Error("Today's usage is unavailable. Check the deployment's D1 database.");
+  show("requests", format(requests));
+  show("rows", format(rows_written));
+  show("active", `${format(awake_ms / 1000)} s`);
+  show("quota", `${format(share_of_free_day * 100)}%`);
+  element("budget-meter").hidden = !budget;
+  if (!budget) return show("budget", "None");
+  element("budget-meter").setAttribute("value", String(requests / budget));
+  const used = `${format(requests)} of ${format(budget)} requests`;
+  if (requests < budget) show("budget", used);
+  else show("budget", `${used}. No new labs or rooms until 00:00 UTC.`, "bad");
+}
+
+async function refresh() {
+  const results = await Promise.allSettled([showDeployment(), showUsage()]);
+  const failure = results.find((result) => result.status === "rejected");
+  show("status-error", failure ? messageOf(failure.reason) : "", "bad");
+}
+
+/**
+ * Returns the names of the checks that failed.
+ * @param {string} lab
+ */
+async function runChecks(lab) {
+  const failed = [];
+  for (const [name, check] of Object.entries(CHECKS)) {
+    show(`check-${name}`, "Running…");
+    const start = performance.now();
+    try {
+      await check(lab);
+      show(`check-${name}`, `Passed in ${format(Math.round(performance.now() - start))} ms`, "good");
+    } catch (error) {
+      show(`check-${name}`, `Failed. ${messageOf(error)}`, "bad");
+      failed.push(name);
+    }
+  }
+  return failed;
+}
+
+async function selfTest() {
+  const names = Object.keys(CHECKS);
+  for (const name of names) show(`check-${name}`, "Not run");
+  element("polling-hint").hidden = true;
+  show("summary", "Running…");
+  try {
+    const { lab } = await request("POST", "labs", { code: savedAccessCode() });
+    const failed = await runChecks(lab);
+    // If this fails, the lab expires by itself.
+    await request("DELETE", `labs/${lab}`).catch(() => {});
+    if (failed.length === 0) show("summary", "All checks passed.", "good");
+    else show("summary", `${failed.length} of ${names.length} checks failed.`, "bad");
+    element("polling-hint").hidden = failed.join() !== "websocket";
+  } catch (error) {
+    const needsCode = error instanceof HttpError && error.status === 401;
+    show("summary", `Could not create a lab. ${needsCode ? "Enter the access code first." : messageOf(error)}`, "bad");
+    if (needsCode) askForCode();
+  }
+}
+
+const button = element("self-test");
+button.addEventListener("click", async () => {
+  if (button.ariaDisabled === "true") return;
+  button.ariaDisabled = "true";
+  await selfTest();
+  button.ariaDisabled = "false";
+  await refresh();
+});
+element("forget-code").addEventListener("click", () => {
+  saveAccessCode(null);
+  location.reload();
+});
+addEventListener("online", refresh);
+document.addEventListener("visibilitychange", () => document.hidden || refresh());
+await refresh();
