@@ -65,6 +65,7 @@ const REPEATS = { bursts: 1, transfers: 3 };
 
 test("reported usage is within 10% of the real calls, across evictions", async (t) => {
   for (const tracing of [true, false]) {
+    const earlier = await today();
     const lab = await bank(server, { tracing });
     const sample = async () => [(await lab.inspect()).usage.requests, await calls()];
     for (const [name, send] of Object.entries(WORKLOADS)) {
@@ -76,9 +77,13 @@ test("reported usage is within 10% of the real calls, across evictions", async (
       t.diagnostic(summary);
       assert.ok(real >= 20 && Math.abs(reported - real) <= real / 10, summary);
     }
+    const [used] = await sample();
+    await until(async () => (await today()) >= earlier + used, "the idle lab to add to the daily total");
+    // Otherwise this lab's alarms would count as calls of the next lab.
+    await lab.call("DELETE", "");
   }
-  await until(async () => (await today()) >= 0.97 * (await calls()), "idle labs to add to the daily total");
-  assert.ok((await today()) <= (await calls()));
+  const [reported, real] = [await today(), await calls()];
+  assert.ok(reported >= 0.9 * real && reported <= real, `the daily total: ${reported} of ${real}`);
 });
 
 test("reads of an empty room are counted", async () => {

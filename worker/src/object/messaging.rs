@@ -127,13 +127,25 @@ impl<M: Addressed + 'static> MachineObject<M> {
     ) -> Result<(RpcResult<ObjectReply>, u64), Problem> {
         let to = message.to.clone();
         let arrival = message.arrival(from);
-        let (events, ordinal) = self.with_stored(|stored| {
-            Ok((stored.unreported_events()?, stored.unsent.last_ordinal()))
+        let (events, ordinal, n_requests) = self.with_stored(|stored| {
+            let events = stored.unreported_events()?;
+            Ok((events, stored.unsent.last_ordinal(), core::mem::take(&mut stored.used.requests)))
         })?;
-        let events = Some(events);
-        let packet = Packet { lab: lab.to_owned(), to, arrival, accepts_replies, events };
-        let deliver = ObjectCall::Deliver(Box::new(packet));
-        Ok((deliver.send(&self.env, lab, &message.to).await, ordinal))
+        let (events, requests) = (Some(events), Some(n_requests));
+        let packet = Packet { lab: lab.to_owned(), to, arrival, accepts_replies, events, requests };
+        let result = ObjectCall::Deliver(Box::new(packet)).send(&self.env, lab, &message.to).await;
+        let has_recipient_counted = match &result {
+            Ok(_) | Err(RpcError::Transport(CallError::Crashed)) => true,
+            Err(RpcError::Unavailable(reason)) => *reason != Unavailable::Down,
+            Err(_) => false,
+        };
+        if !has_recipient_counted {
+            self.with_stored(|stored| {
+                stored.used.requests += n_requests;
+                Ok(())
+            })?;
+        }
+        Ok((result, ordinal))
     }
 
     /// Removes a delivered message from the outbox and applies its replies, in the same write.
@@ -175,7 +187,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     /// Runs the turn for a message from another object.
     pub(super) async fn receive(self: &Rc<Self>, packet: Packet) -> Result<Receipt, Problem> {
-        let Packet { lab, to, arrival, accepts_replies, events } = packet;
+        let Packet { lab, to, arrival, accepts_replies, events, requests } = packet;
         self.load_or_create(&lab, &to, Origin::Message).await?;
         let id = arrival.id.clone();
         let (turn, ordinal, replies, report) = self.with_running(|stored| {
@@ -185,7 +197,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             if turn.unavailable == Some(Unavailable::Down) {
                 return Err(Problem::Unavailable(Unavailable::Down));
             }
-            stored.used.requests += 1;
+            stored.used.requests += 1 + requests.unwrap_or(0);
             let received_batch = stored.queue_foreign_events(events)?;
             let only_sends = turn.only_sends();
             let replies = if accepts_replies {

@@ -51,6 +51,9 @@ pub(crate) struct Packet {
     /// The sender's events that the lab has not acknowledged.
     #[serde(default)]
     pub(crate) events: Option<Vec<RawEvent>>,
+    /// The sender's unreported request count, which would otherwise need a report of its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) requests: Option<u64>,
 }
 
 /// The recipient's confirmation of a [`Packet`].
