@@ -32,5 +32,6 @@ pub mod citation;
 pub mod claim;
 pub mod catalogue;
 pub mod former_names;
+pub mod highlight;
 #[cfg(feature = "publish")]
 pub mod publish;

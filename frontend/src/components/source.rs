@@ -1,13 +1,13 @@
-//! The handler that ran, with the line that decided lit.
+//! The Source tab: the function behind an event, with the deciding condition highlighted.
 //!
-//! The text is the very file that was compiled, served under `/source/`; the line is the one
-//! that names the event's rule.
+//! The site serves the state machines' source files, as compiled, under `/source/`.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use lessons::highlight::{RUST, line_html};
 use lessons::lesson::source_url;
 use protocol::trace::DecidedBy;
 use wasm_bindgen::JsCast;
@@ -15,14 +15,14 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::arrival::await_into;
 use crate::browser::scroll;
-use crate::explain::excerpt::{Line, Token, excerpt, line_of};
+use crate::explain::excerpt::{Excerpt, excerpt};
 
 thread_local! {
     /// Files fetched so far; they do not change while the page lives.
     static FILES: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
 }
 
-/// The handler that ran, with the line that decided lit.
+/// Shows the code that decided an event.
 #[component]
 pub fn Source(
     /// The line that decided; `None` when the event was not decided by a rule.
@@ -98,41 +98,32 @@ async fn fetch(url: &str) -> Result<String, String> {
 }
 
 fn draw(decided_by: &DecidedBy, text: &str) -> AnyView {
-    let lit = line_of(text, decided_by);
-    let lines: Vec<_> = excerpt(text, lit).into_iter().map(|line| draw_line(line, lit)).collect();
+    let DecidedBy { rule, file, .. } = decided_by;
+    let lines: Vec<&str> = text.lines().collect();
+    let Some(Excerpt { function, condition, margin }) = excerpt(&lines, decided_by) else {
+        let message = format!("This release's {file} has no rule named {rule}.");
+        return view! { <p class="panel-empty">{message}</p> }.into_any();
+    };
+    let place = format!("{file}:{}", condition.start() + 1);
+    let rows = function.map(|index| {
+        let is_lit = condition.contains(&index);
+        let html = line_html(lines[index].get(margin..).unwrap_or(""), RUST);
+        view! {
+            <span class="code-line" class:lit=is_lit>
+                <span class="code-number" aria-hidden="true">{index + 1}</span>
+                {is_lit.then(|| view! { <span class="sr-only">"Deciding line: "</span> })}
+                <span inner_html=html></span>
+            </span>
+        }
+    });
+    let rows = rows.collect_view();
     view! {
-        <p class="source-place mono">{format!("{}:{lit}", decided_by.file)}</p>
-        <p class="source-rule">"Decided by rule "<code>{decided_by.rule.clone()}</code></p>
+        <p class="source-rule">
+            "Decided by rule "<code>{rule.clone()}</code>" in "<span class="mono">{place}</span>
+        </p>
         <div class="source-scroll" tabindex="0" role="region" aria-label="Handler source code">
-            <pre class="code">{lines}</pre>
+            <pre class="code">{rows}</pre>
         </div>
-    }
-    .into_any()
-}
-
-fn draw_line(line: Line, lit: u32) -> AnyView {
-    let is_lit = line.number == lit;
-    // The condition that leads to the line, when it stands on the line before.
-    let is_condition =
-        line.number + 1 == lit && line.tokens.last().is_some_and(|(_, text)| text.ends_with('{'));
-    let tokens: Vec<_> = line
-        .tokens
-        .into_iter()
-        .map(|(token, text)| match token {
-            Token::Plain => text.into_any(),
-            Token::Comment => view! { <span class="c">{text}</span> }.into_any(),
-            Token::Text => view! { <span class="s">{text}</span> }.into_any(),
-            Token::Keyword => view! { <span class="k">{text}</span> }.into_any(),
-            Token::Type => view! { <span class="t">{text}</span> }.into_any(),
-            Token::Number => view! { <span class="n">{text}</span> }.into_any(),
-        })
-        .collect();
-    view! {
-        <span class="code-line" class:lit=is_lit class:condition=is_condition>
-            <span class="code-number" aria-hidden="true">{line.number}</span>
-            {is_lit.then(|| view! { <span class="sr-only">"Deciding line: "</span> })}
-            <span class="code-text">{tokens}</span>
-        </span>
     }
     .into_any()
 }

@@ -1,167 +1,187 @@
-//! The part of a source file around one line, and its words by kind.
+//! Finds the code behind an event: the condition that decided it, and the function around that.
 //!
-//! The part is the function that the line is in. Highlighting knows comments, strings,
-//! numbers, keywords and types, and nothing more: it is to be read, not compiled.
+//! An event records the line of its `decided!` trace call. The search starts there, and relies on
+//! rustfmt's indentation to find blocks. Line indices start at 0.
+
+use std::ops::RangeInclusive;
 
 use protocol::trace::DecidedBy;
 
-/// What a stretch of source is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Token {
-    /// Anything else.
-    Plain,
-    /// `// …`
-    Comment,
-    /// `"…"`
-    Text,
-    /// `match`, `if`, …
-    Keyword,
-    /// A name that begins with a capital.
-    Type,
-    /// `34`
-    Number,
-}
-
-/// One line of the part.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
-    /// Its number in the file, from 1.
-    pub number: u32,
-    /// Stretches in order.
-    pub tokens: Vec<(Token, String)>,
-}
-
-const KEYWORDS: [&str; 24] = [
-    "as", "const", "else", "enum", "false", "fn", "for", "if", "impl", "in", "let", "loop",
-    "match", "mut", "pub", "ref", "return", "self", "struct", "true", "use", "where", "while",
-    "Self",
+/// Decisions that are not made by the branch next to the trace call: the function that contains
+/// the call, the rule, and text on the deciding line in the same file.
+const DECIDED_ELSEWHERE: &[(&str, &str, &str)] = &[
+    ("store", "guard", "match self.rules.guard"),
+    ("repeated", "remember_write_ids", "known.key != write.key"),
+    ("grant", "tokens_rise", "self.record.token + 1"),
+    ("expire", "expiry", "let due ="),
+    ("renew", "renew_proves_grant", "is_current && self.is_of"),
+    ("renew_by_acquiring", "renew_proves_grant", "if !self.rules.renew_proves_grant"),
+    ("put", "check_version", "made_from == Some(old.version)"),
+    ("admit", "check_version", "made_from == Some(old.version)"),
+    ("log", "one_writer", "self.record.number += 1"),
+    ("open", "check_map_epoch", "presented_epoch >= current_epoch"),
+    ("seal", "sealed", "self.record.sealed = true"),
+    ("prepare_first", "reserve_holds", "let is_enough ="),
+    ("prepare_first", "balance", "let is_enough ="),
+    ("refuse_grant", "fence_leases", "token.get() < *mark"),
+    ("claim", "fence_leases", "token.get() < *mark"),
+    ("begin", "alarm_with_preparing", "if self.rules.alarm_with_preparing"),
+    ("join", "raise_fence", "self.raise_fence()"),
+    ("activate", "raise_fence", "if self.rules.raise_fence"),
+    ("answer_inquiry", "status", "let decision = match"),
 ];
 
-/// The line that names this rule as the one that decided: an event of an earlier release says
-/// where that line once stood. Of several it is the nearest; without any, what the event says.
-pub fn line_of(text: &str, decided_by: &DecidedBy) -> u32 {
-    let mark = format!("decided!(\"{}\")", decided_by.rule);
-    let marked = (1..).zip(text.lines()).filter(|(_, line)| line.contains(&mark));
-    let nearest = marked.map(|(number, _)| number).min_by_key(|n| decided_by.line.abs_diff(*n));
-    nearest.unwrap_or(decided_by.line)
+/// The part of a source file to show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Excerpt {
+    /// The function, with its doc comment.
+    pub function: RangeInclusive<usize>,
+    /// The deciding condition. If the function has none, this is its signature.
+    pub condition: RangeInclusive<usize>,
+    /// The function's indentation.
+    pub margin: usize,
 }
 
-/// The function around this line, or the lines near it when there is none.
-pub fn excerpt(text: &str, line: u32) -> Vec<Line> {
-    let lines: Vec<&str> = text.lines().collect();
-    let at = (line.saturating_sub(1) as usize).min(lines.len().saturating_sub(1));
-    let indent = |line: &str| line.len() - line.trim_start().len();
-    let is_head = |line: &str| {
-        let words = line.trim_start().trim_start_matches("pub ").trim_start_matches("pub(crate) ");
-        words.starts_with("fn ")
-    };
-    let head = (0..=at).rev().find(|index| is_head(lines.get(*index).copied().unwrap_or("")));
-    let (from, to) = match head {
-        Some(head) => {
-            let depth = indent(lines[head]);
-            let ends =
-                |index: &usize| lines[*index].trim() == "}" && indent(lines[*index]) == depth;
-            let end = (at..lines.len()).find(ends).unwrap_or((at + 12).min(lines.len() - 1));
-            let comments = (0..head).rev().take_while(|index| {
-                let line = lines[*index].trim_start();
-                line.starts_with("///") || line.starts_with("#[")
-            });
-            (head - comments.count(), end)
+/// Returns `None` if the file no longer contains the rule.
+pub fn excerpt(lines: &[&str], decided_by: &DecidedBy) -> Option<Excerpt> {
+    // An event from an earlier release has an outdated line number, so take the nearest call.
+    let call = format!("decided!(\"{}\")", decided_by.rule);
+    let call = nearest(lines, &call, decided_by.line.saturating_sub(1) as usize)?;
+    let (head, name) = function_around(lines, call)?;
+    let condition = DECIDED_ELSEWHERE
+        .iter()
+        .find(|(function, rule, _)| *function == name && *rule == decided_by.rule)
+        .and_then(|(_, _, text)| nearest(lines, text, call))
+        .map(|index| index..=index)
+        .or_else(|| enclosing_branch(lines, head, call))
+        .or_else(|| last_early_return(lines, head, call))
+        .unwrap_or(head..=head);
+
+    let (head, _) = function_around(lines, *condition.start())?;
+    let margin = indent(lines[head]);
+    let end = (head..lines.len()).find(|index| lines[*index].get(margin..) == Some("}"))?;
+    let docs = lines[..head].iter().rev().take_while(|line| line.trim().starts_with(['/', '#']));
+    Some(Excerpt { function: head - docs.count()..=end, condition, margin })
+}
+
+fn nearest(lines: &[&str], text: &str, to: usize) -> Option<usize> {
+    let matches = (0..lines.len()).filter(|index| lines[*index].contains(text));
+    matches.min_by_key(|index| index.abs_diff(to))
+}
+
+/// The first line and the name of the function that contains line `at`.
+fn function_around<'a>(lines: &[&'a str], at: usize) -> Option<(usize, &'a str)> {
+    (0..=at).rev().find_map(|index| {
+        let (modifiers, rest) = lines[index].trim().split_once("fn ")?;
+        let name = rest.split(['(', '<']).next()?;
+        (modifiers.is_empty() || modifiers.starts_with("pub")).then_some((index, name))
+    })
+}
+
+/// The innermost condition or match arm that leads to line `at`.
+fn enclosing_branch(lines: &[&str], head: usize, at: usize) -> Option<RangeInclusive<usize>> {
+    let mut depth = usize::MAX;
+    for end in (head + 1..=at).rev() {
+        if lines[end].is_empty() || indent(lines[end]) >= depth {
+            continue;
         }
-        None => (at.saturating_sub(10), (at + 10).min(lines.len().saturating_sub(1))),
-    };
-    let shift =
-        (from..=to).filter_map(|index| lines.get(index)).filter(|line| !line.trim().is_empty());
-    let shift = shift.map(|line| indent(line)).min().unwrap_or(0);
-    (from..=to)
-        .filter_map(|index| {
-            let line = lines.get(index)?;
-            Some(Line { number: index as u32 + 1, tokens: tokens(line.get(shift..).unwrap_or("")) })
-        })
-        .collect()
-}
-
-/// A line's stretches.
-pub fn tokens(line: &str) -> Vec<(Token, String)> {
-    let mut tokens: Vec<(Token, String)> = Vec::new();
-    let mut rest = line;
-    while let Some(first) = rest.chars().next() {
-        let (token, length) = next(rest, first);
-        let (piece, after) = rest.split_at(length);
-        rest = after;
-        match tokens.last_mut() {
-            Some((last, text)) if *last == token => text.push_str(piece),
-            _ => tokens.push((token, piece.to_owned())),
+        depth = indent(lines[end]);
+        // A condition that spans several lines ends with the brace on a line of its own.
+        let start = (head..=end).rev().find(|index| {
+            let line = lines[*index];
+            indent(line) == depth && !line.trim().starts_with(['{', '}']) && line.trim() != "else {"
+        })?;
+        let is_branch =
+            |line: &&str| [" if ", " =>", " else {", ".then("].iter().any(|s| line.contains(s));
+        if lines[start..=end].iter().any(is_branch) {
+            let is_else = lines[end].trim() == "} else {";
+            return Some(start..=if is_else { start } else { end });
         }
     }
-    tokens
+    None
 }
 
-fn next(rest: &str, first: char) -> (Token, usize) {
-    let length_while = |is_part: fn(char) -> bool| {
-        rest.find(|letter: char| !is_part(letter)).unwrap_or(rest.len())
-    };
-    if rest.starts_with("//") {
-        return (Token::Comment, rest.len());
-    }
-    if first == '"' {
-        let end = rest[1..].find('"').map_or(rest.len(), |end| end + 2);
-        return (Token::Text, end);
-    }
-    if first.is_ascii_digit() {
-        return (
-            Token::Number,
-            length_while(|letter| letter.is_ascii_alphanumeric() || letter == '_'),
-        );
-    }
-    if first.is_alphabetic() || first == '_' {
-        let length = length_while(|letter| letter.is_alphanumeric() || letter == '_');
-        let word = &rest[..length];
-        let token = match word {
-            _ if KEYWORDS.contains(&word) => Token::Keyword,
-            _ if first.is_uppercase() => Token::Type,
-            _ => Token::Plain,
-        };
-        return (token, length);
-    }
-    (Token::Plain, first.len_utf8())
+/// The last check that the request had to pass to reach line `at`.
+fn last_early_return(lines: &[&str], head: usize, at: usize) -> Option<RangeInclusive<usize>> {
+    let returns = |line: &str| line.trim().starts_with("return") || line.contains("else { return");
+    enclosing_branch(lines, head, (head..at).rev().find(|index| returns(lines[*index]))?)
+}
+
+fn indent(line: &str) -> usize {
+    line.len() - line.trim_start().len()
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
+    use crate::test_logs::all_lessons;
 
-    const FILE: &str = "struct A;\n\nimpl A {\n    /// Says no.\n    fn admit(&self) -> u8 {\n        // why\n        if self.mark <= 34 {\n            return 1;\n        }\n        0\n    }\n\n    fn other() {}\n}\n";
+    const FILE: &str = r#"impl A {
+    /// Checks a token.
+    pub(super) fn check(&self) {
+        if token < mark
+            && is_fenced
+        {
+            let kind = Rejected;
+            log(kind, decided!("guard"));
+            return;
+        }
+        if is_full {
+            return;
+        }
+        log(Accepted, decided!("guard"));
+    }
 
-    #[test]
-    fn a_line_is_found_by_its_rule_wherever_it_stands_now() {
-        let text = "a\ndecided!(\"guard\")\nb\ndecided!(\"expiry\")\nc\ndecided!(\"guard\")\n";
-        let line = |rule: &str, line| {
-            line_of(text, &DecidedBy { rule: rule.to_owned(), file: String::new(), line })
-        };
-        assert_eq!([line("guard", 2), line("guard", 5), line("guard", 90)], [2, 6, 6]);
-        assert_eq!(line("expiry", 1), 4);
-        assert_eq!(line("gone", 3), 3);
+    fn tick() {
+        log(Ticked, decided!("clock"));
+    }
+}"#;
+
+    fn find(rule: &str, line: u32) -> Option<Excerpt> {
+        let lines: Vec<&str> = FILE.lines().collect();
+        excerpt(&lines, &DecidedBy { rule: rule.to_owned(), file: String::new(), line })
     }
 
     #[test]
-    fn the_excerpt_is_the_function_with_its_comment() {
-        let lines = excerpt(FILE, 8);
-        let numbers: Vec<u32> = lines.iter().map(|line| line.number).collect();
-        assert_eq!(numbers, (4..=11).collect::<Vec<_>>());
-        assert_eq!(lines[1].tokens[0], (Token::Keyword, "fn".to_owned()));
+    fn highlights_the_branch_then_the_last_check_then_the_signature() {
+        let expected = Excerpt { function: 1..=14, condition: 3..=5, margin: 4 };
+        assert_eq!(find("guard", 8), Some(expected));
+        assert_eq!(find("guard", 14).unwrap().condition, 10..=10);
+        assert_eq!(find("clock", 18).unwrap().condition, 16..=16);
     }
 
     #[test]
-    fn a_line_far_beyond_the_end_gives_something_and_no_panic() {
-        assert!(!excerpt(FILE, 900).is_empty());
-        assert!(excerpt("", 3).is_empty());
+    fn events_from_earlier_releases_are_found_by_rule() {
+        assert_eq!(find("guard", 0), find("guard", 8));
+        assert_eq!(find("guard", 900), find("guard", 14));
+        assert_eq!(find("removed", 8), None);
     }
 
     #[test]
-    fn stretches_put_together_are_the_line() {
-        let line = r#"    Guard::Strict if presented <= mark => Err("no"), // 34"#;
-        let joined: String = tokens(line).into_iter().map(|(_, text)| text).collect();
-        assert_eq!(joined, line);
+    fn no_event_in_the_course_highlights_a_trace_call() {
+        let mut sites = BTreeSet::new();
+        for (_, log) in all_lessons() {
+            let decisions = log.events().filter_map(|event| event.decided_by.clone());
+            sites.extend(decisions.map(|by| (by.file, by.line, by.rule)));
+        }
+        let mut unused = DECIDED_ELSEWHERE.to_vec();
+        for (file, line, rule) in sites {
+            let path = format!("{}/../{file}", env!("CARGO_MANIFEST_DIR"));
+            let text = std::fs::read_to_string(path).unwrap();
+            let lines: Vec<&str> = text.lines().collect();
+            let site = DecidedBy { rule, file, line };
+            let found = excerpt(&lines, &site).unwrap_or_else(|| panic!("{site:?}"));
+            let code = lines[found.condition].concat();
+            assert!(!code.contains(".push(") && !code.contains(".record("), "{site:?}: {code}");
+            unused.retain(|(function, rule, deciding)| {
+                let call = format!("decided!(\"{rule}\")");
+                let mut calls = (0..lines.len()).filter(|index| lines[*index].contains(&call));
+                let is_here = calls.any(|at| function_around(&lines, at).unwrap().1 == *function);
+                !(is_here && text.contains(deciding))
+            });
+        }
+        assert!(unused.is_empty(), "update DECIDED_ELSEWHERE: {unused:?}");
     }
 }
