@@ -3,10 +3,14 @@
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
 
+/// The slug of lesson 0, which starts the course.
+pub const FIRST_LESSON: &str = "what-is-a-durable-object";
+
 /// A lesson's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// The position in the course, starting at 1, or 0 for an unnumbered lesson.
+    /// The position in the course, starting at 0. An extra lesson also has 0: see
+    /// [`Self::is_numbered`].
     pub number: u32,
     /// The name used in file paths and URLs: `the-fence`.
     pub slug: String,
@@ -26,10 +30,15 @@ pub struct Entry {
 }
 
 impl Entry {
+    /// Whether the lesson is in the course's sequence, as opposed to an extra lesson.
+    pub fn is_numbered(&self) -> bool {
+        self.number > 0 || self.slug == FIRST_LESSON
+    }
+
     /// The number, if any, followed by the title.
     pub fn heading(&self) -> String {
         match self.number {
-            0 => self.title.clone(),
+            0 if !self.is_numbered() => self.title.clone(),
             number => format!("{number} {}", self.title),
         }
     }
@@ -38,7 +47,7 @@ impl Entry {
     pub fn place(&self) -> String {
         match self.number {
             0 if self.slug.is_empty() => "Found by the model checker".to_owned(),
-            0 => format!("Extra lesson · about {} min", self.minutes),
+            0 if !self.is_numbered() => format!("Extra lesson · about {} min", self.minutes),
             number => format!("Lesson {number} · about {} min", self.minutes),
         }
     }
@@ -78,6 +87,6 @@ impl Part {
 
     /// The part's numbered lessons.
     pub fn lessons(self, course: &[Entry]) -> impl Iterator<Item = &Entry> {
-        course.iter().filter(move |entry| entry.part == self && entry.number > 0)
+        course.iter().filter(move |entry| entry.part == self && entry.is_numbered())
     }
 }

@@ -9,6 +9,7 @@ mod cases;
 mod check;
 mod claims;
 mod experiments;
+mod fix;
 mod glossary;
 mod markdown;
 mod page;
@@ -41,11 +42,11 @@ pub struct Source {
 }
 
 impl Source {
-    /// The position in the course, starting at 1, or 0 for an extra lesson.
+    /// The position in the course, starting at 0. An extra lesson also has 0.
     pub fn number(&self) -> u32 {
         let mut course = SOURCES.iter().filter(|one| !EXTRA_LESSONS.contains(&one.slug));
         let place = course.position(|one| one.slug == self.slug);
-        place.and_then(|index| u32::try_from(index + 1).ok()).unwrap_or(0)
+        place.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
     }
 
     /// The estimated duration, or 0 if the Markdown cannot be parsed.
@@ -67,6 +68,7 @@ macro_rules! lessons {
 
 // A lesson's position in this list determines its number.
 lessons! {
+    "what-is-a-durable-object",
     "the-lease",
     "the-paused-holder",
     "the-fence",
@@ -259,7 +261,7 @@ fn assemble(source: &Source, script: &Script, page: &Page, links: &mut Links) ->
         steps: script.steps.iter().map(|step| step_prose(step, page, links)).collect(),
         variants,
         intro_html: links.text_html(&page.intro),
-        debrief_html: links.text_html(&page.debrief),
+        debrief_html: links.text_html(&page.debrief) + &fix::section_html(&page.fix, script, links),
         entry: Entry {
             number: source.number(),
             slug: source.slug.to_owned(),

@@ -21,8 +21,11 @@ fn the_page_reads_what_is_written() {
         if path == "lessons/index.json" {
             let entries: Vec<lessons::catalogue::Entry> = serde_json::from_str(&text).unwrap();
             let numbers: Vec<_> = entries.iter().map(|entry| entry.number).collect();
-            // The last is beside the course.
-            assert_eq!(numbers, (1..=25).chain([0]).collect::<Vec<_>>());
+            // The last is an extra lesson.
+            assert_eq!(numbers, (0..=25).chain([0]).collect::<Vec<_>>());
+            assert_eq!(entries[0].slug, lessons::catalogue::FIRST_LESSON);
+            assert!(entries[0].place().starts_with("Lesson 0 "));
+            assert!(entries.last().unwrap().place().starts_with("Extra lesson "));
             assert!(entries.iter().all(|entry| entry.available));
         } else if path == "claims.json" {
             assert!(serde_json::from_str::<Vec<lessons::claim::Claim>>(&text).unwrap().len() > 30);

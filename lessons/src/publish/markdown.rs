@@ -4,7 +4,7 @@
 //!   name, so that it moves with the code;
 //! - `[lesson 4](lesson:the-fence)`: another lesson;
 //! - `[the electors](article:electors)`: an article;
-//! - `[Tables](pane:tables)`: opens a tab next to the diagram;
+//! - `[Objects](pane:tables)`: opens a tab next to the diagram;
 //! - `[a report](https://example.com)` and `[the glossary](/glossary)`: ordinary links.
 //!
 //! A code block tagged `experiment` embeds an experiment (`experiments.rs`).
@@ -16,6 +16,7 @@ use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd,
 
 use super::glossary::annotate;
 use super::{ARTICLES, experiments};
+use crate::highlight::{JAVASCRIPT, line_html};
 use crate::lesson::source_url;
 
 /// Embeds a source file, keyed by the path that trace events use.
@@ -76,7 +77,7 @@ const STARTERS: &[(&str, &str)] = &[
 ];
 
 /// The ids of the tabs that `pane:` links can open.
-const PANES: [&str; 4] = ["lanes", "tables", "source", "transcript"];
+const PANES: [&str; 5] = ["lanes", "requests", "tables", "source", "transcript"];
 
 /// Code blocks in these languages get a Copy button.
 const COPIED: [&str; 3] = ["sql", "sh", "yaml"];
@@ -114,6 +115,7 @@ impl Links {
         let mut n_plain = 0_u32;
         let mut in_source = false;
         let mut in_sql = false;
+        let mut in_javascript = false;
         let mut in_starter = false;
         let mut experiment: Option<(String, String)> = None;
         let mut events = Vec::new();
@@ -157,6 +159,19 @@ impl Links {
                 }
                 Event::End(TagEnd::CodeBlock) if std::mem::take(&mut in_sql) => {
                     Event::InlineHtml(CowStr::Borrowed(SQL_ENDS))
+                }
+                Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
+                    if language.as_ref() == "js" =>
+                {
+                    in_javascript = true;
+                    Event::InlineHtml("<pre tabindex=\"0\"><code class=\"code\">".into())
+                }
+                Event::Text(code) if in_javascript => {
+                    let lines = code.split_inclusive('\n').map(|line| line_html(line, JAVASCRIPT));
+                    Event::InlineHtml(lines.collect::<String>().into())
+                }
+                Event::End(TagEnd::CodeBlock) if std::mem::take(&mut in_javascript) => {
+                    Event::InlineHtml("</code></pre>\n".into())
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
                     if language.starts_with("starter ") =>
@@ -216,10 +231,7 @@ impl Links {
 
     /// Resolves a `source:` target to its file, anchor and line.
     pub(super) fn source(&mut self, target: &str) -> Option<(String, String, u32)> {
-        let found = target.split_once('#').and_then(|(file, anchor)| {
-            let (_, text) = FILES.iter().find(|(name, _)| *name == file)?;
-            Some((file.to_owned(), anchor.to_owned(), line_of(text, anchor)?))
-        });
+        let found = locate(target).map(|at| (at.file.to_owned(), at.anchor.to_owned(), at.line));
         if found.is_none() {
             self.problems.push(format!("source:{target} is a broken link"));
         }
@@ -267,8 +279,29 @@ fn term_html(word: &str, meaning: &str) -> String {
     )
 }
 
+/// A declaration in one of [`FILES`].
+pub(super) struct Declaration<'a> {
+    pub(super) file: &'a str,
+    pub(super) anchor: &'a str,
+    /// The whole file.
+    pub(super) text: &'static str,
+    pub(super) line: u32,
+}
+
+/// Finds `FILE#NAME`.
+pub(super) fn locate(target: &str) -> Option<Declaration<'_>> {
+    let (file, anchor) = target.split_once('#')?;
+    let (_, text) = FILES.iter().find(|(name, _)| *name == file)?;
+    Some(Declaration { file, anchor, text, line: line_of(text, anchor)? })
+}
+
 /// The line that declares the function, type, constant, variant or field named `anchor`.
+/// `Type::name` starts the search at `impl Type`.
 fn line_of(text: &str, anchor: &str) -> Option<u32> {
+    if let Some((owner, name)) = anchor.split_once("::") {
+        let (before, block) = text.split_once(&format!("impl {owner} {{"))?;
+        return Some(u32::try_from(before.lines().count()).ok()? + line_of(block, name)?);
+    }
     let starts = ["fn ", "struct ", "enum ", "const ", ""];
     let begins = |line: &str, start: &str| {
         let line = line.trim_start();
@@ -319,6 +352,7 @@ mod tests {
         assert_eq!(line_of(text, "Rules"), Some(1));
         assert_eq!(line_of(text, "grant"), Some(8));
         assert_eq!(line_of(text, "nothing"), None);
+        assert_eq!(line_of("fn get() {}\n\nimpl A {\n    fn get() {}\n}", "A::get"), Some(4));
     }
 
     #[test]

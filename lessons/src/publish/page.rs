@@ -16,6 +16,7 @@
 //! - [ ] fenced: It is rejected.
 //!   An explanation.
 //! ## debrief
+//! ## fix
 //! ## sources
 //! - the guard: worker/protocol/src/fence.rs#admit
 //! ```
@@ -48,6 +49,7 @@ pub(super) struct Page {
     pub(super) variants: BTreeMap<String, String>,
     pub(super) steps: BTreeMap<String, StepText>,
     pub(super) debrief: String,
+    pub(super) fix: String,
     pub(super) sources: Vec<(String, String)>,
 }
 
@@ -100,6 +102,7 @@ enum Place {
     StepIn(String, String),
     Question(String),
     Debrief,
+    Fix,
     Sources,
 }
 
@@ -113,6 +116,7 @@ impl Page {
             variants: BTreeMap::new(),
             steps: BTreeMap::new(),
             debrief: String::new(),
+            fix: String::new(),
             sources: Vec::new(),
         };
         let mut place = Place::Intro;
@@ -128,7 +132,7 @@ impl Page {
     fn open(&mut self, place: &Place, heading: &str) -> Result<Place, String> {
         let bad = || {
             format!(
-                "##{heading}: use `## variant x`, `## step x`, `## debrief`, `## sources`, and below a step `### in x` or `### predict x`"
+                "##{heading}: use `## variant x`, `## step x`, `## debrief`, `## fix`, `## sources`, and below a step `### in x` or `### predict x`"
             )
         };
         let words: Vec<_> = heading.split_whitespace().collect();
@@ -139,6 +143,7 @@ impl Page {
                 Ok(Place::Step((*id).to_owned()))
             }
             (["debrief"], _) => Ok(Place::Debrief),
+            (["fix"], _) => Ok(Place::Fix),
             (["sources"], _) => Ok(Place::Sources),
             (
                 ["#", what, id],
@@ -176,6 +181,7 @@ impl Page {
                 }
             }
             Place::Debrief => push(&mut self.debrief),
+            Place::Fix => push(&mut self.fix),
             Place::Sources if line.is_empty() => {}
             Place::Sources => {
                 let item = line.strip_prefix("- ").and_then(|item| item.split_once(": "));

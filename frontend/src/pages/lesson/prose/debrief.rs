@@ -23,6 +23,7 @@ use crate::pages::lesson::ladder::Ladder;
 use crate::pages::lesson::next::WAY_ON;
 use crate::pages::lesson::share::Share;
 use crate::room::context::{InRoom, Role};
+use crate::room::menu::next_stop;
 use crate::session::Session;
 use crate::session::open::Start;
 
@@ -77,7 +78,10 @@ fn second_half(session: Session, lesson: &Lesson, then: &SecondHalf) -> AnyView 
 }
 
 pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> AnyView {
-    let finished = storage::finished(&lesson.entry.slug);
+    let room = use_context::<InRoom>();
+    // Everyone in a room sees Part 2, whatever they have finished on their own.
+    let finished = if room.is_some() { Vec::new() } else { storage::finished(&lesson.entry.slug) };
+    let planned = room.filter(|room| room.has_other_stops() || !lesson.entry.is_numbered());
     let is_ahead =
         |then: &&SecondHalf| then.variant != variant && !finished.contains(&then.variant);
     if let Some(then) = lesson.then.as_ref().filter(is_ahead) {
@@ -112,7 +116,7 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
         .collect();
     let number = lesson.entry.number;
     view! {
-        <div>
+        <div class="debrief">
             <p class="eyebrow">"Key takeaways"</p>
             <h1 class="serif">{lesson.entry.title.clone()}</h1>
             <div
@@ -132,8 +136,11 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
                 }
             })}
             {match number {
+                _ if planned.is_some() => planned.map(|room| next_stop(room, WAY_ON)).into_any(),
                 0 if lesson.entry.slug.is_empty() => ().into_any(),
-                0 => view! { <p><a id=WAY_ON href="/">"All lessons"</a></p> }.into_any(),
+                0 if !lesson.entry.is_numbered() => {
+                    view! { <p><a id=WAY_ON href="/">"All lessons"</a></p> }.into_any()
+                }
                 _ => view! { <NextLesson number=number /> }.into_any(),
             }}
             {(!others.is_empty() && !is_led())
@@ -184,12 +191,12 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
     .into_any()
 }
 
-/// Whether the reader takes the lessons for an hour, up to the one of this number: no other has been
-/// opened, and some before it were left out.
+/// Whether the reader is following the one-hour path: they skipped a lesson before this one, and
+/// opened none off the path. Lesson 0 leads to both paths, so it doesn't count.
 fn is_on_short_way(course: &[Entry], opened: &BTreeMap<String, Progress>, number: u32) -> bool {
     let is_opened = |entry: &Entry| opened.contains_key(&entry.slug);
     let before = course.iter().filter(|entry| (1..number).contains(&entry.number));
-    course.iter().all(|entry| entry.in_an_hour || !is_opened(entry))
+    course.iter().all(|entry| entry.in_an_hour || entry.number == 0 || !is_opened(entry))
         && before.into_iter().any(|entry| !is_opened(entry))
 }
 
@@ -203,7 +210,8 @@ fn NextLesson(number: u32) -> impl IntoView {
     let index = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
     let ways = move || {
         let entries = index.get()?.ok()?;
-        let is_short_way = entries.iter().any(|entry| entry.number == number && entry.in_an_hour);
+        let is_short_way =
+            number == 0 || entries.iter().any(|entry| entry.number == number && entry.in_an_hour);
         let has_an_hour = is_on_short_way(&entries, &storage::all_progress(), number);
         let ahead = entries.into_iter().filter(|entry| entry.number > number);
         let mut ahead: Vec<Entry> = ahead.collect();
@@ -227,7 +235,7 @@ fn NextLesson(number: u32) -> impl IntoView {
             let slug: Option<String> = slug;
             match (room, slug) {
                 (Some(room), Some(slug)) => view! {
-                    <button id=id type="button" on:click=move |_| room.presented.set(Some(slug.clone()))>
+                    <button id=id type="button" on:click=move |_| room.seat.open_lesson(&slug)>
                         {words}
                     </button>
                 }
@@ -271,13 +279,14 @@ mod tests {
 
     #[test]
     fn whoever_leaves_out_the_others_is_shown_the_short_way_first() {
-        let course = [(1, false), (2, true), (3, false), (4, true)];
+        let course = [(0, false), (1, false), (2, true), (3, false), (4, true)];
         let course = course.map(|(number, in_an_hour)| entry(number, in_an_hour));
         let opened = |numbers: &[u32]| {
             numbers.iter().map(|number| (number.to_string(), Progress::default())).collect()
         };
         assert!(is_on_short_way(&course, &opened(&[2]), 2));
         assert!(is_on_short_way(&course, &opened(&[2, 4]), 4));
+        assert!(is_on_short_way(&course, &opened(&[0, 2]), 2));
         assert!(!is_on_short_way(&course, &opened(&[1, 2]), 2));
         assert!(!is_on_short_way(&course, &opened(&[2, 3, 4]), 4));
     }
