@@ -1,11 +1,12 @@
-//! A workshop room, in which attendees follow a presenter through a lesson.
+//! A workshop room, in which attendees follow a presenter through a plan or a lesson.
 //!
 //! Each update is a complete, numbered snapshot, so joining late or reconnecting needs no history.
 //! The presenter (`driver` on the wire) controls the lesson. An attendee with the room's key is a
 //! host (`leads`), and can manage the room without presenting.
 //!
 //! Invariants: poll results stay hidden until the poll closes. Each connection has a fencing token,
-//! so a stale connection cannot affect an attendee who has reconnected.
+//! so a stale connection cannot affect an attendee who has reconnected. An acknowledged vote is
+//! counted exactly once, whatever the presenter does next.
 //!
 //! The room knows nothing about lesson content. The presenter's page describes each question.
 
@@ -13,17 +14,24 @@ mod machine;
 mod message;
 mod nickname;
 mod peer_instruction;
+pub mod plan;
 mod refusal;
+mod request;
+mod round;
 mod state;
+mod workshop;
 #[cfg(test)]
 mod tests;
 
-pub use machine::{Concerns, Room, RoomRecord};
+pub use machine::{Changes, Concerns, Outcome, Room, RoomRecord};
 pub use message::{Press, Said, Seated, Sit, Told};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
 pub use refusal::Refusal;
+pub use request::{Ballot, Bookmark, Reply, Request, RequestError, Target};
+pub use round::{ROUNDS_MAX, Round, RoundId, Topic};
 pub use state::{Apart, OwnPlace, Poll, Question, RoomState, Shown};
+pub use workshop::{Backstage, Snapshot, Workshop};
 
 /// The maximum number of attendees, which equals the number of distinct nicknames.
 pub const SEATS_MAX: usize = 1_024;

@@ -1,11 +1,22 @@
 //! The room's state machine: joining, presenting and voting.
 
+mod navigation;
+mod requests;
+mod voting;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Poll, Question, Refusal, RoomState, SEATS_MAX, Said, Seat, Shown, Told};
-use crate::ids::{Label, Name};
+use super::plan::Plan;
+use super::{
+    Ballot, Bookmark, Poll, Refusal, RoomState, Round, RoundId, SEATS_MAX, Said, Seat, Shown, Told,
+    Topic,
+};
+use crate::ids::Label;
+
+use navigation::Navigation;
+pub use requests::Outcome;
 
 /// The maximum number of raised hands. Further ones are ignored.
 const HANDS_MAX: usize = 20;
@@ -25,7 +36,7 @@ pub enum Concerns {
     Driver(Told),
 }
 
-/// The room's persisted state. Attendees and votes are stored separately.
+/// The room's persisted state. Attendees, votes and the plan are stored separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomRecord {
     seq: u64,
@@ -38,12 +49,38 @@ pub struct RoomRecord {
     parts: BTreeMap<Label, Seat>,
     n_calls: u32,
     n_fenced: u32,
-    /// The number of polls opened.
-    n_polls: u32,
+    /// The ID of the round in `poll`.
+    n_polls: RoundId,
+    /// The highest round ID issued.
+    #[serde(default)]
+    last_round: RoundId,
+    /// What `poll` is about.
+    topic: Option<Topic>,
+    #[serde(default)]
+    is_revealed: bool,
+    #[serde(default)]
+    plan_version: u32,
+    #[serde(default)]
+    navigation: Navigation,
+    /// The host who last had the presenter role.
+    host: Option<Seat>,
+}
+
+/// What the last message changed outside the [`RoomRecord`]. Persist both in one transaction.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Changes {
+    /// A vote that was cast or changed.
+    pub vote: Option<(Seat, Ballot)>,
+    /// The rounds of [`Room::archive`] that were added or changed.
+    pub rounds: Vec<RoundId>,
+    /// Whether [`Room::plan`] changed.
+    pub has_new_plan: bool,
+    /// Whether all rounds and votes were deleted.
+    pub is_reset: bool,
 }
 
 impl RoomRecord {
-    /// The current poll's number. Stored votes from earlier polls do not count.
+    /// The current poll's number. Stored votes from other polls do not count.
     pub fn n_polls(&self) -> u32 {
         self.n_polls
     }
@@ -62,6 +99,10 @@ pub struct Room {
     seats: BTreeMap<Seat, u32>,
     /// The votes in the current poll.
     votes: BTreeMap<Seat, u8>,
+    plan: Plan,
+    /// Every round but the current one, in order of ID.
+    archive: Vec<Round>,
+    unsaved: Changes,
 }
 
 impl Room {
@@ -71,7 +112,42 @@ impl Room {
         seats: BTreeMap<Seat, u32>,
         votes: BTreeMap<Seat, u8>,
     ) -> Self {
-        Self { record, seats, votes }
+        let mut room = Self { record, seats, votes, ..Self::default() };
+        room.record.last_round = room.record.last_round.max(room.record.n_polls);
+        if room.record.poll.is_none() {
+            room.votes.clear();
+        }
+        // Up to storage format 8, `shown` was the room's only position.
+        if let (0, Some(shown)) = (room.record.navigation.visit, room.record.shown.clone()) {
+            room.record.navigation.visit = 1;
+            room.record.topic = room.record.poll.as_ref().map(|_| Topic::from(&shown));
+            room.select_lesson(shown.lesson.clone());
+            room.move_to(Bookmark { shown, lab: None, is_running: false }, false);
+        }
+        room
+    }
+
+    /// Adds the stored plan and rounds, in order of ID, to a restored room.
+    pub fn with_history(mut self, plan: Plan, mut archive: Vec<Round>) -> Self {
+        // A resumed round leaves an outdated copy in storage.
+        archive.retain(|round| self.round_id() != Some(round.id));
+        (self.plan, self.archive) = (plan, archive);
+        self
+    }
+
+    /// The room's plan.
+    pub fn plan(&self) -> &Plan {
+        &self.plan
+    }
+
+    /// Every round but the current one.
+    pub fn archive(&self) -> &[Round] {
+        &self.archive
+    }
+
+    /// Returns what must be persisted besides the record. Call it after each message.
+    pub fn take_changes(&mut self) -> Changes {
+        core::mem::take(&mut self.unsaved)
     }
 
     /// The state to persist, excluding attendees and votes.
@@ -98,6 +174,9 @@ impl Room {
         if leads && self.record.driver.is_none() {
             self.record.driver = Some(seat);
             self.record.seq += 1;
+        }
+        if leads && self.record.driver == Some(seat) {
+            self.record.host = Some(seat);
         }
         Ok((seat, connection))
     }
@@ -146,6 +225,9 @@ impl Room {
             }
             Said::Drive(next) => {
                 self.record.driver = Some(next);
+                if leads && next == seat {
+                    self.record.host = Some(seat);
+                }
                 self.record.hands.retain(|other| *other != next);
             }
             Said::CallAll => self.record.n_calls += 1,
@@ -166,69 +248,6 @@ impl Room {
         }
         self.record.seq += 1;
         Ok(Concerns::All)
-    }
-
-    fn show(&mut self, shown: Shown) -> Result<(), Refusal> {
-        let n_answers = shown.question.as_ref().map_or(1, |question| question.n_answers);
-        if !(1..=ANSWERS_MAX).contains(&n_answers) {
-            return Err(Refusal::NoSuchAnswer(ANSWERS_MAX));
-        }
-        let place = |shown: &Shown| (shown.lesson.clone(), shown.variant.clone(), shown.step);
-        let is_same_place = self.record.shown.as_ref().map(place) == Some(place(&shown));
-        let asked = self.record.poll.as_ref().map(|poll| &poll.question);
-        match &shown.question {
-            Some(question) if !is_same_place || asked != Some(question) => {
-                self.open(question.clone(), None);
-            }
-            Some(_) => {}
-            // The step has started, so close the poll and keep its results visible.
-            None if is_same_place => self.close(),
-            None => self.record.poll = None,
-        }
-        self.record.shown = Some(shown);
-        Ok(())
-    }
-
-    fn open(&mut self, question: Question, before: Option<Vec<u32>>) {
-        self.votes.clear();
-        self.record.n_polls += 1;
-        let poll = Poll { question, is_open: true, n_voted: 0, split: None, before };
-        self.record.poll = Some(poll);
-    }
-
-    fn vote(&mut self, seat: Seat, question: &Name, answer: u8) -> Result<(), Refusal> {
-        let poll = self.record.poll.as_ref().filter(|poll| poll.question.id == *question);
-        let poll = poll.ok_or(Refusal::NotAsked)?;
-        if !poll.is_open {
-            return Err(Refusal::Closed);
-        }
-        if answer >= poll.question.n_answers {
-            return Err(Refusal::NoSuchAnswer(poll.question.n_answers));
-        }
-        self.votes.insert(seat, answer);
-        Ok(())
-    }
-
-    fn close(&mut self) {
-        let Some(poll) = self.record.poll.as_mut().filter(|poll| poll.is_open) else { return };
-        let mut split = vec![0; usize::from(poll.question.n_answers)];
-        let votes = self.votes.values().map(|answer| usize::from(*answer));
-        for answer in votes {
-            if let Some(n) = split.get_mut(answer) {
-                *n += 1;
-            }
-        }
-        poll.is_open = false;
-        poll.n_voted = self.votes.len() as u32;
-        poll.split = Some(split);
-    }
-
-    fn vote_again(&mut self) -> Result<(), Refusal> {
-        self.close();
-        let poll = self.record.poll.take().ok_or(Refusal::NotAsked)?;
-        // Every revote is compared with the first poll.
-        self.open(poll.question, poll.before.or(poll.split));
-        Ok(())
     }
 
     /// Builds the public snapshot. `present` yields each connected attendee and whether they are a

@@ -1,3 +1,6 @@
+mod plans;
+mod vote_safety;
+
 use std::collections::BTreeSet;
 
 use super::*;

@@ -1,0 +1,232 @@
+//! Moves a room between stops, and remembers the presenter's position in each.
+
+use serde::{Deserialize, Serialize};
+
+use super::{ANSWERS_MAX, Room};
+use crate::ids::Name;
+use crate::room::plan::{Content, Plan, STOPS_MAX, Stop};
+use crate::room::{Bookmark, Question, Refusal, RequestError, Shown, Target, Topic};
+
+/// The question ID of every question that a presenter wrote.
+const CUSTOM_QUESTION: &str = "custom";
+
+/// The persisted position. The first of `aside`, `has_ended` and `screen` that is set is shown.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Navigation {
+    pub(super) visit: u32,
+    pub(super) aside: Option<Stop>,
+    pub(super) has_ended: bool,
+    pub(super) screen: Screen,
+    /// The index of the last planned stop that was opened.
+    pub(super) position: Option<usize>,
+    pub(super) started_at_ms: Option<u64>,
+    /// One per lesson or scenario, least recently used first.
+    bookmarks: Vec<Bookmark>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Screen {
+    #[default]
+    Lobby,
+    /// The plan's stop at [`Navigation::position`].
+    Planned,
+    /// A lesson outside the plan.
+    Lesson(Name),
+}
+
+impl Room {
+    /// The current stop, without its notes and timing.
+    pub(super) fn stop(&self) -> Option<Stop> {
+        let Navigation { aside, has_ended, screen, position, .. } = &self.record.navigation;
+        let stop = match (aside, has_ended, screen) {
+            (Some(aside), ..) => aside,
+            (_, true, _) | (_, _, Screen::Lobby) => return None,
+            (_, _, Screen::Planned) => self.plan.stops.get((*position)?)?,
+            (_, _, Screen::Lesson(slug)) => {
+                return Some(Stop::new("", Content::Lesson(slug.clone())));
+            }
+        };
+        Some(Stop::new(&stop.title, stop.content.clone()))
+    }
+
+    pub(super) fn script_name(&self) -> Option<Name> {
+        self.stop()?.content.script_name()
+    }
+
+    pub(super) fn bookmark(&self) -> Option<Bookmark> {
+        let name = self.script_name()?;
+        self.record.navigation.bookmarks.iter().find(|one| one.shown.lesson == name).cloned()
+    }
+
+    pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), RequestError> {
+        let n_stops = self.plan.stops.len();
+        let at = &mut self.record.navigation;
+        match to {
+            Target::Next | Target::Back if at.aside.is_some() => at.aside = None,
+            Target::Next if at.has_ended => return Ok(()),
+            Target::Back if at.has_ended => at.has_ended = false,
+            Target::Next => {
+                let is_in_lobby = at.screen == Screen::Lobby;
+                match at.position.map_or(0, |index| index + usize::from(!is_in_lobby)) {
+                    next if next < n_stops => at.select_stop(next),
+                    _ if is_in_lobby => return Ok(()),
+                    _ => at.has_ended = true,
+                }
+            }
+            Target::Back => match (&at.screen, at.position) {
+                (Screen::Lobby, _) | (_, None) => return Ok(()),
+                (Screen::Planned, Some(0)) => {
+                    (at.screen, at.position, at.started_at_ms) = (Screen::Lobby, None, None);
+                }
+                (Screen::Planned, Some(index)) => at.select_stop(index - 1),
+                (Screen::Lesson(_), Some(index)) => at.select_stop(index),
+            },
+            Target::Stop(index) if index < n_stops => at.select_stop(index),
+            Target::Stop(_) => {
+                let problem = format!("The plan has {n_stops} stops. Choose one of them.");
+                return Err(RequestError::Invalid(problem));
+            }
+            Target::Lesson(slug) => self.select_lesson(slug),
+            Target::Aside(stop) => {
+                stop.validate().map_err(RequestError::Invalid)?;
+                at.aside = Some(stop);
+            }
+            Target::Lobby => at.select(Screen::Lobby),
+            Target::End => (at.aside, at.has_ended) = (None, true),
+            Target::Reset => {
+                *at = Navigation { visit: at.visit, ..Navigation::default() };
+                self.archive_round();
+                self.archive.clear();
+                self.unsaved.is_reset = true;
+            }
+        }
+        if self.record.navigation.screen == Screen::Planned {
+            self.record.navigation.started_at_ms.get_or_insert(now_ms);
+        }
+        self.enter();
+        Ok(())
+    }
+
+    /// Selects the lesson's stop if the plan has one.
+    pub(super) fn select_lesson(&mut self, slug: Name) {
+        let content = Content::Lesson(slug.clone());
+        match self.plan.stops.iter().position(|stop| stop.content == content) {
+            Some(index) => self.record.navigation.select_stop(index),
+            None => self.record.navigation.select(Screen::Lesson(slug)),
+        }
+    }
+
+    /// Opens the selected stop where the room left it.
+    fn enter(&mut self) {
+        self.record.navigation.visit += 1;
+        self.record.shown = None;
+        self.archive_round();
+        if let Some(bookmark) = self.bookmark() {
+            self.move_to(bookmark, false);
+        } else if let Some((topic, question)) = self.custom_question() {
+            self.resume_round(&topic);
+            if self.record.poll.is_none() {
+                self.open(topic, question, None);
+            }
+        }
+    }
+
+    fn custom_question(&self) -> Option<(Topic, Question)> {
+        let (stop, at) = (self.stop()?, &self.record.navigation);
+        let occurrence = match at.aside {
+            // An aside is always a new question.
+            Some(_) => STOPS_MAX as u32 + at.visit,
+            None => {
+                let earlier = self.plan.stops.iter().take(at.position?);
+                earlier.filter(|other| other.shows_same(&stop)).count() as u32
+            }
+        };
+        let Content::Question(choices) = stop.content else { return None };
+        let n_answers = choices.answers.len() as u8;
+        let question = Question { id: CUSTOM_QUESTION.try_into().ok()?, n_answers };
+        Some((Topic::Custom { text: stop.title, choices, occurrence }, question))
+    }
+
+    /// Handles [`Said::Show`](crate::room::Said::Show), which can also change the lesson.
+    pub(super) fn show(&mut self, shown: Shown) -> Result<(), Refusal> {
+        check_question(&shown)?;
+        if self.script_name().as_ref() != Some(&shown.lesson) {
+            self.select_lesson(shown.lesson.clone());
+            self.record.navigation.visit += 1;
+        }
+        // To rerun a step in place, these clients send `VoteAgain` themselves.
+        let has_moved = self.record.topic != Some(Topic::from(&shown));
+        self.move_to(Bookmark { shown, lab: None, is_running: false }, has_moved);
+        Ok(())
+    }
+
+    /// Moves within the current stop. With `reopens`, asking a revealed question starts a new round.
+    pub(super) fn move_to(&mut self, bookmark: Bookmark, reopens: bool) {
+        let topic = Topic::from(&bookmark.shown);
+        self.resume_round(&topic);
+        let asked = self.record.poll.as_ref().map(|poll| &poll.question);
+        match &bookmark.shown.question {
+            Some(question) if asked != Some(question) || (reopens && self.record.is_revealed) => {
+                self.open(topic, question.clone(), None);
+            }
+            Some(_) => {}
+            // The step has started, which shows the answer.
+            None => self.reveal(),
+        }
+        self.record.shown = Some(bookmark.shown.clone());
+        let bookmarks = &mut self.record.navigation.bookmarks;
+        bookmarks.retain(|other| other.shown.lesson != bookmark.shown.lesson);
+        bookmarks.push(bookmark);
+        if bookmarks.len() > STOPS_MAX {
+            bookmarks.remove(0);
+        }
+    }
+
+    /// Replaces the plan. The room stays on its stop even if that stop was moved or edited.
+    pub(super) fn set_plan(&mut self, plan: Plan) {
+        let before = self.stop();
+        let at = &mut self.record.navigation;
+        let kept = at.position.and_then(|index| find_again(&self.plan, index, &plan));
+        if kept.is_none() && at.screen == Screen::Planned {
+            at.screen = Screen::Lobby;
+        }
+        // If the stop was removed, the workshop continues with the next one that remains.
+        let mut later = at.position.into_iter().flat_map(|index| index..self.plan.stops.len());
+        at.position = later.find_map(|index| find_again(&self.plan, index, &plan));
+        at.started_at_ms = at.position.and(at.started_at_ms);
+        self.plan = plan;
+        self.record.plan_version += 1;
+        self.unsaved.has_new_plan = true;
+        if self.stop() != before {
+            self.enter();
+        }
+    }
+}
+
+impl Navigation {
+    fn select(&mut self, screen: Screen) {
+        (self.screen, self.aside, self.has_ended) = (screen, None, false);
+    }
+
+    fn select_stop(&mut self, index: usize) {
+        self.select(Screen::Planned);
+        self.position = Some(index);
+    }
+}
+
+/// Finds a stop of the `old` plan in the `new` one: the nearest equal stop, or its edited version.
+fn find_again(old: &Plan, index: usize, new: &Plan) -> Option<usize> {
+    let stop = old.stops.get(index)?;
+    let equal = (0..new.stops.len()).filter(|other| new.stops[*other].shows_same(stop));
+    let is_only_edit = old.stops.len() == new.stops.len()
+        && (0..old.stops.len()).all(|other| other == index || old.stops[other] == new.stops[other]);
+    if is_only_edit { Some(index) } else { equal.min_by_key(|other| other.abs_diff(index)) }
+}
+
+pub(super) fn check_question(shown: &Shown) -> Result<(), Refusal> {
+    match shown.question.as_ref().map_or(1, |question| question.n_answers) {
+        1..=ANSWERS_MAX => Ok(()),
+        _ => Err(Refusal::NoSuchAnswer(ANSWERS_MAX)),
+    }
+}

@@ -1,0 +1,147 @@
+//! Authorizes and dispatches a [`Request`], and builds the snapshots that follow it.
+
+use super::navigation::check_question;
+use super::{Concerns, Room};
+use crate::room::plan::{Content, Stop};
+use crate::room::{
+    Backstage, Refusal, Reply, Request, RequestError, Seat, Snapshot, Target, Workshop,
+};
+
+/// How many attendees who have not voted are listed by name.
+const WAITING_NAMED_MAX: usize = 5;
+
+/// What to send once a request's changes are persisted.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Outcome {
+    /// The response to the sender.
+    pub reply: Option<Reply>,
+    /// Who needs a new snapshot.
+    pub notify: Option<Concerns>,
+}
+
+impl Room {
+    /// Handles a request. One that names an earlier visit or round is ignored.
+    pub fn request(
+        &mut self,
+        seat: Seat,
+        is_host: bool,
+        request: Request,
+        now_ms: u64,
+    ) -> Result<Outcome, RequestError> {
+        self.authorize(seat, is_host, &request)?;
+        let only = |reply| Ok(Outcome { reply: Some(reply), notify: None });
+        let mut outcome = Outcome { reply: None, notify: Some(Concerns::All) };
+        match request {
+            _ if self.is_stale(seat, &request) => return Ok(Outcome::default()),
+            Request::Cast(ballot) => {
+                if self.cast(seat, ballot).is_err() {
+                    return only(Reply::NotCounted(ballot));
+                }
+                let reply = Some(Reply::Counted(ballot));
+                return Ok(Outcome { reply, notify: Some(Concerns::Leaders) });
+            }
+            Request::MyVotes => return only(Reply::MyVotes(self.votes_of(seat))),
+            Request::GetResults => return only(Reply::Results(self.results())),
+            Request::GetPlan => return only(self.plan_reply()),
+            Request::Report { bookmark, .. } => {
+                check_question(&bookmark.shown)?;
+                let has_moved = self.record.shown.as_ref() != Some(&bookmark.shown);
+                if !has_moved {
+                    outcome.notify = Some(Concerns::Leaders);
+                }
+                self.move_to(bookmark, has_moved);
+            }
+            Request::Go { to, .. } => self.go(to, now_ms)?,
+            Request::CloseRound(_) => self.close(),
+            Request::RepeatRound(_) => self.vote_again()?,
+            Request::Reveal(_) => self.reveal(),
+            Request::SetPlan { plan, .. } if plan == self.plan => return only(self.plan_reply()),
+            Request::SetPlan { version, .. } if version != self.record.plan_version => {
+                return Err(RequestError::PlanChanged);
+            }
+            Request::SetPlan { plan, .. } => {
+                plan.validate().map_err(RequestError::Invalid)?;
+                self.set_plan(plan);
+                outcome.reply = Some(self.plan_reply());
+            }
+        }
+        self.record.seq += 1;
+        Ok(outcome)
+    }
+
+    fn authorize(&self, seat: Seat, is_host: bool, request: &Request) -> Result<(), RequestError> {
+        match request {
+            _ if is_host => Ok(()),
+            // A report from anyone but the presenter is stale: the role has moved on.
+            Request::Cast(_) | Request::MyVotes | Request::Report { .. } => Ok(()),
+            Request::SetPlan { .. }
+            | Request::GetPlan
+            | Request::GetResults
+            | Request::Go { to: Target::Reset, .. } => Err(RequestError::NotHost),
+            _ if self.record.driver == Some(seat) => Ok(()),
+            _ => Err(Refusal::NotLeading.into()),
+        }
+    }
+
+    fn is_stale(&self, seat: Seat, request: &Request) -> bool {
+        match request {
+            Request::Report { visit, bookmark } => {
+                *visit != self.record.navigation.visit
+                    || self.record.driver != Some(seat)
+                    || self.script_name().as_ref() != Some(&bookmark.shown.lesson)
+            }
+            Request::Go { visit, .. } => *visit != self.record.navigation.visit,
+            Request::RepeatRound(_) if self.record.is_revealed => true,
+            Request::CloseRound(id) | Request::RepeatRound(id) | Request::Reveal(id) => {
+                self.round_id() != Some(*id)
+            }
+            _ => false,
+        }
+    }
+
+    fn plan_reply(&self) -> Reply {
+        Reply::Plan { version: self.record.plan_version, plan: self.plan.clone() }
+    }
+
+    /// The public snapshot. `present` has each connected attendee and whether they are a host.
+    pub fn snapshot(&self, present: &[(Seat, bool)]) -> Snapshot {
+        let (record, mut stop) = (&self.record, self.stop());
+        if let Some(Stop { content: Content::Question(choices), .. }) = &mut stop {
+            choices.correct = choices.correct.filter(|_| record.is_revealed);
+        }
+        let workshop = Workshop {
+            visit: record.navigation.visit,
+            has_ended: record.navigation.has_ended && stop.is_none(),
+            stop,
+            is_aside: record.navigation.aside.is_some(),
+            position: record.navigation.position,
+            n_stops: self.plan.stops.len(),
+            round: self.round_id(),
+            is_revealed: record.is_revealed,
+            is_presenter_away: present.iter().all(|(seat, _)| record.driver != Some(*seat)),
+            backstage: None,
+        };
+        Snapshot { state: self.state(present.iter().copied()), workshop }
+    }
+
+    /// The details that only hosts and the presenter receive.
+    pub fn backstage(&self, present: &[(Seat, bool)]) -> Backstage {
+        let record = &self.record;
+        let is_open = record.poll.as_ref().is_some_and(|poll| poll.is_open);
+        let waiting = present.iter().filter(|(seat, is_host)| {
+            is_open && !is_host && record.driver != Some(*seat) && !self.votes.contains_key(seat)
+        });
+        Backstage {
+            plan_version: record.plan_version,
+            started_at_ms: record.navigation.started_at_ms,
+            bookmark: self.bookmark(),
+            correct: match self.stop() {
+                Some(Stop { content: Content::Question(choices), .. }) => choices.correct,
+                _ => None,
+            },
+            host: record.host,
+            n_waiting: waiting.clone().count() as u32,
+            waiting: waiting.take(WAITING_NAMED_MAX).map(|(seat, _)| *seat).collect(),
+        }
+    }
+}

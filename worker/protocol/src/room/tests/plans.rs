@@ -1,0 +1,129 @@
+//! Navigation through a plan, and who may see or change it.
+
+use super::*;
+use crate::room::plan::{Choices, Content, Plan, STOPS_MAX, Stop};
+
+pub(super) fn question(text: &str) -> Stop {
+    let answers = ["a", "b", "c"].map(str::to_owned).to_vec();
+    Stop::new(text, Content::Question(Choices { answers, correct: Some(1) }))
+}
+
+/// The same question before and after a lesson.
+pub(super) fn plan() -> Plan {
+    let lesson = Stop::new("The fence", Content::Lesson(name("the-fence")));
+    let first = Stop { notes: "private".to_owned(), ..question("Safe?") };
+    Plan { title: String::new(), stops: vec![first, lesson, question("Safe?")] }
+}
+
+pub(super) fn bookmark(step: u32, question: Option<&str>) -> Bookmark {
+    let Said::Show(shown) = shown(step, question) else { unreachable!() };
+    Bookmark { shown, lab: Some(name("secret-lab")), is_running: false }
+}
+
+fn workshop(room: &Room) -> Workshop {
+    room.snapshot(&[]).workshop
+}
+
+fn host(room: &mut Room, request: Request) {
+    room.request(1, true, request, 0).unwrap();
+}
+
+fn go(room: &mut Room, to: Target) {
+    host(room, Request::Go { visit: workshop(room).visit, to });
+}
+
+fn started() -> Room {
+    let mut room = room();
+    host(&mut room, Request::SetPlan { version: 0, plan: plan() });
+    go(&mut room, Target::Next);
+    room
+}
+
+#[test]
+fn each_stop_resumes_where_the_room_left_it() {
+    let mut room = started();
+    room.hear(2, false, vote("custom", 2)).unwrap();
+    go(&mut room, Target::Next);
+    let report = Request::Report { visit: 2, bookmark: bookmark(4, Some("stale")) };
+    host(&mut room, report);
+    room.hear(2, false, vote("stale", 0)).unwrap();
+    go(&mut room, Target::Aside(question("Coffee?")));
+    assert_eq!((state_of(&room).shown, room.vote_of(2)), (None, None));
+    go(&mut room, Target::Next);
+    assert_eq!(room.backstage(&[]).bookmark, Some(bookmark(4, Some("stale"))));
+    assert_eq!(room.vote_of(2), Some(0));
+    go(&mut room, Target::Next);
+    assert_eq!(room.vote_of(2), None, "a repeated question has its own votes");
+    go(&mut room, Target::Next);
+    assert!(workshop(&room).has_ended);
+    (0..3).for_each(|_| go(&mut room, Target::Back));
+    assert_eq!((workshop(&room).position, room.vote_of(2)), (Some(0), Some(2)));
+    go(&mut room, Target::Reset);
+    go(&mut room, Target::Next);
+    assert_eq!((room.vote_of(2), room.archive().len()), (None, 0));
+}
+
+#[test]
+fn attendees_see_no_notes_lab_id_or_unrevealed_answer() {
+    let mut room = started();
+    room.hear(2, false, vote("custom", 2)).unwrap();
+    room.hear(3, false, vote("custom", 0)).unwrap();
+    let visible = |room: &mut Room| {
+        let reply = room.request(2, false, Request::MyVotes, 0).unwrap().reply;
+        serde_json::to_string(&(room.snapshot(&[]), reply)).unwrap()
+    };
+    host(&mut room, Request::CloseRound(1));
+    let text = visible(&mut room);
+    assert!(!text.contains("private") && !text.contains(r#""correct":1"#), "{text}");
+    assert!(text.contains(r#""votes":{"2":2}"#), "{text}");
+    host(&mut room, Request::Reveal(1));
+    host(&mut room, Request::RepeatRound(1));
+    assert_eq!(visible(&mut room).matches(r#""correct":1"#).count(), 2);
+    go(&mut room, Target::Next);
+    host(&mut room, Request::Report { visit: 2, bookmark: bookmark(1, None) });
+    assert!(!visible(&mut room).contains("secret-lab"));
+}
+
+#[test]
+fn rejected_and_stale_requests_change_nothing() {
+    let mut room = started();
+    let before = room.clone();
+    let too_long = Plan { stops: vec![question("?"); STOPS_MAX + 1], ..Plan::default() };
+    for (seat, request, problem) in [
+        (2, Request::GetPlan, "room's key"),
+        (2, Request::GetResults, "room's key"),
+        (2, Request::Reveal(1), "Only the presenter"),
+        (2, Request::Go { visit: 1, to: Target::Next }, "Only the presenter"),
+        (1, Request::Go { visit: 1, to: Target::Stop(3) }, "has 3 stops"),
+        (1, Request::Go { visit: 1, to: Target::Aside(question(" ")) }, "is empty"),
+        (1, Request::SetPlan { version: 0, plan: Plan::default() }, "plan changed"),
+        (1, Request::SetPlan { version: 1, plan: too_long }, "61 stops"),
+    ] {
+        let error = room.request(seat, seat == 1, request, 0).unwrap_err().to_string();
+        assert!(error.contains(problem), "{error}");
+    }
+    host(&mut room, Request::Go { visit: 0, to: Target::Next });
+    host(&mut room, Request::Report { visit: 1, bookmark: bookmark(1, None) });
+    assert_eq!(room, before);
+}
+
+#[test]
+fn editing_the_plan_keeps_the_position() {
+    let mut room = started();
+    go(&mut room, Target::Next);
+    let mut edited = plan();
+    edited.stops.insert(0, question("New?"));
+    host(&mut room, Request::SetPlan { version: 1, plan: edited.clone() });
+    assert_eq!((workshop(&room).position, workshop(&room).visit), (Some(2), 2));
+    edited.stops.remove(2);
+    host(&mut room, Request::SetPlan { version: 2, plan: edited });
+    go(&mut room, Target::Next);
+    assert_eq!(workshop(&room).position, Some(2), "the stop after the removed one");
+}
+
+#[test]
+fn a_voter_who_left_does_not_hide_one_who_has_not_voted() {
+    let mut room = started();
+    room.hear(2, false, vote("custom", 0)).unwrap();
+    assert_eq!(room.backstage(&[(1, true), (3, false)]).waiting, [3]);
+}

@@ -1,0 +1,155 @@
+//! A seeded property test: no acknowledged vote is lost or counted twice.
+//!
+//! Clients send random requests over a network that delays and duplicates them. Pages reload, the
+//! presenter role moves, and the room restarts from what it persisted.
+
+use std::collections::BTreeMap;
+
+use super::plans::{bookmark, plan, question};
+use super::*;
+use crate::room::plan::Plan;
+
+const N_SEATS: u32 = 5;
+
+/// The room's tables.
+#[derive(Default)]
+struct Disk {
+    record: String,
+    seats: BTreeMap<Seat, u32>,
+    votes: BTreeMap<RoundId, BTreeMap<Seat, u8>>,
+    rounds: BTreeMap<RoundId, Round>,
+    plan: Plan,
+}
+
+impl Disk {
+    fn save(&mut self, room: &mut Room) {
+        let changes = room.take_changes();
+        if let Some((seat, Ballot { round, answer })) = changes.vote {
+            self.votes.entry(round).or_default().insert(seat, answer);
+        }
+        let changed = room.archive().iter().filter(|round| changes.rounds.contains(&round.id));
+        self.rounds.extend(changed.map(|round| (round.id, round.clone())));
+        if changes.has_new_plan {
+            self.plan = room.plan().clone();
+        }
+        self.record = serde_json::to_string(room.record()).unwrap();
+    }
+
+    fn load(&self) -> Room {
+        let record: RoomRecord = serde_json::from_str(&self.record).unwrap();
+        let votes = self.votes.get(&record.n_polls()).cloned().unwrap_or_default();
+        Room::restore(record, self.seats.clone(), votes)
+            .with_history(self.plan.clone(), self.rounds.values().cloned().collect())
+    }
+}
+
+#[derive(Default)]
+struct World {
+    random: u64,
+    room: Room,
+    disk: Disk,
+    /// Requests in flight, with their sender and the connection's fencing token.
+    network: Vec<(Seat, u32, Request)>,
+    /// The last acknowledged answer of each attendee in each round.
+    acknowledged: BTreeMap<(RoundId, Seat), u8>,
+}
+
+impl World {
+    /// The next number of a linear congruential generator.
+    fn below(&mut self, bound: u32) -> u32 {
+        self.random = self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (self.random >> 33) as u32 % bound
+    }
+
+    fn connect(&mut self, seat: Seat) {
+        let (seat, token) = self.room.sit(Some(seat), seat == 1).unwrap();
+        self.disk.seats.insert(seat, token);
+    }
+
+    fn send(&mut self, seat: Seat, request: Request) {
+        self.network.push((seat, self.disk.seats[&seat], request));
+    }
+
+    fn presenter_request(&mut self, visit: u32, round: RoundId) -> Request {
+        match self.below(12) {
+            0 | 1 => Request::Go { visit, to: Target::Next },
+            2 => Request::Go { visit, to: Target::Back },
+            3 => Request::Go { visit, to: Target::Stop(self.below(3) as usize) },
+            4 => Request::Go { visit, to: Target::Aside(question("Aside?")) },
+            5 => Request::CloseRound(round),
+            6 => Request::RepeatRound(round),
+            7 => Request::Reveal(round),
+            n => {
+                let bookmark = bookmark(self.below(3), (n > 8).then_some("stale"));
+                Request::Report { visit, bookmark }
+            }
+        }
+    }
+
+    fn deliver(&mut self) {
+        let index = self.below(self.network.len() as u32) as usize;
+        let (seat, token, request) = match self.below(4) {
+            0 => self.network[index].clone(),
+            _ => self.network.remove(index),
+        };
+        if self.room.admits(seat, token)
+            && let Ok(outcome) = self.room.request(seat, seat == 1, request, 0)
+            && let Some(Reply::Counted(ballot)) = outcome.reply
+        {
+            self.acknowledged.insert((ballot.round, seat), ballot.answer);
+        }
+    }
+
+    fn step(&mut self) {
+        let Workshop { visit, round, .. } = self.room.snapshot(&[]).workshop;
+        let (seat, round) = (1 + self.below(N_SEATS), round.unwrap_or(0));
+        match self.below(24) {
+            0 => self.connect(seat),
+            1 => _ = self.room.hear(1, true, Said::Drive(seat)).unwrap(),
+            2 | 3 => {
+                let restarted = self.disk.load();
+                assert_eq!(restarted, self.room, "a restart changed the room");
+                self.room = restarted;
+            }
+            4..=6 => {
+                let request = self.presenter_request(visit, round);
+                self.send(self.room.record().driver().unwrap(), request);
+            }
+            12.. if !self.network.is_empty() => self.deliver(),
+            _ => {
+                let answer = self.below(4) as u8;
+                self.send(seat, Request::Cast(Ballot { round, answer }));
+            }
+        }
+        self.disk.save(&mut self.room);
+    }
+
+    fn assert_results_match(&mut self, seed: u64) {
+        let mut expected = BTreeMap::<RoundId, Vec<u32>>::new();
+        for ((round, _), answer) in &self.acknowledged {
+            expected.entry(*round).or_insert_with(|| vec![0; 3])[usize::from(*answer)] += 1;
+        }
+        let reply = self.room.request(1, true, Request::GetResults, 0).unwrap().reply;
+        let Some(Reply::Results(rounds)) = reply else { panic!("unexpected reply: {reply:?}") };
+        let counted = rounds.into_iter().filter(|round| round.poll.n_voted > 0);
+        let counted: Vec<_> = counted.map(|round| (round.id, round.poll.split.unwrap())).collect();
+        assert_eq!(counted, Vec::from_iter(expected), "seed {seed}");
+    }
+}
+
+#[test]
+fn acknowledged_votes_are_counted_exactly_once() {
+    let mut n_votes = 0;
+    for seed in 0..60 {
+        let mut world = World { random: seed, ..World::default() };
+        (1..=N_SEATS).for_each(|seat| world.connect(seat));
+        world.room.request(1, true, Request::SetPlan { version: 0, plan: plan() }, 0).unwrap();
+        world.disk.save(&mut world.room);
+        for _ in 0..500 {
+            world.step();
+            world.assert_results_match(seed);
+        }
+        n_votes += world.acknowledged.len();
+    }
+    assert!(n_votes > 300, "only {n_votes} votes were acknowledged");
+}
