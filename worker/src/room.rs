@@ -6,7 +6,13 @@
 //! broadcast. After hibernation, the socket attachments tell who is connected.
 
 mod broadcast;
+mod connection;
+mod history;
 mod instance;
+mod mailbox;
+mod messages;
+mod metering;
+mod polling;
 mod sockets;
 mod stored_room;
 

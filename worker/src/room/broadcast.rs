@@ -1,63 +1,88 @@
 //! Sends the room's state to its attendees.
 
-use protocol::room::{Apart, RoomState, Seat, Told};
-use worker::WebSocket;
+use protocol::room::{Apart, Concerns, Seat, Snapshot, Told};
 
 use crate::problem::Problem;
+use crate::room::connection::Connection;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
 
 impl StoredRoom {
-    pub(super) fn state(&self) -> RoomState {
-        self.room
-            .state(self.present.values().map(|one| (one.attachment.seat, one.attachment.leads)))
+    fn attendance(&self) -> Vec<(Seat, bool)> {
+        self.present.values().map(|one| (one.attachment.seat, one.attachment.leads)).collect()
     }
 
-    pub(super) fn snapshot(&self) -> Told {
-        Told::Room(Box::new(self.state()))
+    pub(super) fn snapshot(&self) -> Snapshot {
+        self.room.snapshot(&self.attendance())
     }
 
-    /// Like [`Self::snapshot`], plus the attendees who are working independently.
-    pub(super) fn host_snapshot(&self) -> Told {
+    /// The snapshot for hosts and the presenter.
+    fn moderator_snapshot(&self) -> Snapshot {
         let now_ms = now_ms();
         let apart = self.present.values().filter_map(|present| {
             let (place, since_ms) = present.attachment.apart.clone()?;
             let for_ms = now_ms.saturating_sub(since_ms);
             Some(Apart { seat: present.attachment.seat, place, for_ms })
         });
-        Told::Room(Box::new(self.state().with_apart(apart.collect())))
+        let attendance = self.attendance();
+        let Snapshot { state, mut workshop } = self.room.snapshot(&attendance);
+        workshop.backstage = Some(self.room.backstage(&attendance));
+        Snapshot { state: state.with_apart(apart.collect()), workshop }
     }
 
-    pub(super) fn notify_all(&self) -> Result<(), Problem> {
-        self.send(&self.snapshot(), |present| !present.attachment.leads)?;
-        self.send(&self.host_snapshot(), |present| present.attachment.leads)
+    /// Whether the attendee is a host or the presenter.
+    pub(super) fn is_moderator(&self, seat: Seat) -> bool {
+        self.room.record().driver() == Some(seat) || self.hosts.contains(&seat)
     }
 
-    /// Sends the state to the hosts and the presenter, skipping the attendee `except`.
-    pub(super) fn notify_hosts(&self, except: Seat) -> Result<(), Problem> {
-        let presenter = self.room.record().driver();
-        self.send(&self.host_snapshot(), |Attendee { attachment, .. }| {
-            attachment.seat != except && (attachment.leads || presenter == Some(attachment.seat))
-        })
+    /// Sends one attendee the snapshot for their role.
+    pub(super) fn send_snapshot(&self, socket: &Connection, seat: Seat) -> Result<(), Problem> {
+        let snapshot =
+            if self.is_moderator(seat) { self.moderator_snapshot() } else { self.snapshot() };
+        socket.send(&encode(&snapshot)?);
+        Ok(())
     }
 
-    fn send(&self, message: &Told, wants: impl Fn(&Attendee) -> bool) -> Result<(), Problem> {
-        let text = serde_json::to_string(message)?;
-        for present in self.present.values().filter(|present| wants(present)) {
-            // A disconnected client gets the current state when it reconnects.
-            _ = present.socket.send_with_str(&text);
+    /// Announces a change that `sender` made.
+    pub(super) fn notify(&self, audience: &Concerns, sender: Seat) -> Result<(), Problem> {
+        match audience {
+            Concerns::All => {
+                self.send(&encode(&self.snapshot())?, |seat| !self.is_moderator(seat));
+                self.send(&encode(&self.moderator_snapshot())?, |seat| self.is_moderator(seat));
+            }
+            Concerns::Leaders => self.send(&encode(&self.moderator_snapshot())?, |seat| {
+                seat != sender && self.is_moderator(seat)
+            }),
+            Concerns::Driver(message) => self.send(&serde_json::to_string(message)?, |seat| {
+                self.room.record().driver() == Some(seat)
+            }),
         }
         Ok(())
     }
 
-    pub(super) fn notify_presenter(&self, message: &Told) -> Result<(), Problem> {
-        let presenter =
-            self.room.record().driver().and_then(|presenter| self.present.get(&presenter));
-        presenter.map_or(Ok(()), |presenter| send_message(&presenter.socket, message))
+    /// Announces that `seat` connected or disconnected. Attendees hear only about the presenter.
+    pub(super) fn notify_presence(&self, seat: Seat) -> Result<(), Problem> {
+        if self.room.record().driver() == Some(seat) {
+            self.send(&encode(&self.snapshot())?, |seat| !self.is_moderator(seat));
+        }
+        self.notify(&Concerns::Leaders, seat)
+    }
+
+    fn send(&self, text: &str, is_recipient: impl Fn(Seat) -> bool) {
+        for (seat, Attendee { socket, .. }) in &self.present {
+            if is_recipient(*seat) {
+                socket.send(text);
+            }
+        }
     }
 }
 
-pub(super) fn send_message(socket: &WebSocket, message: &Told) -> Result<(), Problem> {
-    _ = socket.send_with_str(serde_json::to_string(message)?);
+/// Encodes a snapshot so that it also parses as [`Told::Room`].
+fn encode(snapshot: &Snapshot) -> Result<String, Problem> {
+    Ok(format!(r#"{{"room":{}}}"#, serde_json::to_string(snapshot)?))
+}
+
+pub(super) fn send_message(socket: &Connection, message: &Told) -> Result<(), Problem> {
+    socket.send(&serde_json::to_string(message)?);
     Ok(())
 }

@@ -7,13 +7,16 @@ use worker::{Env, Response, State};
 use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
 use crate::problem::Problem;
+use crate::room::polling::PollingClients;
 use crate::room::stored_room::StoredRoom;
 use crate::rpc::room::{RoomCall, RoomReply};
 use crate::runtime::clock::now_ms;
 use crate::runtime::settings::idle_ms;
 use crate::runtime::websocket::enable_auto_pong;
 use crate::storage::sql::{AlarmUpdate, Writes, reschedule_failed_alarm};
-use crate::storage::usage;
+
+/// How much longer a room with a plan is kept, so that it can be prepared ahead.
+const PREPARATION_MS: u64 = 14 * 86_400_000;
 
 /// The Durable Object of one room.
 pub(crate) struct RoomObject {
@@ -21,13 +24,14 @@ pub(crate) struct RoomObject {
     pub(super) env: Env,
     pub(super) idle_ms: u64,
     pub(super) stored: RefCell<Option<StoredRoom>>,
+    pub(super) polling: PollingClients,
 }
 
 impl RoomObject {
     pub(crate) fn new(state: State, env: Env) -> Self {
         enable_auto_pong(&state);
         let (idle_ms, stored) = (idle_ms(&env), RefCell::new(None));
-        Self { state, env, idle_ms, stored }
+        Self { state, env, idle_ms, stored, polling: PollingClients::default() }
     }
 
     /// Handles the gateway's call to open the room, or a public request for its state.
@@ -35,7 +39,14 @@ impl RoomObject {
         if let Some(RoomCall::Open { key }) = RoomCall::decode(&incoming) {
             return Ok(self.open(key)?.encode());
         }
-        self.with_room(|stored| Ok(ApiResponse::ok(serde_json::to_string(&stored.state())?)))
+        if let Some(response) = self.handle_polling(&incoming).await {
+            return response;
+        }
+        self.with_room(|stored| {
+            stored.used.requests += 1;
+            self.record_usage(stored, None)?;
+            Ok(ApiResponse::ok(serde_json::to_string(&stored.snapshot())?))
+        })
     }
 
     fn open(&self, key: String) -> Result<RoomReply, Problem> {
@@ -44,8 +55,7 @@ impl RoomObject {
             return Ok(RoomReply::CodeTaken);
         }
         let stored = memory.insert(StoredRoom::create(&self.state, key, self.idle_ms)?);
-        // No socket can hold this usage yet.
-        self.state.wait_until(usage::add(self.env.clone(), core::mem::take(&mut stored.used)));
+        self.record_usage(stored, None)?;
         Ok(RoomReply::Opened)
     }
 
@@ -59,14 +69,17 @@ impl RoomObject {
     }
 
     async fn run_alarm(&self) -> Result<(), Problem> {
+        self.expire_polling_clients();
         let is_in_use = self.with_room(|stored| {
             let now_ms = now_ms();
-            let is_expired = now_ms >= stored.metadata.active_at_ms + self.idle_ms;
+            let has_plan = !stored.room.plan().stops.is_empty();
+            let lifetime_ms = self.idle_ms + if has_plan { PREPARATION_MS } else { 0 };
+            let is_expired = now_ms >= stored.metadata.active_at_ms + lifetime_ms;
             if is_expired && stored.present.is_empty() {
                 return Ok(false);
             }
             let next_ms =
-                if is_expired { now_ms } else { stored.metadata.active_at_ms } + self.idle_ms;
+                if is_expired { now_ms } else { stored.metadata.active_at_ms } + lifetime_ms;
             Writes::default().commit(&self.state, AlarmUpdate::At(next_ms))?;
             Ok(true)
         })?;

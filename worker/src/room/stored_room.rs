@@ -7,9 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::room::{OwnPlace, Room, RoomRecord, Seat};
 use serde::{Deserialize, Serialize};
-use worker::{State, WebSocket};
+use worker::State;
 
 use crate::problem::Problem;
+use crate::room::connection::Connection;
+use crate::room::history;
 use crate::runtime::clock::now_ms;
 use crate::runtime::crash::abort_soon;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
@@ -23,8 +25,6 @@ const PUT_METADATA: &str = "INSERT INTO room (id, about) VALUES (0, ?) \
      ON CONFLICT (id) DO UPDATE SET about = excluded.about";
 const PUT_SEAT: &str = "INSERT INTO seats (seat, secret, connection, leads) VALUES (?, ?, ?, ?) \
      ON CONFLICT (seat) DO UPDATE SET connection = excluded.connection, leads = excluded.leads";
-const PUT_VOTE: &str = "INSERT INTO votes (poll, seat, answer) VALUES (?, ?, ?) \
-     ON CONFLICT (poll, seat) DO UPDATE SET answer = excluded.answer";
 const SELECT_METADATA: &str = "SELECT about FROM room";
 const SELECT_SEATS: &str = "SELECT seat, secret, connection, leads FROM seats";
 const SELECT_VOTES: &str = "SELECT seat, answer FROM votes WHERE poll = ?";
@@ -65,7 +65,7 @@ pub(super) struct Attachment {
 /// A connected attendee.
 pub(super) struct Attendee {
     pub(super) attachment: Attachment,
-    pub(super) socket: WebSocket,
+    pub(super) socket: Connection,
 }
 
 /// The in-memory state of a room that exists.
@@ -77,9 +77,9 @@ pub(super) struct StoredRoom {
     /// Attendees who have ever presented the room's key.
     pub(super) hosts: BTreeSet<Seat>,
     pub(super) present: BTreeMap<Seat, Attendee>,
-    /// Usage since the room was last empty.
+    /// Usage since the last flush.
     pub(super) used: Usage,
-    /// Incoming messages since the room was last empty.
+    /// Incoming messages since the last flush.
     pub(super) n_messages: u32,
 }
 
@@ -134,17 +134,18 @@ impl StoredRoom {
         let connections = seats.iter().map(|row| (row.seat, row.connection)).collect();
         let votes = votes.into_iter().map(|row| (row.seat, row.answer)).collect();
         let room = Room::restore(metadata.record.clone(), connections, votes);
+        let room = history::load(state, room)?;
         let hosts = seats.iter().filter(|row| row.leads == 1).map(|row| row.seat).collect();
         let seats: BTreeMap<_, _> = seats.into_iter().map(|row| (row.secret, row.seat)).collect();
         let mut present = BTreeMap::<Seat, Attendee>::new();
-        for socket in state.get_websockets() {
-            let Some(attachment) = socket.deserialize_attachment::<Attachment>()? else { continue };
+        for socket in state.get_websockets().into_iter().map(Connection::from) {
+            let Some(attachment) = socket.attachment()? else { continue };
             let is_newer = |other: &Attendee| other.attachment.connection < attachment.connection;
             if present.get(&attachment.seat).is_none_or(is_newer) {
                 present.insert(attachment.seat, Attendee { attachment, socket });
             }
         }
-        // The counters only grow while anyone is present, so the largest snapshot is the latest.
+        // The counters only grow between flushes, so the largest snapshot is the latest.
         let (mut used, mut n_messages) = (Usage::default(), 0);
         for Attendee { attachment, .. } in present.values() {
             used += attachment.used.since(used);
@@ -162,7 +163,7 @@ impl StoredRoom {
         };
         let Some(Attendee { attachment, socket }) = attendee else { return Ok(()) };
         (attachment.used, attachment.n_messages) = (self.used, self.n_messages);
-        Ok(socket.serialize_attachment(&*attachment)?)
+        socket.set_attachment(attachment)
     }
 
     /// Records where an attendee is working independently. An attachment costs no row write.
@@ -175,7 +176,7 @@ impl StoredRoom {
             return Ok(());
         };
         here.apart = place.map(|place| (place, now_ms()));
-        Ok(socket.serialize_attachment(&*here)?)
+        socket.set_attachment(here)
     }
 
     pub(super) fn save_attendee(
@@ -192,14 +193,9 @@ impl StoredRoom {
         self.save(state, writes)
     }
 
-    /// Adds a vote in the current poll to `writes`.
-    pub(super) fn stage_vote(&self, writes: &mut Writes, seat: Seat, answer: u8) {
-        let poll = integer(self.room.record().n_polls().into());
-        writes.add(PUT_VOTE, vec![poll, integer(seat.into()), integer(answer.into())]);
-    }
-
-    /// Commits `writes`, together with the room's record if that has changed.
-    pub(super) fn save(&mut self, state: &State, writes: Writes) -> Result<(), Problem> {
+    /// Commits `writes`, together with everything that has changed in the room.
+    pub(super) fn save(&mut self, state: &State, mut writes: Writes) -> Result<(), Problem> {
+        history::stage(&mut self.room, &mut writes)?;
         if *self.room.record() == self.metadata.record {
             return self.commit(state, writes);
         }

@@ -1,0 +1,62 @@
+//! Stores a room's plan and its earlier rounds of voting.
+//!
+//! The tables are created on first use, so rooms from earlier releases need no migration. A round's
+//! row repeats its votes, so waking from hibernation reads one row per round, not one per vote.
+
+use protocol::room::{Changes, ROUNDS_MAX, Room};
+use serde::Deserialize;
+use worker::State;
+
+use crate::problem::Problem;
+use crate::storage::sql::{Writes, has_table, integer, select};
+
+const CREATE: &str = "CREATE TABLE IF NOT EXISTS plans (id INTEGER PRIMARY KEY, json TEXT NOT NULL) STRICT; \
+     CREATE TABLE IF NOT EXISTS rounds (id INTEGER PRIMARY KEY, json TEXT NOT NULL) STRICT";
+const PUT_PLAN: &str = "INSERT INTO plans (id, json) VALUES (0, ?) \
+     ON CONFLICT (id) DO UPDATE SET json = excluded.json";
+const PUT_ROUND: &str = "INSERT INTO rounds (id, json) VALUES (?, ?) \
+     ON CONFLICT (id) DO UPDATE SET json = excluded.json";
+const PUT_VOTE: &str = "INSERT INTO votes (poll, seat, answer) VALUES (?, ?, ?) \
+     ON CONFLICT (poll, seat) DO UPDATE SET answer = excluded.answer";
+const DELETE_VOTES: &str = "DELETE FROM rounds; DELETE FROM votes";
+const SELECT_PLAN: &str = "SELECT json FROM plans";
+const SELECT_ROUNDS: &str = "SELECT json FROM rounds ORDER BY id DESC LIMIT ?";
+
+#[derive(Deserialize)]
+struct Row {
+    json: String,
+}
+
+/// Adds the stored plan and rounds to `room`.
+pub(super) fn load(state: &State, room: Room) -> Result<Room, Problem> {
+    if !has_table(state, "rounds")? {
+        return Ok(room);
+    }
+    let plans: Vec<Row> = select(state, SELECT_PLAN, Vec::new())?;
+    let plan = plans.first().map(|row| serde_json::from_str(&row.json)).transpose()?;
+    let rounds: Vec<Row> = select(state, SELECT_ROUNDS, vec![integer(ROUNDS_MAX as u64)])?;
+    let rounds = rounds.iter().rev().map(|row| serde_json::from_str(&row.json));
+    Ok(room.with_history(plan.unwrap_or_default(), rounds.collect::<Result<_, _>>()?))
+}
+
+/// Adds the room's unsaved votes, rounds and plan to `writes`.
+pub(super) fn stage(room: &mut Room, writes: &mut Writes) -> Result<(), Problem> {
+    let Changes { vote, rounds, has_new_plan, is_reset } = room.take_changes();
+    if has_new_plan || is_reset || !rounds.is_empty() {
+        writes.add(CREATE, Vec::new());
+    }
+    if is_reset {
+        writes.add(DELETE_VOTES, Vec::new());
+    }
+    if has_new_plan {
+        writes.add(PUT_PLAN, vec![serde_json::to_string(room.plan())?.into()]);
+    }
+    for round in room.archive().iter().filter(|round| rounds.contains(&round.id)) {
+        writes.add(PUT_ROUND, vec![integer(round.id.into()), serde_json::to_string(round)?.into()]);
+    }
+    if let Some((seat, ballot)) = vote {
+        let values = [ballot.round, seat, ballot.answer.into()];
+        writes.add(PUT_VOTE, values.map(|value| integer(value.into())).into());
+    }
+    Ok(())
+}

@@ -1,0 +1,227 @@
+//! Handles attendees joining, sending messages and leaving, over either transport.
+
+use protocol::room::plan::PLAN_BYTES_MAX;
+use protocol::room::{Concerns, Outcome, Refusal, Request, Said, Seat, Seated, Sit, Told, name_of};
+use worker::console_warn;
+
+use crate::problem::Problem;
+use crate::room::broadcast::send_message;
+use crate::room::connection::Connection;
+use crate::room::instance::RoomObject;
+use crate::room::stored_room::{Attachment, Attendee, StoredRoom};
+use crate::runtime::clock::now_ms;
+use crate::runtime::random;
+use crate::runtime::websocket::{CLOSE_GONE, CLOSE_INTERNAL_ERROR, CLOSE_POLICY};
+use crate::storage::sql::Writes;
+
+/// The maximum size of an incoming message.
+const MESSAGE_BYTES_MAX: usize = 2_048;
+/// The same for hosts and the presenter, whose messages can contain a plan.
+const MODERATOR_MESSAGE_BYTES_MAX: usize = PLAN_BYTES_MAX + MESSAGE_BYTES_MAX;
+/// The rate limit per connection and window. A fast presenter sends about five messages a second.
+const RATE_LIMIT_MESSAGES: u32 = 150;
+const RATE_LIMIT_WINDOW_MS: u64 = 10_000;
+
+/// The attendee has a newer connection.
+const CLOSE_REPLACED: u16 = 4409;
+const CLOSE_FULL: u16 = 4429;
+
+impl RoomObject {
+    /// Handles a message. `text` is `None` for a binary one.
+    pub(super) fn on_message(&self, socket: &Connection, text: Option<&str>) {
+        let result = self.with_room(|stored| {
+            // A polling client's messages are already counted as requests.
+            stored.n_messages += u32::from(!socket.is_polling());
+            let attachment = socket.attachment().ok().flatten();
+            let seat = attachment.as_ref().map(|attachment| attachment.seat);
+            let limit = match seat {
+                Some(seat) if stored.is_moderator(seat) => MODERATOR_MESSAGE_BYTES_MAX,
+                _ => MESSAGE_BYTES_MAX,
+            };
+            let Some(text) = text.filter(|text| text.len() <= limit) else {
+                let reason = format!("invalid message: send JSON text up to {limit} bytes");
+                socket.close(CLOSE_POLICY, &reason);
+                return Ok(());
+            };
+            match attachment {
+                None => self.join(stored, socket, text)?,
+                Some(attachment) => self.handle_message(stored, socket, attachment, text)?,
+            }
+            self.record_usage(stored, seat)
+        });
+        match result {
+            Ok(()) => {}
+            Err(Problem::UnknownRoom) => socket.close(CLOSE_GONE, "the room has ended"),
+            Err(problem) => {
+                console_warn!("could not handle a room message: {problem:?}");
+                socket.close(CLOSE_INTERNAL_ERROR, "internal server error: reconnect");
+            }
+        }
+    }
+
+    /// Handles a socket's first message, which joins or rejoins the room.
+    fn join(
+        &self,
+        stored: &mut StoredRoom,
+        socket: &Connection,
+        text: &str,
+    ) -> Result<(), Problem> {
+        let Ok(Sit { secret: known, is_mine, key }) = serde_json::from_str(text) else {
+            let reason = r#"not joined yet: first send {"secret":…,"is_mine":…,"key":…}"#;
+            socket.close(CLOSE_POLICY, reason);
+            return Ok(());
+        };
+        let known = known.and_then(|secret| Some((stored.seats.get(&secret).copied()?, secret)));
+        // Without `is_mine`, a session that is still connected is left alone.
+        let known = known.filter(|(seat, _)| is_mine || !stored.present.contains_key(seat));
+        let was_host = known.as_ref().is_some_and(|(seat, _)| stored.hosts.contains(seat));
+        let leads = was_host || key.is_some_and(|key| key == stored.metadata.key);
+        let (seat, connection) = match stored.room.sit(known.as_ref().map(|(seat, _)| *seat), leads)
+        {
+            Ok(joined) => joined,
+            Err(rejection) => {
+                send_message(socket, &Told::Refused(rejection.to_string()))?;
+                socket.close(CLOSE_FULL, "the room is full");
+                return Ok(());
+            }
+        };
+        let secret = known.map_or_else(random::secret, |(_, secret)| Ok(secret))?;
+        stored.save_attendee(&self.state, seat, &secret, connection, leads)?;
+        stored.seats.insert(secret.clone(), seat);
+        if leads {
+            stored.hosts.insert(seat);
+        }
+        let attachment = Attachment {
+            seat,
+            connection,
+            leads,
+            apart: None,
+            rate_window: (0, 0),
+            used: stored.used,
+            n_messages: stored.n_messages,
+        };
+        socket.set_attachment(&attachment)?;
+        let present = Attendee { attachment, socket: socket.clone() };
+        if let Some(before) = stored.present.insert(seat, present) {
+            before.socket.close(CLOSE_REPLACED, "replaced by a newer connection");
+        }
+        let answer = stored.room.vote_of(seat);
+        send_message(
+            socket,
+            &Told::Seated(Seated { seat, secret, name: name_of(seat), leads, answer }),
+        )?;
+        stored.send_snapshot(socket, seat)?;
+        stored.notify_presence(seat)
+    }
+
+    /// Handles a message from an attendee who has joined.
+    fn handle_message(
+        &self,
+        stored: &mut StoredRoom,
+        socket: &Connection,
+        Attachment { seat, connection, leads, .. }: Attachment,
+        text: &str,
+    ) -> Result<(), Problem> {
+        if !stored.room.admits(seat, connection) {
+            socket.close(CLOSE_REPLACED, "replaced by a newer connection");
+            stored.save(&self.state, Writes::default())?;
+            return stored.notify(&Concerns::Leaders, seat);
+        }
+        if stored.exceeds_rate_limit(seat) {
+            socket.close(CLOSE_POLICY, "rate limit exceeded: send at most 150 messages in 10 s");
+            return Ok(());
+        }
+        let error = match serde_json::from_str(text) {
+            Ok(message) => return self.handle_said(stored, socket, (seat, leads), message),
+            Err(error) if !error.to_string().starts_with("unknown variant") => error,
+            Err(_) => match serde_json::from_str(text) {
+                Ok(request) => return self.handle_request(stored, socket, (seat, leads), request),
+                Err(error) => error,
+            },
+        };
+        send_message(socket, &Told::Refused(format!("Invalid message ({error}). Reload the page.")))
+    }
+
+    fn handle_request(
+        &self,
+        stored: &mut StoredRoom,
+        socket: &Connection,
+        (seat, is_host): (Seat, bool),
+        request: Request,
+    ) -> Result<(), Problem> {
+        let Outcome { reply, notify } = match stored.room.request(seat, is_host, request, now_ms())
+        {
+            Ok(outcome) => outcome,
+            Err(error) => return send_message(socket, &Told::Refused(error.to_string())),
+        };
+        stored.save(&self.state, Writes::default())?;
+        if let Some(reply) = reply {
+            socket.send(&serde_json::to_string(&reply)?);
+        }
+        notify.map_or(Ok(()), |audience| stored.notify(&audience, seat))
+    }
+
+    fn handle_said(
+        &self,
+        stored: &mut StoredRoom,
+        socket: &Connection,
+        (seat, leads): (Seat, bool),
+        message: Said,
+    ) -> Result<(), Problem> {
+        let audience = match stored.room.hear(seat, leads, message.clone()) {
+            Ok(audience) => audience,
+            Err(rejection) => {
+                send_message(socket, &Told::Refused(rejection.to_string()))?;
+                // These rejections mean that the client's state is stale, so send it again.
+                if matches!(rejection, Refusal::Closed | Refusal::NotAsked | Refusal::NotDriving(_))
+                {
+                    stored.send_snapshot(socket, seat)?;
+                }
+                return Ok(());
+            }
+        };
+        if let Said::StepOut(place) = message {
+            stored.set_own_place(seat, place)?;
+        }
+        stored.save(&self.state, Writes::default())?;
+        stored.notify(&audience, seat)
+    }
+
+    /// Handles a closed connection: the attendee left, or has a newer one.
+    pub(super) fn on_disconnect(&self, socket: &Connection) {
+        let result = self.with_room(|stored| {
+            let Some(attachment) = socket.attachment()? else {
+                return Ok(());
+            };
+            let is_newest =
+                |present: &Attendee| present.attachment.connection == attachment.connection;
+            if !stored.present.get(&attachment.seat).is_some_and(is_newest) {
+                return Ok(());
+            }
+            stored.present.remove(&attachment.seat);
+            if stored.present.is_empty() {
+                stored.metadata.active_at_ms = now_ms();
+                stored.write_metadata(&self.state, Writes::default())?;
+            }
+            self.record_usage(stored, None)?;
+            stored.notify_presence(attachment.seat)
+        });
+        if let Err(problem) = result {
+            console_warn!("could not record a closed room socket: {problem:?}");
+        }
+    }
+}
+
+impl StoredRoom {
+    /// Counts a message, and returns whether the attendee has exceeded the rate limit.
+    fn exceeds_rate_limit(&mut self, seat: Seat) -> bool {
+        let now_ms = now_ms();
+        let Some(attendee) = self.present.get_mut(&seat) else { return false };
+        let (since_ms, n) = &mut attendee.attachment.rate_window;
+        if now_ms > *since_ms + RATE_LIMIT_WINDOW_MS {
+            (*since_ms, *n) = (now_ms, 0);
+        }
+        *n += 1;
+        *n > RATE_LIMIT_MESSAGES
+    }
+}
