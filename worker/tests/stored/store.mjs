@@ -9,13 +9,13 @@
 // lab may be idle for ten years, and nobody looks at the waiter's deadline.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { DatabaseSync } from "node:sqlite";
+import { join } from "node:path";
 
 import { start } from "../../server.mjs";
 import { Client, Lab, until } from "../support.mjs";
+import { copyObjects } from "./copy.mjs";
 
 const TEN_YEARS_MS = String(10 * 365 * 86_400_000);
 
@@ -79,16 +79,7 @@ await until(async () => (await lab.ask("shards/eu/work", job)).outcome === "dupl
 const log = await lab.log();
 await server.stop();
 
-// One file for each object: what is still in the write-ahead log goes into it.
-rmSync(folder, { recursive: true, force: true });
-mkdirSync(folder, { recursive: true });
-for (const name of readdirSync(persist, { recursive: true })) {
-  if (!name.endsWith(".sqlite")) continue;
-  const database = new DatabaseSync(join(persist, name));
-  database.exec("PRAGMA wal_checkpoint(TRUNCATE)");
-  database.close();
-}
-cpSync(join(persist, "do"), join(resolve(folder), "do"), { recursive: true });
+copyObjects(persist, folder);
 const lines = log.map((event) => JSON.stringify(event)).join(",\n");
 writeFileSync(join(folder, "lab.json"), `{"lab":"${lab.id}","token":${token},"log":[\n${lines}\n]}\n`);
 rmSync(persist, { recursive: true });

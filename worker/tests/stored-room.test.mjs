@@ -1,0 +1,59 @@
+// Rooms outlive releases, crashes and idle days. stored/store-room.mjs recorded the fixtures.
+
+import assert from "node:assert/strict";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { start } from "../server.mjs";
+import { joinRoom, questionStop } from "./room-client.mjs";
+import { call, until } from "./support.mjs";
+
+const STORED = join(import.meta.dirname, "stored");
+const BUILD = { build: process.env.FENCEPOST_BUILD, dist: process.env.FENCEPOST_DIST };
+
+for (const name of readdirSync(STORED).filter((folder) => folder.startsWith("room-"))) {
+  test(`${name} opens whole, and its votes survive navigation and SIGKILL`, async (t) => {
+    const { code, key, ...then } = JSON.parse(readFileSync(join(STORED, name, "room.json"), "utf8"));
+    const persist = mkdtempSync(join(tmpdir(), "fencepost-stored-"));
+    cpSync(join(STORED, name, "do"), join(persist, "do"), { recursive: true });
+    const server = await start({ ...BUILD, persist, vars: { LAB_IDLE_MS: String(10 * 365 * 86_400_000) } });
+    t.after(async () => {
+      await server.stop();
+      rmSync(persist, { recursive: true });
+    });
+
+    const attendee = await joinRoom(server.url, code, { secret: then.attendee.secret });
+    assert.deepEqual(attendee.seated, { ...then.attendee, answer: 2 });
+    for (const field of ["driver", "shown", "poll", "hands"]) assert.deepEqual(attendee.room[field], then.room[field]);
+
+    let host = await joinRoom(server.url, code, { key });
+    await host.go({ aside: questionStop("Still there?") });
+    await attendee.ask({ cast: { round: host.room.workshop.round, answer: 0 } }, "counted");
+    await server.kill();
+    await server.restart();
+    host = await joinRoom(server.url, code, { key });
+    await host.go("next");
+    assert.deepEqual([host.room.shown, host.room.poll], [then.room.shown, then.room.poll]);
+    const totals = (await host.ask("get_results", "results")).map(({ poll }) => poll.split.join());
+    assert.deepEqual(totals, [...(then.plan ? ["0,1", "1,0,0,0"] : []), "0,0,1,0", "1,0"]);
+    if (then.plan) assert.deepEqual(await host.ask("get_plan", "plan"), then.plan);
+  });
+}
+
+test("a room with a plan outlives the idle timeout", async (t) => {
+  const server = await start({ ...BUILD, vars: { LAB_IDLE_MS: "1500" } });
+  t.after(() => server.stop());
+  const create = async () => (await call(server, "POST", "/api/rooms")).body;
+  const inspect = ({ code }) => call(server, "GET", `/api/rooms/${code}`);
+  const prepared = await create();
+  const host = await joinRoom(server.url, prepared.code, { key: prepared.key });
+  const stops = Array.from({ length: 60 }, () => questionStop("x".repeat(200)));
+  await host.ask({ set_plan: { version: 0, plan: { title: "", stops } } }, "plan");
+  host.close();
+  await until(async () => (await inspect(prepared)).body.n_present === 0, "the host to leave");
+  const empty = await create();
+  await until(async () => (await inspect(empty)).status === 404, "the later room to expire");
+  assert.equal((await inspect(prepared)).body.workshop.n_stops, 60);
+});

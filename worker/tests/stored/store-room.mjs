@@ -1,0 +1,57 @@
+// Records a room in the middle of a revote, as a fixture for stored-room.test.mjs.
+//
+//   FENCEPOST_PROFILE=dev node worker/tests/stored/store-room.mjs worker/tests/stored/room-N
+//
+// Set FENCEPOST_BUILD and FENCEPOST_DIST to record with an earlier build.
+
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { start } from "../../server.mjs";
+import { joinRoom, questionStop } from "../room-client.mjs";
+import { copyObjects } from "./copy.mjs";
+
+const [, , folder] = process.argv;
+assert.ok(folder, "usage: store-room.mjs FOLDER");
+const persist = mkdtempSync(join(tmpdir(), "fencepost-stored-"));
+const server = await start({
+  persist,
+  vars: { LAB_IDLE_MS: String(10 * 365 * 86_400_000) },
+  build: process.env.FENCEPOST_BUILD,
+  dist: process.env.FENCEPOST_DIST,
+});
+const { code, key } = await (await fetch(`${server.url}/api/rooms`, { method: "POST" })).json();
+const host = await joinRoom(server.url, code, { key });
+const attendee = await joinRoom(server.url, code);
+
+async function vote(question, answer) {
+  await host.until(({ room }) => room.poll?.n_voted === 0);
+  attendee.send({ vote: { question, answer } });
+  await host.until(({ room }) => room.poll.n_voted === 1);
+}
+
+if (host.room.workshop) {
+  const stops = [
+    questionStop("Is a lease enough?"),
+    { title: "The paused holder", content: { lesson: "the-paused-holder" } },
+  ];
+  await host.ask({ set_plan: { version: 0, plan: { title: "Stored", stops } } }, "plan");
+  await host.go("next");
+  await vote("custom", 1);
+}
+const question = { id: "wakes", n_answers: 4 };
+host.send({ show: { lesson: "the-paused-holder", variant: "unguarded", step: 4, question } });
+await vote("wakes", 0);
+host.send("vote_again");
+await vote("wakes", 2);
+attendee.send({ raise_hand: true });
+await host.until(({ room }) => room.hands.length === 1);
+
+await server.stop();
+copyObjects(persist, folder, "do/fencepost-Room");
+const expected = { code, key, attendee: attendee.seated, room: host.room, plan: host.plan };
+writeFileSync(join(folder, "room.json"), `${JSON.stringify(expected, null, 2)}\n`);
+rmSync(persist, { recursive: true });
+process.exit(0);
