@@ -43,6 +43,7 @@ async function sitByHand(address) {
   return socket;
 }
 
+const labOf = async (address) => (await (await fetch(address.replace("/room/", "/api/rooms/"))).json()).shown.view;
 const stepOf = (page) => page.locator(".prose h1");
 
 test("all see the driver's step and vote, nobody sees how until the vote is closed, and the objects answer", () =>
@@ -113,17 +114,21 @@ test("driving is handed over in two clicks, and led from another page", () =>
     await lesson.run();
     await sit(address, async (other) => {
       await other.getByRole("button", { name: "Raise hand" }).click();
-      await page.getByTestId("room").click();
+      const lab = await labOf(address);
+      await page.getByTestId("room").getByText("1 raised hand").click();
       await assertAccessible(page, "the room's sheet");
-      await page.getByRole("button", { name: /^Make .+ the presenter$/ }).click();
+      await page.getByRole("button", { name: /^Hand over to/ }).click();
       await other.getByTestId("next").waitFor();
       await page.getByTestId("follow-bar").waitFor();
       const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
       await sit(`${address}/lead#${key}`, async (leader) => {
-        await leader.getByRole("heading", { level: 1 }).waitFor();
+        await new LessonPage(other).ready();
+        assert.equal(await labOf(address), lab, "the new presenter continues in the same lab");
         const before = await stepOf(page).innerText();
         await leader.getByRole("button", { name: "Next" }).click();
         await page.waitForFunction((text) => document.querySelector(".prose h1").innerText !== text, before);
+        await leader.getByRole("button", { name: "Take back the presenter role" }).click();
+        await lesson.ready();
       });
     });
   }));
@@ -133,7 +138,7 @@ test("whoever leads from a phone gets through both halves and on to the next les
     await drive();
     const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
     await sit(`${address}/lead#${key}`, async (leader) => {
-      const next = leader.getByRole("button", { name: "Next", exact: true });
+      const next = leader.getByRole("button", { name: /^(Next|Close voting)$/ });
       const title = () => page.locator(".prose h1").innerText();
       for (const wanted of ["With a fence", "Before the first write: claims"]) {
         for (let presses = 0; presses < 40 && (await title()) !== wanted; presses += 1) {
@@ -158,6 +163,7 @@ test("somebody acts as a client from another page, and nobody else does", () =>
       await part.getByRole("button", { name: /Acquire/ }).first().click();
       const stage = page.getByRole("region", { name: "Diagram" });
       await stage.getByText("holds orders").waitFor();
+      await part.getByRole("status").getByText(/granted/).waitFor();
       await part.getByTestId("pause-A").click();
       await stage.getByText(/^paused/).waitFor();
       await assertAccessible(other, "a part");
@@ -165,13 +171,16 @@ test("somebody acts as a client from another page, and nobody else does", () =>
   }));
 
 test("the plan of whoever leads follows the room, and a seat takes home what it has said", () =>
-  withRoom(async ({ page, lesson, drive, address }) => {
+  withRoom(async ({ page, lesson, address }) => {
     const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
     await sit(`${address}/lead#${key}`, async (leader) => {
       await leader.getByRole("button", { name: /^20 minutes/ }).click();
-      await leader.getByTestId("schedule").getByText(/Minute 0 of 20 · A job/).waitFor();
-      await drive();
-      await leader.getByTestId("schedule").getByText(/The paused holder: stale writes until minute 15/).waitFor();
+      await page.getByRole("button", { name: "Start", exact: true }).click();
+      await page.getByRole("heading", { name: /^A job/ }).waitFor();
+      await leader.getByRole("button", { name: "Next", exact: true }).click();
+      await lesson.ready();
+      await leader.reload();
+      await leader.getByTestId("schedule").getByText(/stop 2 until minute 15/).waitFor();
       await assertAccessible(leader, "the leader's page");
     });
     await sit(address, async (seat) => {
@@ -180,8 +189,17 @@ test("the plan of whoever leads follows the room, and a seat takes home what it 
       await seat.getByRole("radio", { name: /It stores \$95/ }).check();
       await seat.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
+      await seat.reload();
+      await seat.getByText("You have voted").waitFor();
       await seat.goto(`${address}/notes`);
-      await seat.getByText("You chose the lesson's answer").waitFor();
+      await seat.getByText("You chose: ").waitFor();
+      await page.getByRole("button", { name: "Close voting" }).click();
+      await page.getByRole("button", { name: "See what happens" }).click();
+      await seat.getByRole("link", { name: /^Back to room/ }).click();
+      await seat.getByText("Correct", { exact: true }).waitFor();
+      await seat.getByTestId("room").click();
+      await seat.getByRole("button", { name: "Your workshop notes" }).click();
+      await seat.getByText("You chose the correct answer").waitFor();
       await assertAccessible(seat, "what one takes home");
       const download = seat.waitForEvent("download");
       await seat.getByRole("button", { name: "Download notes" }).click();

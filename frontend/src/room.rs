@@ -3,10 +3,22 @@
 
 mod attendee;
 pub(crate) mod attendee_bar;
+pub(crate) mod ballots;
+pub(crate) mod catalog;
 mod client_controls;
 pub(crate) mod context;
+pub(crate) mod csv;
+pub(crate) mod endpoint;
 pub(crate) mod invitation;
 pub(crate) mod menu;
+pub(crate) mod notices;
+pub(crate) mod plan_file;
+pub(crate) mod position;
+pub(crate) mod present_mode;
 mod presenter;
+pub(crate) mod question;
 pub(crate) mod seat;
+pub(crate) mod storage;
+pub(crate) mod volunteers;
 pub(crate) mod vote;
+pub(crate) mod widgets;

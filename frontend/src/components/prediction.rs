@@ -31,9 +31,6 @@ pub(crate) fn PredictionCard(
     /// The reader has decided.
     #[prop(into)]
     on_answer: Callback<usize>,
-    /// What the button says by which one does.
-    #[prop(default = "See what happens")]
-    submit_label: &'static str,
 ) -> impl IntoView {
     let right_option = prediction.options.iter().position(|option| option.right);
     let right = Memo::new(move |_| right_option.filter(|_| grading.get() == Some(Grading::Graded)));
@@ -89,7 +86,7 @@ pub(crate) fn PredictionCard(
                                 data-testid="predict"
                                 disabled=move || picked.get().is_none()
                             >
-                                {submit_label}
+                                "See what happens"
                             </button>
                             <button
                                 class="button wide"

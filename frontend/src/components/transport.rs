@@ -20,6 +20,10 @@ pub(crate) const NEXT_BUTTON: &str = "next-button";
 /// Positions of the range between two chapters.
 const FINENESS: f64 = 1_000.0;
 
+/// Context that handles Back before the first step, where the button is otherwise disabled.
+#[derive(Clone, Copy)]
+pub(crate) struct BackFromStart(pub(crate) Callback<()>);
+
 /// The bar.
 #[component]
 pub(crate) fn Transport(
@@ -41,6 +45,11 @@ pub(crate) fn Transport(
     end_label: &'static str,
 ) -> impl IntoView {
     let press = Memo::new(move |_| session.next_press());
+    let leave = use_context::<BackFromStart>();
+    let back = move |_| match leave {
+        Some(BackFromStart(leave)) if session.step.get_untracked() == 0 => leave.run(()),
+        _ => session.back(),
+    };
     let runs = move || press.get() == Press::Wait;
     let waits = move || matches!(press.get(), Press::Ask | Press::Answer(_));
     let next_label = move || match press.get() {
@@ -58,8 +67,8 @@ pub(crate) fn Transport(
                     class="button"
                     type="button"
                     data-testid="back"
-                    disabled=move || session.step.get() == 0
-                    on:click=move |_| session.back()
+                    disabled=move || session.step.get() == 0 && leave.is_none()
+                    on:click=back
                 >
                     <Icon name="back" />
                     <span>"Back"</span>

@@ -6,31 +6,41 @@ use protocol::room::{Said, name_of};
 use super::client_controls::ClientControls;
 use super::context::InRoom;
 use super::seat::RoomConnection;
-use crate::client::reconnect::ConnectionState;
+use crate::browser::scroll;
 use crate::session::Session;
 
 /// Replaces the Back and Next bar for attendees.
 #[component]
 pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
     let seat = room.seat;
-    let state = move || seat.state.get();
-    let presenter = move || state().and_then(|state| state.driver).map(name_of);
-    let words = move || match (seat.link.get(), presenter()) {
-        (ConnectionState::Open, Some(presenter)) => format!("{presenter} is presenting"),
-        (ConnectionState::Open, None) => "No presenter".to_owned(),
-        _ => "Reconnecting…".to_owned(),
+    let status = move || match (room.verdict.get(), seat.presenter()) {
+        (Some(verdict), _) => view! {
+            <button class="link-button" type="button" on:click=|_| scroll::page_to("question")>
+                {format!("{verdict}: see results")}
+            </button>
+        }
+        .into_any(),
+        _ if !seat.is_connected() => "Reconnecting…".into_any(),
+        (_, Some(presenter)) if !seat.is_presenter_away() => {
+            format!("{} is presenting", name_of(presenter)).into_any()
+        }
+        _ => "No presenter".into_any(),
     };
-    let part = Memo::new(move |_| seat.assigned_client());
+    let part = Memo::new(move |_| {
+        let is_in_script = |client: &_| session.cast().clients.contains(client);
+        // The ballot needs the whole screen.
+        seat.assigned_client().filter(is_in_script).filter(|_| !seat.is_voting_open())
+    });
     view! {
         {move || part.get().map(|client| view! { <ClientControls seat session client /> })}
         <footer class="transport follow-bar" aria-label="Room" data-testid="follow-bar">
-            <p role="status">{words}</p>
+            <p role="status">{status}</p>
             <div class="follow-acts">
                 <button
                     class="button"
                     type="button"
                     data-testid="step-out"
-                    on:click=move |_| room.solo.set(state().and_then(|state| state.shown))
+                    on:click=move |_| room.solo.set(seat.workshop.get().stop.zip(seat.shown()))
                 >
                     "Try it yourself"
                 </button>
@@ -42,13 +52,11 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
 
 /// Lets an attendee ask to present, to control a client, or for help.
 #[component]
-pub(super) fn RaiseHandButton(seat: RoomConnection) -> impl IntoView {
+pub(crate) fn RaiseHandButton(seat: RoomConnection) -> impl IntoView {
     let has_raised = RwSignal::new(false);
     // The room lowers the hand when the presenter acts on it.
     Effect::new(move |_| {
-        let me = seat.number();
-        let hands = seat.state.with(|state| state.as_ref().map(|state| state.hands.clone()));
-        has_raised.set(hands.zip(me).is_some_and(|(hands, me)| hands.contains(&me)));
+        has_raised.set(seat.number().is_some_and(|me| seat.hands().contains(&me)));
     });
     let raise = move |_| {
         let up = !has_raised.get_untracked();

@@ -6,6 +6,7 @@ use protocol::room::Said;
 
 use super::seat::RoomConnection;
 use crate::components::fault_tray;
+use crate::narration;
 use crate::session::Session;
 
 /// The client's buttons. Hiding the page, for example by locking the phone, pauses the client.
@@ -23,6 +24,12 @@ pub(super) fn ClientControls(
         seat.send(&Said::Act(format!("{verb} {name}")));
     });
     on_cleanup(move || handle.remove());
+    let node = NodeId::Client(client.clone());
+    let last_event = move || {
+        session.playback.with(|log| {
+            log.events().rev().find(|event| event.node == node).map(narration::sentence)
+        })
+    };
     let row = fault_tray::row(
         NodeId::Client(client.clone()),
         &fault_tray::scenario(session),
@@ -32,8 +39,9 @@ pub(super) fn ClientControls(
     );
     view! {
         <section class="part-of-seat" aria-label=format!("You control client {client}") data-testid="part">
-            <p class="eyebrow">{format!("You control client {client}. Lock your phone to pause it.")}</p>
-            {row}
+            <p class="soft">{format!("You control client {client}. Lock your phone to pause it.")}</p>
+            <p role="status">{last_event}</p>
+            <div class="client-buttons">{row}</div>
         </section>
     }
 }

@@ -1,13 +1,14 @@
 //! The context through which a lesson page learns its room and its role.
 
 use leptos::prelude::*;
-use protocol::ids::Label;
+use protocol::ids::{Label, Name};
 use protocol::room::Shown;
+use protocol::room::plan::Stop;
 
 use super::seat::RoomConnection;
 
 /// A page's role in its room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Role {
     /// Runs the lesson for the room.
     Presenter,
@@ -34,9 +35,13 @@ pub(crate) struct InRoom {
     pub(crate) seat: RoomConnection,
     pub(crate) role: Role,
     /// Where the presenter was when this attendee went solo.
-    pub(crate) solo: RwSignal<Option<Shown>>,
-    /// The slug of the lesson being presented; `None` while the presenter chooses one.
-    pub(crate) presented: RwSignal<Option<String>>,
-    /// That lesson's clients, which attendees can be assigned to control.
+    pub(crate) solo: RwSignal<Option<(Stop, Shown)>>,
+    /// The room's visit when this page was mounted. The room ignores reports from an earlier one.
+    pub(crate) visit: u32,
+    /// The room's name for the lesson or scenario on this page.
+    pub(crate) script_name: StoredValue<Option<Name>>,
+    /// How this attendee's vote was graded.
+    pub(crate) verdict: RwSignal<Option<&'static str>>,
+    /// The script's clients, which attendees can be assigned to control.
     pub(crate) clients: RwSignal<Vec<Label>>,
 }

@@ -23,16 +23,28 @@ pub(crate) fn Invitation(seat: RoomConnection) -> impl IntoView {
                 <p class="room-code mono">{code.to_uppercase()}</p>
                 <p class="soft">{move || address.get()}</p>
             </div>
+            {move || address.get().filter(|url| is_loopback(url)).map(|_| view! {
+                <p class="notice inline" data-kind="amber" role="note">
+                    <span>
+                        "Other devices can't open this URL. Restart the server with "
+                        <code>"--host"</code> ", or " <a href="/docs/deployment">"deploy it"</a> "."
+                    </span>
+                </p>
+            })}
         </div>
     }
 }
 
+/// Whether the URL works only on this computer.
+fn is_loopback(url: &str) -> bool {
+    let host = web_sys::Url::new(url).map(|url| url.hostname()).unwrap_or_default();
+    matches!(host.as_str(), "localhost" | "127.0.0.1" | "0.0.0.0" | "[::1]")
+}
+
 /// The URL at which other devices can reach `path`. On localhost, this uses the LAN address.
-pub(super) fn public_url(path: String) -> Signal<Option<String>> {
-    let location = web_sys::window().map(|window| window.location());
-    let origin = location.as_ref().and_then(|one| one.origin().ok()).unwrap_or_default();
-    let host = location.and_then(|one| one.hostname().ok()).unwrap_or_default();
-    if !matches!(host.as_str(), "localhost" | "127.0.0.1" | "[::1]") {
+pub(crate) fn public_url(path: String) -> Signal<Option<String>> {
+    let origin = window().location().origin().unwrap_or_default();
+    if !is_loopback(&origin) {
         return Signal::stored(Some(format!("{origin}{path}")));
     }
     let health = arrival(api::health());
@@ -44,7 +56,7 @@ pub(super) fn public_url(path: String) -> Signal<Option<String>> {
 }
 
 /// Renders a URL as a QR code; `None` if it is too long.
-pub(super) fn qr(address: &str) -> Option<AnyView> {
+pub(crate) fn qr(address: &str) -> Option<AnyView> {
     let code = QrCode::encode_text(address, QrCodeEcc::Medium).ok()?;
     let n = code.size();
     let dark =

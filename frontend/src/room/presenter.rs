@@ -1,109 +1,116 @@
 //! The presenter role: runs the lesson and publishes its position to the room.
 
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
 use lessons::script::{Command, parse_command};
-use protocol::ids::{Label, NodeId};
-use protocol::room::{Press, Question, Said, Shown};
+use protocol::ids::{Label, Name, NodeId};
+use protocol::room::{Bookmark, Press, Question, Request, Shown, Target};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
-use crate::browser::storage;
+use super::position::{resume, variant_name};
+use super::vote::can_revote;
 use crate::client::api;
+use crate::components::transport::BackFromStart;
 use crate::playback::Client;
 use crate::session::open::Start;
 use crate::session::steps::{NO_GUESS, Press as NextPress};
 use crate::session::{Heading, Mode, Session};
 
 impl InRoom {
-    /// Starts at the room's position: in this page's saved lab if that matches, or in a new one.
-    pub(super) fn present(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
-        let slug = lesson.entry.slug.clone();
-        let shown = self.seat.state.with_untracked(|state| state.as_ref()?.shown.clone());
-        let shown = shown.filter(|shown| shown.lesson.as_str() == slug);
-        let is_own = shown.as_ref().zip(storage::place(&slug)).is_some_and(|(shown, place)| {
-            (shown.variant.as_str(), shown.step as usize) == (place.variant.as_str(), place.step)
-        });
-        match shown {
-            Some(_) if is_own => session.resume_or_start(),
-            Some(shown) => session.start(start_at(&shown)),
+    /// Starts at the room's bookmark, so a reload and a handover work the same way.
+    pub(super) fn present(self, session: Session, questions: Vec<Question>, on_next: Callback<()>) {
+        let bookmark = untrack(|| self.seat.backstage()).bookmark;
+        self.report(session, questions, bookmark.as_ref());
+        match bookmark {
+            Some(bookmark) => spawn_local(resume(session, bookmark)),
             None => session.start(Start::default()),
         }
-        self.clients.set(session.cast().clients);
-        self.report(session, lesson);
-        self.handle_remote(session, on_next);
+        if self.has_other_stops() {
+            provide_context(BackFromStart(Callback::new(move |()| {
+                _ = self.intercept_back(session)
+            })));
+        }
+        self.seat.on_remote_press(move |press| match press {
+            Press::Back if self.intercept_back(session) => {}
+            Press::Back => session.back(),
+            Press::Next => on_next.run(()),
+        });
         self.handle_client_commands(session);
     }
 
-    fn report(self, session: Session, lesson: &Lesson) {
-        let lesson_name = lesson.entry.slug.clone();
-        let n_answers: Vec<(String, u8)> = lesson
-            .steps
-            .iter()
-            .flat_map(|step| &step.predictions)
-            .map(|one| (one.id.clone(), one.options.len() as u8))
-            .collect();
-        // Attendees get the lab's read-only id.
-        let view = RwSignal::new(None::<String>);
-        Effect::new(move |_| match session.mode.get() {
-            Mode::Live(lab) => spawn_local(async move {
-                let status = api::lab_status(&lab).await;
-                view.try_set(status.ok().map(|status| status.view));
-            }),
-            _ => view.set(None),
+    /// The session's lab ID, with the read-only ID that attendees get.
+    fn lab_ids(
+        self,
+        session: Session,
+        resumed: Option<&Bookmark>,
+    ) -> RwSignal<Option<(Name, Name)>> {
+        let ids = RwSignal::new(resumed.and_then(|at| at.lab.clone().zip(at.shown.view.clone())));
+        Effect::new(move |_| {
+            // If the request fails, retry at the next step or reconnect.
+            session.step.track();
+            self.seat.seated.track();
+            let Mode::Live(lab) = session.mode.get() else { return };
+            if ids.get().is_some_and(|(known, _)| known.as_str() == lab) {
+                return;
+            }
+            spawn_local(async move {
+                if let Ok(status) = api::lab_status(&lab).await
+                    && let (Ok(lab), Ok(view)) = (lab.try_into(), status.view.try_into())
+                {
+                    ids.try_set(Some((lab, view)));
+                }
+            });
         });
-        let shown = Memo::new(move |_| {
+        ids
+    }
+
+    fn report(self, session: Session, questions: Vec<Question>, resumed: Option<&Bookmark>) {
+        let ids = self.lab_ids(session, resumed);
+        let bookmark = Memo::new(move |_| {
+            let (lab, view) = match session.mode.get() {
+                // The page has not reached its position yet.
+                Mode::Starting => return None,
+                Mode::Live(lab) => Some(ids.get().filter(|(known, _)| known.as_str() == lab)?),
+                _ => None,
+            }
+            .unzip();
             let step = session.step.get();
             let asked = session.waits_for_answer(step).then(|| session.question(step)).flatten();
-            let question = asked.and_then(|id| {
-                let (_, n_answers) = n_answers.iter().find(|(known, _)| *known == id)?;
-                Some(Question { id: id.try_into().ok()?, n_answers: *n_answers })
-            });
-            Some(Shown {
-                lesson: lesson_name.clone().try_into().ok()?,
-                variant: session.variant.get().try_into().ok()?,
+            let question = questions.iter().find(|one| Some(one.id.as_str()) == asked.as_deref());
+            let shown = Shown {
+                lesson: self.script_name.get_value()?,
+                variant: variant_name(&session.script(), &session.variant.get())?,
                 step: step as u32,
                 until: match session.heading.get() {
                     Heading::Newest => None,
                     Heading::Until(n) => Some(n as u32),
                 },
-                view: view.get().and_then(|view| view.try_into().ok()),
-                question,
-            })
+                view,
+                question: question.cloned(),
+            };
+            Some(Bookmark { shown, lab, is_running: session.stepping.get() })
         });
-        let seat = self.seat;
         Effect::new(move |_| {
             // Resend after every reconnect.
-            seat.seated.track();
-            let Some(shown) = shown.get() else { return };
-            let told = seat.state.with_untracked(|state| state.as_ref()?.shown.clone());
-            if told.as_ref() != Some(&shown) {
-                // The room keeps a finished step's poll closed, so a rerun has to reopen it.
-                let is_rerun = told.is_some_and(|told| told.question.is_none())
-                    && untrack(|| seat.poll())
-                        .is_some_and(|poll| Some(poll.question) == shown.question);
-                seat.send(&Said::Show(shown));
-                if is_rerun {
-                    seat.send(&Said::VoteAgain);
-                }
+            self.seat.seated.track();
+            if let Some(bookmark) = bookmark.get() {
+                self.seat.request_if_connected(&Request::Report { visit: self.visit, bookmark });
             }
         });
     }
 
-    /// Applies Back and Next from the presenter's remote.
-    fn handle_remote(self, session: Session, on_next: fn(Session)) {
-        let press = self.seat.press;
-        Effect::new(move |before: Option<u32>| {
-            let Some((n, pressed)) = press.get() else { return 0 };
-            if before.is_some_and(|before| n > before) {
-                match pressed {
-                    Press::Back => session.back(),
-                    Press::Next if self.intercept_next(session) => {}
-                    Press::Next => on_next(session),
-                }
-            }
-            n
-        });
+    /// Whether Back and Next lead out of this script, to a planned or interrupted stop.
+    pub(crate) fn has_other_stops(self) -> bool {
+        self.seat.workshop.with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
+    }
+
+    /// Handles Back before the first step, which opens the previous stop. Returns false elsewhere.
+    pub(crate) fn intercept_back(self, session: Session) -> bool {
+        let is_at_start = session.step.get_untracked() == 0;
+        if is_at_start {
+            self.seat.go(Target::Back);
+        }
+        is_at_start
     }
 
     /// Runs an attendee's commands, but only for the client that they control.
@@ -124,7 +131,7 @@ impl InRoom {
 
     /// Whether voting is open.
     pub(crate) fn is_voting_open(self) -> bool {
-        self.seat.poll().is_some_and(|poll| poll.is_open)
+        self.seat.is_voting_open()
     }
 
     /// Handles Next at a question, which the presenter does not answer: the first press closes
@@ -134,8 +141,9 @@ impl InRoom {
             matches!(untrack(|| session.next_press()), NextPress::Ask | NextPress::Answer(_));
         if asks {
             if untrack(|| self.is_voting_open()) {
-                self.seat.send(&Said::Close);
-            } else {
+                self.seat.request_for_round(Request::CloseRound);
+            } else if untrack(|| can_revote(self.seat) || !self.seat.is_connected()) {
+                // Otherwise the room is about to open voting, which a double press must not skip.
                 session.answer(NO_GUESS);
             }
         }
@@ -168,11 +176,4 @@ fn changes_something(session: Session, command: &Command) -> bool {
         Command::Resume(client) => is_paused(client),
         _ => true,
     }
-}
-
-/// Fast-forwards to the room's position.
-pub(super) fn start_at(shown: &Shown) -> Start {
-    let step = shown.step as usize;
-    let variant = Some(shown.variant.to_string());
-    Start { variant, up_to: step.saturating_sub(1), and_on: step > 0 }
 }

@@ -1,17 +1,23 @@
-//! This page's WebSocket connection to a room.
+//! This page's connection to a room.
 //!
 //! Invariant: the page keeps only the latest state that the room sent, so one message brings a
 //! suspended or late page up to date.
 
-use futures_util::FutureExt as _;
-use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::{Poll, Press, RoomState, Said, Seat, Seated, Sit, Told};
+use protocol::room::plan::Plan;
+use protocol::room::{
+    Backstage, Poll, Press, Request, RoomState, Round, RoundId, Said, Seat, Seated, Shown, Target,
+    Workshop,
+};
+use serde::Serialize;
 
-use crate::browser::storage;
-use crate::client::api;
-use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus, ReconnectingSocket};
+use super::ballots::Ballots;
+use super::endpoint::RoomEndpoint;
+use super::menu::Panel;
+use super::storage::Identity;
+use super::widgets::count;
+use crate::client::reconnect::{ConnectionState, ReconnectingSocket};
 
 /// Why the connection was closed for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +35,18 @@ pub(crate) enum CloseReason {
 pub(crate) struct RoomConnection {
     /// The room's state; `None` until it first arrives.
     pub(crate) state: RwSignal<Option<RoomState>>,
-    /// This attendee's identity. Set again on every reconnect.
+    /// The current stop and round. Arrives together with `state`.
+    pub(crate) workshop: RwSignal<Workshop>,
+    /// The room's plan. Empty unless this page is a host's.
+    pub(crate) plan: RwSignal<Plan>,
+    pub(crate) plan_version: StoredValue<u32>,
+    /// The reply to the last request for results.
+    pub(crate) results: RwSignal<Option<Vec<Round>>>,
+    pub(crate) ballots: RwSignal<Ballots>,
+    /// The open dialog.
+    pub(crate) panel: RwSignal<Option<Panel>>,
+    pub(crate) identity: Identity,
+    /// This attendee's session. Set again on every reconnect.
     pub(crate) seated: RwSignal<Option<Seated>>,
     /// The connection status.
     pub(crate) link: RwSignal<ConnectionState>,
@@ -50,9 +67,16 @@ pub(crate) struct RoomConnection {
 
 impl RoomConnection {
     /// Joins the room, and reconnects automatically.
-    pub(crate) fn join(code: &str, key: Option<String>) -> Self {
+    pub(crate) fn join(code: &str, identity: Identity, key: Option<String>) -> Self {
         let seat = Self {
             state: RwSignal::new(None),
+            workshop: RwSignal::default(),
+            plan: RwSignal::default(),
+            plan_version: StoredValue::new(0),
+            results: RwSignal::new(None),
+            ballots: RwSignal::default(),
+            panel: RwSignal::new(None),
+            identity,
             seated: RwSignal::new(None),
             link: RwSignal::new(ConnectionState::Connecting),
             closed: RwSignal::new(None),
@@ -64,22 +88,84 @@ impl RoomConnection {
             socket: StoredValue::new_local(None),
         };
         seat.socket.set_value(Some(ReconnectingSocket::open(RoomEndpoint { seat })));
+        seat.fetch_on_change();
         seat
     }
 
-    /// Sends a message to the room.
-    pub(crate) fn send(self, said: &Said) {
-        self.refusal.set(None);
-        let Ok(text) = serde_json::to_string(said) else { return };
-        let is_sent =
-            self.socket.with_value(|socket| socket.as_ref().is_some_and(|one| one.send(&text)));
-        if !is_sent {
-            self.refusal.set(Some("Could not reach the room. Try again.".to_owned()));
+    /// Fetches what snapshots leave out: the plan, and revealed answers for the notes.
+    fn fetch_on_change(self) {
+        let version =
+            Memo::new(move |_| Some(self.workshop.read().backstage.as_ref()?.plan_version));
+        Effect::new(move |_| {
+            if version.get().is_some() && self.is_host() {
+                self.request_if_connected(&Request::GetPlan);
+            }
+        });
+        let revealed =
+            Memo::new(move |_| self.workshop.with(|now| now.is_revealed || now.has_ended));
+        Effect::new(move |_| {
+            if revealed.get() && !self.ballots.read_untracked().counted.is_empty() {
+                self.request_if_connected(&Request::MyVotes);
+            }
+        });
+    }
+
+    /// Sends a [`Said`] or a [`Request`] for a user's action, and tells the user if that fails.
+    pub(crate) fn send(self, message: &impl Serialize) {
+        let problem = "Your last action did not reach the room. Try again.";
+        self.refusal.set((!self.transmit(message)).then(|| problem.to_owned()));
+    }
+
+    /// Sends a request that the caller repeats after a reconnect.
+    pub(crate) fn request_if_connected(self, request: &Request) {
+        self.transmit(request);
+    }
+
+    fn transmit(self, message: &impl Serialize) -> bool {
+        let Ok(text) = serde_json::to_string(message) else { return false };
+        self.socket.with_value(|socket| socket.as_ref().is_some_and(|socket| socket.send(&text)))
+    }
+
+    /// Moves the room to another stop.
+    pub(crate) fn go(self, to: Target) {
+        let visit = self.workshop.read_untracked().visit;
+        self.send(&Request::Go { visit, to });
+    }
+
+    pub(crate) fn open_lesson(self, slug: &str) {
+        if let Ok(slug) = slug.try_into() {
+            self.go(Target::Lesson(slug));
         }
+    }
+
+    pub(crate) fn request_for_round(self, request: fn(RoundId) -> Request) {
+        if let Some(round) = self.workshop.with_untracked(|workshop| workshop.round) {
+            self.send(&request(round));
+        }
+    }
+
+    /// Makes this page the presenter's.
+    pub(crate) fn take_over(self) {
+        if let Some(me) = untrack(|| self.number()) {
+            self.send(&Said::Drive(me));
+        }
+    }
+
+    /// Calls `handle` for each later press on the presenter's remote.
+    pub(crate) fn on_remote_press(self, handle: impl Fn(Press) + 'static) {
+        Effect::new(move |before: Option<u32>| {
+            let Some((n, press)) = self.press.get() else { return 0 };
+            if before.is_some_and(|before| n > before) {
+                untrack(|| handle(press));
+            }
+            n
+        });
     }
 
     /// Reconnects, replacing the other tab's connection.
     pub(crate) fn reconnect(self) {
+        // Wait for a new snapshot, because the other tab may have moved the room.
+        self.state.set(None);
         self.closed.set(None);
         self.socket.set_value(Some(ReconnectingSocket::open(RoomEndpoint { seat: self })));
     }
@@ -89,9 +175,47 @@ impl RoomConnection {
         self.seated.with(|seated| seated.as_ref().map(|seated| seated.seat))
     }
 
-    /// The number of people connected.
-    pub(crate) fn n_present(self) -> u32 {
-        self.state.with(|state| state.as_ref().map_or(0, |state| state.n_present))
+    pub(crate) fn is_connected(self) -> bool {
+        self.link.get() == ConnectionState::Open
+    }
+
+    /// The connected attendees, without hosts and the presenter. Current only for moderators.
+    pub(crate) fn head_count(self) -> String {
+        let n = self.state.with(|state| state.as_ref().map_or(0, |state| state.n_voters));
+        count(n as usize, "attendee")
+    }
+
+    pub(crate) fn hands(self) -> Vec<Seat> {
+        self.state.with(|state| Some(state.as_ref()?.hands.clone())).unwrap_or_default()
+    }
+
+    /// The presenter's position in the current lesson or scenario.
+    pub(crate) fn shown(self) -> Option<Shown> {
+        self.state.with(|state| state.as_ref()?.shown.clone())
+    }
+
+    /// Empty for regular attendees.
+    pub(crate) fn backstage(self) -> Backstage {
+        self.workshop.read().backstage.clone().unwrap_or_default()
+    }
+
+    pub(crate) fn presenter(self) -> Option<Seat> {
+        self.state.with(|state| state.as_ref()?.driver)
+    }
+
+    /// Whether no screen is presenting. A remote that joined first has the role, but no screen.
+    pub(crate) fn is_presenter_away(self) -> bool {
+        self.workshop.read().is_presenter_away
+            || (self.identity == Identity::Remote && self.is_presenter())
+    }
+
+    pub(crate) fn is_voting_open(self) -> bool {
+        self.poll().is_some_and(|poll| poll.is_open)
+    }
+
+    /// Whether the room has accepted this page's key.
+    pub(crate) fn is_host(self) -> bool {
+        self.seated.with(|seated| seated.as_ref().is_some_and(|seated| seated.leads))
     }
 
     /// The vote on the question that is shown.
@@ -102,7 +226,7 @@ impl RoomConnection {
     /// Whether this attendee has the presenter role.
     pub(crate) fn is_presenter(self) -> bool {
         let seat = self.number();
-        seat.is_some() && self.state.with(|state| state.as_ref()?.driver) == seat
+        seat.is_some() && self.presenter() == seat
     }
 
     /// The lesson client that this attendee controls.
@@ -114,78 +238,6 @@ impl RoomConnection {
 
     /// Whether this attendee is the presenter or holds the host's key.
     pub(crate) fn can_moderate(self) -> bool {
-        self.is_presenter()
-            || self.seated.with(|seated| seated.as_ref().is_some_and(|one| one.leads))
-    }
-}
-
-struct RoomEndpoint {
-    seat: RoomConnection,
-}
-
-impl Endpoint for RoomEndpoint {
-    fn path(&self) -> String {
-        self.seat.code.with_value(|code| format!("/api/rooms/{code}/socket"))
-    }
-
-    fn greeting(&self) -> Option<String> {
-        let kept = self.seat.code.with_value(|code| storage::seat(code));
-        let (secret, is_mine) = kept.map_or((None, false), |(secret, mine)| (Some(secret), mine));
-        serde_json::to_string(&Sit { secret, is_mine, key: self.seat.key.get_value() }).ok()
-    }
-
-    fn on_message(&self, text: &str) -> bool {
-        let RoomConnection { state, seated, refusal, press, act, code, .. } = self.seat;
-        match serde_json::from_str(text) {
-            Ok(Told::Seated(here)) => {
-                code.with_value(|code| storage::set_seat(code, &here.secret));
-                seated.try_set(Some(here));
-            }
-            Ok(Told::Room(now)) => {
-                state.try_set(Some(*now));
-            }
-            Ok(Told::Press(pressed)) => {
-                let n = press.get_untracked().map_or(0, |(n, _)| n);
-                press.try_set(Some((n + 1, pressed)));
-            }
-            Ok(Told::Act { client, line }) => {
-                let n = act.with_untracked(|act| act.as_ref().map_or(0, |(n, ..)| *n));
-                act.try_set(Some((n + 1, client, line)));
-            }
-            Ok(Told::Refused(why)) => {
-                refusal.try_set(Some(why));
-            }
-            // Forward compatibility: ignore message types from newer releases.
-            Err(_) => {}
-        }
-        true
-    }
-
-    fn on_state_change(&self, link: ConnectionState) {
-        self.seat.link.try_set(link);
-        if link == ConnectionState::Gone {
-            self.seat.closed.try_set(Some(CloseReason::Ended));
-        }
-    }
-
-    fn is_final_close(&self, code: u16) -> bool {
-        let over = match code {
-            4404 => CloseReason::Ended,
-            4409 => CloseReason::Replaced,
-            4429 => CloseReason::Full,
-            _ => return false,
-        };
-        self.seat.closed.try_set(Some(over));
-        true
-    }
-
-    fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus> {
-        let code = self.seat.code.get_value();
-        async move {
-            api::room(&code)
-                .await
-                .map_or_else(EndpointStatus::from_error, |_| EndpointStatus::Available)
-        }
-        .boxed_local()
+        self.is_presenter() || self.is_host()
     }
 }

@@ -1,96 +1,271 @@
-//! Voting status for a question, and the results once voting closes.
+//! A question in a room: the ballot while voting is open, then the results and the answer.
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
-use protocol::room::{Advice, Poll, Said, advice};
+use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
 
-use super::context::{InRoom, Role};
-use crate::session::Session;
+use super::context::InRoom;
+use super::question::{Answer, Question};
+use super::seat::RoomConnection;
+use super::widgets::button;
+use crate::browser::scroll;
+use crate::components::prediction::Grading;
 
-/// Counts the votes for the lesson's answer.
-pub(crate) fn n_right(question: &Prediction, split: &[u32]) -> u32 {
-    let right = question.options.iter().zip(split).filter(|(option, _)| option.right);
-    right.map(|(_, n)| n).sum()
+/// What a card says about the correct answer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Solution {
+    Hidden,
+    /// The run diverged from the script.
+    Ungraded,
+    Revealed(usize),
 }
 
-/// Shown with the question.
-#[component]
-pub(crate) fn Vote(room: InRoom, session: Session, prediction: Prediction) -> impl IntoView {
-    let seat = room.seat;
-    let id = prediction.id.clone();
-    let poll = Memo::new(move |_| seat.poll().filter(|poll| poll.question.id.as_str() == id));
-    let n_voters =
-        move || seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_voters));
-    let is_presenter = room.role == Role::Presenter;
-    let has_run = move || session.step.get() <= session.n_run.get();
-    let question = prediction.question_html.clone();
-    let open = move |poll: &Poll| {
-        let words = match is_presenter {
-            true => format!("{} of {} have voted", poll.n_voted, n_voters().max(poll.n_voted)),
-            false if session.open_question().is_some() => "Voting is open.".to_owned(),
-            false => "You have voted. Results appear when voting closes.".to_owned(),
+/// The question before a step of a lesson.
+pub(crate) fn lesson_vote(
+    room: InRoom,
+    prediction: &Prediction,
+    grading: Memo<Option<Grading>>,
+    narrow: RwSignal<bool>,
+) -> AnyView {
+    let (seat, question) = (room.seat, Question::from_prediction(prediction));
+    let graded = question.correct.map_or(Solution::Hidden, Solution::Revealed);
+    let is_revealed = Memo::new(move |_| seat.workshop.read().is_revealed);
+    // Attendees can't watch a simulated lab, so they have no run to grade by.
+    let has_no_lab =
+        move || !seat.is_presenter() && seat.shown().is_some_and(|at| at.view.is_none());
+    let solution = Memo::new(move |_| match grading.get() {
+        _ if seat.is_voting_open() => Solution::Hidden,
+        Some(Grading::Graded) => graded,
+        Some(Grading::Ungraded) => Solution::Ungraded,
+        None if is_revealed.get() && has_no_lab() => graded,
+        None => Solution::Hidden,
+    });
+    // A phone has room for the question or the diagram. The bottom bar repeats the verdict.
+    Effect::new(move |_| {
+        let target = if is_revealed.get() && !untrack(has_no_lab) { "stage" } else { "question" };
+        if narrow.get_untracked() {
+            scroll::page_to(target);
+        }
+    });
+    let card = Card::new(seat, Some(prediction.id.clone()), solution);
+    Effect::new(move |_| {
+        room.verdict.set(matches!(solution.get(), Solution::Revealed(_)).then(|| card.heading()));
+    });
+    on_cleanup(move || _ = room.verdict.try_set(None));
+    view! {
+        <div id="question" class="question-place room-question" tabindex="-1">{card.view(question)}</div>
+    }
+    .into_any()
+}
+
+/// A question that the presenter wrote.
+pub(crate) fn custom_vote(
+    seat: RoomConnection,
+    question: Question,
+    solution: Memo<Solution>,
+) -> AnyView {
+    Card::new(seat, None, solution).view(question)
+}
+
+#[derive(Clone, Copy)]
+struct Card {
+    seat: RoomConnection,
+    poll: Memo<Option<Poll>>,
+    is_open: Memo<bool>,
+    solution: Memo<Solution>,
+    /// The answer that is selected but not submitted.
+    picked: RwSignal<Option<usize>>,
+    pending: Memo<Option<usize>>,
+    counted: Memo<Option<usize>>,
+}
+
+impl Card {
+    /// With an `id`, the card ignores a poll on another question.
+    fn new(seat: RoomConnection, id: Option<String>, solution: Memo<Solution>) -> Self {
+        let poll = Memo::new(move |_| {
+            seat.poll()
+                .filter(|poll| id.as_deref().is_none_or(|id| poll.question.id.as_str() == id))
+        });
+        let is_open = Memo::new(move |_| poll.get().is_some_and(|poll| poll.is_open));
+        let round = Memo::new(move |_| seat.workshop.read().round);
+        let picked = RwSignal::new(None);
+        Effect::watch(move || round.get(), move |_, _, _| picked.set(None), false);
+        let pending = Memo::new(move |_| {
+            let ballot = seat.ballots.read().pending?;
+            (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
+        });
+        let counted = Memo::new(move |_| {
+            seat.ballots.read().counted.get(&round.get()?).copied().map(usize::from)
+        });
+        Self { seat, poll, is_open, solution, picked, pending, counted }
+    }
+
+    fn can_vote(self) -> bool {
+        self.is_open.get() && !self.seat.is_presenter()
+    }
+
+    /// The selected answer, if it differs from the submitted one.
+    fn unsent(self) -> Option<usize> {
+        let submitted = self.pending.get().or(self.counted.get());
+        self.picked.get().filter(|picked| submitted != Some(*picked))
+    }
+
+    fn selected(self) -> Option<usize> {
+        let tentative = self.picked.get().or(self.pending.get());
+        tentative.filter(|_| self.is_open.get()).or(self.counted.get())
+    }
+
+    fn heading(self) -> &'static str {
+        match (self.solution.get(), self.counted.get()) {
+            (Solution::Ungraded, _) => "Not graded: the run diverged from the script",
+            (Solution::Revealed(correct), Some(own)) if own == correct => "Correct",
+            (Solution::Revealed(_), Some(_)) => "Not quite",
+            (Solution::Revealed(_), None) => "Answer",
+            _ if self.poll.read().is_none() => "Question",
+            _ => "Voting is closed",
+        }
+    }
+
+    fn status(self) -> String {
+        let status = match (self.unsent(), self.pending.get(), self.counted.get()) {
+            _ if !self.is_open.get() => self.heading(),
+            _ if self.seat.is_presenter() => return turnout(self.seat),
+            (Some(_), ..) => "Your choice is not submitted yet.",
+            (_, Some(_), _) if self.seat.is_connected() => "Sending your vote…",
+            (_, Some(_), _) => "Your vote will be sent when you reconnect.",
+            (_, _, Some(_)) => "You have voted. You can still change your vote.",
+            _ => "Voting is open.",
         };
-        view! { <p role="status" data-testid="vote">{words}</p> }.into_any()
-    };
-    let closed = move |poll: &Poll, split: &[u32]| {
-        let rows = prediction.shown_order().into_iter().map(|index| {
-            let of = |split: &[u32]| {
-                let n_voted: u32 = split.iter().sum();
-                let n = split.get(index).copied().unwrap_or(0);
-                (n, 100.0 * f64::from(n) / f64::from(n_voted.max(1)))
-            };
-            let (n, percent) = of(split);
-            let before = poll.before.as_deref().map(of);
-            view! {
-                <li>
-                    <span inner_html=prediction.options[index].text_html.clone()></span>
-                    <b class="mono">{n}</b>
-                    {before.map(|(n, percent)| view! {
-                        <i class="before" style:width=format!("{percent:.0}%") title=format!("Previous vote: {n}")></i>
-                    })}
-                    <i style:width=format!("{percent:.0}%")></i>
-                </li>
+        status.to_owned()
+    }
+
+    fn view(self, Question { html, answers, correct }: Question) -> AnyView {
+        let seat = self.seat;
+        let submit = move |event: web_sys::SubmitEvent| {
+            event.prevent_default();
+            if let Some((round, answer)) = untrack(|| seat.workshop.get().round.zip(self.unsent()))
+            {
+                seat.cast(Ballot { round, answer: answer as u8 });
             }
-        });
-        let rows = rows.collect_view();
-        let advice =
-            advice(n_right(&prediction, split), split.iter().sum()).map(|advice| match advice {
-                Advice::ExplainAgain => {
-                    "Under a third chose the lesson's answer. Explain, then vote again."
-                }
-                Advice::TalkAndVoteAgain => {
-                    "The room is split. Have attendees discuss in pairs for two minutes, then vote \
-                 again."
-                }
-                Advice::GoOn => "Most chose the lesson's answer. Run the step.",
-            });
-        let leads = is_presenter.then(|| view! {
-            // Collapsed, because on a projector the tip would give the answer away.
-            <details>
-                <summary>"Presenter tip"</summary>
-                <p>{advice.unwrap_or("No votes were cast.")}</p>
-            </details>
-            {move || (!has_run()).then(|| view! {
-                <button class="button" type="button" on:click=move |_| seat.send(&Said::VoteAgain)>
-                    "Vote again"
-                </button>
-            })}
-        });
-        let question = question.clone();
+        };
+        let state = move || match self.solution.get() {
+            _ if self.is_open.get() => "open",
+            Solution::Hidden => "running",
+            _ => "answered",
+        };
+        let can_revote = Memo::new(move |_| seat.is_presenter() && can_revote(seat));
+        let explanations: Vec<_> = answers.iter().map(|answer| self.explanation(answer)).collect();
+        // Collapsed, because on a projector the tip would give the answer away.
+        let tip = move || {
+            let tip = tip(seat, correct.or(seat.backstage().correct.map(usize::from))?)?;
+            Some(view! { <details><summary>"Presenter tip"</summary><p>{tip}</p></details> })
+        };
         view! {
-            {move || (!has_run()).then(|| view! { <p class="question" inner_html=question.clone()></p> })}
-            <ol class="split" data-testid="split">{rows}</ol>
-            {leads}
+            <form class="card prediction ballot" data-testid="prediction" data-state=state on:submit=submit>
+                <p class="ballot-status" role="status" data-testid="vote">{move || self.status()}</p>
+                <fieldset data-testid=move || self.poll.get()?.split.map(|_| "split")>
+                    <legend><span class="question" inner_html=html></span></legend>
+                    {answers.into_iter().map(|answer| self.row(answer)).collect_view()}
+                </fieldset>
+                <Show when=move || self.can_vote()>
+                    <button
+                        class="button primary wide"
+                        type="submit"
+                        data-testid="predict"
+                        aria-disabled=move || self.unsent().is_none().to_string()
+                    >
+                        {move || if self.counted.get().is_some() { "Change vote" } else { "Vote" }}
+                    </button>
+                </Show>
+                <Show when=move || can_revote.get()>
+                    <div class="room-actions">{vote_again(seat)} {tip}</div>
+                </Show>
+                {explanations}
+            </form>
         }
         .into_any()
-    };
-    view! {
-        <div class="vote">
-            {move || poll.get().map(|poll| match &poll.split {
-                None => open(&poll),
-                Some(split) => closed(&poll, split),
-            })}
-            {move || seat.refusal.get().map(|why| view! { <p role="alert">{why}</p> })}
-        </div>
     }
+
+    fn row(self, Answer { index, html, .. }: Answer) -> AnyView {
+        let state = move || match self.solution.get() {
+            Solution::Revealed(correct) if correct == index => "right",
+            Solution::Revealed(_) if self.counted.get() == Some(index) => "wrong",
+            Solution::Revealed(_) => "other",
+            _ => "open",
+        };
+        let bar = move |split: Vec<u32>, is_first_round: bool| {
+            let n = split.get(index).copied().unwrap_or(0);
+            let width = format!("{}%", 70 * n / split.iter().sum::<u32>().max(1));
+            let unit = if is_first_round { " in round 1" } else { "" };
+            view! { <span class="vote-bar" class:before=is_first_round><i style:width=width></i>{n} {unit}</span> }
+        };
+        let bars = move || {
+            let Poll { split, before, .. } = self.poll.get()?;
+            Some((bar(split?, false), before.map(|before| bar(before, true))))
+        };
+        view! {
+            <label class="option" data-state=state>
+                <input
+                    type="radio"
+                    name="answer"
+                    prop:checked=move || self.selected() == Some(index)
+                    disabled=move || !self.can_vote()
+                    on:change=move |_| self.picked.set(Some(index))
+                />
+                <span>
+                    {move || (state() == "right").then(|| view! { <b role="img" aria-label="Correct answer:">"✓ "</b> })}
+                    <span inner_html=html></span>
+                    {bars}
+                </span>
+            </label>
+        }
+        .into_any()
+    }
+
+    /// Explains the correct answer and the attendee's own, below the results.
+    fn explanation(self, answer: &Answer) -> AnyView {
+        let (index, html) = (answer.index, answer.explanation_html.clone());
+        (move || {
+            let subject = match self.solution.get() {
+                _ if html.is_empty() => return None,
+                Solution::Revealed(correct) if correct == index => "Why:",
+                Solution::Revealed(_) if self.counted.get() == Some(index) => "About your choice:",
+                _ => return None,
+            };
+            Some(view! { <div class="explanation"><b>{subject}</b><div inner_html=html.clone()></div></div> })
+        })
+        .into_any()
+    }
+}
+
+/// Counts the votes, and names the last few attendees who have not voted.
+pub(crate) fn turnout(seat: RoomConnection) -> String {
+    let (n_voted, backstage) = (seat.poll().map_or(0, |poll| poll.n_voted), seat.backstage());
+    let count = format!("{n_voted} of {} have voted", n_voted + backstage.n_waiting);
+    let names: Vec<_> = backstage.waiting.into_iter().map(name_of).collect();
+    if names.is_empty() || names.len() < backstage.n_waiting as usize {
+        return count;
+    }
+    format!("{count}. Waiting for {}.", names.join(", "))
+}
+
+/// Whether voting has closed and the answer is still hidden.
+pub(crate) fn can_revote(seat: RoomConnection) -> bool {
+    seat.poll().is_some_and(|poll| !poll.is_open) && !seat.workshop.read().is_revealed
+}
+
+pub(crate) fn vote_again(seat: RoomConnection) -> AnyView {
+    button("Vote again", move || seat.request_for_round(Request::RepeatRound))
+}
+
+/// Suggests what to do after a round, following the peer instruction method.
+pub(crate) fn tip(seat: RoomConnection, correct: usize) -> Option<&'static str> {
+    let split = seat.poll()?.split?;
+    Some(match advice(*split.get(correct)?, split.iter().sum())? {
+        Advice::ExplainAgain => "Under a third are correct. Explain, then vote again.",
+        Advice::TalkAndVoteAgain => {
+            "The room is split. Have attendees discuss in pairs for two minutes, then vote again."
+        }
+        Advice::GoOn => "Most are correct. Reveal the answer.",
+    })
 }

@@ -109,7 +109,7 @@ impl Session {
     }
 
     /// Goes on in a lab that was left.
-    fn resume_place(self, place: Place) {
+    pub(crate) fn resume_place(self, place: Place) {
         self.reset(Some(&place.variant));
         self.begin_run(|deeds| self.resume(place, deeds));
     }
@@ -159,7 +159,10 @@ impl Session {
     /// Begins anew in a fresh lab. The run so far can be taken up again.
     pub(crate) fn start_over(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
-        let before = storage::place(&slug).filter(|place| place.step > 0);
+        // In a room, a lesson has no saved place.
+        let is_lesson = self.engine.with_value(|engine| engine.answer_key.is_some());
+        let current = || self.place().filter(|_| is_lesson);
+        let before = storage::place(&slug).or_else(current).filter(|place| place.step > 0);
         self.restart();
         self.before.set(before);
     }

@@ -87,12 +87,28 @@ pub(super) fn mark_option(session: Session, lesson: &Lesson, nth: usize) -> bool
 /// press takes it.
 fn go_on() {
     let Some(way) = by_id(WAY_ON) else { return };
+    // A presenter pages through the takeaways. The focus stays put, so the clicker's Back works.
+    if way.closest("[data-role=drives]").ok().flatten().is_some() {
+        if scroll::is_visible(&way) || !page_down(&way) {
+            way.click();
+        }
+        return;
+    }
     let is_offered = document().active_element().is_some_and(|one| way.is_same_node(Some(&one)));
     if is_offered || scroll::is_visible(&way) {
         way.click();
     } else {
         offer(&way);
     }
+}
+
+/// Scrolls toward an element below by most of a screen. Returns false if nothing moved.
+fn page_down(element: &HtmlElement) -> bool {
+    std::iter::successors(element.parent_element(), |pane| pane.parent_element()).any(|pane| {
+        let before = pane.scroll_top();
+        pane.set_scroll_top(before + pane.client_height() * 4 / 5);
+        pane.scroll_top() > before
+    })
 }
 
 /// Brings what comes next into sight.

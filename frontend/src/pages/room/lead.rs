@@ -1,167 +1,193 @@
-//! `/room/{code}/lead`: the room in the hand of whoever leads, beside the page that is on the wall.
+//! `/room/{code}/lead`: the presenter's remote. It shows what the projector must not.
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use protocol::room::{Advice, Apart, OwnPlace, Press, Said, Shown, advice, name_of};
+use lessons::script::{self, Script};
+use protocol::room::plan::{Content, Stop};
+use protocol::room::{Apart, Press, Said, name_of};
 
-use super::schedule::Schedule;
-use super::{no_seat, take_key};
+use super::closed::{message, unless_closed};
+use super::credentials::{reload_on_presenter_link, tab_key};
+use super::dialogs::Dialogs;
+use super::lobby::plan_choice;
+use super::plan_editor::{Editor, with_course};
+use super::schedule::{Schedule, stop_list};
 use crate::arrival::await_into;
 use crate::browser::tab_title::set_title;
-use crate::components::header::Header;
+use crate::components::polling_notice::PollingNotice;
+use crate::components::toolbar::Toolbar;
 use crate::pages::lesson;
-use crate::room::menu::people;
+use crate::room::menu::RoomMenu;
+use crate::room::notices::RoomNotices;
+use crate::room::position::variant_id;
+use crate::room::question::{Answer, Question};
 use crate::room::seat::RoomConnection;
-use crate::room::vote::n_right;
+use crate::room::storage::{self, Identity};
+use crate::room::volunteers::Volunteers;
+use crate::room::vote::{can_revote, tip, turnout, vote_again};
 
-/// Two large buttons, and what the wall does not show.
 #[component]
 pub(crate) fn LeadPage(code: String) -> impl IntoView {
     set_title("Presenter remote");
-    let seat = RoomConnection::join(&code, take_key(&code));
-    let shown = Memo::new(move |_| seat.state.with(|state| state.as_ref()?.shown.clone()));
-    let slug = Memo::new(move |_| shown.with(|one| Some(one.as_ref()?.lesson.to_string())));
-    let lesson = RwSignal::new(None::<Result<Lesson, String>>);
-    Effect::new(move |_| {
-        if let Some(slug) = slug.get() {
-            await_into(lesson, lesson::load(slug));
-        }
-    });
-    let press = move |press: Press| move |_| seat.send(&Said::Press(press));
-    let place = move || {
-        let (Some(shown), Some(Ok(lesson))) = (shown.get(), lesson.get()) else {
-            return view! { <p class="soft">"The presenter has not chosen a lesson yet."</p> }
-                .into_any();
-        };
-        let steps = steps_of(&lesson, &shown);
-        let title = |step: usize| match step.checked_sub(1) {
-            None => Some("Introduction".to_owned()),
-            Some(index) => steps.get(index).map(|(title, _)| title.clone()),
-        };
-        let step = shown.step as usize;
-        // After its last step a lesson goes on with its other half, or ends.
-        let other_half = lesson.then.as_ref().filter(|then| then.variant != shown.variant.as_str());
-        let other_half = other_half
-            .and_then(|then| lesson.variants.iter().find(|one| one.id == then.variant))
-            .map(|one| one.title.clone());
-        let end = || other_half.clone().unwrap_or_else(|| "Key takeaways".to_owned());
-        let here = title(step).unwrap_or_else(end);
-        let next = match title(step).and(title(step + 1)) {
-            Some(next) => next,
-            None if title(step).is_some() => end(),
-            None if other_half.is_some() => "Part 2".to_owned(),
-            None => "the next lesson".to_owned(),
-        };
-        let asks = steps.get(step).is_some_and(|(_, asks)| *asks);
-        view! {
-            <p class="eyebrow">{lesson.entry.heading()}</p>
-            <h1 class="serif">{here}</h1>
-            <p class="soft">"Next: " {next} {asks.then_some(", with a question")}</p>
-        }
-        .into_any()
-    };
-    let vote = move || {
-        let poll = seat.poll()?;
-        let Some(split) = &poll.split else {
-            return Some(view! {
-                <p role="status">{format!("Votes so far: {}. Press Next to close voting.", poll.n_voted)}</p>
-            }
-            .into_any());
-        };
-        let question = lesson.with(|lesson| {
-            let lesson = lesson.as_ref()?.as_ref().ok()?;
-            let mut asked = lesson.steps.iter().flat_map(|step| &step.predictions);
-            asked.find(|one| one.id == poll.question.id.as_str()).cloned()
-        })?;
-        let (n_right, n_voted) = (n_right(&question, split), split.iter().sum::<u32>());
-        let advice = match advice(n_right, n_voted)? {
-            Advice::ExplainAgain => "Explain the step again, then repeat the vote.",
-            Advice::TalkAndVoteAgain => {
-                "Have attendees discuss in pairs for two minutes, then vote again."
-            }
-            Advice::GoOn => "Run the step.",
-        };
-        Some(view! {
-            <p>{format!("{n_right} of {n_voted} chose the lesson's answer. ")} <b>{advice}</b></p>
-            <button class="button" type="button" on:click=move |_| seat.send(&Said::VoteAgain)>"Vote again"</button>
-        }
-        .into_any())
-    };
-    let apart = move || {
-        let apart = seat.state.with(|state| state.as_ref().map(|state| state.apart.clone()))?;
-        let steps = match (shown.get(), lesson.get()) {
-            (Some(shown), Some(Ok(lesson))) => steps_of(&lesson, &shown),
-            _ => Vec::new(),
-        };
-        let where_to = |place: &OwnPlace| {
-            if shown.with(|shown| shown.as_ref().is_none_or(|shown| shown.lesson != place.lesson)) {
-                return "another lesson".to_owned();
-            }
-            let step = (place.step as usize).checked_sub(1).and_then(|index| steps.get(index));
-            step.map_or_else(|| "starting".to_owned(), |(title, _)| title.clone())
-        };
-        let rows = apart.iter().map(|Apart { seat, place, for_ms }| {
-            let minutes = for_ms / 60_000;
-            view! { <li><b>{name_of(*seat)}</b> {format!(" · {} · {minutes} min", where_to(place))}</li> }
-        });
-        let rows = rows.collect_view();
-        (!apart.is_empty()).then(|| {
-            view! {
-                <section aria-label="Attendees in their own labs" data-testid="apart">
-                    <h2 class="eyebrow">"Attendees in their own labs, and time on the current step"</h2>
-                    <ul class="apart">{rows}</ul>
-                </section>
-            }
-        })
-    };
-    let hands = move || {
-        let hands = seat.state.with(|state| state.as_ref().map(|one| one.hands.clone()));
-        let hands = hands.unwrap_or_default().into_iter().map(|hand| view! {
-            <button class="button" type="button" on:click=move |_| seat.send(&Said::Drive(hand))>
-                {format!("Hand raised: make {} the presenter", name_of(hand))}
-            </button>
-        });
-        hands.collect_view()
-    };
-    let page = move || {
-        view! {
-            <Header />
-            <main id="main" class="lead-page" tabindex="-1">
-                {place}
-                <Schedule seat shown />
-                {vote}
-                <p class="soft">
-                    {move || format!("{} here", people(seat.n_present()))}
-                    {move || {
-                        let n = seat.state.with(|state| state.as_ref().map_or(0, |one| one.n_fenced));
-                        (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
-                    }}
-                </p>
-                {apart}
-                <div class="actions">
-                    {hands}
-                    <button class="button" type="button" on:click=move |_| seat.send(&Said::CallAll)>
-                        "Bring everyone back"
-                    </button>
-                </div>
-                {move || seat.refusal.get().map(|why| view! { <p role="alert">{why}</p> })}
-                <div class="lead-buttons">
-                    <button class="button" type="button" on:click=press(Press::Back)>"Back"</button>
-                    <button class="button primary" type="button" on:click=press(Press::Next)>"Next"</button>
-                </div>
-            </main>
-        }
-    };
-    move || match seat.closed.get() {
-        Some(over) => no_seat(seat, over),
-        None => page().into_any(),
+    reload_on_presenter_link();
+    let key = tab_key(&code).or_else(|| storage::saved_key(&code));
+    let seat = RoomConnection::join(&code, Identity::Remote, key);
+    unless_closed(seat, move || {
+        match seat.is_host() {
+        true => Remote::new(seat).view(),
+        false => message(
+            "The remote needs the room's key",
+            view! { <p>"In the presenter's Room menu, select Show private QR code and scan it."</p> }.into_any(),
+        ),
     }
+    })
 }
 
-/// The titles of a variant's steps, and whether each begins with a question.
-fn steps_of(lesson: &Lesson, shown: &Shown) -> Vec<(String, bool)> {
-    let Ok(script) = lessons::script::parse(&lesson.script) else { return Vec::new() };
-    let variant = shown.variant.as_str();
-    let steps = script.steps_of(variant);
-    steps.map(|step| (step.title.clone(), step.prediction(variant).is_some())).collect()
+/// The room's current stop, with its lesson and script if it has them.
+#[derive(Clone, Copy)]
+struct Remote {
+    seat: RoomConnection,
+    stop: Memo<Option<Stop>>,
+    lesson: Memo<Option<Lesson>>,
+    script: Memo<Option<Script>>,
+}
+
+impl Remote {
+    fn new(seat: RoomConnection) -> Self {
+        let stop = Memo::new(move |_| seat.workshop.get().stop);
+        let slug = Memo::new(move |_| match stop.get()?.content {
+            Content::Lesson(slug) => Some(slug.to_string()),
+            _ => None,
+        });
+        let loaded = RwSignal::new(None::<Result<Lesson, String>>);
+        Effect::new(move |_| {
+            // Retry after every reconnect.
+            seat.seated.track();
+            if let Some(slug) = slug.get() {
+                await_into(loaded, lesson::load(slug));
+            }
+        });
+        let lesson = Memo::new(move |_| {
+            loaded.get()?.ok().filter(|one| slug.get().as_ref() == Some(&one.entry.slug))
+        });
+        let script = Memo::new(move |_| match stop.get()?.content {
+            Content::Scenario(text) => script::parse(&text).ok(),
+            _ => script::parse(&lesson.get()?.script).ok(),
+        });
+        Self { seat, stop, lesson, script }
+    }
+
+    fn step_title(self, number: u32) -> Option<String> {
+        let script = self.script.get()?;
+        let variant = variant_id(&script, &self.seat.shown()?.variant);
+        let step = script.steps_of(&variant).nth(number.checked_sub(1)? as usize)?;
+        let suffix = if step.prediction(&variant).is_some() { " (question)" } else { "" };
+        Some(format!("{}{suffix}", step.title))
+    }
+
+    fn place(self) -> AnyView {
+        let title = match (self.lesson.read().as_ref(), self.stop.get()) {
+            (Some(lesson), _) => lesson.entry.heading(),
+            (_, Some(Stop { content: Content::Question(_), .. })) => "Question".to_owned(),
+            (_, Some(stop)) => stop.title,
+            _ if self.seat.workshop.read().has_ended => "The workshop has ended".to_owned(),
+            _ => "Join screen".to_owned(),
+        };
+        let steps = self.seat.shown().map(|shown| {
+            let between = if shown.step == 0 { "Introduction" } else { "After the last step" };
+            view! {
+                <p><b>{self.step_title(shown.step).unwrap_or_else(|| between.to_owned())}</b></p>
+                <p class="soft">{self.step_title(shown.step + 1).map(|next| format!("Next: {next}"))}</p>
+            }
+        });
+        view! { <h1 class="serif">{title}</h1> {steps} }.into_any()
+    }
+
+    fn question(self) -> Option<AnyView> {
+        let (seat, poll, stop) = (self.seat, self.seat.poll()?, self.stop.get()?);
+        let Question { html, answers, correct } = match stop.content {
+            Content::Question(mut choices) => {
+                choices.correct = seat.backstage().correct;
+                Question::custom(&stop.title, &choices)
+            }
+            _ => Question::in_lesson(self.lesson.read().as_ref()?, poll.question.id.as_str())?,
+        };
+        let answers = answers.into_iter().map(|Answer { index, html, .. }| view! {
+            <li>
+                <span>{(correct == Some(index)).then(|| view! { <mark>"Correct: "</mark> })} <span inner_html=html></span></span>
+                <b>{poll.split.as_ref().and_then(|split| split.get(index).copied())}</b>
+            </li>
+        });
+        let status = match poll.is_open {
+            true => Some(turnout(seat)),
+            false => correct
+                .filter(|_| can_revote(seat))
+                .and_then(|correct| tip(seat, correct))
+                .map(str::to_owned),
+        };
+        let card = view! {
+            <section class="schedule" aria-label="Question" data-testid="remote-question">
+                <p class="question" inner_html=html></p>
+                <p role="status">{status}</p>
+                <ul class="room-list">{answers.collect_view()}</ul>
+                {can_revote(seat).then(|| vote_again(seat))}
+            </section>
+        };
+        Some(card.into_any())
+    }
+
+    fn solo_attendees(self) -> Option<AnyView> {
+        let state = self.seat.state.get().filter(|state| !state.apart.is_empty())?;
+        let rows = state.apart.iter().map(|Apart { seat, place, for_ms }| {
+            let step = match state.shown.as_ref().is_some_and(|shown| shown.lesson == place.lesson) {
+                true => self.step_title(place.step).unwrap_or_else(|| "between steps".to_owned()),
+                false => "another stop".to_owned(),
+            };
+            view! { <li><b>{name_of(*seat)}</b> {format!(" · {step} · {} min", for_ms / 60_000)}</li> }
+        });
+        let list = view! {
+            <h2 class="eyebrow room-heading">"Attendees in their own labs, and time on the current step"</h2>
+            <ul data-testid="apart">{rows.collect_view()}</ul>
+        };
+        Some(list.into_any())
+    }
+
+    fn view(self) -> AnyView {
+        let seat = self.seat;
+        let clients = Memo::new(move |_| {
+            self.script.get().map(|script| script.cast.clients).unwrap_or_default()
+        });
+        let press = move |press| move |_| seat.send(&Said::Press(press));
+        let is_unreachable = move || !seat.is_connected() || seat.is_presenter_away();
+        let fenced = move || {
+            let n = seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
+            (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
+        };
+        let presenter = move || Some(format!("Presenter: {} · ", name_of(seat.presenter()?)));
+        view! {
+            <Toolbar><RoomMenu seat /></Toolbar>
+            <main id="main" class="lead-page" tabindex="-1">
+                {move || self.place()}
+                <p class="soft">{presenter} {move || seat.head_count()} {fenced}</p>
+                {move || self.question()}
+                <Schedule seat />
+                <Show when=move || seat.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
+                    {with_course(move |course| plan_choice(Editor::new(seat, course)))}
+                </Show>
+                <Volunteers seat clients />
+                {move || self.solo_attendees()}
+                {stop_list(seat)}
+                <div class="lead-buttons">
+                    <RoomNotices seat />
+                    <PollingNotice />
+                    <button class="button" type="button" disabled=is_unreachable on:click=press(Press::Back)>"Back"</button>
+                    <button class="button primary" type="button" disabled=is_unreachable on:click=press(Press::Next)>
+                        {move || if seat.is_voting_open() { "Close voting" } else { "Next" }}
+                    </button>
+                </div>
+            </main>
+            <Dialogs seat clients />
+        }
+        .into_any()
+    }
 }

@@ -1,128 +1,157 @@
-//! `/room/{code}/notes`: what one takes home. It is made of what this browser has kept, and needs the
-//! room no more.
+//! An attendee's notes: their votes, and the answers that the room has seen.
 
 use leptos::prelude::*;
-use lessons::lesson::{Lesson, Prediction};
+use lessons::lesson::Lesson;
+use protocol::room::{self, Poll, Round, Topic};
 use wasm_bindgen::JsCast as _;
+use web_sys::Element;
 
+use super::results::lessons_of;
 use crate::arrival::arrival;
 use crate::browser::storage::{self, Vote};
 use crate::browser::tab_title::set_title;
-use crate::components::header::Header;
-use crate::pages::lesson;
+use crate::room::ballots::saved_rounds;
+use crate::room::question::Question;
+use crate::room::widgets::button;
+use crate::sharing::file;
 
-/// What one predicted, what happened, and what to take away.
+/// `/room/{code}/notes`: the copy in this browser, which outlives the room.
 #[component]
 pub(crate) fn NotesPage(code: String) -> impl IntoView {
     set_title("Your workshop notes");
-    let votes = storage::votes(&code);
-    let mut slugs: Vec<String> = Vec::new();
-    for vote in &votes {
-        if !slugs.contains(&vote.lesson) {
-            slugs.push(vote.lesson.clone());
-        }
-    }
-    let is_empty = slugs.is_empty();
-    let part = move |slug: String| {
-        let votes: Vec<Vote> = votes.iter().filter(|vote| vote.lesson == slug).cloned().collect();
-        let lesson = arrival(lesson::load(slug));
-        move || match lesson.get() {
-            None => view! { <p class="soft" aria-busy="true">"Loading…"</p> }.into_any(),
-            Some(Err(problem)) => view! { <p role="alert">{problem}</p> }.into_any(),
-            Some(Ok(lesson)) => of_lesson(&lesson, &votes),
-        }
-    };
-    let parts = slugs.into_iter().map(part).collect_view();
-    let node = NodeRef::<leptos::html::Div>::new();
+    let earlier = storage::votes(&code).into_iter().filter_map(migrate);
+    let rounds: Vec<_> = earlier.chain(saved_rounds(&code)).collect();
     view! {
-        <Header />
         <main id="main" class="reading" tabindex="-1">
             <h1 class="serif">"Your workshop notes"</h1>
-            <p class="soft">
-                {format!("From room {}. These notes are stored only in this browser.", code.to_uppercase())}
-            </p>
-            {if is_empty {
-                view! {
-                    <p class="serif">
-                        "You have not voted in this room yet. Each question you vote on appears \
-                         here with its answer."
-                    </p>
-                }
-                    .into_any()
-            } else {
-                view! {
-                    <button class="button" type="button" on:click=move |_| save(node)>"Download notes"</button>
-                }
-                    .into_any()
-            }}
-            <div class="taken-home" node_ref=node>
-                {parts}
-                <h2 class="serif">"Continue on your own"</h2>
-                <p class="serif">
-                    <a href="/in-our-system">"Production recipes"</a>
-                    " has SQL for your own database, and "
-                    <a href="/">"the home page"</a>
-                    " lists every lesson."
-                </p>
-            </div>
+            <p><a href=format!("/room/{code}")>{format!("Back to room {}", code.to_uppercase())}</a></p>
+            <Notes rounds=Signal::stored(rounds) />
         </main>
     }
 }
 
-fn of_lesson(lesson: &Lesson, votes: &[Vote]) -> AnyView {
-    let answers = votes.iter().filter_map(|vote| {
-        let step = lesson.step(&vote.step)?;
-        Some(of_question(step.prediction(&vote.question)?, vote))
-    });
-    let answers = answers.collect_view();
-    view! {
-        <section>
+/// Converts a vote that release 0.1 saved in the browser.
+fn migrate(vote: Vote) -> Option<Round> {
+    let (lesson, variant) = (vote.lesson.try_into().ok()?, vote.variant.try_into().ok()?);
+    let question = room::Question { id: vote.question.try_into().ok()?, n_answers: 0 };
+    Some(Round {
+        id: 0,
+        topic: Topic::Lesson { lesson, variant, step: 0 },
+        poll: Poll { question, is_open: false, n_voted: 1, split: None, before: None },
+        is_revealed: true,
+        votes: [(0, vote.option.try_into().ok()?)].into(),
+    })
+}
+
+#[component]
+pub(super) fn Notes(#[prop(into)] rounds: Signal<Vec<Round>>) -> impl IntoView {
+    move || {
+        let rounds = last_votes(rounds.get());
+        let loaded =
+            arrival(async move { lessons_of(&rounds).await.map(|lessons| (rounds, lessons)) });
+        move || {
+            match loaded.get() {
+            None => view! { <p class="soft" aria-busy="true">"Loading…"</p> }.into_any(),
+            Some(Err(error)) => view! { <p role="alert">{error.to_string()}</p> }.into_any(),
+            Some(Ok((rounds, _))) if rounds.is_empty() => {
+                view! { <p>"No notes yet. A question that you voted on appears here after its answer is revealed."</p> }.into_any()
+            }
+            Some(Ok((rounds, lessons))) => contents(&rounds, &lessons),
+        }
+        }
+    }
+}
+
+/// Keeps the last round of each question.
+fn last_votes(rounds: Vec<Round>) -> Vec<Round> {
+    let mut kept = Vec::<Round>::new();
+    for round in rounds {
+        kept.retain(|other| {
+            other.topic != round.topic || other.poll.question != round.poll.question
+        });
+        kept.push(round);
+    }
+    kept
+}
+
+fn contents(rounds: &[Round], lessons: &[Lesson]) -> AnyView {
+    let node = NodeRef::<leptos::html::Div>::new();
+    let entries: Vec<_> = rounds.iter().filter_map(|round| entry(round, lessons)).collect();
+    // A lesson's takeaways give its answers away.
+    let is_revealed = |lesson: &&Lesson| {
+        let mut hidden = rounds.iter().filter(|round| !round.is_revealed);
+        !hidden.any(|round| matches!(&round.topic, Topic::Lesson { lesson: slug, .. } if slug.as_str() == lesson.entry.slug))
+    };
+    let takeaways = lessons.iter().filter(is_revealed).map(|lesson| {
+        view! {
             <h2 class="serif">{lesson.entry.title.clone()}</h2>
-            {answers}
             <div class="text" inner_html=lesson.debrief_html.clone()></div>
-        </section>
-    }
-    .into_any()
-}
-
-fn of_question(question: &Prediction, vote: &Vote) -> AnyView {
-    let mine = question.options.get(vote.option);
-    let right = question.options.iter().find(|option| option.right);
-    let is_right = mine.is_some_and(|mine| mine.right);
-    let said = mine.map(|mine| mine.text_html.clone()).unwrap_or_default();
-    let happened = right.map(|right| (right.text_html.clone(), right.explanation_html.clone()));
-    let (text, why) = happened.unwrap_or_default();
-    let address = format!("/lessons/{}?rules={}&step={}", vote.lesson, vote.variant, vote.step);
+        }
+    });
     view! {
-        <div class="taken">
-            <p><b inner_html=question.question_html.clone()></b></p>
-            <p>
-                {if is_right { "You chose the lesson's answer: " } else { "You chose: " }}
-                <span inner_html=said></span>
-            </p>
-            {(!is_right).then(|| view! { <p>"The lesson's answer: " <span inner_html=text></span></p> })}
-            <div class="soft" inner_html=why></div>
-            <p><a href=address>"Run this step again"</a></p>
+        <div class="room-actions">
+            {button("Download notes", move || _ = node.get_untracked().and_then(|node| download(&node)))}
+            <span class="soft">"The file works without this server."</span>
         </div>
+        <div class="taken-home" node_ref=node>{entries} {takeaways.collect_view()}</div>
     }
     .into_any()
 }
 
-/// The same as a file that opens anywhere, with links to this copy.
-fn save(node: NodeRef<leptos::html::Div>) {
-    let Some(text) = node.get_untracked().map(|node| node.inner_html()) else { return };
-    let origin = web_sys::window().and_then(|window| window.location().origin().ok());
-    let base = origin.unwrap_or_default();
-    let html = format!(
-        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Fencepost workshop notes</title>\
-         <base href=\"{base}/\"><body style=\"max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 \
-         system-ui\">{text}</body></html>"
-    );
-    let data = String::from(js_sys::encode_uri_component(&html));
-    let Ok(link) = document().create_element("a") else { return };
-    let _ = link.set_attribute("href", &format!("data:text/html;charset=utf-8,{data}"));
-    let _ = link.set_attribute("download", "fencepost.html");
-    if let Ok(link) = link.dyn_into::<web_sys::HtmlElement>() {
-        link.click();
+fn entry(round: &Round, lessons: &[Lesson]) -> Option<AnyView> {
+    let question = Question::of_round(round, lessons)?;
+    let own = question.answer(usize::from(*round.votes.values().next()?))?;
+    let correct =
+        question.correct.filter(|_| round.is_revealed).and_then(|index| question.answer(index));
+    let solution = correct.map(|correct| view! {
+        {(correct != own).then(|| view! { <p>"Correct answer: " <span inner_html=correct.html.clone()></span></p> })}
+        <div class="soft" inner_html=correct.explanation_html.clone()></div>
+        {step_url(round, lessons).map(|url| view! { <p class="rerun"><a href=url>"Run this step again"</a></p> })}
+    });
+    let lead = if correct == Some(own) { "You chose the correct answer: " } else { "You chose: " };
+    let entry = view! {
+        <div class="taken">
+            <p><b inner_html=question.html.clone()></b></p>
+            <p>{lead} <span inner_html=own.html.clone()></span></p>
+            {solution}
+        </div>
+    };
+    Some(entry.into_any())
+}
+
+fn step_url(round: &Round, lessons: &[Lesson]) -> Option<String> {
+    let Topic::Lesson { lesson: slug, variant, .. } = &round.topic else { return None };
+    let lesson = lessons.iter().find(|lesson| lesson.entry.slug == slug.as_str())?;
+    let step = lesson
+        .steps
+        .iter()
+        .find(|step| step.prediction(round.poll.question.id.as_str()).is_some())?;
+    Some(format!("/lessons/{slug}?rules={variant}&step={}", step.id))
+}
+
+/// Saves the notes as one HTML file. Links to a plain-HTTP server are dropped: it is usually the
+/// presenter's laptop.
+fn download(notes: &Element) -> Option<()> {
+    let copy: Element = notes.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
+    let origin = window().location().origin().ok()?;
+    let is_public = origin.starts_with("https:");
+    while let (false, Some(link)) = (is_public, copy.query_selector(".rerun").ok()?) {
+        link.remove();
     }
+    while let Some(link) = copy.query_selector("a[href^='/']").ok()? {
+        match is_public {
+            true => link.set_attribute("href", &format!("{origin}{}", link.get_attribute("href")?)),
+            false => link.remove_attribute("href"),
+        }
+        .ok()?;
+    }
+    let html = format!(
+        "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\
+         <meta name=\"viewport\" content=\"width=device-width\"><title>Fencepost workshop notes</title>\
+         <body style=\"max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 system-ui\">\
+         <h1>Workshop notes</h1>{}</body></html>",
+        copy.inner_html()
+    );
+    file::save("fencepost.html", "text/html", html.as_bytes());
+    Some(())
 }

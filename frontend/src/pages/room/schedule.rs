@@ -1,106 +1,73 @@
-//! A plan against the clock: what to say now, how late it is, and what can be left out.
+//! The presenter's view of the plan: timing, notes and a list of stops to jump to.
 
 use gloo_timers::callback::Interval;
 use leptos::prelude::*;
-use lessons::catalogue::Entry;
-use lessons::plan::{Plan, Stop};
-use protocol::room::Shown;
+use lessons::plan::{self, Progress};
+use protocol::room::Target;
+use protocol::room::plan::{Plan, Stop};
 
-use crate::arrival::arrival;
 use crate::browser::clock::Clock;
-use crate::browser::storage;
-use crate::client::api;
 use crate::room::seat::RoomConnection;
+use crate::room::widgets::count;
 
 const TICK_MS: u32 = 5_000;
 
-/// Beside what the wall shows.
+fn minutes(plan: &Plan) -> u32 {
+    plan.stops.iter().map(|stop| stop.minutes).sum()
+}
+
+pub(super) fn summary(plan: &Plan) -> String {
+    format!("{}, {}", count(plan.stops.len(), "stop"), count(minutes(plan) as usize, "minute"))
+}
+
+fn progress(plan: &Plan, index: usize, minute: u32) -> Progress {
+    let stops = plan.stops.iter().map(|stop| plan::Stop {
+        lesson: None,
+        title: None,
+        minutes: stop.minutes,
+        notes: String::new(),
+        can_be_skipped: stop.is_optional,
+    });
+    plan::Plan { minutes: minutes(plan), title: String::new(), stops: stops.collect() }
+        .progress(index, minute)
+}
+
 #[component]
-pub(super) fn Schedule(seat: RoomConnection, shown: Memo<Option<Shown>>) -> impl IntoView {
-    let course = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
-    let plans = arrival(api::json_file::<Vec<Plan>>("/plans.json"));
-    let begun = RwSignal::new(seat.code.with_value(|code| storage::plan(code)));
-    let now_ms = RwSignal::new(Clock::local().now_ms());
-    let tick = Interval::new(TICK_MS, move || {
-        now_ms.try_set(Clock::local().now_ms());
-    });
-    // It ends with the page.
-    let _tick = StoredValue::new_local(tick);
-    let stop = RwSignal::new(0_usize);
-    // A lesson of the plan that is shown is where the plan is.
-    Effect::new(move |_| {
-        let slug = shown.with(|shown| shown.as_ref().map(|shown| shown.lesson.to_string()));
-        let (Some((plan, _)), Some(Ok(plans)), Some(slug)) = (begun.get(), plans.get(), slug)
-        else {
-            return;
-        };
-        let stops = plans.get(plan).map(|plan| plan.stops.as_slice()).unwrap_or_default();
-        if let Some(found) = stops.iter().position(|stop| stop.lesson.as_ref() == Some(&slug))
-            && found > stop.get_untracked()
-        {
-            stop.set(found);
-        }
-    });
-    let begin = move |plan: Option<usize>| {
-        let plan = plan.map(|plan| (plan, Clock::local().now_ms()));
-        seat.code.with_value(|code| storage::set_plan(code, plan));
-        now_ms.set(Clock::local().now_ms());
-        stop.set(0);
-        begun.set(plan);
-    };
-    let title = move |stop: &Stop| {
-        let of_lesson = || {
-            let course = course.get()?.ok()?;
-            let entry =
-                course.into_iter().find(|entry| Some(&entry.slug) == stop.lesson.as_ref())?;
-            Some(entry.title)
-        };
-        stop.title.clone().or_else(of_lesson).unwrap_or_default()
-    };
+pub(super) fn Schedule(seat: RoomConnection) -> impl IntoView {
+    let tick = Trigger::new();
+    // Disposing of this view cancels the timer.
+    StoredValue::new_local(Interval::new(TICK_MS, move || tick.notify()));
     move || {
-        let Some(Ok(plans)) = plans.get() else { return ().into_any() };
-        let Some((plan, since_ms)) =
-            begun.get().and_then(|(plan, at)| Some((plans.get(plan)?, at)))
-        else {
-            let offers = plans.iter().enumerate().map(|(index, plan)| {
-                let label = format!("{} minutes: {}", plan.minutes, plan.title);
-                view! {
-                    <button class="button" type="button" on:click=move |_| begin(Some(index))>{label}</button>
-                }
-            });
-            return view! {
-                <h2 class="eyebrow">"Start a workshop plan"</h2>
-                <div class="actions">{offers.collect_view()}</div>
-            }
-            .into_any();
-        };
-        let minute = (now_ms.get().saturating_sub(since_ms) / 60_000) as u32;
-        let nth = stop.get().min(plan.stops.len().saturating_sub(1));
-        let progress = plan.progress(nth, minute);
-        let Some(here) = plan.stops.get(nth) else { return ().into_any() };
-        let next = plan.stops.get(nth + 1).map(title);
-        let late = (progress.n_late > 0).then(|| {
-            let to_skip = progress.to_skip.and_then(|index| plan.stops.get(index)).map(title);
-            let advice = to_skip.map(|title| format!(": skip \u{201c}{title}\u{201d}"));
-            format!("{} min behind{}", progress.n_late, advice.unwrap_or_default())
-        });
-        view! {
+        tick.track();
+        let (plan, index) = (seat.plan.get(), seat.workshop.read().position?);
+        let (here, now_ms) = (plan.stops.get(index)?, Clock::local().now_ms());
+        let minute = (now_ms.saturating_sub(seat.backstage().started_at_ms.unwrap_or(now_ms))
+            / 60_000) as u32;
+        let Progress { until_minute, n_late, to_skip } = progress(&plan, index, minute);
+        let advice = to_skip.map(|index| format!(": skip “{}”", plan.stops[index].title));
+        let next = plan.stops.get(index + 1).map_or("the closing screen", |stop| &stop.title);
+        Some(view! {
             <section class="schedule" aria-label="Workshop plan" data-testid="schedule">
                 <p class="eyebrow">
-                    {format!("Minute {minute} of {} \u{b7} {} until minute {}", plan.minutes, title(here), progress.until_minute)}
+                    {format!("Minute {minute} of {} · stop {} until minute {until_minute}", minutes(&plan), index + 1)}
                 </p>
-                {late.map(|late| view! { <p role="status"><b>{late}</b></p> })}
-                <p class="serif">{here.notes.clone()}</p>
-                <div class="actions">
-                    {next.map(|next| view! {
-                        <button class="button" type="button" on:click=move |_| stop.update(|stop| *stop += 1)>
-                            {format!("Continue to: {next}")}
-                        </button>
-                    })}
-                    <button class="button" type="button" on:click=move |_| begin(None)>"End plan"</button>
-                </div>
+                {(n_late > 0).then(|| view! { <p role="status"><b>{n_late} " min behind" {advice}</b></p> })}
+                <p class="slide-text">{here.notes.clone()}</p>
+                <p class="soft">{format!("Next stop: {next}")}</p>
             </section>
-        }
-        .into_any()
+        })
     }
+}
+
+pub(super) fn stop_list(seat: RoomConnection) -> AnyView {
+    let item = move |(index, stop): (usize, Stop)| {
+        let go = move |_| {
+            seat.go(Target::Stop(index));
+            seat.panel.set(None);
+        };
+        let current = move || (seat.workshop.read().position == Some(index)).then_some("step");
+        view! { <li><button class="link-button" type="button" aria-current=current on:click=go>{stop.title}</button></li> }
+    };
+    let items = move || seat.plan.get().stops.into_iter().enumerate().map(item).collect_view();
+    view! { <ol class="stop-list" aria-label="Go to a stop">{items}</ol> }.into_any()
 }

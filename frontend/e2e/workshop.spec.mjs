@@ -1,0 +1,192 @@
+// A presenter's own plan, presented with a clicker and with every slip that must lose nothing.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const PROJECTOR = { viewport: { width: 1280, height: 720 } };
+const PHONE = { viewport: { width: 390, height: 664 } };
+const QUESTION = '=1+1, <b>"safe"</b>?';
+const SCRIPT = 'clients A\nlease invoices\nstep take "A <i>acquires</i>"\nA acquire invoices ttl=60s';
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+async function createRoom(page) {
+  await page.goto("/room");
+  await page.getByTestId("open-room").click();
+  await sees(page, "Choose a lesson");
+  return page.url();
+}
+
+async function choose(page, item) {
+  await page.getByTestId("room").click();
+  await button(page, item).click();
+}
+
+async function download(page, name) {
+  const [file] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
+  return readFileSync(await file.path(), "utf8");
+}
+
+async function vote(page, name) {
+  await page.getByRole("radio", { name }).check();
+  await page.getByTestId("predict").click();
+}
+
+async function fillQuestion(page, text) {
+  const field = (name) => page.getByRole("textbox", { name, exact: true });
+  await field("Question").fill(text);
+  await field("Answer 1").fill("Yes");
+  await field("Answer 3").fill("No");
+  await page.getByLabel("Answer 3 is correct").check();
+}
+
+async function buildPlan(page) {
+  await button(page, "Create or load a plan").click();
+  await button(page, "Add scenario").click();
+  await page.getByLabel("Title").fill("Invoices");
+  await page.getByRole("textbox", { name: "Script" }).fill(SCRIPT);
+  await button(page, "Save stop").click();
+  await button(page, "Add question").click();
+  await fillQuestion(page, QUESTION);
+  await assertAccessible(page, "the question form");
+  await button(page, "Save stop").click();
+  await button(page, "Move stop 2 up").click();
+  await sees(page, `1. ${QUESTION}`);
+
+  const saved = await download(page, "Save as a file");
+  const load = (text) =>
+    page.getByLabel("Load a file").setInputFiles({
+      name: "plan.txt",
+      mimeType: "text/plain",
+      buffer: Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le"),
+    });
+  await load("slide: Hello\nlesson: nope");
+  await sees(page, "Line 2: There is no lesson");
+  await sees(page, "2 stops");
+  await load(`${saved}lesson: the-paused-holder\narticle: in-our-system`);
+  await sees(page, "4. Production recipes");
+  await button(page, "Close").click();
+}
+
+test("a presenter builds a plan and reloads at every stop, and the CSV matches the votes", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    const url = await createRoom(page);
+    await buildPlan(page);
+    const lesson = new LessonPage(page);
+    const press = async (key, text) => {
+      await page.keyboard.press(key);
+      await sees(page, text);
+    };
+    const reload = async (text) => {
+      await page.reload();
+      await sees(page.locator("[data-presents]"), text);
+    };
+    // The browser logs requests that fail while it is offline.
+    await browser.visit({ ...PHONE, expectErrors: true }, async (phone, network) => {
+      await phone.goto(url);
+      await page.keyboard.press("p");
+      await press("PageDown", "0 of 1 have voted. Waiting for");
+      await sees(phone, QUESTION);
+      await network.setOffline(true);
+      await sees(phone, "Not connected");
+      await vote(phone, "Yes");
+      await sees(phone, "will be sent when you reconnect");
+      await network.setOffline(false);
+      await sees(phone, "You have voted");
+      await reload("1 of 1 have voted");
+      await press("PageDown", "Voting is closed");
+      await button(page, "Vote again").click();
+      for (const answer of ["Yes", "No"]) {
+        await vote(phone, answer);
+        await sees(phone, "You have voted");
+      }
+      await press("PageDown", "Show the answer");
+      await press("PageDown", /^Answer$/);
+      await sees(phone, /^Correct$/);
+      assert.equal(await button(page, "Vote again").count(), 0);
+
+      await press("PageDown", "Invoices");
+      await lesson.ready();
+      await press("PageDown", "A <i>acquires</i>");
+      await sees(phone, "holds invoices");
+      await reload("holds invoices");
+      await lesson.ready();
+      await press("PageDown", "The paused holder");
+      await lesson.ready();
+      for (let step = 1; step <= 3; step += 1) await lesson.run();
+      await lesson.ask();
+      await vote(phone, /It stores \$95/);
+      await reload("1 of 1 have voted");
+      await page.keyboard.press("PageUp");
+      await sees(phone, "Step 3 of");
+      await lesson.ask();
+      await sees(phone, "You have voted");
+
+      await choose(page, "Ask a question");
+      await fillQuestion(page, "Coffee?");
+      await button(page, "Ask now").click();
+      await sees(phone, "Coffee?");
+      await button(page, "Back").click();
+      await sees(page, "1 of 1 have voted");
+
+      await choose(page, "Production recipes");
+      await phone.getByRole("navigation", { name: "On this page" }).waitFor();
+      await reload("Stop 4 of 4");
+      await press("PageDown", "The workshop has ended");
+      await sees(phone, "It stores $95");
+      const notes = await download(phone, "Download notes");
+      assert.match(notes, /&lt;b&gt;"safe"/);
+      assert.doesNotMatch(notes, /href="(\/|http:)/);
+    });
+    const rows = (await download(page, "Export results as CSV")).trim().split("\r\n");
+    const [first, second, third, ...rest] = rows.slice(1).filter((row) => !row.endsWith(",0"));
+    const asked = `1,"","","'=1+1, <b>""safe""</b>?"`;
+    assert.deepEqual([first, second, rest], [`${asked},1,closed,"Yes",no,1`, `${asked},2,closed,"No",yes,1`, []]);
+    assert.match(third, /^2,"the-paused-holder",.*,1,open,"It stores \$95.*",yes,1$/);
+  }));
+
+test("more tabs neither lock the presenter out nor vote twice, and the key leaves the screen", () =>
+  browser.visit(PROJECTOR, async (page, context) => {
+    const url = await createRoom(page);
+    await sees(page, "--host");
+    await choose(page, "Show private QR code");
+    await page.getByTestId("private-links").waitFor();
+    await button(page, "Close").click();
+    await page.getByTestId("room").click();
+    await button(page, "Show private QR code").waitFor();
+    assert.equal(await page.getByTestId("private-links").count(), 0);
+
+    const [second, third] = [await context.newPage(), await context.newPage()];
+    for (const tab of [second, third]) {
+      await tab.goto(url);
+      await sees(tab, "You have joined");
+    }
+    await sees(second, "You joined this room in another tab");
+    await page.close();
+    await sees(third, "The presenter is disconnected");
+    await second.goto("/room");
+    await second.getByRole("link", { name: "Present", exact: true }).click();
+    await sees(second, "1 attendee here");
+    await third.getByTestId("room-notice").waitFor({ state: "detached" });
+  }));
+
+test("with storage blocked, a presenter keeps the room across a reload", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await page.addInitScript(() => {
+      for (const name of ["localStorage", "sessionStorage"]) {
+        Object.defineProperty(window, name, {
+          get() {
+            throw new DOMException("blocked", "SecurityError");
+          },
+        });
+      }
+    });
+    assert.doesNotMatch(await createRoom(page), /#/);
+    await page.reload();
+    await button(page, "Create or load a plan").waitFor();
+  }));

@@ -1,0 +1,60 @@
+//! What a room page shows while it has no place in the room.
+
+use leptos::prelude::*;
+
+use crate::client::reconnect::ConnectionState;
+use crate::room::seat::{CloseReason, RoomConnection};
+use crate::room::widgets::button;
+
+/// Shows `page` from the first snapshot until the connection closes for good.
+pub(super) fn unless_closed(
+    seat: RoomConnection,
+    page: impl Fn() -> AnyView + Send + 'static,
+) -> AnyView {
+    let status = Memo::new(move |_| (seat.closed.get(), seat.state.read().is_some()));
+    let trouble = move || {
+        (seat.link.get() == ConnectionState::Lost).then_some(
+            "The room is not responding. Check your connection. This page keeps retrying.",
+        )
+    };
+    (move || match status.get() {
+        (Some(reason), _) => explain(seat, reason),
+        (None, false) => message("Joining…", view! { <p role="status">{trouble}</p> }.into_any()),
+        (None, true) => untrack(&page),
+    })
+    .into_any()
+}
+
+pub(super) fn message(title: &'static str, body: AnyView) -> AnyView {
+    view! {
+        <main id="main" class="lone" tabindex="-1">
+            <h1 class="serif">{title}</h1>
+            {body}
+        </main>
+    }
+    .into_any()
+}
+
+fn explain(seat: RoomConnection, reason: CloseReason) -> AnyView {
+    let link = |href: &'static str, label: &'static str| {
+        view! { <p><a href=href>{label}</a></p> }.into_any()
+    };
+    let (title, text, action) = match reason {
+        CloseReason::Ended => (
+            "Room not found",
+            "This room does not exist, or it has expired. Check the code.",
+            link("/room", "Join or create a room"),
+        ),
+        CloseReason::Full => (
+            "The room is full",
+            "You can still take the lessons on your own.",
+            link("/", "All lessons"),
+        ),
+        CloseReason::Replaced => (
+            "You joined this room in another tab",
+            "The room accepts only your newest connection, so this tab is disconnected.",
+            button("Continue in this tab", move || seat.reconnect()),
+        ),
+    };
+    message(title, view! { <p class="serif">{text}</p> {action} }.into_any())
+}

@@ -1,0 +1,62 @@
+//! Decides whether a tab joins a room with its key.
+
+use leptos::prelude::*;
+
+use crate::client::api;
+use crate::pages::replace_address;
+use crate::room::endpoint::WorkshopField;
+use crate::room::storage::{self, Scope};
+
+/// The URL fragment that asks to present with the key saved in this browser.
+pub(super) const PRESENT: &str = "present";
+/// Longer than any one-word anchor on a room page.
+const KEY_LENGTH_MIN: usize = 16;
+
+#[derive(Clone)]
+pub(super) struct Credentials {
+    pub(super) key: Option<String>,
+    /// Whether the user asked to present from this tab.
+    pub(super) claims_role: bool,
+}
+
+/// A second tab of the host's browser is an attendee's preview, unless no screen is presenting.
+pub(super) async fn for_screen(code: String) -> Credentials {
+    let claims_role = presenter_fragment().is_some();
+    let mut key = tab_key(&code);
+    if let (None, Some(saved)) = (&key, storage::saved_key(&code)) {
+        let room = api::json_file::<WorkshopField>(&format!("/api/rooms/{code}")).await;
+        if room.is_ok_and(|room| room.workshop.is_presenter_away) {
+            Scope::Tab.set(&format!("key.{code}"), &saved);
+            key = Some(saved);
+        }
+    }
+    Credentials { key, claims_role }
+}
+
+/// The key that this tab was opened with. Removes it from the URL, which may be projected.
+pub(super) fn tab_key(code: &str) -> Option<String> {
+    let slot = format!("key.{code}");
+    let Some(fragment) = presenter_fragment() else { return Scope::Tab.get(&slot) };
+    replace_address(&window().location().pathname().ok()?);
+    // A mistyped link must not replace a key that is known to work.
+    let key = storage::saved_key(code).or((fragment != PRESENT).then_some(fragment))?;
+    Scope::Tab.set(&slot, &key);
+    Some(key)
+}
+
+fn presenter_fragment() -> Option<String> {
+    let hash = window().location().hash().ok()?;
+    let text = hash.strip_prefix('#')?;
+    let is_key = text.len() >= KEY_LENGTH_MIN && text.chars().all(|c| c.is_ascii_alphanumeric());
+    (is_key || text == PRESENT).then(|| text.to_owned())
+}
+
+/// In a tab that already shows the room, a presenter link changes only the fragment.
+pub(super) fn reload_on_presenter_link() {
+    let handle = window_event_listener(leptos::ev::hashchange, |_| {
+        if presenter_fragment().is_some() {
+            _ = window().location().reload();
+        }
+    });
+    on_cleanup(move || handle.remove());
+}

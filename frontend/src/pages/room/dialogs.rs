@@ -1,0 +1,166 @@
+//! The Room menu, and the dialogs that it opens.
+
+use leptos::prelude::*;
+use protocol::ids::Label;
+use protocol::room::Target;
+use protocol::room::plan::{Choices, Content, Stop};
+
+use super::credentials::PRESENT;
+use super::notes::Notes;
+use super::plan_editor::{Editor, plan_editor, with_course};
+use super::results::{download_on_arrival, export_button};
+use super::schedule::stop_list;
+use super::stop_form::{StopForm, discard_draft};
+use crate::components::copy_button::CopyButton;
+use crate::components::keys::Dialog;
+use crate::room::attendee_bar::RaiseHandButton;
+use crate::room::invitation::{Invitation, public_url, qr};
+use crate::room::menu::Panel;
+use crate::room::seat::RoomConnection;
+use crate::room::storage;
+use crate::room::volunteers::Volunteers;
+use crate::room::widgets::{alert, button};
+
+/// How long the room's key stays on screen.
+const KEY_VISIBLE_MS: u32 = 30_000;
+
+#[component]
+pub(super) fn Dialogs(
+    seat: RoomConnection,
+    #[prop(into)] clients: Signal<Vec<Label>>,
+) -> impl IntoView {
+    download_on_arrival(seat);
+    let body = move |panel| match panel {
+        Panel::Menu => menu(seat, clients),
+        Panel::Plan => with_course(move |course| plan_editor(Editor::new(seat, course))),
+        Panel::Question => aside(seat, Content::Question(Choices::default()), "Ask now"),
+        Panel::Sandbox => aside(seat, Content::Scenario(String::new()), "Show now"),
+        Panel::Notes => {
+            view! { <Notes rounds=Memo::new(move |_| seat.ballots.read().rounds.clone()) /> }
+                .into_any()
+        }
+    };
+    let dialogs = [
+        (Panel::Menu, "Room"),
+        (Panel::Plan, "Plan"),
+        (Panel::Question, "Ask a question"),
+        (Panel::Sandbox, "Show the sandbox"),
+        (Panel::Notes, "Your workshop notes"),
+    ];
+    dialogs.map(|(panel, title)| {
+        let is_current = Memo::new(move |_| seat.panel.get() == Some(panel));
+        let open = RwSignal::new(false);
+        Effect::new(move |_| open.set(is_current.get()));
+        Effect::new(move |_| {
+            if !open.get() && is_current.get_untracked() {
+                seat.panel.set(None);
+            }
+        });
+        // A closed dialog has no content, so it forgets a revealed key.
+        let content =
+            move || is_current.get().then(|| [alert(seat.refusal), untrack(|| body(panel))]);
+        view! { <Dialog title open>{content}</Dialog> }
+    })
+}
+
+/// The form for an unplanned stop. It closes once the room has moved.
+fn aside(seat: RoomConnection, content: Content, submit_label: &'static str) -> AnyView {
+    let close = Callback::new(move |()| {
+        discard_draft();
+        seat.panel.set(None);
+    });
+    let sent_during = RwSignal::new(None);
+    Effect::new(move |_| {
+        if sent_during.get().is_some_and(|visit: u32| visit != seat.workshop.read().visit) {
+            close.run(());
+        }
+    });
+    let on_submit = Callback::new(move |stop| {
+        sent_during.set(Some(seat.workshop.read_untracked().visit));
+        seat.go(Target::Aside(stop));
+    });
+    view! { <StopForm initial=Stop::new("", content) submit_label on_submit on_cancel=close /> }
+        .into_any()
+}
+
+fn menu(seat: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
+    let name = seat.seated.get().map(|session| session.name);
+    let open = move |label, panel| button(label, move || seat.panel.set(Some(panel)));
+    let go = move |label, to: Target| {
+        button(label, move || {
+            seat.go(to.clone());
+            seat.panel.set(None);
+        })
+    };
+    let reset = move || {
+        let warning = "Delete all votes and return to the start? The plan is kept.";
+        if window().confirm_with_message(warning) == Ok(true) {
+            seat.go(Target::Reset);
+            seat.panel.set(None);
+        }
+    };
+    let has_saved_key = storage::saved_key(&seat.code.get_value()).is_some();
+    view! {
+        <p>"You are " <b>{name}</b> {move || if seat.is_presenter() { ", the presenter." } else { "." }}</p>
+        <Invitation seat />
+        <Show when=move || !seat.is_host()>
+            <div class="room-actions">
+                <RaiseHandButton seat />
+                {open("Your workshop notes", Panel::Notes)}
+                {has_saved_key.then(|| view! { <a class="button" href=format!("#{PRESENT}")>"Present from this tab"</a> })}
+            </div>
+        </Show>
+        <Show when=move || seat.can_moderate()>
+            <div class="room-actions">
+                {open("Ask a question", Panel::Question)}
+                {open("Show the sandbox", Panel::Sandbox)}
+                {go("Change lesson", Target::Lobby)}
+                {go("End workshop", Target::End)}
+            </div>
+            <Volunteers seat clients />
+        </Show>
+        <Show when=move || seat.is_host()>
+            <h2 class="eyebrow room-heading">"Plan and results"</h2>
+            {stop_list(seat)}
+            <div class="room-actions">
+                {open("Edit plan", Panel::Plan)} {export_button(seat)} {button("Reset room", reset)}
+            </div>
+            {seat.key.get_value().map(|key| private_links(seat, &key))}
+        </Show>
+    }
+    .into_any()
+}
+
+/// Links that contain the key. They appear briefly and on request, because the screen may be projected.
+fn private_links(seat: RoomConnection, key: &str) -> AnyView {
+    let code = seat.code.get_value();
+    let remote = public_url(format!("/room/{code}/lead#{key}"));
+    let presenter = public_url(format!("/room/{code}#{key}"));
+    let presenter = Signal::derive(move || presenter.get().unwrap_or_default());
+    let is_visible = RwSignal::new(false);
+    let links = move || {
+        let hide =
+            gloo_timers::callback::Timeout::new(KEY_VISIBLE_MS, move || is_visible.set(false));
+        // Disposing of this view cancels the timer.
+        StoredValue::new_local(hide);
+        view! {
+            <div class="private-links" data-testid="private-links">
+                <p>"Scan this code to use your phone as a remote."</p>
+                {move || qr(&remote.get()?)}
+                <p>"Presenter link: " <code>{presenter}</code></p>
+            </div>
+        }
+    };
+    view! {
+        <h2 class="eyebrow room-heading">"Presenter link and phone remote"</h2>
+        <p class="soft">"Keep the link to get back in from any browser. Anyone who has it can control the room."</p>
+        <div class="room-actions">
+            <CopyButton text=presenter />
+            <button class="button" type="button" on:click=move |_| is_visible.update(|is_visible| *is_visible = !*is_visible)>
+                {move || if is_visible.get() { "Hide private QR code" } else { "Show private QR code" }}
+            </button>
+        </div>
+        {move || is_visible.get().then(links)}
+    }
+    .into_any()
+}

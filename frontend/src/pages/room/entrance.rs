@@ -1,0 +1,159 @@
+//! `/room`: joins a room, creates one, or returns to one that this browser hosts.
+
+use leptos::prelude::*;
+use wasm_bindgen_futures::spawn_local;
+
+use super::credentials::PRESENT;
+use crate::arrival::arrival;
+use crate::browser::tab_title::set_title;
+use crate::client::api::{self, ApiError};
+use crate::components::access::error_alert;
+use crate::pages::go_to;
+use crate::room::storage::{self, HostedRoom};
+use crate::room::widgets::{alert, button};
+
+const CODE_LENGTH: usize = 6;
+
+#[component]
+pub(crate) fn RoomsPage() -> impl IntoView {
+    set_title("Workshop room");
+    let failure = RwSignal::new(None::<ApiError>);
+    let is_busy = RwSignal::new(false);
+    let create = move |_| {
+        if is_busy.get_untracked() {
+            return;
+        }
+        is_busy.set(true);
+        spawn_local(async move {
+            match api::open_room().await {
+                Ok(api::RoomOpened { code, key }) => {
+                    storage::remember(HostedRoom {
+                        code: code.clone(),
+                        key: key.clone(),
+                        title: String::new(),
+                    });
+                    // The key passes through the URL only if storage is blocked.
+                    let fragment = if storage::saved_key(&code).is_some() { PRESENT } else { &key };
+                    go_to(&format!("/room/{code}#{fragment}"));
+                }
+                Err(error) => failure.set(Some(error)),
+            }
+            is_busy.set(false);
+        });
+    };
+    view! {
+        <main id="main" class="lone" tabindex="-1">
+            <p class="eyebrow">"Workshop room"</p>
+            <h1 class="serif">"Take a lesson together"</h1>
+            <p class="serif">
+                "A presenter runs the lesson. Attendees follow on their own screens, vote on \
+                 what will happen, and can try any step in their own lab."
+            </p>
+            <JoinForm />
+            <button
+                class="button primary large"
+                type="button"
+                data-testid="open-room"
+                aria-disabled=move || is_busy.get().to_string()
+                on:click=create
+            >
+                {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
+            </button>
+            {move || failure.get().map(error_alert)}
+            <p class="soft">
+                "No account is needed. Add a plan with your own questions and scenarios, up to 14 \
+                 days ahead. See the " <a href="/docs/workshops">"presenter's guide"</a> "."
+            </p>
+            <HostedRooms />
+        </main>
+    }
+}
+
+#[component]
+fn JoinForm() -> impl IntoView {
+    let problem = RwSignal::new(None::<String>);
+    let field = NodeRef::<leptos::html::Input>::new();
+    let join = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        let Some(code) = field.get_untracked().and_then(|field| parse_code(&field.value())) else {
+            return problem
+                .set(Some("Enter the room's six letters, or paste its link.".to_owned()));
+        };
+        spawn_local(async move {
+            problem.set(Some(match api::room(&code).await {
+                Ok(_) => return go_to(&format!("/room/{code}")),
+                Err(error) if error.is_gone() => {
+                    format!(
+                        "There is no room {}. Check the code with your presenter.",
+                        code.to_uppercase()
+                    )
+                }
+                Err(error) => error.to_string(),
+            }));
+        });
+    };
+    view! {
+        <form class="come-in" on:submit=join>
+            <label for="room-code">"Six-letter room code, or link"</label>
+            <input id="room-code" node_ref=field class="mono" autocomplete="off" autocapitalize="none" spellcheck="false" required />
+            <button class="button" type="submit">"Join"</button>
+        </form>
+        {alert(problem)}
+    }
+}
+
+fn parse_code(typed: &str) -> Option<String> {
+    let typed = typed.to_lowercase();
+    let code = typed.rsplit("/room/").next()?.split(['/', '#', '?']).next()?;
+    let code: String = code.chars().filter(char::is_ascii_alphabetic).collect();
+    (code.len() == CODE_LENGTH).then_some(code)
+}
+
+#[component]
+fn HostedRooms() -> impl IntoView {
+    let rooms = RwSignal::new(storage::hosted_rooms());
+    let row = move |HostedRoom { code, title, .. }| {
+        let (name, href) = (code.to_uppercase(), format!("/room/{code}#{PRESENT}"));
+        let asked = code.clone();
+        let is_gone =
+            arrival(async move { api::room(&asked).await.is_err_and(|error| error.is_gone()) });
+        let forget = move || {
+            let warning = "Remove this room's key from this browser? You will need the presenter link to get back in.";
+            if is_gone.get_untracked() == Some(true)
+                || window().confirm_with_message(warning) == Ok(true)
+            {
+                storage::forget(&code);
+                rooms.set(storage::hosted_rooms());
+            }
+        };
+        view! {
+            <li>
+                <span><b class="mono">{name}</b> " " {title}</span>
+                {move || match is_gone.get() {
+                    Some(true) => "Expired".into_any(),
+                    _ => view! { <a class="button" href=href.clone()>"Present"</a> }.into_any(),
+                }}
+                {button("Forget", forget)}
+            </li>
+        }
+    };
+    view! {
+        <Show when=move || !rooms.read().is_empty()>
+            <h2 class="eyebrow room-heading">"Your rooms"</h2>
+            <ul class="room-list">{move || rooms.get().into_iter().map(row).collect_view()}</ul>
+        </Show>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_code_can_be_typed_or_pasted_as_a_link() {
+        for typed in ["ABC-def ", "https://a.example/room/abcdef#key", "/room/abcdef/notes"] {
+            assert_eq!(parse_code(typed).as_deref(), Some("abcdef"));
+        }
+        assert_eq!(parse_code("123"), None);
+    }
+}

@@ -1,0 +1,116 @@
+//! The toolbar, keys and bottom bar around every room screen that has no diagram.
+
+use leptos::prelude::*;
+use protocol::room::{Press, Request, Target};
+
+use crate::browser::tab_title::set_title;
+use crate::components::keys::{self, Wish};
+use crate::components::polling_notice::PollingNotice;
+use crate::components::toolbar::Toolbar;
+use crate::room::context::{InRoom, Role};
+use crate::room::menu::RoomMenu;
+use crate::room::notices::RoomNotices;
+use crate::room::present_mode::{PresentButton, present_mode};
+use crate::room::seat::RoomConnection;
+use crate::room::vote::can_revote;
+
+/// What Next does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Advance {
+    Start,
+    CloseVoting,
+    Reveal,
+    Continue,
+    Nothing,
+}
+
+impl Advance {
+    fn of(seat: RoomConnection) -> Self {
+        let workshop = seat.workshop.get();
+        match workshop.stop {
+            Some(_) if seat.is_voting_open() => Self::CloseVoting,
+            Some(_) if can_revote(seat) && seat.backstage().correct.is_some() => Self::Reveal,
+            None if workshop.has_ended || workshop.n_stops == 0 => Self::Nothing,
+            None if workshop.position.is_none() => Self::Start,
+            _ => Self::Continue,
+        }
+    }
+
+    fn label(self) -> &'static str {
+        match self {
+            Self::Start => "Start",
+            Self::CloseVoting => "Close voting",
+            Self::Reveal => "Show the answer",
+            Self::Continue | Self::Nothing => "Next",
+        }
+    }
+}
+
+fn press(seat: RoomConnection, press: Press) {
+    match (press, untrack(|| Advance::of(seat))) {
+        (Press::Back, _) => seat.go(Target::Back),
+        (_, Advance::CloseVoting) => seat.request_for_round(Request::CloseRound),
+        (_, Advance::Reveal) => seat.request_for_round(Request::Reveal),
+        (_, Advance::Start | Advance::Continue) => seat.go(Target::Next),
+        (_, Advance::Nothing) => {}
+    }
+}
+
+/// `kind` selects the screen's styles.
+pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyView {
+    let (seat, is_presenter) = (room.seat, room.role == Role::Presenter);
+    set_title(&format!("Room {}", seat.code.get_value().to_uppercase()));
+    let presents = present_mode();
+    // Other keys keep their default action, such as scrolling an article.
+    let handle = window_event_listener(leptos::ev::keydown, move |event| {
+        match keys::wish(&event) {
+            Some(Wish::Next) if is_presenter => press(seat, Press::Next),
+            Some(Wish::Back) if is_presenter => press(seat, Press::Back),
+            Some(Wish::Present) => presents.update(|is_on| *is_on = !*is_on),
+            Some(Wish::Close) => presents.set(false),
+            _ => return,
+        }
+        event.prevent_default();
+    });
+    on_cleanup(move || handle.remove());
+    seat.on_remote_press(move |pressed| press(seat, pressed));
+    view! {
+        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.word()>
+            <Toolbar>
+                <RoomMenu seat />
+                <PresentButton is_on=presents />
+            </Toolbar>
+            <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div></main>
+            <div class="lesson-notices"><RoomNotices seat /><PollingNotice /></div>
+            {is_presenter.then(|| bar(seat))}
+        </div>
+    }
+    .into_any()
+}
+
+fn bar(seat: RoomConnection) -> impl IntoView {
+    let advance = Memo::new(move |_| Advance::of(seat));
+    let is_lobby = seat.workshop.with_untracked(|now| now.stop.is_none() && !now.has_ended);
+    let progress = move || {
+        let workshop = seat.workshop.get();
+        let index = workshop.position.filter(|_| workshop.stop.is_some() && !workshop.is_aside)?;
+        Some(format!("Stop {} of {}", index + 1, workshop.n_stops))
+    };
+    view! {
+        <footer class="transport room-bar" aria-label="Presenter controls">
+            <button class="button" type="button" data-testid="back" disabled=is_lobby on:click=move |_| press(seat, Press::Back)>
+                "Back"
+            </button>
+            <button
+                class="button primary"
+                type="button"
+                data-testid="next"
+                disabled=move || advance.get() == Advance::Nothing
+                on:click=move |_| press(seat, Press::Next)
+            >
+                {move || advance.get().label()}
+            </button>
+            <span class="soft">{progress}</span>
+        </footer>
+    }
+}

@@ -1,0 +1,90 @@
+//! The join screen. The presenter also chooses a plan or a lesson here.
+
+use leptos::prelude::*;
+use lessons::catalogue::{Entry, Part};
+
+use super::frame::frame;
+use super::plan_editor::{BuiltInPlans, Editor, with_course};
+use super::schedule::summary;
+use crate::room::context::{InRoom, Role};
+use crate::room::invitation::Invitation;
+use crate::room::menu::Panel;
+use crate::room::seat::RoomConnection;
+use crate::room::widgets::button;
+
+pub(super) fn screen(room: InRoom) -> AnyView {
+    let body = if room.role == Role::Presenter { choices(room.seat) } else { waiting(room.seat) };
+    frame(room, "lobby", body)
+}
+
+fn waiting(seat: RoomConnection) -> AnyView {
+    let name = seat.seated.get_untracked().map(|session| session.name);
+    view! {
+        <h1 class="serif">"You have joined"</h1>
+        <p class="slide-text" data-testid="waiting">"You are " <b>{name}</b> ". Waiting for the presenter to start."</p>
+        <Invitation seat />
+    }
+    .into_any()
+}
+
+fn choices(seat: RoomConnection) -> AnyView {
+    let title = move || match seat.plan.read().title.as_str() {
+        "" => "Join the workshop".to_owned(),
+        title => title.to_owned(),
+    };
+    let is_host = seat.is_host();
+    let setup = with_course(move |course| {
+        view! {
+            {is_host.then(|| plan_choice(Editor::new(seat, course)))}
+            <h2 class="serif room-heading">"Choose a lesson"</h2>
+            {course.with_value(|course| Part::ALL.map(|part| lesson_choice(seat, part, course)))}
+        }
+        .into_any()
+    });
+    view! {
+        <p class="eyebrow">{move || format!("{} here", seat.head_count())}</p>
+        <h1 class="serif">{title}</h1>
+        <Invitation seat />
+        <div class="room-setup" data-ready=move || (seat.workshop.read().n_stops > 0).then_some("")>{setup}</div>
+    }
+    .into_any()
+}
+
+/// Summarizes the room's plan, or offers the built-in ones.
+pub(super) fn plan_choice(editor: Editor) -> AnyView {
+    let seat = editor.seat;
+    let has_plan = move || !seat.plan.read().stops.is_empty();
+    let edit = move || {
+        let label = if has_plan() { "Edit plan" } else { "Create or load a plan" };
+        button(label, move || seat.panel.set(Some(Panel::Plan)))
+    };
+    let status = move || match has_plan() {
+        true => format!("{}. Each press of Next continues the plan.", summary(&seat.plan.read())),
+        false => {
+            "Without a plan, this room expires after a day of inactivity. A plan adds 14 days."
+                .to_owned()
+        }
+    };
+    view! {
+        <h2 class="serif room-heading">"Follow a plan"</h2>
+        <p class="soft" role="status">{status}</p>
+        <div class="room-actions">
+            <Show when=move || !has_plan()><BuiltInPlans editor /></Show>
+            {edit}
+        </div>
+    }
+    .into_any()
+}
+
+fn lesson_choice(seat: RoomConnection, part: Part, course: &[Entry]) -> AnyView {
+    let lessons = part.lessons(course).map(|entry| {
+        let slug = entry.slug.clone();
+        view! {
+            <li>
+                <button class="link-button" type="button" on:click=move |_| seat.open_lesson(&slug)>{entry.heading()}</button>
+                <span class="soft">{format!(" {} min", entry.minutes)}</span>
+            </li>
+        }
+    });
+    view! { <h3 class="eyebrow">{part.title()}</h3> <ol class="lesson-choice">{lessons.collect_view()}</ol> }.into_any()
+}

@@ -1,0 +1,239 @@
+//! Edits the room's plan. Each change is validated, then saved in the room, and can be undone.
+
+use js_sys::Uint8Array;
+use leptos::prelude::*;
+use lessons::catalogue::Entry;
+use protocol::room::Request;
+use protocol::room::plan::{Choices, Content, Plan, Stop};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+
+use super::schedule::summary;
+use super::stop_form::{StopForm, discard_draft};
+use crate::arrival::arrival;
+use crate::browser::focus::focus;
+use crate::browser::scroll::after_paint;
+use crate::client::api;
+use crate::room::seat::RoomConnection;
+use crate::room::widgets::{alert, button};
+use crate::room::{catalog, plan_file};
+use crate::sharing::file;
+
+/// The list of lessons.
+pub(super) type Course = StoredValue<Vec<Entry>>;
+
+/// Shows `content` once the list of lessons has loaded.
+pub(super) fn with_course(content: impl Fn(Course) -> AnyView + Send + 'static) -> AnyView {
+    let course = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
+    (move || match course.get() {
+        None => view! { <p class="soft" aria-busy="true">"Loading the lessons…"</p> }.into_any(),
+        Some(Err(error)) => view! { <p role="alert">{error.to_string()}</p> }.into_any(),
+        Some(Ok(course)) => untrack(|| content(StoredValue::new(course))),
+    })
+    .into_any()
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Editor {
+    pub(super) seat: RoomConnection,
+    course: Course,
+    problem: RwSignal<Option<String>>,
+    /// Earlier versions, oldest first.
+    undo: RwSignal<Vec<Plan>>,
+    /// The stop in the form, and its index unless it is new.
+    form: RwSignal<Option<(Option<usize>, Stop)>>,
+    /// The change that the room has not confirmed. The form stays open until it has.
+    unconfirmed: RwSignal<Option<Plan>>,
+}
+
+impl Editor {
+    pub(super) fn new(seat: RoomConnection, course: Course) -> Self {
+        let (problem, undo, form, unconfirmed) = Default::default();
+        let editor = Self { seat, course, problem, undo, form, unconfirmed };
+        Effect::new(move |_| {
+            if editor.unconfirmed.get() == Some(seat.plan.get()) {
+                editor.close_form();
+            }
+        });
+        editor
+    }
+
+    fn change(self, edit: &dyn Fn(&mut Plan)) -> Plan {
+        let before = self.seat.plan.get_untracked();
+        let mut plan = before.clone();
+        edit(&mut plan);
+        self.problem.set(plan.validate().err());
+        if self.problem.read_untracked().is_none() && plan != before {
+            self.undo.update(|undo| undo.push(before));
+            self.save(plan.clone());
+        }
+        plan
+    }
+
+    fn replace(self, new: &Plan) {
+        self.change(&|plan| plan.clone_from(new));
+    }
+
+    fn save(self, plan: Plan) {
+        self.seat.send(&Request::SetPlan { version: self.seat.plan_version.get_value(), plan });
+    }
+
+    fn undo(self) {
+        let plan = self.undo.write().pop();
+        plan.into_iter().for_each(|plan| self.save(plan));
+    }
+
+    fn close_form(self) {
+        discard_draft();
+        self.form.set(None);
+        self.unconfirmed.set(None);
+        self.problem.set(None);
+        after_paint(|| focus("add-stop"));
+    }
+
+    fn load(self, chosen: web_sys::File) {
+        let course = self.course.get_value();
+        spawn_local(async move {
+            match read_file(&chosen, &course).await {
+                _ if self.problem.is_disposed() => {}
+                Ok(plan) => self.replace(&plan),
+                Err(problem) => {
+                    let name = chosen.name();
+                    self.problem.set(Some(format!(
+                        "Could not load {name}. {problem} Your plan is unchanged."
+                    )));
+                }
+            }
+        });
+    }
+
+    fn download(self) {
+        let plan = self.seat.plan.get_untracked();
+        let name = file::name_of(&format!("plan {}", plan.title));
+        file::save(&format!("{name}.txt"), "text/plain", plan_file::write(&plan).as_bytes());
+    }
+}
+
+async fn read_file(file: &web_sys::File, course: &[Entry]) -> Result<Plan, String> {
+    plan_file::check_size(file.size())?;
+    let buffer = JsFuture::from(file.array_buffer()).await;
+    let buffer = buffer.map_err(|_| "The browser could not read it. Choose it again.")?;
+    plan_file::read(&Uint8Array::new(&buffer).to_vec(), course)
+}
+
+pub(super) fn plan_editor(editor: Editor) -> AnyView {
+    let body = move || {
+        let Some((index, initial)) = editor.form.get() else { return overview(editor) };
+        let on_submit = Callback::new(move |stop: Stop| {
+            let plan =
+                editor.change(&|plan| match index.and_then(|index| plan.stops.get_mut(index)) {
+                    Some(edited) => edited.clone_from(&stop),
+                    None => plan.stops.push(stop.clone()),
+                });
+            editor.unconfirmed.set(Some(plan));
+        });
+        let on_cancel = Callback::new(move |()| editor.close_form());
+        view! { <StopForm initial course=editor.course submit_label="Save stop" on_submit on_cancel /> }.into_any()
+    };
+    view! { {alert(editor.problem)} {body} }.into_any()
+}
+
+fn overview(editor: Editor) -> AnyView {
+    let plan = editor.seat.plan;
+    let rename = move |event: web_sys::Event| {
+        editor.change(&|plan| plan.title = event_target_value(&event).trim().to_owned());
+    };
+    let blank = |content| Some(Stop::new("", content));
+    let templates = [
+        editor.course.with_value(|course| catalog::lesson(course, &course.first()?.slug)),
+        blank(Content::Question(Choices::default())),
+        blank(Content::Scenario(String::new())),
+        catalog::article(catalog::ARTICLES[0].0),
+        blank(Content::Slide(String::new())),
+    ];
+    let add = templates.into_iter().flatten().map(|stop| {
+        let label = format!("Add {}", catalog::kind(&stop.content));
+        let stop = Stop { minutes: stop.minutes.max(3), ..stop };
+        button(&label, move || editor.form.set(Some((None, stop.clone()))))
+    });
+    let rows = move || {
+        plan.get()
+            .stops
+            .into_iter()
+            .enumerate()
+            .map(|(index, stop)| row(editor, index, stop))
+            .collect_view()
+    };
+    let has_stops = move || !plan.read().stops.is_empty();
+    view! {
+        <label class="room-field">
+            "Workshop title"
+            <input prop:value=move || plan.read().title.clone() on:change=rename />
+        </label>
+        <p class="soft" role="status">{move || summary(&plan.read())} ". Changes are saved in this room."</p>
+        <ol class="room-list" data-testid="stops">{rows}</ol>
+        <div class="room-actions" id="add-stop" tabindex="-1">{add.collect_view()}</div>
+        <div class="room-actions">
+            <label class="button room-file">
+                "Load a file"
+                <input class="sr-only" type="file" on:change=move |event| file::chosen(&event).into_iter().for_each(|file| editor.load(file)) />
+            </label>
+            <Show when=has_stops>
+                {button("Save as a file", move || editor.download())}
+                {button("Clear plan", move || editor.replace(&Plan::default()))}
+            </Show>
+            <Show when=move || !editor.undo.read().is_empty()>{button("Undo", move || editor.undo())}</Show>
+        </div>
+        <Show when=move || !has_stops()>
+            <h3 class="eyebrow room-heading">"Or start from a built-in plan"</h3>
+            <div class="room-actions"><BuiltInPlans editor /></div>
+        </Show>
+    }
+    .into_any()
+}
+
+fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
+    let (number, title) = (index + 1, stop.title.clone());
+    let optional = if stop.is_optional { ", optional" } else { "" };
+    let details = format!("{}, {} min{optional}", catalog::kind(&stop.content), stop.minutes);
+    let n_stops = editor.seat.plan.read_untracked().stops.len();
+    let mover = |direction: &'static str, arrow: &'static str, to: Option<usize>| {
+        let swap = move |_| {
+            let Some(to) = to else { return };
+            editor.change(&|plan| plan.stops.swap(index, to));
+            focus(&format!("move-{direction}-{to}"));
+        };
+        view! {
+            <button
+                class="button"
+                type="button"
+                id=format!("move-{direction}-{index}")
+                aria-label=format!("Move stop {number} {direction}")
+                aria-disabled=to.is_none().to_string()
+                on:click=swap
+            >
+                {arrow}
+            </button>
+        }
+    };
+    view! {
+        <li>
+            <span>{number} ". " {title} <small class="soft">{details}</small></span>
+            {mover("up", "↑", index.checked_sub(1))}
+            {mover("down", "↓", (number < n_stops).then_some(number))}
+            {button("Edit", move || editor.form.set(Some((Some(index), stop.clone()))))}
+            {button("Remove", move || _ = editor.change(&|plan| _ = plan.stops.remove(index)))}
+        </li>
+    }
+    .into_any()
+}
+
+#[component]
+pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
+    let plans = arrival(api::json_file::<Vec<lessons::plan::Plan>>("/plans.json"));
+    let offer = move |plan: lessons::plan::Plan| {
+        button(&format!("{} minutes: {}", plan.minutes, plan.title), move || {
+            editor.replace(&editor.course.with_value(|course| catalog::built_in(course, &plan)));
+        })
+    };
+    move || Some(plans.get()?.ok()?.into_iter().map(offer).collect_view())
+}

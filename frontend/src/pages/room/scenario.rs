@@ -1,0 +1,116 @@
+//! A sandbox scenario in a room. The presenter steps through it and can inject faults.
+
+use leptos::prelude::*;
+use lessons::script;
+use protocol::room::Target;
+
+use super::stop::unavailable;
+use crate::browser::tab_title::set_title;
+use crate::components::badge::Badge;
+use crate::components::keys::{self, Wish};
+use crate::components::notice::Notices;
+use crate::components::polling_notice::PollingNotice;
+use crate::components::toolbar::Toolbar;
+use crate::components::transcript::LiveSentence;
+use crate::components::transport::{Transport, move_about};
+use crate::pages::lesson::figure::{Details, Figure, initial_pane};
+use crate::room::attendee_bar::AttendeeBar;
+use crate::room::context::{InRoom, Role};
+use crate::room::menu::RoomMenu;
+use crate::room::notices::RoomNotices;
+use crate::room::present_mode::{PresentButton, present_mode};
+use crate::session::Session;
+use crate::session::steps::Press;
+
+pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
+    match script::parse(text) {
+        Ok(mut script) => {
+            // A script copied from a lesson refers to questions in that lesson's prose.
+            script.steps.iter_mut().for_each(|step| step.predicts.clear());
+            page(room, title, Session::new("", script))
+        }
+        Err(error) => unavailable(room, format!("The script is invalid: {error}."), ().into_any()),
+    }
+}
+
+/// After the last step, the presenter goes to the next stop, and an attendee returns to the room.
+fn next(room: InRoom, session: Session) {
+    let is_over = match session.next_press() {
+        Press::Show(step) => step > session.n_steps(),
+        Press::Keep => session.n_steps() == 0,
+        Press::GoOn | Press::Stop => true,
+        _ => false,
+    };
+    match (is_over, room.role) {
+        (false, _) => session.next(),
+        (true, Role::Presenter) => room.seat.go(Target::Next),
+        (true, _) => room.solo.set(None),
+    }
+}
+
+fn page(room: InRoom, title: String, session: Session) -> AnyView {
+    set_title(&title);
+    let (seat, is_attendee) = (room.seat, room.role == Role::Attendee);
+    let on_next = Callback::new(move |()| untrack(|| next(room, session)));
+    room.begin_script(session, Vec::new(), on_next);
+    let (presents, tray, pane) = (present_mode(), RwSignal::new(false), initial_pane());
+    keys::listen(move |wish| match wish {
+        Wish::Present => presents.update(|is_on| *is_on = !*is_on),
+        Wish::Close if tray.get_untracked() => tray.set(false),
+        Wish::Close => presents.set(false),
+        _ if is_attendee => {}
+        Wish::Next => on_next.run(()),
+        Wish::Back if room.role == Role::Presenter && room.intercept_back(session) => {}
+        Wish::Break => tray.update(|is_open| *is_open = !*is_open),
+        wish => move_about(session, wish),
+    });
+    let on_again = Callback::new(move |up_to: Option<usize>| {
+        session.run_again(up_to.unwrap_or(session.step.get_untracked().saturating_sub(1)));
+    });
+    let scene = session.scene();
+    let newest = Memo::new(move |_| session.playback.with(|log| log.scene_at(log.len())));
+    let chapters = Memo::new(move |_| {
+        let (script, variant) = (session.script(), session.variant.get());
+        let steps = script.steps_of(&variant).map(|step| step.title.clone());
+        steps.chain(["End".to_owned()]).collect::<Vec<_>>()
+    });
+    let step_title = move || chapters.read().get(session.step.get().checked_sub(1)?).cloned();
+    let crumb = view! { <p class="crumb"><b>{title.clone()}</b></p> }.into_any();
+    let end_label = if room.role == Role::Solo { "Finish" } else { "Next stop" };
+    view! {
+        <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.role.word()>
+            <Toolbar crumb>
+                <RoomMenu seat />
+                {(room.role == Role::Solo).then(|| view! {
+                    <button class="pill room-pill" type="button" on:click=move |_| room.solo.set(None)>"Back to the room"</button>
+                })}
+                <Badge watch=session />
+                <PresentButton is_on=presents />
+            </Toolbar>
+            <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
+                <section class="prose" aria-label="Scenario">
+                    <div>
+                        <p class="eyebrow">"Scenario"</p>
+                        <h1 class="serif">{title}</h1>
+                        <p class="text">{step_title}</p>
+                    </div>
+                </section>
+                <Figure session chapters scene newest />
+                <Details session scene newest pane tray />
+            </main>
+            <div class="lesson-notices">
+                <RoomNotices seat />
+                {match is_attendee {
+                    true => view! { <PollingNotice /> }.into_any(),
+                    false => view! { <Notices watch=session on_again /> }.into_any(),
+                }}
+            </div>
+            {match is_attendee {
+                true => view! { <AttendeeBar room session /> }.into_any(),
+                false => view! { <Transport session chapters tray on_next ask_label=Signal::stored("Next") end_label /> }.into_any(),
+            }}
+            <LiveSentence playback=session.playback cursor=session.cursor />
+        </div>
+    }
+    .into_any()
+}

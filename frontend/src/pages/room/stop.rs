@@ -1,0 +1,115 @@
+//! The screen for each kind of stop, and the closing screen.
+
+use leptos::prelude::*;
+use lessons::article::{Article, Section};
+use protocol::ids::Name;
+use protocol::room::plan::{Choices, Content, Stop};
+
+use super::frame::frame;
+use super::notes::Notes;
+use super::results::export_button;
+use super::{closed, scenario};
+use crate::arrival::{arrival, await_into};
+use crate::client::api;
+use crate::components::experiment;
+use crate::pages::lesson::{self, Opened};
+use crate::room::catalog::kind;
+use crate::room::context::{InRoom, Role};
+use crate::room::question::Question;
+use crate::room::vote::{Solution, custom_vote};
+use crate::room::widgets::button;
+
+pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView {
+    let kind = kind(&content);
+    let body = match content {
+        Content::Lesson(slug) => return lesson(room, slug),
+        Content::Scenario(script) => return scenario::screen(room, title, &script),
+        Content::Question(choices) => return frame(room, kind, question(room, &title, &choices)),
+        Content::Article(slug) => article(slug),
+        Content::Slide(text) => view! { <p class="slide-text">{text}</p> }.into_any(),
+    };
+    frame(room, kind, view! { <h1 class="serif">{title}</h1> {body} }.into_any())
+}
+
+fn lesson(room: InRoom, slug: Name) -> AnyView {
+    let slug = StoredValue::new(slug.to_string());
+    let lesson = arrival(lesson::load(slug.get_value()));
+    let retry = move || await_into(lesson, lesson::load(slug.get_value()));
+    (move || match lesson.get() {
+        None => closed::message("Loading the lesson…", ().into_any()),
+        Some(Err(problem)) => unavailable(room, problem, button("Try again", retry)),
+        // The room keeps the position. Without a slug, the browser's own progress is left alone.
+        Some(Ok(lesson)) => view! { <Opened lesson slug=String::new() /> }.into_any(),
+    })
+    .into_any()
+}
+
+/// Keeps Back and Next working, so that one broken stop can't end a workshop.
+pub(super) fn unavailable(room: InRoom, problem: String, action: AnyView) -> AnyView {
+    let body = view! { <h1 class="serif">"This stop did not load"</h1> <p role="alert">{problem}</p> {action} };
+    frame(room, "slide", body.into_any())
+}
+
+fn question(room: InRoom, text: &str, choices: &Choices) -> AnyView {
+    let solution =
+        Memo::new(move |_| match room.seat.workshop.get().stop.map(|stop| stop.content) {
+            Some(Content::Question(Choices { correct: Some(index), .. })) => {
+                Solution::Revealed(index.into())
+            }
+            _ => Solution::Hidden,
+        });
+    let card = custom_vote(room.seat, Question::custom(text, choices), solution);
+    view! { <h1 class="sr-only">"Question"</h1> {card} }.into_any()
+}
+
+fn article(slug: Name) -> AnyView {
+    let path = StoredValue::new(format!("/articles/{slug}.json"));
+    let fetch = move || {
+        let path = path.get_value();
+        async move { api::json_file::<Article>(&path).await }
+    };
+    let article = arrival(fetch());
+    let link = |Section { id, title, .. }: &Section| {
+        view! { <li><a href=format!("#{id}")>{title.clone()}</a></li> }.into_any()
+    };
+    let section = |Section { id, title, html }| {
+        view! {
+            <h2 id=id class="serif">{title}</h2>
+            <div class="text" node_ref=experiment::places() inner_html=html></div>
+        }
+    };
+    (move || match article.get() {
+        None => view! { <p class="soft" aria-busy="true">"Loading the article…"</p> }.into_any(),
+        Some(Err(error)) => {
+            let retry = button("Try again", move || await_into(article, fetch()));
+            view! { <p role="alert">{error.to_string()}</p> {retry} }.into_any()
+        }
+        Some(Ok(Article { lead_html, sections, .. })) => {
+            let links = sections.iter().map(link).collect_view();
+            view! {
+                <div class="reading">
+                    <div class="text" inner_html=lead_html></div>
+                    <nav aria-label="On this page"><ul>{links}</ul></nav>
+                    {sections.into_iter().map(section).collect_view()}
+                </div>
+            }
+            .into_any()
+        }
+    })
+    .into_any()
+}
+
+pub(super) fn closing(room: InRoom) -> AnyView {
+    let seat = room.seat;
+    let takeaway = match room.role {
+        Role::Presenter => seat.is_host().then(|| export_button(seat)).into_any(),
+        _ => view! { <Notes rounds=Memo::new(move |_| seat.ballots.read().rounds.clone()) /> }
+            .into_any(),
+    };
+    let body = view! {
+        <h1 class="serif">"The workshop has ended"</h1>
+        <p class="slide-text">"Before you leave, select Download notes on your device."</p>
+        {takeaway}
+    };
+    frame(room, "slide", body.into_any())
+}

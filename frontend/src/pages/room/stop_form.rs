@@ -1,0 +1,221 @@
+//! The form for one stop. Its draft survives closing the dialog and reloading the page.
+
+use leptos::prelude::*;
+use lessons::scene::SCENES;
+use lessons::script;
+use protocol::room::plan::{CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
+
+use super::plan_editor::Course;
+use crate::browser::focus::focus;
+use crate::browser::storage;
+use crate::room::catalog;
+use crate::room::storage::Scope;
+use crate::room::widgets::{alert, button};
+
+/// Holds the stop that the form started from, followed by its edited version.
+const DRAFT: &str = "stop-draft";
+
+pub(super) fn discard_draft() {
+    Scope::Tab.remove(DRAFT);
+}
+
+#[component]
+pub(super) fn StopForm(
+    initial: Stop,
+    /// Set for a stop in a plan, which also has timing and notes.
+    #[prop(optional)]
+    course: Option<Course>,
+    submit_label: &'static str,
+    /// Receives a valid stop.
+    on_submit: Callback<Stop>,
+    on_cancel: Callback<()>,
+) -> impl IntoView {
+    let draft = Scope::Tab.load::<(Stop, Stop)>(DRAFT).filter(|(from, _)| *from == initial);
+    let stop = RwSignal::new(draft.map_or_else(|| initial.clone(), |(_, edited)| edited));
+    let fields = match initial.content {
+        Content::Lesson(_) => {
+            let course = course.map(|course| course.get_value()).unwrap_or_default();
+            let lessons = course.iter().filter_map(|entry| catalog::lesson(&course, &entry.slug));
+            picker("Lesson", stop, RwSignal::new(lessons.collect()))
+        }
+        Content::Article(_) => {
+            let articles = catalog::ARTICLES.iter().filter_map(|(slug, _)| catalog::article(slug));
+            picker("Article", stop, RwSignal::new(articles.collect()))
+        }
+        Content::Scenario(_) => scenario_fields(stop),
+        Content::Question(_) => question_fields(stop),
+        Content::Slide(_) => [title_field("Title", stop), text_area("Text", stop, body)].into_any(),
+    };
+    Effect::new(move |_| Scope::Tab.save(DRAFT, &(&initial, stop.get())));
+    Effect::new(|_| focus("stop-form"));
+    let problem = RwSignal::new(None);
+    let submit = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        problem.set(finish(stop.get_untracked()).map(|stop| on_submit.run(stop)).err());
+    };
+    view! {
+        <form id="stop-form" tabindex="-1" on:submit=submit>
+            {fields}
+            {course.map(|_| planning_fields(stop))}
+            {alert(problem)}
+            <div class="room-actions">
+                <button class="button primary" type="submit">{submit_label}</button>
+                {button("Cancel", move || on_cancel.run(()))}
+            </div>
+        </form>
+    }
+}
+
+/// Drops blank answers and validates the rest.
+fn finish(mut stop: Stop) -> Result<Stop, String> {
+    stop.title = stop.title.trim().to_owned();
+    if let Content::Question(Choices { answers, correct }) = &mut stop.content {
+        let is_filled = |answer: &&String| !answer.trim().is_empty();
+        if let Some(index) = correct.map(usize::from) {
+            let blank = "The correct answer is blank. Fill it in, or mark another one.";
+            answers.get(index).filter(is_filled).ok_or(blank)?;
+            *correct = Some(answers[..index].iter().filter(is_filled).count() as u8);
+        }
+        *answers = answers.iter().filter(is_filled).map(|text| text.trim().to_owned()).collect();
+    }
+    stop.validate()?;
+    if let Content::Scenario(text) = &stop.content {
+        if text.trim().is_empty() {
+            return Err("The script is empty. Choose a scenario, or paste a script.".to_owned());
+        }
+        script::parse(text).map_err(|error| format!("The script is invalid: {error}."))?;
+    }
+    Ok(stop)
+}
+
+fn title_field(label: &'static str, stop: RwSignal<Stop>) -> AnyView {
+    view! {
+        <label class="room-field">
+            {label}
+            <input prop:value=move || stop.get().title on:input=move |event| stop.write().title = event_target_value(&event) />
+        </label>
+    }
+    .into_any()
+}
+
+fn body(stop: &mut Stop) -> Option<&mut String> {
+    match &mut stop.content {
+        Content::Scenario(text) | Content::Slide(text) => Some(text),
+        _ => None,
+    }
+}
+
+fn text_area(
+    label: &'static str,
+    stop: RwSignal<Stop>,
+    field: fn(&mut Stop) -> Option<&mut String>,
+) -> AnyView {
+    let value = move || field(&mut stop.get()).cloned().unwrap_or_default();
+    let edit = move |event: web_sys::Event| {
+        if let Some(text) = field(&mut stop.write()) {
+            *text = event_target_value(&event);
+        }
+    };
+    view! { <label class="room-field">{label} <textarea rows="3" prop:value=value on:input=edit></textarea></label> }.into_any()
+}
+
+/// Copies the title and content of the chosen option into `stop`.
+fn picker(label: &'static str, stop: RwSignal<Stop>, options: RwSignal<Vec<Stop>>) -> AnyView {
+    let choose = move |event: web_sys::Event| {
+        let index = event_target_value(&event).parse().ok();
+        let chosen = index.and_then(|index| options.get_untracked().into_iter().nth(index));
+        let Some(Stop { title, content, minutes, .. }) = chosen else { return };
+        stop.update(|stop| {
+            (stop.title, stop.content) = (title, content);
+            if minutes > 0 {
+                stop.minutes = minutes;
+            }
+        });
+    };
+    let option = move |(index, Stop { title, content, .. }): (usize, Stop)| {
+        view! { <option value=index prop:selected=move || stop.read().content == content>{title}</option> }
+    };
+    view! {
+        <label class="room-field">
+            {label}
+            <select on:change=choose>
+                <option value="">"Choose…"</option>
+                {move || options.get().into_iter().enumerate().map(option).collect_view()}
+            </select>
+        </label>
+    }
+    .into_any()
+}
+
+fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
+    let available = || {
+        let saved = storage::scenes();
+        let scripts = saved.iter().map(|saved| saved.script.as_str()).chain(SCENES);
+        scripts.filter_map(catalog::scenario).collect()
+    };
+    let options = RwSignal::new(available());
+    let handle = window_event_listener(leptos::ev::storage, move |_| options.set(available()));
+    on_cleanup(move || handle.remove());
+    view! {
+        {picker("Start from", stop, options)}
+        <p class="soft">"Scenarios that you edit in the " <a href="/lab" target="_blank">"Sandbox"</a> " appear first in this list."</p>
+        {title_field("Title", stop)}
+        <div class="room-script" spellcheck="false">{text_area("Script", stop, body)}</div>
+    }
+    .into_any()
+}
+
+fn question_fields(stop: RwSignal<Stop>) -> AnyView {
+    let Content::Question(mut choices) = stop.get_untracked().content else { return ().into_any() };
+    choices.answers.resize(CHOICES_MAX, String::new());
+    let choices = RwSignal::new(choices);
+    Effect::new(move |_| stop.write().content = Content::Question(choices.get()));
+    let mark = move |correct: Option<u8>, label: String| {
+        view! {
+            <input type="radio" name="correct" aria-label=label prop:checked=move || choices.read().correct == correct on:change=move |_| choices.write().correct = correct />
+        }
+    };
+    let answer = move |index: usize| {
+        view! {
+            <div class="room-answer">
+                {mark(Some(index as u8), format!("Answer {} is correct", index + 1))}
+                <input
+                    type="text"
+                    aria-label=format!("Answer {}", index + 1)
+                    prop:value=move || choices.read().answers[index].clone()
+                    on:input=move |event| choices.write().answers[index] = event_target_value(&event)
+                />
+            </div>
+        }
+    };
+    view! {
+        {title_field("Question", stop)}
+        <fieldset>
+            <legend>"Answers: fill in at least two, and mark the correct one"</legend>
+            {(0..CHOICES_MAX).map(answer).collect_view()}
+            <label class="room-answer">{mark(None, "No correct answer".to_owned())} "No correct answer"</label>
+        </fieldset>
+    }
+    .into_any()
+}
+
+fn planning_fields(stop: RwSignal<Stop>) -> AnyView {
+    view! {
+        <label class="room-field">
+            "Minutes"
+            <input
+                type="number"
+                min="0"
+                max=MINUTES_MAX
+                prop:value=move || stop.read().minutes
+                on:change=move |event| stop.write().minutes = event_target_value(&event).parse().unwrap_or(0)
+            />
+        </label>
+        {text_area("Notes, shown only on your remote", stop, |stop| Some(&mut stop.notes))}
+        <label class="room-answer">
+            <input type="checkbox" prop:checked=move || stop.read().is_optional on:change=move |event| stop.write().is_optional = event_target_checked(&event) />
+            "Suggest skipping this stop if I fall behind"
+        </label>
+    }
+    .into_any()
+}

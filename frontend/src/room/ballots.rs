@@ -1,0 +1,71 @@
+//! This attendee's votes. A vote is pending, and is retried, until the room replies to it.
+
+use std::collections::BTreeMap;
+
+use leptos::prelude::*;
+use protocol::room::{Ballot, Request, Round, RoundId};
+
+use super::seat::RoomConnection;
+use super::storage::Scope;
+
+#[derive(Clone, Default)]
+pub(crate) struct Ballots {
+    /// The vote that the room has not replied to.
+    pub(super) pending: Option<Ballot>,
+    /// The acknowledged answer in each round.
+    pub(super) counted: BTreeMap<RoundId, u8>,
+    /// The rounds that this attendee voted in, for their notes.
+    pub(crate) rounds: Vec<Round>,
+}
+
+/// The last copy of [`Ballots::rounds`], which outlives the room.
+pub(crate) fn saved_rounds(code: &str) -> Vec<Round> {
+    Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default()
+}
+
+impl RoomConnection {
+    pub(super) fn cast(self, ballot: Ballot) {
+        self.refusal.set(None);
+        self.set_pending(Some(ballot));
+        self.request_if_connected(&Request::Cast(ballot));
+    }
+
+    /// Resends the pending vote after a reload or reconnect, and fetches the counted ones.
+    pub(super) fn sync_ballots(self) {
+        let pending = self.ballots.with_untracked(|ballots| ballots.pending);
+        if let Some(ballot) = pending.or_else(|| Scope::Browser.load(&self.pending_slot())) {
+            self.cast(ballot);
+        }
+        self.request_if_connected(&Request::MyVotes);
+    }
+
+    pub(super) fn settle(self, ballot: Ballot, is_counted: bool) {
+        if self.ballots.with_untracked(|ballots| ballots.pending) == Some(ballot) {
+            self.set_pending(None);
+        }
+        if is_counted {
+            self.ballots.update(|ballots| _ = ballots.counted.insert(ballot.round, ballot.answer));
+        } else {
+            self.refusal
+                .set(Some("Your last vote arrived too late and was not counted.".to_owned()));
+        }
+    }
+
+    pub(super) fn restore_ballots(self, rounds: Vec<Round>) {
+        if !rounds.is_empty() {
+            Scope::Browser.save(&format!("rounds.{}", self.code.get_value()), &rounds);
+        }
+        let counted = rounds.iter().filter_map(|one| Some((one.id, *one.votes.values().next()?)));
+        let counted = counted.collect();
+        self.ballots.update(|ballots| (ballots.counted, ballots.rounds) = (counted, rounds));
+    }
+
+    fn set_pending(self, pending: Option<Ballot>) {
+        Scope::Browser.save(&self.pending_slot(), &pending);
+        self.ballots.update(|ballots| ballots.pending = pending);
+    }
+
+    fn pending_slot(self) -> String {
+        format!("pending.{}", self.identity.slot(&self.code.get_value()))
+    }
+}

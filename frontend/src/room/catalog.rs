@@ -1,0 +1,75 @@
+//! The course material that a plan can refer to.
+
+use lessons::catalogue::Entry;
+use lessons::scene::SCENES;
+use lessons::{former_names, script};
+use protocol::room::plan::{Content, Plan, Stop};
+
+/// The slug and title of each article.
+pub(crate) const ARTICLES: [(&str, &str); 3] = [
+    ("in-our-system", "Production recipes"),
+    ("trial", "Test your lock client"),
+    ("electors", "Kubernetes leader election"),
+];
+
+pub(crate) fn lesson(course: &[Entry], slug: &str) -> Option<Stop> {
+    let entry = course.iter().find(|entry| entry.slug == former_names::today(slug))?;
+    let content = Content::Lesson(entry.slug.as_str().try_into().ok()?);
+    Some(Stop { minutes: entry.minutes, ..Stop::new(&entry.title, content) })
+}
+
+pub(crate) fn article(slug: &str) -> Option<Stop> {
+    let (_, title) = ARTICLES.iter().find(|(known, _)| *known == slug)?;
+    Some(Stop::new(title, Content::Article(slug.try_into().ok()?)))
+}
+
+pub(crate) fn scenario(text: &str) -> Option<Stop> {
+    let title = script::parse(text).ok()?.title;
+    let title = if title.is_empty() { "Untitled scenario" } else { &title };
+    Some(Stop::new(title, Content::Scenario(text.trim_end().to_owned())))
+}
+
+/// Converts a plan from `plans.toml`. A title opens the article or starter scenario that has it, and
+/// is otherwise shown as a slide.
+pub(crate) fn built_in(course: &[Entry], plan: &lessons::plan::Plan) -> Plan {
+    let articles = ARTICLES.iter().filter_map(|(slug, _)| article(slug));
+    let titled: Vec<_> = articles.chain(SCENES.into_iter().filter_map(scenario)).collect();
+    let stops = plan.stops.iter().map(|stop| {
+        let title = stop.title.as_deref().unwrap_or_default();
+        let found = match &stop.lesson {
+            Some(slug) => lesson(course, slug),
+            None => titled.iter().find(|one| one.title == title).cloned(),
+        };
+        Stop {
+            minutes: stop.minutes,
+            notes: stop.notes.clone(),
+            is_optional: stop.can_be_skipped,
+            ..found.unwrap_or_else(|| Stop::new(title, Content::Slide(String::new())))
+        }
+    });
+    Plan { title: plan.title.clone(), stops: stops.collect() }
+}
+
+/// The name of a stop's kind, which is also its keyword in a plan file.
+pub(crate) fn kind(content: &Content) -> &'static str {
+    match content {
+        Content::Lesson(_) => "lesson",
+        Content::Article(_) => "article",
+        Content::Scenario(_) => "scenario",
+        Content::Question(_) => "question",
+        Content::Slide(_) => "slide",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn article_titles_match_their_sources() {
+        for (slug, title) in ARTICLES {
+            let source = std::fs::read_to_string(format!("../lessons/articles/{slug}.md")).unwrap();
+            assert!(source.contains(&format!("title: {title}\n")), "{slug}");
+        }
+    }
+}

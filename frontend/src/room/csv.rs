@@ -1,0 +1,76 @@
+//! Formats a room's results as CSV: one row per answer and round.
+
+use lessons::lesson::Lesson;
+use protocol::room::{Round, Topic};
+
+use super::question::{Question, plain_text};
+
+/// Starts with a byte-order mark, so that spreadsheets detect UTF-8.
+const HEADER: &str = "\u{feff}number,lesson,variant,question,round,status,answer,correct,votes\r\n";
+
+pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
+    let mut csv = HEADER.to_owned();
+    let mut topics = Vec::new();
+    for (position, round) in rounds.iter().enumerate() {
+        let Round { topic, poll, .. } = round;
+        if !topics.contains(&topic) {
+            topics.push(topic);
+        }
+        let number = 1 + topics.iter().take_while(|other| **other != topic).count();
+        let nth = rounds[..=position].iter().filter(|other| other.topic == *topic).count();
+        let source = match topic {
+            Topic::Lesson { lesson, variant, .. } => [lesson.as_str(), variant.as_str()],
+            Topic::Custom { .. } => ["", ""],
+        };
+        let source = source.map(cell).join(",");
+        let status = if poll.is_open { "open" } else { "closed" };
+        // If a release has removed the question, its votes are exported under its ID.
+        let found = Question::of_round(round, lessons);
+        let question = found.as_ref();
+        let text =
+            cell(&question.map_or(poll.question.id.to_string(), |one| plain_text(&one.html)));
+        for (index, votes) in poll.split.iter().flatten().enumerate() {
+            let answer = question.and_then(|question| question.answer(index));
+            let answer = cell(&answer.map_or((index + 1).to_string(), |one| plain_text(&one.html)));
+            let correct = question.and_then(|question| question.correct);
+            let correct = correct.map_or("", |correct| if correct == index { "yes" } else { "no" });
+            csv +=
+                &format!("{number},{source},{text},{nth},{status},{answer},{correct},{votes}\r\n");
+        }
+    }
+    csv
+}
+
+/// Quotes text. An apostrophe prevents formula injection.
+fn cell(text: &str) -> String {
+    let guard =
+        if text.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']) { "'" } else { "" };
+    format!("\"{guard}{}\"", text.replace('"', "\"\""))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_presenters_text_stays_text() {
+        let round: Round = serde_json::from_value(json!({
+            "id": 1, "is_revealed": true, "votes": {},
+            "topic": { "custom": {
+                "text": "\t=1+1", "occurrence": 0,
+                "choices": { "answers": ["<b>&lt;, \"é\"", "@A1"], "correct": 1 },
+            } },
+            "poll": {
+                "question": { "id": "custom", "n_answers": 2 },
+                "is_open": false, "n_voted": 3, "split": [1, 2],
+            },
+        }))
+        .unwrap();
+        let csv = results(&[round.clone(), round], &[]);
+        let rows: Vec<_> = csv.lines().collect();
+        assert_eq!(rows[1], r#"1,"","","'=1+1",1,closed,"<b>&lt;, ""é""",no,1"#);
+        assert_eq!(rows[4], r#"1,"","","'=1+1",2,closed,"'@A1",yes,2"#);
+    }
+}

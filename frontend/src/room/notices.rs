@@ -1,0 +1,41 @@
+//! Tells a page what is keeping the room from working, and that a vote is open elsewhere.
+
+use leptos::prelude::*;
+
+use super::context::{InRoom, Role};
+use super::seat::RoomConnection;
+use super::storage::Identity;
+use super::volunteers::take_back;
+use super::widgets::button;
+
+#[component]
+pub(crate) fn RoomNotices(seat: RoomConnection) -> impl IntoView {
+    let solo = use_context::<InRoom>().filter(|room| room.role == Role::Solo);
+    let is_away = Memo::new(move |_| seat.is_presenter_away() && !seat.workshop.read().has_ended);
+    let is_voting = Memo::new(move |_| seat.is_voting_open());
+    move || {
+        let (text, action) = if !seat.is_connected() {
+            ("Not connected to the room. Reconnecting…".to_owned(), None)
+        } else if let Some(problem) = seat.refusal.get() {
+            (problem, Some(button("Dismiss", move || seat.refusal.set(None))))
+        } else if is_away.get() {
+            let advice = match seat.identity {
+                Identity::Remote => "Open the presenter link on the projector to continue.",
+                _ => "Votes are saved.",
+            };
+            (format!("The presenter is disconnected. {advice}"), Some(take_back(seat)))
+        } else {
+            let room = solo.filter(|_| is_voting.get())?;
+            (
+                "Voting is open.".to_owned(),
+                Some(button("Return and vote", move || room.solo.set(None))),
+            )
+        };
+        Some(view! {
+            <div class="notice inline room-notice" data-kind="amber" role="status" data-testid="room-notice">
+                <p>{text}</p>
+                {action}
+            </div>
+        })
+    }
+}

@@ -1,0 +1,63 @@
+//! Raised hands, and the buttons that hand roles to attendees and take them back.
+
+use leptos::prelude::*;
+use protocol::ids::Label;
+use protocol::room::{Said, Seat, name_of};
+
+use super::seat::RoomConnection;
+use super::storage::Identity;
+use super::widgets::button;
+
+#[component]
+pub(crate) fn Volunteers(
+    seat: RoomConnection,
+    /// The clients that an attendee can control.
+    #[prop(into)]
+    clients: Signal<Vec<Label>>,
+) -> impl IntoView {
+    let hands = Memo::new(move |_| seat.hands());
+    let parts = Memo::new(move |_| seat.state.with(|state| Some(state.as_ref()?.parts.clone())));
+    let offers = move |hand: Seat| {
+        let name = name_of(hand);
+        let assign = |client: Label| {
+            let label = format!("Let {name} control client {client}");
+            command(seat, &label, Said::GivePart { client, seat: Some(hand) })
+        };
+        let hand_over = command(seat, &format!("Hand over to {name}"), Said::Drive(hand));
+        let assignments = clients.get().into_iter().map(assign).collect_view();
+        view! { <div class="room-actions">{hand_over} {assignments}</div> }
+    };
+    let revoke = move |(client, holder): (Label, Seat)| {
+        let label = format!("Take client {client} back from {}", name_of(holder));
+        command(seat, &label, Said::GivePart { client, seat: None })
+    };
+    view! {
+        <h2 class="eyebrow room-heading">{move || format!("Raised hands: {}", hands.read().len())}</h2>
+        {move || hands.get().into_iter().map(offers).collect_view()}
+        <div class="room-actions">
+            {move || parts.get().into_iter().flatten().map(revoke).collect_view()}
+            {take_back(seat)}
+            {command(seat, "Bring everyone back", Said::CallAll)}
+        </div>
+    }
+}
+
+/// A button that returns the presenter role to the host's screen, while another screen has it.
+pub(super) fn take_back(seat: RoomConnection) -> AnyView {
+    let host = Memo::new(move |_| {
+        let host = match seat.identity {
+            Identity::Remote => seat.backstage().host,
+            _ => seat.number(),
+        };
+        host.filter(|_| seat.is_host() && host != seat.presenter())
+    });
+    (move || Some(command(seat, "Take back the presenter role", Said::Drive(host.get()?))))
+        .into_any()
+}
+
+fn command(seat: RoomConnection, label: &str, message: Said) -> AnyView {
+    button(label, move || {
+        seat.send(&message);
+        seat.panel.set(None);
+    })
+}

@@ -1,0 +1,23 @@
+//! Small views that room screens share.
+
+use leptos::prelude::*;
+
+pub(crate) fn button(label: &str, on_click: impl Fn() + 'static) -> AnyView {
+    boxed_button(label.to_owned(), Box::new(on_click))
+}
+
+/// Not generic, so that the wasm bundle contains one copy.
+fn boxed_button(label: String, on_click: Box<dyn Fn()>) -> AnyView {
+    view! { <button class="button" type="button" on:click=move |_| on_click()>{label}</button> }
+        .into_any()
+}
+
+pub(crate) fn alert(problem: RwSignal<Option<String>>) -> AnyView {
+    (move || problem.get().map(|text| view! { <p class="room-error" role="alert">{text}</p> }))
+        .into_any()
+}
+
+/// `1 attendee`, `23 attendees`.
+pub(crate) fn count(n: usize, noun: &str) -> String {
+    format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
+}
