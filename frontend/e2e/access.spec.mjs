@@ -162,7 +162,8 @@ test("on a phone words come before the stage, and what came of it after", () =>
     // What happens comes into sight.
     await page.waitForFunction(() => {
       const { top } = document.querySelector("[aria-label=Diagram]").getBoundingClientRect();
-      return top >= 0 && top < 120;
+      const offset = top - document.getElementById("main").getBoundingClientRect().top;
+      return offset >= 0 && offset < 68;
     });
     assert.ok((await top(lesson.prediction)) > (await top(stage)), "and the verdict below it");
     await assertAccessible(page, "verdict");

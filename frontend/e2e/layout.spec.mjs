@@ -40,4 +40,5 @@ test("questions and menus leave the diagram visible, and the debrief has the ful
     }
     await lesson.runToEnd();
     assert.ok((await lesson.debrief.boundingBox()).width >= 700);
+    await page.waitForFunction(() => document.getElementById("main").scrollTop === 0);
   }));

@@ -30,7 +30,7 @@ const read = (page) =>
     const main = [...document.querySelectorAll("#main")].find((one) => one.checkVisibility());
     // Of a lesson the introduction: the program shows the rest step by step.
     const parts = [...(main.querySelector(".prose") ?? main).querySelectorAll("h1, h2, h3, p, a")];
-    const isShown = (one) => one.checkVisibility() && !one.closest("figure, .sr-only");
+    const isShown = (one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest("figure, .sr-only");
     return parts.filter(isShown).map((one) => {
       const { left, top, width } = one.getBoundingClientRect();
       return { words: one.textContent.replace(/\s+/g, " ").trim(), place: [left, top + scrollY, width] };

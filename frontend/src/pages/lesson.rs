@@ -30,6 +30,7 @@ use crate::components::badge::Badge;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
+use crate::components::polling_notice::PollingNotice;
 use crate::components::take_along::{Share, Shown};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
@@ -266,6 +267,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                 {room.map(|room| view! { <RoomNotices seat=room.seat /> })}
                 <DivergenceNotice session is_attendee=is_led />
                 {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
+                {is_led.then(|| view! { <PollingNotice /> })}
             </div>
             {match room {
                 Some(room) if is_led => view! { <AttendeeBar room session /> }.into_any(),

@@ -13,7 +13,13 @@ async function loadPagefind() {
   // Browsers cache a failed import, so each attempt needs its own URL.
   const url = `/pagefind/pagefind.js?attempt=${attempts++}`;
   const { createInstance } = await import(url);
-  const instance = createInstance({ basePath: "/pagefind/", baseUrl: "/", noWorker: true, excerptLength: 24 });
+  const instance = createInstance({
+    basePath: "/pagefind/",
+    baseUrl: "/",
+    noWorker: true,
+    excerptLength: 24,
+    excerptEllipsis: "…",
+  });
   await instance.init();
   return instance;
 }

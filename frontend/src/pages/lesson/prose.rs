@@ -41,7 +41,24 @@ pub(super) fn Prose(
         if let Some(node) = node.get() {
             node.set_scroll_top(0);
         }
+        // A debrief scrolls `main`, whose offset the browser remembers between visits.
+        if !narrow.get_untracked() {
+            request_animation_frame(super::scroll_up);
+        }
     });
+    // Below a debrief, a panel would otherwise open off screen.
+    Effect::watch(
+        move || pane.track(),
+        move |(), _, _| {
+            // Resizing the window can change the panel too, and must not scroll.
+            let tab_has_focus =
+                document().active_element().is_some_and(|element| element.id().starts_with("tab-"));
+            if tab_has_focus && untrack(|| session.step.get() > session.n_steps()) {
+                scroll::page_to("tab-lanes");
+            }
+        },
+        false,
+    );
     let number_of_steps = Memo::new(move |_| session.n_steps());
     let body = move || {
         let (step, variant) = stop.get();
