@@ -254,6 +254,16 @@ impl World {
         self.objects.get(node).map(|object| object.record())
     }
 
+    /// When the object's alarm fires, if one is set.
+    pub fn alarm_at_ms(&self, node: &NodeId) -> Option<u64> {
+        self.objects.get(node)?.alarm_at_ms()
+    }
+
+    /// The object's in-flight state, which a crash discards.
+    pub fn memory(&self, node: &NodeId) -> serde_json::Value {
+        self.objects.get(node).map(|object| object.memory()).unwrap_or_default()
+    }
+
     /// The object's tables as they are on disk.
     pub fn tables(&self, node: &NodeId) -> Vec<(&'static TableSchema, Rows)> {
         self.objects.get(node).map(|object| object.tables()).unwrap_or_default()

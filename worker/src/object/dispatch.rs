@@ -13,7 +13,7 @@ use worker::Response;
 use crate::http::body;
 use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
-use crate::http::routes::{ObjectAction, Route, path_and_query, route};
+use crate::http::routes::{ObjectAction, Route, path_and_query, query_number, route};
 use crate::object::instance::MachineObject;
 use crate::problem::Problem;
 use crate::rpc::lab::Origin;
@@ -33,7 +33,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         self.warm_up().await;
         match ObjectCall::decode(&request)? {
             Some(call) => self.handle_call(call).await?.encode(),
-            None => self.handle_public(request).await,
+            None => self.handle_metered(request).await,
         }
     }
 
@@ -52,8 +52,11 @@ impl<M: Addressed + 'static> MachineObject<M> {
         })
     }
 
-    async fn handle_public(self: &Rc<Self>, incoming: ApiRequest) -> Result<ApiResponse, Problem> {
-        let (path, _) = path_and_query(&incoming.path);
+    pub(super) async fn handle_public(
+        self: &Rc<Self>,
+        incoming: ApiRequest,
+    ) -> Result<ApiResponse, Problem> {
+        let (path, query) = path_and_query(&incoming.path);
         let route = route(&incoming.method, path)?;
         if let Route::Kubernetes { lab, .. } = route
             && let Some(server) = (self as &dyn Any).downcast_ref::<Rc<MachineObject<ApiServer>>>()
@@ -66,7 +69,13 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let node = NodeId::Object(kind, name);
         match action {
             ObjectAction::Inspect => {
-                self.prepare_read(lab, &node).await?;
+                // A page that polls an object must not flush it or keep an idle lab alive.
+                if query_number(query, "passive", 0, 0..=1)? == 1 {
+                    self.load_existing(lab, &node).await?;
+                } else {
+                    self.prepare_read(lab, &node).await?;
+                    self.with_stored(|stored| self.abort_on_error(stored.flush(&self.state)))?;
+                }
                 self.inspect()
             }
             ObjectAction::Tables => {

@@ -28,7 +28,6 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     pub(super) fn inspect(&self) -> Result<ApiResponse, Problem> {
         let body = self.with_stored(|stored| {
-            self.abort_on_error(stored.flush(&self.state))?;
             stored.touch(&self.state)?;
             let host = stored.host.record();
             let rules = host.rules.entries().into_iter();
@@ -39,7 +38,9 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let mut body = json!({
                 "kind": M::KIND,
                 "name": stored.host.node().name(),
+                "id": self.state.id().to_string(),
                 "record": record,
+                "memory": serde_json::to_value(stored.host.machine().memory())?,
                 "in_doubt": in_doubt,
                 "rules": rules,
                 "incarnation": host.incarnation,

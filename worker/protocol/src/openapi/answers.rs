@@ -137,7 +137,11 @@ pub(super) struct Recorded {
 pub(super) struct Inspected {
     kind: ObjectKind,
     name: Name,
+    /// The Durable Object ID, as 64 hexadecimal digits.
+    id: String,
     record: ObjectRecord,
+    /// In-flight state that a crash discards. For display only: its fields may change.
+    memory: Option<BTreeMap<String, serde_json::Value>>,
     /// The current rules, by name.
     rules: BTreeMap<String, RuleValue>,
     /// Starts at 1 and increases with each restart after an injected crash.
@@ -217,6 +221,15 @@ pub(super) struct Today {
     awake_ms: Option<u64>,
     /// The largest fraction of a free plan daily quota used: requests, rows or active time.
     share_of_free_day: Option<f64>,
+    /// The daily budget in requests, or `null` if there is none.
+    budget: Option<u64>,
+}
+
+/// The access code was accepted.
+#[derive(JsonSchema)]
+pub(super) struct Admitted {
+    /// Always true.
+    ok: bool,
 }
 
 /// The server's status.
@@ -226,9 +239,13 @@ pub(super) struct Health {
     ok: bool,
     /// The Fencepost version.
     version: String,
+    /// The Git commit of the build, if known.
+    commit: Option<String>,
+    /// Whether creating a lab or room requires an access code.
+    needs_access_code: bool,
     /// Whether the deployment has a bucket, which `store=bucket` requires.
     has_bucket: bool,
-    /// The local network addresses of a self-hosted server.
+    /// The public URL and local network URLs of a self-hosted server.
     addresses: Vec<String>,
 }
 
@@ -242,7 +259,8 @@ pub(super) struct Problem {
     status: u16,
     /// The cause and the next step. Do not parse it.
     detail: String,
-    /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`.
+    /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`. For `used-up`: `budget`,
+    /// `spending-limit`, or absent for the free plan's quota.
     reason: Option<String>,
     /// For an hourly or daily quota: when it resets, in Unix ms.
     until_ms: Option<u64>,

@@ -49,6 +49,11 @@ pub(super) fn objects(api: &mut Api) {
             &format!("inspect-{}", kind.as_str()),
             &format!("Inspect {noun}"),
             "Returns the object's persisted state, rules and faults.",
+        )
+        .query(
+            "passive",
+            json!({ "type": "integer", "minimum": 0, "maximum": 1, "default": 0 }),
+            "With 1, the read does not flush pending writes or keep the lab alive.",
         );
         endpoints.push(inspect.returns(200, api.schema::<Inspected>()).example("{name}", name));
         api.section(title, description, endpoints);

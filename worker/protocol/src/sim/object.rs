@@ -64,6 +64,7 @@ pub(super) trait SimObject {
         control: Control,
     ) -> Result<(Done, ControlReply), ControlRefused>;
     fn alarm_at_ms(&self) -> Option<u64>;
+    fn memory(&self) -> serde_json::Value;
     fn record(&self) -> ObjectRecord;
     fn tables(&self) -> Vec<(&'static TableSchema, Rows)>;
 }
@@ -300,6 +301,10 @@ impl<M: Addressed> SimObject for Sim<M> {
         let mut done = self.finish(ticket, None, turn);
         done.answer = None;
         Ok((done, reply))
+    }
+
+    fn memory(&self) -> serde_json::Value {
+        serde_json::to_value(self.host.machine().memory()).unwrap_or_default()
     }
 
     fn alarm_at_ms(&self) -> Option<u64> {
