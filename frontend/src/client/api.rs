@@ -2,12 +2,12 @@
 //!
 //! A protocol-level rejection is `Ok`. An [`ApiError`] is a network, HTTP or decoding failure.
 
-use core::fmt;
+mod error;
 
 use gloo_timers::callback::Timeout;
 use protocol::control::{Control, ControlCall, ControlReply, ControlWord};
 use protocol::host::Envelope;
-use protocol::ids::NodeId;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::{Reply, Request};
 use protocol::room::RoomState;
 use protocol::rules::{Preset, RulesUpdate};
@@ -19,77 +19,17 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, RequestCache, RequestInit, Response};
 
-use crate::browser::clock;
+use crate::browser::{clock, storage};
+use crate::client::traffic::{Received, Traffic};
+
+use error::response_error;
+pub(crate) use error::{ApiError, Problem, malformed};
 
 /// The request timeout. It exceeds the longest injected store delay, which is one minute.
 const TIMEOUT_MS: u32 = 70_000;
 
 /// Events per page of the log.
 const PAGE_LIMIT: u32 = 500;
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum ApiError {
-    /// A network failure, timeout or gateway error.
-    Unreachable,
-    /// An error response from the server.
-    Problem(Problem),
-    /// The deployment has reached its daily quota. Holds the reset time in Unix milliseconds.
-    QuotaExceeded(u64),
-    /// This lab has reached its hourly rate limit. Holds the reset time in Unix milliseconds.
-    RateLimited(u64),
-    /// The message could not be encoded or decoded, for example because of version skew.
-    Malformed(String),
-}
-
-/// `application/problem+json`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(default)]
-pub(crate) struct Problem {
-    /// `urn:fencepost:problem:…`
-    #[serde(rename = "type")]
-    kind: String,
-    pub(crate) status: u16,
-    pub(crate) title: String,
-    /// The explanation shown to the user.
-    pub(crate) detail: String,
-    /// The injected fault that made the object unavailable.
-    reason: Option<String>,
-    /// The Unix time at which the quota or rate limit resets.
-    until_ms: Option<u64>,
-}
-
-impl fmt::Display for ApiError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Unreachable => f.write_str("The server did not respond."),
-            Self::QuotaExceeded(until_ms) => write!(
-                f,
-                "This deployment has reached the free plan's daily quota. It resets at {}.",
-                clock::time_of_day(*until_ms)
-            ),
-            Self::RateLimited(until_ms) => write!(
-                f,
-                "This lab has reached its hourly limit. Wait until {}, or start over in a new lab.",
-                clock::time_of_day(*until_ms)
-            ),
-            Self::Problem(problem) if problem.detail.is_empty() => f.write_str(&problem.title),
-            Self::Problem(problem) => f.write_str(&problem.detail),
-            Self::Malformed(what) => {
-                write!(f, "Could not read the server's response ({what}). Reload the page.")
-            }
-        }
-    }
-}
-
-impl ApiError {
-    /// Whether the lab, room or file does not exist. An unknown route does not count: during a
-    /// rolling deploy, a Durable Object may run older code than the page.
-    pub(crate) fn is_gone(&self) -> bool {
-        let Self::Problem(Problem { kind, status: 404 | 410, .. }) = self else { return false };
-        let own = kind.strip_prefix("urn:fencepost:problem:");
-        matches!(own, None | Some("unknown-lab" | "unknown-room"))
-    }
-}
 
 /// A new lab.
 #[derive(Clone, Debug, Deserialize)]
@@ -217,31 +157,60 @@ pub(crate) async fn report(lab: &str, events: &[TraceEvent]) -> Result<Option<u6
     Ok(reported.last_seq)
 }
 
+/// The part of an object's current state that the event log does not record.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub(crate) struct ObjectStatus {
+    /// The Durable Object ID. A simulated object has none.
+    pub(crate) id: Option<String>,
+    pub(crate) alarm_at_ms: Option<u64>,
+    #[serde(default)]
+    pub(crate) memory: serde_json::Value,
+}
+
+/// The path of an object, to which its operations are appended.
+pub(crate) fn object_path(lab: &str, object: &NodeId) -> String {
+    let kind = object.object_kind().map_or("", ObjectKind::plural);
+    format!("/api/labs/{lab}/{kind}/{}", object.name())
+}
+
+/// `GET /api/labs/{lab}/{leases|resources|shards}/{name}?passive=1`
+pub(crate) async fn object_status(lab: &str, object: &NodeId) -> Result<ObjectStatus, ApiError> {
+    json(call("GET", &format!("{}?passive=1", object_path(lab, object)), None, None).await?).await
+}
+
 /// `POST /api/labs/{lab}/{leases|resources|shards}/{name}/{operation}`
 pub(crate) async fn operate(
     lab: &str,
     to: &NodeId,
     envelope: &Envelope,
     request: &Request,
+    traffic: &Traffic,
 ) -> Result<WithSeq<Answer>, ApiError> {
-    let kind = request.kind();
-    let path =
-        format!("/api/labs/{lab}/{}/{}/{}", kind.plural(), to.name(), request.operation().as_str());
+    let path = format!("{}/{}", object_path(lab, to), request.operation().as_str());
     let body = serde_json::to_string(request).map_err(malformed)?;
     // Leave a margin, so that the object's own deadline passes first.
     let timeout_ms = TIMEOUT_MS.max(request.patience_ms() as u32 + TIMEOUT_MS / 4);
     let trace = Some(envelope.to_header());
-    let response = match call_with_timeout(timeout_ms, "POST", &path, Some(body), trace).await {
-        Err(ApiError::Problem(problem)) if problem.status == 503 => {
-            let reason = problem.reason.as_deref().and_then(|word| word.parse().ok());
-            let answer = reason.map(Answer::Unavailable).ok_or(ApiError::Problem(problem))?;
-            return Ok((answer, None));
-        }
-        other => other?,
-    };
+
+    let (exchange, started_ms) = (traffic.start(to, envelope, request), clock::uptime_ms());
+    let on_error = |_: &ApiError| traffic.finish(exchange, Received::NetworkError);
+    let response =
+        fetch(timeout_ms, "POST", &path, Some(body), trace).await.inspect_err(on_error)?;
+    let body = text(&response).await.inspect_err(on_error)?;
+    let (status, duration_ms) = (response.status(), (clock::uptime_ms() - started_ms) as u32);
+    traffic.finish(exchange, Received::Http { status, body: body.clone(), duration_ms });
+
+    if !response.ok() {
+        let error = response_error(&response, &body);
+        let fault = match &error {
+            ApiError::Problem(Problem { status: 503, reason: Some(word), .. }) => word.parse().ok(),
+            _ => None,
+        };
+        return fault.map(|fault| (Answer::Unavailable(fault), None)).ok_or(error);
+    }
     let lamport = numeric_header(&response, "fencepost-lamport").unwrap_or(0);
     let seq = numeric_header(&response, "fencepost-seq");
-    let reply = Reply::read(kind, &text(&response).await?).map_err(malformed)?;
+    let reply = Reply::read(request.kind(), &body).map_err(malformed)?;
     Ok((Answer::Reply { reply, lamport }, seq))
 }
 
@@ -273,6 +242,15 @@ async fn send_control(
     call(method, &format!("/api/labs/{lab}{path}"), Some(body), None).await
 }
 
+/// Sends a request of the polling transport, and returns the response body.
+pub(super) async fn exchange(
+    method: &str,
+    path: &str,
+    body: Option<String>,
+) -> Result<String, ApiError> {
+    text(&call(method, path, body, None).await?).await
+}
+
 /// `GET` of a static file.
 pub(crate) async fn file(path: &str) -> Result<String, ApiError> {
     text(&call("GET", path, None, None).await?).await
@@ -297,7 +275,11 @@ async fn call(
     body: Option<String>,
     trace: Option<String>,
 ) -> Result<Response, ApiError> {
-    call_with_timeout(TIMEOUT_MS, method, path, body, trace).await
+    let response = fetch(TIMEOUT_MS, method, path, body, trace).await?;
+    if response.ok() {
+        return Ok(response);
+    }
+    Err(response_error(&response, &text(&response).await.unwrap_or_default()))
 }
 
 /// Aborts a pending request on drop, to free one of the browser's few connections.
@@ -311,7 +293,8 @@ impl Drop for AbortOnDrop {
     }
 }
 
-async fn call_with_timeout(
+/// Sends a request and returns the response, whatever its status.
+async fn fetch(
     timeout_ms: u32,
     method: &str,
     path: &str,
@@ -327,6 +310,9 @@ async fn call_with_timeout(
     }
     if let Some(trace) = &trace {
         headers.set("fencepost-trace", trace).map_err(js)?;
+    }
+    if matches!(path, "/api/labs" | "/api/rooms") {
+        add_credentials(&headers);
     }
     let abort = AbortController::new().map_err(js)?;
     let init = RequestInit::new();
@@ -345,40 +331,19 @@ async fn call_with_timeout(
     deadline.cancel();
     // Disarm the guard: aborting now would cancel the response body.
     guard.0 = None;
-    let response: Response =
-        done.map_err(|_| ApiError::Unreachable)?.dyn_into().map_err(|_| ApiError::Unreachable)?;
-    if response.ok() {
-        return Ok(response);
-    }
-    let status = response.status();
-    let kind = response.headers().get("content-type").ok().flatten().unwrap_or_default();
-    // Our server always sends problem+json. Any other 5xx comes from a proxy, so treat it as a lost
-    // connection.
-    if status >= 500 && !kind.starts_with("application/problem+json") {
-        return Err(ApiError::Unreachable);
-    }
-    let problem = json(response).await.unwrap_or_default();
-    Err(classify_error(status, problem, clock::next_day_ms()))
+    done.map_err(|_| ApiError::Unreachable)?.dyn_into().map_err(|_| ApiError::Unreachable)
 }
 
-/// Classifies an error response. The daily quota's reset time defaults to `next_day_ms`.
-fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
-    problem.status = status;
-    let own = problem.kind.strip_prefix("urn:fencepost:problem:");
-    match (status, own, problem.until_ms) {
-        // The platform lost its connection to the Durable Object.
-        (_, Some("interrupted"), _) => return ApiError::Unreachable,
-        (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
-        // Over the request quota, the platform sends its own 429 without our problem type.
-        (429, Some("used-up") | None, until_ms) => {
-            return ApiError::QuotaExceeded(until_ms.unwrap_or(next_day_ms));
+/// Adds what a private deployment needs to create a lab or room.
+fn add_credentials(headers: &web_sys::Headers) {
+    let credentials =
+        [("fencepost-access", storage::access_code()), ("fencepost-room", storage::last_room())];
+    for (name, value) in credentials {
+        if let Some(value) = value {
+            // A value that is not a valid header cannot be the right code, so it is left out.
+            _ = headers.set(name, &value);
         }
-        _ => {}
     }
-    if problem.title.is_empty() {
-        problem.title = format!("The server returned HTTP {status}.");
-    }
-    ApiError::Problem(problem)
 }
 
 fn numeric_header(response: &Response, header: &str) -> Option<u64> {
@@ -397,43 +362,4 @@ async fn text(response: &Response) -> Result<String, ApiError> {
 
 fn to_json<T: Serialize>(value: &T) -> Result<String, ApiError> {
     serde_json::to_string(value).map_err(malformed)
-}
-
-pub(crate) fn malformed(error: impl fmt::Display) -> ApiError {
-    ApiError::Malformed(error.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Only the daily quota affects every lab and triggers the fallback to the simulator.
-    #[test]
-    fn lab_limits_are_distinct_from_the_daily_quota() {
-        let classify_error = |status, word: &str, until_ms| {
-            let kind = format!("urn:fencepost:problem:{word}");
-            classify_error(status, Problem { kind, until_ms, ..Problem::default() }, 9)
-        };
-        assert_eq!(classify_error(429, "busy", Some(7)), ApiError::RateLimited(7));
-        assert_eq!(classify_error(429, "used-up", Some(7)), ApiError::QuotaExceeded(7));
-        assert_eq!(classify_error(503, "interrupted", None), ApiError::Unreachable);
-        assert!(classify_error(404, "unknown-lab", None).is_gone());
-        assert!(
-            !classify_error(404, "unknown-route", None).is_gone(),
-            "the object is older than the page"
-        );
-        for (status, word) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
-            let error = classify_error(status, word, None);
-            assert!(matches!(&error, ApiError::Problem(one) if one.status == status), "{error:?}");
-        }
-        // The platform uses its own problem types, or sends an HTML page.
-        for kind in ["", "https://example.com/error-1027"] {
-            let problem = Problem { kind: kind.to_owned(), ..Problem::default() };
-            assert_eq!(
-                super::classify_error(429, problem, 9),
-                ApiError::QuotaExceeded(9),
-                "{kind}"
-            );
-        }
-    }
 }

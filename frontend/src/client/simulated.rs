@@ -11,7 +11,9 @@ use protocol::rules::Preset;
 use protocol::sim::{Ticket, World};
 use protocol::trace::TraceEvent;
 
+use crate::client::api::ObjectStatus;
 use crate::client::live::Simulator;
+use crate::client::traffic::Received;
 
 /// Creates an empty lab. New objects start with the preset's rules.
 pub(crate) fn lab(now_ms: u64, preset: Preset) -> Box<dyn Simulator> {
@@ -41,6 +43,19 @@ impl Simulator for World {
 
     fn report(&mut self, events: Vec<TraceEvent>) {
         self.report(events);
+    }
+
+    fn capture(&self, answer: &Answer) -> Received {
+        match answer {
+            Answer::Reply { reply, .. } => {
+                Received::Simulated(serde_json::to_string(reply).unwrap_or_default())
+            }
+            Answer::Unavailable(reason) => Received::Unavailable(reason.as_str().to_owned()),
+        }
+    }
+
+    fn object_status(&self, node: &NodeId) -> ObjectStatus {
+        ObjectStatus { id: None, alarm_at_ms: self.alarm_at_ms(node), memory: self.memory(node) }
     }
 
     fn log(&self) -> &[TraceEvent] {

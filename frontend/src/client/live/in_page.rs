@@ -23,6 +23,8 @@ use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
 use crate::browser::clock::Clock;
+use crate::client::api::ObjectStatus;
+use crate::client::traffic::{Received, Traffic};
 use crate::notify::Notify;
 
 /// Simulated one-way latency, long enough to be visible on the timeline.
@@ -47,6 +49,10 @@ pub(crate) trait Simulator {
     fn control(&mut self, to: &NodeId, control: &Control) -> Result<ControlReply, String>;
     /// Appends client events and notes to the log.
     fn report(&mut self, events: Vec<TraceEvent>);
+    /// Serializes a response. It is a method so that the home bundle omits the serializers.
+    fn capture(&self, answer: &Answer) -> Received;
+    /// An object's alarm and memory.
+    fn object_status(&self, node: &NodeId) -> ObjectStatus;
     /// The full event log.
     fn log(&self) -> &[TraceEvent];
 }
@@ -61,6 +67,7 @@ pub(crate) struct InPageLab {
     simulator: RefCell<Box<dyn Simulator>>,
     pub(super) clock: Clock,
     pub(super) log: EventLog,
+    pub(super) traffic: Traffic,
     alarm: RefCell<Option<Timeout>>,
     moved: Notify,
     /// While fast-forwarding: the deadline and the remaining ticks.
@@ -80,6 +87,7 @@ impl InPageLab {
             simulator,
             clock,
             log,
+            traffic: Traffic::default(),
             alarm: RefCell::default(),
             moved: Notify::default(),
             fast_forward: Cell::new(None),
@@ -185,14 +193,20 @@ impl InPageLab {
         .await;
     }
 
+    pub(crate) fn object_status(&self, node: &NodeId) -> ObjectStatus {
+        self.simulator.borrow().object_status(node)
+    }
+
     /// Sends a request and waits for the response.
     pub(super) async fn send(&self, to: &NodeId, envelope: &Envelope, request: &Request) -> Answer {
+        let exchange = self.traffic.start(to, envelope, request);
         self.sleep(LATENCY_MS).await;
         let ticket = self.work(|simulator| simulator.submit(to, envelope, request));
         loop {
             let answer = self.simulator.borrow().answer(ticket);
             if let Some(answer) = answer {
                 self.sleep(LATENCY_MS).await;
+                self.traffic.finish(exchange, self.simulator.borrow().capture(&answer));
                 return answer;
             }
             // Resolves immediately if the notifier is dropped.

@@ -1,0 +1,161 @@
+//! Classifies failed API calls, and words them for the user.
+
+use core::fmt;
+
+use serde::Deserialize;
+use web_sys::Response;
+
+use crate::browser::clock;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ApiError {
+    /// A network failure, timeout or gateway error.
+    Unreachable,
+    /// An error response from the server.
+    Problem(Problem),
+    /// The deployment has reached its daily quota. Holds the reset time in Unix milliseconds.
+    QuotaExceeded(u64),
+    /// The Cloudflare account has reached its spending limit.
+    SpendingLimit,
+    /// The deployment is private, and this browser has no valid access code.
+    AccessRequired,
+    /// This lab has reached its hourly rate limit. Holds the reset time in Unix milliseconds.
+    RateLimited(u64),
+    /// The message could not be encoded or decoded, for example because of version skew.
+    Malformed(String),
+}
+
+/// `application/problem+json`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+pub(crate) struct Problem {
+    /// `urn:fencepost:problem:…`
+    #[serde(rename = "type")]
+    kind: String,
+    pub(crate) status: u16,
+    pub(crate) title: String,
+    /// The explanation shown to the user.
+    pub(crate) detail: String,
+    /// The injected fault that made the object unavailable, or the limit that was reached.
+    pub(super) reason: Option<String>,
+    /// The Unix time at which the quota or rate limit resets.
+    until_ms: Option<u64>,
+}
+
+impl fmt::Display for ApiError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unreachable => f.write_str("The server did not respond."),
+            Self::QuotaExceeded(until_ms) => write!(
+                f,
+                "This deployment has reached its daily quota. It resets at {}.",
+                clock::time_of_day(*until_ms)
+            ),
+            Self::SpendingLimit => f.write_str(
+                "This deployment has reached its spending limit. Its owner can raise it.",
+            ),
+            Self::AccessRequired => f.write_str("This deployment requires an access code."),
+            Self::RateLimited(until_ms) => write!(
+                f,
+                "This lab has reached its hourly limit. Wait until {}, or start over in a new lab.",
+                clock::time_of_day(*until_ms)
+            ),
+            Self::Problem(problem) if problem.detail.is_empty() => f.write_str(&problem.title),
+            Self::Problem(problem) => f.write_str(&problem.detail),
+            Self::Malformed(what) => {
+                write!(f, "Could not read the server's response ({what}). Reload the page.")
+            }
+        }
+    }
+}
+
+impl ApiError {
+    /// Whether a limit of the whole deployment was reached, so that a new lab would not help.
+    pub(crate) fn is_over_quota(&self) -> bool {
+        matches!(self, Self::QuotaExceeded(_) | Self::SpendingLimit)
+    }
+
+    /// Whether the lab, room or file does not exist. An unknown route does not count: during a
+    /// rolling deploy, a Durable Object may run older code than the page.
+    pub(crate) fn is_gone(&self) -> bool {
+        let Self::Problem(Problem { kind, status: 404 | 410, .. }) = self else { return false };
+        let own = kind.strip_prefix("urn:fencepost:problem:");
+        matches!(own, None | Some("unknown-lab" | "unknown-room"))
+    }
+}
+
+/// The error for a response whose status is not 2xx.
+pub(super) fn response_error(response: &Response, body: &str) -> ApiError {
+    let status = response.status();
+    let kind = response.headers().get("content-type").ok().flatten().unwrap_or_default();
+    // Our server always sends problem+json. Any other 5xx comes from a proxy, so treat it as a lost
+    // connection.
+    if status >= 500 && !kind.starts_with("application/problem+json") {
+        return ApiError::Unreachable;
+    }
+    let problem = serde_json::from_str(body).unwrap_or_default();
+    classify_error(status, problem, clock::next_day_ms())
+}
+
+/// Classifies an error response. The daily quota's reset time defaults to `next_day_ms`.
+fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
+    problem.status = status;
+    let own = problem.kind.strip_prefix("urn:fencepost:problem:");
+    match (status, own, problem.until_ms) {
+        // The platform lost its connection to the Durable Object.
+        (_, Some("interrupted"), _) => return ApiError::Unreachable,
+        (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
+        (401, Some("access-code"), _) => return ApiError::AccessRequired,
+        (429, ..) if problem.reason.as_deref() == Some("spending-limit") => {
+            return ApiError::SpendingLimit;
+        }
+        // Over the request quota, the platform sends its own 429 without our problem type.
+        (429, Some("used-up") | None, until_ms) => {
+            return ApiError::QuotaExceeded(until_ms.unwrap_or(next_day_ms));
+        }
+        _ => {}
+    }
+    if problem.title.is_empty() {
+        problem.title = format!("The server returned HTTP {status}.");
+    }
+    ApiError::Problem(problem)
+}
+
+pub(crate) fn malformed(error: impl fmt::Display) -> ApiError {
+    ApiError::Malformed(error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Only the daily quota affects every lab and triggers the fallback to the simulator.
+    #[test]
+    fn lab_limits_are_distinct_from_the_daily_quota() {
+        let classify_error = |status, word: &str, until_ms| {
+            let kind = format!("urn:fencepost:problem:{word}");
+            classify_error(status, Problem { kind, until_ms, ..Problem::default() }, 9)
+        };
+        assert_eq!(classify_error(429, "busy", Some(7)), ApiError::RateLimited(7));
+        assert_eq!(classify_error(429, "used-up", Some(7)), ApiError::QuotaExceeded(7));
+        assert_eq!(classify_error(503, "interrupted", None), ApiError::Unreachable);
+        assert!(classify_error(404, "unknown-lab", None).is_gone());
+        assert!(
+            !classify_error(404, "unknown-route", None).is_gone(),
+            "the object is older than the page"
+        );
+        for (status, word) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
+            let error = classify_error(status, word, None);
+            assert!(matches!(&error, ApiError::Problem(one) if one.status == status), "{error:?}");
+        }
+        // The platform uses its own problem types, or sends an HTML page.
+        for kind in ["", "https://example.com/error-1027"] {
+            let problem = Problem { kind: kind.to_owned(), ..Problem::default() };
+            assert_eq!(
+                super::classify_error(429, problem, 9),
+                ApiError::QuotaExceeded(9),
+                "{kind}"
+            );
+        }
+    }
+}
