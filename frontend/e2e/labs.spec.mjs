@@ -68,7 +68,7 @@ for (const colorScheme of ["light", "dark"]) {
       await page.getByText("Not stored: claim with this token first").click();
       await page.getByText(/token 1 has not claimed resource ledger/).first().waitFor();
       await assertAccessible(page, "with verdicts");
-      for (const tab of ["Quickstart", "Inject faults", "Tables", "Transcript"]) {
+      for (const tab of ["Quickstart", "Inject faults", "Objects", "Transcript"]) {
         await page.getByRole("tab", { name: tab }).click();
         await assertAccessible(page, tab);
       }

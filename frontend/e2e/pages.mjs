@@ -262,8 +262,8 @@ export class LessonPage {
 
   /** What the tables say. */
   async tables() {
-    await this.page.getByRole("tab", { name: "Tables" }).click();
-    return this.page.getByRole("tabpanel", { name: "Tables" }).innerText();
+    await this.page.getByRole("tab", { name: "Objects" }).click();
+    return this.page.getByRole("tabpanel", { name: "Objects" }).innerText();
   }
 
   /** The sentences of the transcript. */

@@ -21,14 +21,17 @@ use crate::session::{LabError, Mode, Session};
 /// Belongs on an element with a text: puts the experiments of the text into their places.
 pub(crate) fn places() -> NodeRef<Div> {
     let text = NodeRef::<Div>::new();
-    text.on_load(|text| {
-        let Ok(found) = text.query_selector_all(&format!("[{ATTRIBUTE}]")) else { return };
-        for index in 0..found.length() {
-            let place = found.get(index).and_then(|node| node.dyn_into::<HtmlElement>().ok());
-            place.into_iter().for_each(begin_in);
-        }
-    });
+    text.on_load(|text| mount_in(&text));
     text
+}
+
+/// Mounts every experiment inside `text`.
+pub(crate) fn mount_in(text: &Element) {
+    let Ok(found) = text.query_selector_all(&format!("[{ATTRIBUTE}]")) else { return };
+    for index in 0..found.length() {
+        let place = found.get(index).and_then(|node| node.dyn_into::<HtmlElement>().ok());
+        place.into_iter().for_each(begin_in);
+    }
 }
 
 /// In place of the table that the text came with.
@@ -119,7 +122,7 @@ fn state(session: Session) -> String {
         (_, Mode::Starting) => "Setting up a lab…".to_owned(),
         _ if is_running => "Waiting for the lease to expire…".to_owned(),
         (_, Mode::Simulated) => {
-            "No server is available, so this run was simulated in your browser.".to_owned()
+            "Live labs are unavailable, so this run was simulated in your browser.".to_owned()
         }
         _ => "These results came from the lab's table just now.".to_owned(),
     }

@@ -33,6 +33,8 @@ pub fn Lanes(
     /// The reader wants to go there.
     #[prop(into)]
     on_seek: Callback<usize>,
+    /// Called with the ID of a clicked message.
+    on_open: Callback<String>,
 ) -> impl IntoView {
     let scroller = NodeRef::<Div>::new();
     let size = RwSignal::new((900.0, 230.0));
@@ -75,6 +77,37 @@ pub fn Lanes(
             && wanted != cursor.get_untracked()
         {
             on_seek.run(wanted);
+        }
+    };
+    let message_at = move |event: &web_sys::PointerEvent| {
+        let frame = scroller.get_untracked()?.get_bounding_client_rect();
+        let x = f64::from(event.client_x()) - frame.left() + from_x.get_untracked();
+        let y = f64::from(event.client_y()) - frame.top();
+        picture.with_untracked(|picture| picture.message_at(x, y).map(ToString::to_string))
+    };
+    // The message under the pointer. Dragging off its line turns the click into a seek.
+    let pointed = RwSignal::new(None::<String>);
+    let on_down = move |event: web_sys::PointerEvent| {
+        pointed.set(message_at(&event));
+        if event.button() == 0 && pointed.read_untracked().is_none() {
+            seek(&event);
+        }
+    };
+    let on_move = move |event: web_sys::PointerEvent| {
+        if event.pointer_type() != "mouse" {
+            return;
+        }
+        let message = message_at(&event);
+        if event.buttons() != 1 {
+            pointed.set(message);
+        } else if message.is_none() || message != pointed.get_untracked() {
+            pointed.set(None);
+            seek(&event);
+        }
+    };
+    let on_click = move |_| {
+        if let Some(id) = pointed.get_untracked() {
+            on_open.run(id);
         }
     };
     let on_key = move |event: ev::KeyboardEvent| {
@@ -120,12 +153,10 @@ pub fn Lanes(
                         }
                     }
                     on:keydown=on_key
-                    on:pointerdown=move |event| if event.button() == 0 { seek(&event) }
-                    on:pointermove=move |event| {
-                        if event.buttons() == 1 && event.pointer_type() == "mouse" {
-                            seek(&event);
-                        }
-                    }
+                    on:pointerdown=on_down
+                    on:pointermove=on_move
+                    on:click=on_click
+                    class:over-message=move || pointed.read().is_some()
                 >
                     <div class="lanes-width" style=total_width>
                         <svg

@@ -1,4 +1,4 @@
-//! The rows of every object at the cursor, as they are in its tables.
+//! An object's stored rows at the cursor.
 //!
 //! Rows and columns come from the same functions that write them to disk. What the event
 //! at the cursor changed is marked, by color and by a sign before the cell.
@@ -6,12 +6,11 @@
 mod columns;
 
 use leptos::prelude::*;
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::NodeId;
 use protocol::table::{Cell, Rows, TableSchema};
 use protocol::trace::ObjectRecord;
 
 use crate::playback::{Object, Scene};
-use crate::wording::title;
 
 /// One table, ready to be shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,50 +21,24 @@ struct Shown {
     rows: Vec<Vec<(String, String, bool)>>,
 }
 
-/// The tables of one object.
-#[derive(Clone, Debug, PartialEq)]
-struct Block {
-    node: NodeId,
-    tables: Vec<Shown>,
-    is_down: bool,
-}
-
-/// The rows of every object at the cursor; what the last event changed is marked.
+/// An object's tables. Cells that the last event changed are marked.
 #[component]
-pub fn Tables(
-    /// How things stand.
-    #[prop(into)]
-    scene: Signal<Scene>,
-    /// Only this object, when it is one.
-    #[prop(into, optional)]
-    selected: Signal<Option<NodeId>>,
-) -> impl IntoView {
-    let blocks = Memo::new(move |_| {
-        let wanted = selected.get().filter(|node| node.object_kind().is_some());
-        scene.with(|scene| {
-            let objects = scene.objects.iter();
-            let objects =
-                objects.filter(|one| wanted.as_ref().is_none_or(|node| node == &one.node));
-            let mut objects: Vec<_> = objects.collect();
-            // Where the decision is: it comes before those who wait for it.
-            objects.sort_by_key(|one| one.kind != ObjectKind::Transaction);
-            objects.into_iter().map(|object| block(scene, object)).collect::<Vec<_>>()
-        })
+pub fn Tables(scene: Memo<Scene>, node: NodeId) -> impl IntoView {
+    let place = node.to_string();
+    let tables = Memo::new(move |_| {
+        let scene = scene.read();
+        scene.object(&node).map(|object| tables_of(&scene, object)).unwrap_or_default()
     });
-    view! {
-        <div class="tables">
-            {move || {
-                let blocks = blocks.get();
-                if blocks.is_empty() {
-                    return view! { <p class="panel-empty">"No tables yet. A Durable Object's tables appear after its first request."</p> }.into_any();
-                }
-                blocks.into_iter().map(draw).collect::<Vec<_>>().into_any()
-            }}
-        </div>
+    move || {
+        let tables = tables.get();
+        if tables.is_empty() {
+            return view! { <p class="panel-empty">"No rows yet."</p> }.into_any();
+        }
+        tables.into_iter().map(|table| draw_table(&place, table)).collect_view().into_any()
     }
 }
 
-fn block(scene: &Scene, object: &Object) -> Block {
+fn tables_of(scene: &Scene, object: &Object) -> Vec<Shown> {
     let condition = &object.condition;
     let is_new = condition.record.is_some() && condition.record_at + 1 == scene.cursor;
     let before = condition.previous_record.as_deref().map(ObjectRecord::tables);
@@ -79,7 +52,7 @@ fn block(scene: &Scene, object: &Object) -> Block {
         let old = before.as_ref().and_then(|before| before.get(nth)).map(|(_, rows)| rows);
         Some(shown(schema, rows, old, is_new))
     });
-    Block { node: object.node.clone(), tables: shown.collect(), is_down: condition.is_down() }
+    shown.collect()
 }
 
 fn shown(schema: &'static TableSchema, rows: Rows, old: Option<&Rows>, is_new: bool) -> Shown {
@@ -114,24 +87,6 @@ fn texts(column: &str, cell: &Cell) -> (String, String) {
         whole.clone()
     };
     (short, whole)
-}
-
-fn draw(block: Block) -> impl IntoView {
-    let heading = title(&block.node);
-    let place = block.node.to_string();
-    view! {
-        <section class="table-block">
-            <h3 class="eyebrow">
-                {heading}
-                {block.is_down.then(|| view! { <span class="table-down">"down · stored data"</span> })}
-            </h3>
-            {if block.tables.is_empty() {
-                view! { <p class="panel-empty">"nothing stored yet"</p> }.into_any()
-            } else {
-                block.tables.into_iter().map(|table| draw_table(&place, table)).collect::<Vec<_>>().into_any()
-            }}
-        </section>
-    }
 }
 
 /// How wide a table may be before it is turned on its side, in letters.

@@ -141,6 +141,7 @@ fn place_edges(
         let end = (x0 + (x1 - x0) * share, y0 + (y1 - y0) * share);
         picture.edges.push(PlacedEdge {
             ends: [(x0, y0 + pad), (end.0, end.1 - if share < 1.0 { 0.0 } else { pad })],
+            request: edge.request.clone(),
             fate: edge.fate,
             is_reply: edge.is_reply,
             is_spotlit: spotlit == Some(&edge.request),

@@ -21,26 +21,23 @@ use crate::client::api;
 use crate::client::live::LabDriver;
 use crate::client::watch::now::stage_clock;
 use crate::client::watch::{LabError, Mode, PRESET, Watch};
+use crate::components::access::error_alert;
 use crate::components::badge::Badge;
-use crate::components::header::Header;
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::{self, Wish};
-use crate::components::lanes::Lanes;
 use crate::components::notice::Notices;
 use crate::components::stage::Stage;
 use crate::components::stage::hold::{self, Hold, Thing};
-use crate::components::tables::Tables;
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::take_along::Share;
-use crate::components::transcript::{LiveSentence, Transcript};
+use crate::components::toolbar::Toolbar;
+use crate::components::transcript::LiveSentence;
+use crate::inspector::dock::{Dock, initial_pane};
 use crate::kinds;
 use crate::pages::{go_to, history};
 use crate::playback::{Playback, Scene};
 use crate::sharing::recording::Recording;
-
-/// For more lanes than this the picture above them does not get smaller.
-const LANES_SHOWN: usize = 7;
 
 /// How much faster than in a lesson a program's events are shown: it does not wait for a reader.
 const PACE: f64 = 0.25;
@@ -50,7 +47,7 @@ const PACE: f64 = 0.25;
 pub(crate) fn LabsPage() -> impl IntoView {
     set_title("Connect your client");
     history::reload_on_traversal();
-    let problem = RwSignal::new(None::<String>);
+    let problem = RwSignal::new(None);
     let busy = RwSignal::new(false);
     let recorded = RwSignal::new(None::<Recording>);
     let make = move |_| {
@@ -59,7 +56,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
             match api::create_lab(PRESET).await {
                 Ok(created) => go_to(&format!("/labs/{}", created.lab)),
                 Err(error) => {
-                    problem.set(Some(error.to_string()));
+                    problem.set(Some(error));
                     busy.set(false);
                 }
             }
@@ -67,7 +64,6 @@ pub(crate) fn LabsPage() -> impl IntoView {
     };
     let begin = move || {
         view! {
-            <Header />
             <main id="main" class="lone" tabindex="-1">
                 <p class="eyebrow">"Connect your client"</p>
                 <h1 class="serif">"Run your own code against a lab, then inject faults"</h1>
@@ -86,9 +82,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
                 >
                     {move || if busy.get() { "Creating…" } else { "Create a lab" }}
                 </button>
-                {move || {
-                    problem.get().map(|text| view! { <p role="alert">{text}</p> })
-                }}
+                {move || problem.get().map(error_alert)}
                 <p>
                     "To experiment without writing code, use the " <a href="/lab">"sandbox"</a>
                     ", where you control built-in clients from the page."
@@ -136,8 +130,6 @@ const PARTS: [Tab; 4] = [
     ("elector", "Kubernetes"),
     ("faults", "Inject faults"),
 ];
-/// What stands at its right.
-const PANES: [Tab; 3] = [("lanes", "Timeline"), ("tables", "Tables"), ("transcript", "Transcript")];
 
 /// `/labs/{lab}`
 #[component]
@@ -163,18 +155,17 @@ fn Shown(
     let own_lab = lab.clone().filter(|lab| lab.len() != VIEW_LENGTH);
     let is_live = lab.is_some();
     let scene = watch.scene();
-    let pane = RwSignal::new("lanes");
+    let pane = initial_pane();
     let taken = RwSignal::new(None::<Thing>);
     let offers = |thing: Thing| matches!(thing, Thing::Node(NodeId::Object(..)));
     let hold = Hold { taken, offers: Callback::new(offers), menus: None };
-    // An object that is pressed shows its tables, and no others.
-    let selected = Signal::derive(move || match taken.get() {
-        Some(Thing::Node(node)) => Some(node),
-        _ => None,
-    });
+    // Clicking an object opens it in the Objects tab.
+    let object = RwSignal::new(None);
     Effect::new(move |_| {
-        if taken.read().is_some() {
+        if let Some(Thing::Node(node)) = taken.get() {
+            object.set(Some(node));
             pane.set("tables");
+            taken.set(None);
         }
     });
     let part = initial_tab(watch);
@@ -193,8 +184,6 @@ fn Shown(
         }
     });
     let stage = Memo::new(move |_| scene.with(Scene::latest));
-    let n_lanes =
-        move || scene.with(|scene| scene.clients.len() + scene.objects.len()).clamp(2, LANES_SHOWN);
     let crumb = view! {
         <p class="crumb">
             <a href="/labs">"Connect your client"</a>
@@ -209,20 +198,13 @@ fn Shown(
         </p>
     }
     .into_any();
-    let hidden = |selected: RwSignal<&'static str>, id: &'static str| move || selected.get() != id;
     view! {
         <div class="lesson-page lab-page">
-            <Header crumb=crumb>
+            <Toolbar crumb=crumb>
                 {is_live.then(|| view! { <Badge watch=watch /> })}
                 <Share watch=watch title=Signal::stored("Client activity".to_owned()) />
-            </Header>
-            <main
-                id="main"
-                class="lesson"
-                data-pane=move || pane.get()
-                style=move || format!("--n-lanes:{}", n_lanes())
-                tabindex="-1"
-            >
+            </Toolbar>
+            <main id="main" class="lesson" tabindex="-1">
                 <section class="prose" aria-label="Your client" tabindex="0">
                     {match own_lab {
                         Some(lab) => own_panels((watch, mistakes), lab, part, view_name).into_any(),
@@ -240,24 +222,7 @@ fn Shown(
                     <Stage scene=stage now_ms=stage_clock(watch, stage) hold=hold draw_object=kinds::draw />
                     <InvariantStrip playback=watch.playback cursor=watch.cursor on_seek=seek />
                 </section>
-                <div class="lanes-pane" id="panel-lanes" aria-labelledby="tab-lanes" role="tabpanel">
-                    <Lanes playback=watch.playback cursor=watch.cursor on_seek=seek />
-                </div>
-                <aside class="side" aria-label="Details">
-                    <h2 class="sr-only">"Details"</h2>
-                    <Tabs label="Details" tabs=&PANES selected=pane />
-                    <div class="pane" role="tabpanel" id="panel-tables" aria-labelledby="tab-tables" tabindex="0" hidden=hidden(pane, "tables")>
-                        <Tables scene=scene selected=selected />
-                    </div>
-                    <div class="pane" role="tabpanel" id="panel-transcript" aria-labelledby="tab-transcript" tabindex="0" hidden=hidden(pane, "transcript")>
-                        <Transcript
-                            playback=watch.playback
-                            cursor=watch.cursor
-                            on_seek=seek
-                            is_shown=Signal::derive(move || pane.get() == "transcript")
-                        />
-                    </div>
-                </aside>
+                <Dock watch scene pane on_seek=seek object />
             </main>
             <Notices watch=watch on_again=on_again />
             <Scrubber watch=watch />

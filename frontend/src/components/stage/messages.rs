@@ -77,7 +77,8 @@ pub(super) fn PastMessages(shown: Memo<Shown>) -> impl IntoView {
         all.map(|(drawn, _)| {
             let t = drawn.to_t;
             view! {
-                <g class=class(&drawn)>
+                <g class=class(&drawn) data-message=drawn.id.to_string()>
+                    {click_target(&drawn)}
                     <path class="way" d=drawn.curve.path_until(t) />
                     {end(&drawn, t, 1.0)}
                 </g>
@@ -95,8 +96,9 @@ pub(super) fn LiveWays(shown: Memo<Shown>, progress: RwSignal<f64>) -> impl Into
         let all = shown.get().into_iter();
         all.map(|(drawn, _)| {
             let class = class(&drawn);
+            let (id, target) = (drawn.id.to_string(), click_target(&drawn));
             let way = move || drawn.curve.path_until(drawn.head(progress.get()));
-            view! { <g class=class><path class="way" d=way /></g> }
+            view! { <g class=class data-message=id>{target}<path class="way" d=way /></g> }
         })
         .collect::<Vec<_>>()
     }
@@ -122,9 +124,19 @@ pub(super) fn LiveEnds(shown: Memo<Shown>, progress: RwSignal<f64>) -> impl Into
 pub(super) fn Words(shown: Memo<Shown>) -> impl IntoView {
     move || {
         let all = shown.get().into_iter();
-        all.filter_map(|(drawn, text)| Some(view! { <g class=class(&drawn)>{words(text?)}</g> }))
-            .collect::<Vec<_>>()
+        all.filter_map(|(drawn, text)| {
+            let id = drawn.id.to_string();
+            Some(view! { <g class=class(&drawn) data-message=id>{words(text?)}</g> })
+        })
+        .collect::<Vec<_>>()
     }
+}
+
+/// A wide, invisible stroke that makes the arrow easy to click.
+fn click_target(drawn: &Drawn) -> AnyView {
+    let d = drawn.curve.path_until(drawn.to_t);
+    view! { <path class="way-target" d=d fill="none" stroke="transparent" stroke-width="18" /> }
+        .into_any()
 }
 
 fn class(drawn: &Drawn) -> &'static str {

@@ -1,5 +1,6 @@
 //! What has a place in the picture: dots, lines, bars and texts, as plain numbers and looks.
 
+use protocol::trace::MessageId;
 use protocol::transaction::Decision;
 
 use super::scale::Cut;
@@ -51,6 +52,8 @@ pub struct PlacedDot {
 pub struct PlacedEdge {
     /// From, to.
     pub ends: [(f64, f64); 2],
+    /// The ID of its request or message.
+    pub request: MessageId,
     /// What became of it.
     pub fate: Fate,
     /// A reply.
@@ -152,6 +155,25 @@ pub struct Picture {
     pub chapters: Vec<(f64, String)>,
     /// Where the cursor is.
     pub cursor_x: f64,
+}
+
+impl Picture {
+    /// The message whose line is nearest to this point, if any is within reach. A dot takes
+    /// precedence, because clicking it moves the cursor.
+    pub fn message_at(&self, x: f64, y: f64) -> Option<&MessageId> {
+        const REACH: f64 = 6.0;
+        if self.dots.iter().any(|dot| (dot.x - x).hypot(dot.y - y) <= REACH) {
+            return None;
+        }
+        let distances = self.edges.iter().map(|edge| {
+            let [(x0, y0), (x1, y1)] = edge.ends;
+            let (dx, dy) = (x1 - x0, y1 - y0);
+            let t = (((x - x0) * dx + (y - y0) * dy) / (dx * dx + dy * dy)).clamp(0.0, 1.0);
+            ((x0 + t * dx - x).hypot(y0 + t * dy - y), &edge.request)
+        });
+        let within_reach = distances.filter(|(distance, _)| *distance <= REACH);
+        within_reach.min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, id)| id)
+    }
 }
 
 /// The part that is looked at.

@@ -1,0 +1,206 @@
+// The request and object inspectors, checked against the browser's real traffic and the API.
+
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { test } from "node:test";
+import { promisify } from "node:util";
+
+import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const permissions = ["clipboard-read", "clipboard-write"];
+
+class Inspector {
+  constructor(page) {
+    this.page = page;
+    this.panel = page.getByRole("complementary", { name: "Details" });
+    this.rows = page.getByRole("table", { name: "Calls" }).locator("tbody tr");
+    this.details = page.getByRole("region", { name: "Request details" });
+    this.editor = this.details.getByRole("textbox");
+  }
+
+  tab(name) {
+    return this.panel.getByRole("tab", { name }).click();
+  }
+
+  button(name) {
+    return this.panel.getByRole("button", { name, exact: true });
+  }
+
+  section(name) {
+    return this.details.getByRole("group", { name, exact: true });
+  }
+
+  async body(name) {
+    return JSON.parse(await this.section(name).locator("pre").innerText());
+  }
+
+  /** The text of every cell, once there are `count` rows. */
+  async list(count) {
+    await this.rows.nth(count - 1).waitFor();
+    return this.rows.evaluateAll((rows) => rows.map((row) => [...row.cells].map((cell) => cell.textContent)));
+  }
+
+  async send(text) {
+    await this.editor.fill(text);
+    await this.button("Send").click();
+  }
+
+  /** Pastes the copied command into a shell, and returns the response. */
+  async runCurl() {
+    await this.button("Copy as curl").click();
+    await this.button("Copied").waitFor();
+    const command = await this.page.evaluate(() => navigator.clipboard.readText());
+    return JSON.parse((await promisify(execFile)("sh", ["-c", command])).stdout);
+  }
+
+  /** Clicks the point at `distance` pixels along an SVG path. */
+  async clickPath(path, distance) {
+    const [x, y] = await path.evaluate((element, length) => {
+      const point = element.getPointAtLength(length).matrixTransform(element.getScreenCTM());
+      return [point.x, point.y];
+    }, distance);
+    await this.page.mouse.click(x, y);
+  }
+}
+
+test("the inspector matches the browser's traffic, and its curl command and editor reach the lab", () =>
+  browser.visit({ permissions }, async (page) => {
+    const sent = [];
+    page.on("request", (request) => {
+      if (request.headers()["fencepost-trace"]) sent.push(request);
+    });
+    const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
+    await lesson.open("lost-replies?rules=published&step=retry");
+    await lesson.prediction.waitFor();
+
+    await inspector.clickPath(page.locator("#stage .way-target").last(), 60);
+    await inspector.section("Response").getByText("Response lost.").waitFor();
+    assert.match(await inspector.section("Rows changed").innerText(), /value: 100 → 120/);
+    await inspector.tab("Timeline");
+    await inspector.clickPath(page.locator('.lanes-drawing [class="edge"]'), 12);
+    await inspector.details.getByRole("heading", { name: /^acquire: A/ }).waitFor();
+
+    const list = await inspector.list(6);
+    assert.equal(list.length, sent.length);
+    const lab = new URL(sent[0].url()).pathname.split("/")[3];
+    for (const [index, request] of sent.entries()) {
+      const response = await request.response();
+      const [kind, name, operation] = request.url().split("/").slice(-3);
+      const status = [0, 5].includes(index) ? "Response lost" : String(response.status());
+      const body = await response.json();
+      assert.deepEqual(list[index].slice(0, 5), [
+        operation,
+        "A",
+        `${kind.slice(0, -1)} · ${name}`,
+        status,
+        body.outcome,
+      ]);
+      // The page's measurement encloses the network's, and is rounded down.
+      const { requestStart, responseStart } = request.timing();
+      assert.ok(parseInt(list[index][5], 10) + 2 >= responseStart - requestStart, list[index][5]);
+
+      await inspector.rows.nth(index).click();
+      const target = await page.getByTestId("call-target").innerText();
+      assert.equal(target, `${request.method()} ${request.url().replace(lab, "{lab}")}`);
+      assert.deepEqual(await inspector.body("Request"), request.postDataJSON());
+      assert.deepEqual(await inspector.body("Response"), body);
+    }
+    assert.ok(!(await inspector.panel.innerHTML()).includes(lab));
+
+    const write = sent[5].postDataJSON();
+    await page.reload();
+    await lesson.ready();
+    await inspector.tab("Requests");
+    assert.deepEqual(await inspector.list(6), list);
+
+    await inspector.rows.nth(3).click();
+    assert.equal((await inspector.runCurl()).value, 120);
+    assert.deepEqual((await inspector.list(7))[6], ["read", "curl", "resource · ledger", "Handled", "value", "–"]);
+
+    await inspector.rows.nth(5).click();
+    await inspector.button("Edit and resend").click();
+    await inspector.send('{"token": }');
+    await inspector.details
+      .getByRole("alert")
+      .getByText(/Invalid JSON.*line 1 column 11/)
+      .waitFor();
+    assert.equal(await inspector.editor.inputValue(), '{"token": }');
+    await inspector.send(JSON.stringify({ ...write, token: 1 }));
+    assert.equal((await inspector.body("Response")).outcome, "fenced");
+    await inspector.section("Decided by").getByText("guard").waitFor();
+    assert.deepEqual(
+      sent.slice(6).map((request) => request.postDataJSON()),
+      [{ ...write, token: 1 }],
+    );
+    await assertAccessible(page, "an open request");
+  }));
+
+test("a lab shows another client's RPCs and its objects, and its read-only view has no secret", () =>
+  browser.visit({ permissions, colorScheme: "dark" }, async (page) => {
+    const { lab } = await (await fetch(`${baseURL}/api/labs`, { method: "POST" })).json();
+    const api = async (path, body) => {
+      const options = body && { method: "POST", body: JSON.stringify(body) };
+      return (await fetch(`${baseURL}/api/labs/${lab}${path}`, options)).json();
+    };
+    for (const name of ["alice", "bob"]) await api(`/accounts/${name}/open`, { balance: 100 });
+    await api("/transactions/rent/run", {
+      legs: [
+        { account: "alice", delta: -30 },
+        { account: "bob", delta: 30 },
+      ],
+    });
+    const inspector = new Inspector(page);
+    await page.goto(`/labs/${lab}`);
+    await inspector.tab("Requests");
+    const operations = (await inspector.list(7)).map(([operation]) => operation);
+    assert.deepEqual(operations.slice(2, 7), ["run", "RPC PREPARE", "RPC PREPARE", "RPC COMMIT", "RPC COMMIT"]);
+    await inspector.rows.nth(2).click();
+    assert.equal((await inspector.runCurl()).outcome, "committed");
+
+    await inspector.tab("Objects");
+    const alice = page.getByRole("article", { name: "alice" });
+    const { id } = await api("/accounts/alice");
+    assert.match(id, /^[0-9a-f]{64}$/);
+    await alice.getByText(id).waitFor();
+    await api("/objects/account/alice/crash", { at: "now", stay_down: true });
+    await alice.getByText("Lost in the crash.").waitFor();
+    assert.match(await alice.innerText(), /Class\s+Account[^]*Restarts\s+0[^]*survives a crash[^]*\b70\b/);
+    await assertAccessible(page, "a crashed object");
+    await api("/objects/account/alice/restart", {});
+    await alice.getByText(/Restarts\s*1/).waitFor();
+
+    await page.goto(`/labs/${(await api("")).view}`);
+    await inspector.tab("Requests");
+    await inspector.rows.first().click();
+    await inspector.details.getByText("Fields from the event log").waitFor();
+    assert.equal(await inspector.button(/curl|resend/).count(), 0);
+    assert.ok(!(await page.content()).includes(lab));
+  }));
+
+test("a simulated run has no status codes or latencies, and the panel clips nothing at 1280 × 720", () =>
+  browser.visit({ viewport: { width: 1280, height: 720 }, expectErrors: true }, async (page) => {
+    await page.route("**/api/**", (route) => route.abort());
+    const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
+    await lesson.open("two-accounts-one-decision?rules=repaired&step=vote");
+    await lesson.prediction.waitFor();
+    await inspector.tab("Requests");
+    const list = await inspector.list(5);
+    assert.deepEqual(
+      list.map((row) => row[3]),
+      ["Completed", "Completed", "Pending", "Response held", "Held"],
+    );
+    assert.ok(list.every((row) => row[5] === "–"));
+
+    // Drag the panel to its maximum height.
+    await inspector.panel.getByRole("separator").hover();
+    await page.mouse.down();
+    await page.mouse.move(800, 0);
+    await page.mouse.up();
+    const panel = await inspector.panel.boundingBox();
+    for (const selector of [".money", ".invariants"]) {
+      const { y, height } = await page.locator(selector).boundingBox();
+      assert.ok(height > 0 && y + height <= panel.y + 1, selector);
+      assert.ok(await page.locator(selector).evaluate((line) => line.scrollWidth <= line.clientWidth), selector);
+    }
+  }));

@@ -1,0 +1,108 @@
+//! "Edit and resend": validates an edited body and sends it to the lab as a new request.
+
+use leptos::prelude::*;
+use lessons::driver::Driver as _;
+use protocol::host::Envelope;
+use protocol::ids::{Label, NodeId};
+use protocol::object::Request;
+use wasm_bindgen_futures::spawn_local;
+
+use super::body;
+use super::request_details::{DETAILS_ID, KnownRequest};
+use super::state::Inspector;
+use crate::browser::focus::focus;
+use crate::browser::scroll::after_paint;
+use crate::components::with_code::with_code;
+
+pub(super) const EDITOR_ID: &str = "request-editor";
+pub(super) const EDIT_BUTTON_ID: &str = "edit-request";
+
+/// The client that sends edited requests. The original client may be paused, and a response to it
+/// would change what it believes.
+const SENDER: &str = "inspector";
+
+#[component]
+pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoView {
+    let (draft, operation, to) = (inspector.draft, request.operation, StoredValue::new(request.to));
+    let text = move || draft.get_untracked().map(|(_, text)| text).unwrap_or_default();
+    let error = RwSignal::new(None::<String>);
+    let submit = move || match body::parse(operation, &text()) {
+        Ok(request) => send(inspector, to.get_value(), request),
+        Err(problem) => {
+            error.set(Some(problem));
+            focus(EDITOR_ID);
+        }
+    };
+    let on_input = move |event: web_sys::Event| {
+        error.set(None);
+        if let Some((_, text)) = &mut *draft.write() {
+            *text = event_target_value(&event);
+        }
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Enter" && (event.ctrl_key() || event.meta_key()) {
+            event.prevent_default();
+            submit();
+        }
+    };
+    let cancel = move |_| {
+        draft.set(None);
+        after_paint(|| focus(EDIT_BUTTON_ID));
+    };
+    view! {
+        <div class="request-editor">
+            <textarea
+                id=EDITOR_ID
+                class="mono"
+                aria-label="Request body (JSON)"
+                aria-describedby="request-error"
+                aria-invalid=move || error.read().is_some().to_string()
+                autocapitalize="off"
+                spellcheck="false"
+                rows="7"
+                prop:value=text()
+                on:input=on_input
+                on:keydown=on_key
+            ></textarea>
+            <div>
+                <button class="button small primary" type="button" on:click=move |_| submit()>"Send"</button>
+                " "
+                <button class="button small" type="button" on:click=cancel>"Cancel"</button>
+                <p id="request-error" class="failed" role="alert">
+                    {move || error.get().map(|error| with_code(&error))}
+                </p>
+                <p class="soft">
+                    "Client " <code>{SENDER}</code> " sends this request to the lab in its current \
+                     state. It can change later steps, and is not saved in a script."
+                </p>
+            </div>
+        </div>
+    }
+}
+
+/// Sends the request and opens the new call.
+fn send(inspector: Inspector, to: NodeId, request: Request) {
+    let watch = inspector.watch;
+    let Some(driver) = watch.driver() else { return };
+    let id = format!("{SENDER}.{}.{}", driver.now_ms(), inspector.rows.read_untracked().len());
+    let envelope = Envelope {
+        request: Label::try_from(id.as_str()).ok(),
+        from: Label::try_from(SENDER).ok(),
+        // Get the same response as a client without a trace header.
+        is_handed_on: true,
+        ..Envelope::default()
+    };
+    spawn_local(async move {
+        // The capture records a failure, and the call's details show it.
+        let _ = driver.send(&to, &envelope, &request).await;
+        watch.catch_up().await;
+    });
+    if untrack(|| watch.is_replay()) {
+        inspector.on_seek.run(watch.playback.read_untracked().len());
+    }
+    watch.leave_rest();
+    watch.follow();
+    inspector.selected.set(Some(id));
+    inspector.draft.set(None);
+    after_paint(|| focus(DETAILS_ID));
+}

@@ -1,0 +1,51 @@
+//! Keeps the latest lab's captured requests in `sessionStorage`, so that they survive a reload.
+
+use leptos::prelude::*;
+use web_sys::Storage;
+
+use crate::client::traffic::{Exchange, Received};
+use crate::client::watch::{Mode, Watch};
+
+const KEY: &str = "fencepost.requests";
+const SAVED_MAX: usize = 500;
+
+pub(super) fn keep_across_reloads(watch: Watch) {
+    Effect::new(move |_| {
+        watch.mode.track();
+        untrack(|| restore(watch));
+    });
+    let listener = window_event_listener(leptos::ev::pagehide, move |_| {
+        untrack(|| save(watch));
+    });
+    on_cleanup(move || listener.remove());
+}
+
+fn save(watch: Watch) -> Option<()> {
+    let (Mode::Live(lab), driver) = (watch.mode.get(), watch.driver()?) else { return None };
+    let all = driver.traffic().read();
+    let mut latest = all[all.len().saturating_sub(SAVED_MAX)..].to_vec();
+    // Leaving the page aborts its open requests.
+    for exchange in latest.iter_mut().filter(|exchange| exchange.result == Received::Nothing) {
+        exchange.result = Received::NetworkError;
+    }
+    if latest.is_empty() {
+        return None;
+    }
+    storage()?.set_item(KEY, &serde_json::to_string(&(lab, latest)).ok()?).ok()
+}
+
+fn restore(watch: Watch) -> Option<()> {
+    let saved = storage()?.get_item(KEY).ok()??;
+    let (lab, exchanges): (String, Vec<Exchange>) = serde_json::from_str(&saved).ok()?;
+    let driver = watch.driver().filter(|_| watch.mode.get() == Mode::Live(lab))?;
+    if driver.traffic().read().is_empty() {
+        for exchange in exchanges {
+            driver.traffic().push(exchange);
+        }
+    }
+    Some(())
+}
+
+fn storage() -> Option<Storage> {
+    window().session_storage().ok()?
+}

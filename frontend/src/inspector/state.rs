@@ -1,0 +1,88 @@
+//! The reactive state that the inspectors share.
+//!
+//! Invariant: the lab's ID is a credential, so the inspectors display [`LAB_PLACEHOLDER`] instead.
+//! The ID appears only in a copied `curl` command, and rooms do not offer that command.
+
+use leptos::prelude::*;
+
+use super::calls::Calls;
+use super::rows::{Row, rows};
+use crate::client::watch::{Mode, Watch};
+use crate::room::context::InRoom;
+
+pub(super) const LAB_PLACEHOLDER: &str = "{lab}";
+
+/// The length of a lab's read-only ID.
+const READ_ONLY_ID_LENGTH: usize = 64;
+
+/// What the page can know about its lab, and do to it.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Access {
+    Starting,
+    /// Full access to the live lab with this ID.
+    Owner(String),
+    ReadOnly,
+    Simulated,
+    Recording,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Inspector {
+    pub(super) watch: Watch,
+    pub(super) access: Memo<Access>,
+    pub(super) is_in_room: bool,
+    /// The lab's generation and its calls.
+    calls: Memo<(u32, Calls)>,
+    pub(super) rows: Memo<Vec<Row>>,
+    /// The key of the open call.
+    pub(super) selected: RwSignal<Option<String>>,
+    /// The key of the call being edited, and the editor's text. It survives a change of tab.
+    pub(super) draft: RwSignal<Option<(String, String)>>,
+    pub(super) on_seek: Callback<usize>,
+}
+
+impl Inspector {
+    pub(super) fn new(watch: Watch, on_seek: Callback<usize>) -> Self {
+        let access = Memo::new(move |_| match watch.mode.get() {
+            Mode::Starting => Access::Starting,
+            Mode::Live(lab) if lab.len() == READ_ONLY_ID_LENGTH => Access::ReadOnly,
+            Mode::Live(lab) => Access::Owner(lab),
+            Mode::Simulated => Access::Simulated,
+            Mode::Recorded => Access::Recording,
+        });
+        let calls = Memo::new_owning(move |previous: Option<(u32, Calls)>| {
+            let previous = previous.filter(|(generation, _)| watch.is_current(*generation));
+            let (_, mut calls) = previous.unwrap_or_default();
+            calls.update(&watch.playback.read());
+            ((watch.generation(), calls), true)
+        });
+        let rows = Memo::new(move |_| {
+            let is_live = matches!(watch.mode.get(), Mode::Live(_));
+            calls.with(|(_, calls)| match watch.driver() {
+                Some(driver) => rows(calls, &driver.traffic().read(), is_live),
+                None => rows(calls, &[], is_live),
+            })
+        });
+        let (selected, draft) = (RwSignal::new(None), RwSignal::new(None));
+        // A new lab reuses the IDs of RPCs.
+        Effect::new(move |_| {
+            watch.mode.track();
+            selected.set(None);
+        });
+        let is_in_room = use_context::<InRoom>().is_some();
+        Self { watch, access, is_in_room, calls, rows, selected, draft, on_seek }
+    }
+
+    /// Selects the call that a request or response ID belongs to.
+    pub(super) fn select_message(self, id: &str) {
+        let key = self.calls.with_untracked(|(_, calls)| Some(calls.by_id(id)?.key.clone()));
+        self.selected.set(key);
+    }
+
+    pub(super) fn redact(self, text: &str) -> String {
+        match self.access.get_untracked() {
+            Access::Owner(lab) => text.replace(&lab, LAB_PLACEHOLDER),
+            _ => text.to_owned(),
+        }
+    }
+}
