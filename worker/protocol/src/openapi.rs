@@ -14,6 +14,7 @@ mod endpoint;
 mod kubernetes;
 mod labs;
 mod operations;
+mod polling;
 #[cfg(test)]
 mod tests;
 
@@ -60,6 +61,7 @@ pub fn document() -> Json {
     kubernetes::endpoints(&mut api);
     labs::events(&mut api);
     labs::rooms(&mut api);
+    polling::rooms(&mut api);
     labs::administration(&mut api);
 
     let mut schemas = api.generator.take_definitions(true);
@@ -88,7 +90,7 @@ pub fn document() -> Json {
         "servers": [{ "url": "/" }],
         "tags": tags,
         "paths": paths,
-        "components": { "schemas": schemas },
+        "components": { "schemas": schemas, "securitySchemes": security_schemes() },
     })
 }
 
@@ -114,6 +116,18 @@ impl Api {
     fn section(&mut self, name: &'static str, description: &'static str, endpoints: Vec<Endpoint>) {
         self.sections.push(Section { name, description, endpoints });
     }
+}
+
+fn security_schemes() -> Json {
+    let header = |name: &str, description: &str| {
+        json!({
+            "type": "apiKey", "in": "header", "name": name, "description": description,
+        })
+    };
+    json!({
+        "accessCode": header("fencepost-access", "The deployment's access code, if it has one."),
+        "roomCode": header("fencepost-room", "The code of an open workshop room."),
+    })
 }
 
 fn reference(name: &str) -> Json {

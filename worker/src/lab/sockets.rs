@@ -66,6 +66,7 @@ impl LabObject {
         if sequenced.is_empty() {
             return Ok(());
         }
+        self.appended.wake_all();
         let changes_frame = frame(&sequenced.events);
         let mut frame_with_records = None;
         for socket in self.state.get_websockets() {

@@ -6,6 +6,7 @@ use super::constraints::{lease_name, name_pattern, reserved_names};
 use super::reference;
 use crate::ids::{MAX_SAFE_INTEGER, ObjectKind};
 
+pub(super) const KUBERNETES_ROOT: &str = "/api/labs/{lab}/kubernetes";
 pub(super) const JSON: &str = "application/json";
 
 pub(super) struct Endpoint {
@@ -84,6 +85,13 @@ impl Endpoint {
         self
     }
 
+    /// A private deployment requires one of these security schemes. Others require none.
+    pub(super) fn secured_by(mut self, schemes: &[&str]) -> Self {
+        let options = schemes.iter().map(|&scheme| json!({ scheme: [] }));
+        self.operation["security"] = options.chain([json!({})]).collect();
+        self.errors(&[401])
+    }
+
     pub(super) fn websocket(mut self) -> Self {
         self.operation["responses"]["101"] = json!({ "description": meaning(101) });
         self.example_flags = " -N --http1.1 -H 'connection: upgrade' -H 'upgrade: websocket' \
@@ -118,6 +126,12 @@ impl Endpoint {
             names.map(|name| self.path_parameter(name)).chain(self.query.clone()).collect();
         for status in self.error_statuses() {
             let mut error = response(status, "application/problem+json", &reference("Problem"));
+            if status == 429 {
+                error["headers"]["Retry-After"] = json!({
+                    "description": "The number of seconds to wait before retrying.",
+                    "schema": { "type": "integer", "minimum": 1 },
+                });
+            }
             if self.is_kubernetes() {
                 error["content"][JSON]["schema"] = reference("KubernetesStatus");
             }
@@ -133,7 +147,7 @@ impl Endpoint {
     }
 
     fn is_kubernetes(&self) -> bool {
-        self.path.starts_with(super::kubernetes::ROOT)
+        self.path.starts_with(KUBERNETES_ROOT)
     }
 
     fn error_statuses(&self) -> Vec<u16> {
@@ -176,6 +190,7 @@ fn meaning(status: u16) -> &'static str {
         200 => "The request was handled.",
         201 => "The resource was created.",
         400 => "The request is invalid.",
+        401 => "The access code is missing or incorrect.",
         403 => "The lab ID is read-only, or the limit of Kubernetes Leases is reached.",
         404 => "The lab, room, object or path does not exist.",
         405 => "The path does not support this method.",
@@ -186,7 +201,7 @@ fn meaning(status: u16) -> &'static str {
         415 => "The content type is not supported.",
         422 => "The Lease, the patch or an option failed validation.",
         426 => "The path requires a WebSocket upgrade.",
-        429 => "The lab is full, or an hourly or daily quota is exhausted.",
+        429 => "The lab is full, or a rate limit, quota, budget or spending limit is reached.",
         500 => "An internal error. The request may have taken effect.",
         503 => "An injected fault or a platform error. Retry with the same idempotency key.",
         _ => unreachable!("status {status} has no description"),

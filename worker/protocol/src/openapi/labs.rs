@@ -5,14 +5,16 @@ use serde_json::{Value as Json, json};
 use super::answers::{
     About, CreateLab, Created, EventsPage, Forgotten, Health, Opened, Recorded, Report, Today,
 };
+use super::polling::long_poll;
 use super::{Api, Endpoint};
 use crate::ids::MAX_SAFE_INTEGER;
-use crate::room::RoomState;
+use crate::room::Snapshot;
 
 pub(super) fn labs(api: &mut Api) {
     let endpoints = vec![
         Endpoint::new("POST /api/labs", "create-lab", "Create a lab", "Creates an empty lab.")
             .body(api.schema::<CreateLab>(), json!({ "tracing": true, "preset": "repaired" }))
+            .secured_by(&["accessCode", "roomCode"])
             .body_required(false)
             .returns(201, api.schema::<Created>()),
         Endpoint::new(
@@ -38,12 +40,12 @@ pub(super) fn events(api: &mut Api) {
         "kind": "client_paused",
     });
     let endpoints = vec![
-        log_reader(Endpoint::new(
+        long_poll(log_reader(Endpoint::new(
             "GET /api/labs/{lab}/events",
             "read-events",
             "Read the event log",
             "Returns one page of events.",
-        ))
+        )))
         .query("limit", integer(1, 5000, 500), "The maximum number of events to return.")
         .returns(200, api.schema::<EventsPage>()),
         log_reader(Endpoint::new(
@@ -86,6 +88,7 @@ fn integer(minimum: u64, maximum: u64, default: u64) -> Json {
 pub(super) fn rooms(api: &mut Api) {
     let endpoints = vec![
         Endpoint::new("POST /api/rooms", "open-room", "Create a room", "Creates a workshop room.")
+            .secured_by(&["accessCode"])
             .returns(201, api.schema::<Opened>()),
         Endpoint::new(
             "GET /api/rooms/{code}",
@@ -93,7 +96,7 @@ pub(super) fn rooms(api: &mut Api) {
             "Inspect a room",
             "Returns the presenter's position and the current poll.",
         )
-        .returns(200, api.schema::<RoomState>()),
+        .returns(200, api.schema::<Snapshot>()),
         Endpoint::new(
             "GET /api/rooms/{code}/socket",
             "join-room",
@@ -119,10 +122,19 @@ pub(super) fn administration(api: &mut Api) {
         )
         .returns(200, api.schema::<Health>()),
         Endpoint::new(
+            "GET /api/access",
+            "check-access",
+            "Check an access code",
+            "Succeeds if the `fencepost-access` header is correct, or if the deployment has no \
+             access code. Creates nothing.",
+        )
+        .secured_by(&["accessCode"])
+        .returns(200, api.schema::<super::answers::Admitted>()),
+        Endpoint::new(
             "GET /api/usage",
             "usage",
             "Get today's usage",
-            "Returns the usage of all labs since 00:00 UTC.",
+            "Returns the usage of all labs and rooms since 00:00 UTC.",
         )
         .errors(&[429])
         .returns(200, api.schema::<Today>()),

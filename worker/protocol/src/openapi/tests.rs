@@ -46,7 +46,7 @@ fn every_operation_has_an_id_of_its_own_and_an_example() {
     let paths = document["paths"].as_object().expect("paths");
     let operations: Vec<&Json> =
         paths.values().flat_map(|path| path.as_object().expect("methods").values()).collect();
-    assert_eq!(operations.len(), 76);
+    assert_eq!(operations.len(), 82);
     let mut ids: Vec<_> = operations.iter().map(|one| one["operationId"].as_str()).collect();
     ids.sort_unstable();
     ids.dedup();
@@ -155,7 +155,7 @@ fn the_socket_is_an_operation() {
 fn quota_and_server_errors_are_declared() {
     for (path, methods) in document()["paths"].as_object().expect("paths") {
         let calls_an_object =
-            !["/api/health", "/api/usage", "/api/openapi.json"].contains(&&**path);
+            !["/api/health", "/api/access", "/api/usage", "/api/openapi.json"].contains(&&**path);
         for operation in methods.as_object().expect("methods").values() {
             let declares = |status: &str| operation["responses"][status].is_object();
             assert!(declares("500"), "{path}");

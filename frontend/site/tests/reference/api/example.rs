@@ -16,6 +16,7 @@ pub(super) fn render(operation: &Json, status: &str) -> String {
     let command = match id {
         "create-lab" => capture("LAB", "lab"),
         "open-room" => capture("CODE", "code"),
+        "send-room-message" => capture("CONNECTION", "connection"),
         _ => curl,
     };
     let outcome = match id {
