@@ -1,8 +1,13 @@
-//! The connection to a lab: HTTP calls, the event WebSocket, and the live and simulated drivers.
+//! The connection to a lab: HTTP calls, the event stream, and the live and simulated drivers.
 
 pub(crate) mod api;
+mod lab_polling;
 pub(crate) mod live;
+pub(crate) mod polling;
 pub(crate) mod reconnect;
+pub(crate) mod room_polling;
 pub(crate) mod simulated;
 pub(crate) mod socket;
+pub(crate) mod traffic;
 pub(crate) mod watch;
+mod websocket;

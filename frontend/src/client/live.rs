@@ -18,6 +18,7 @@ use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::TraceEvent;
 
 use crate::client::api::{self, ApiError, LabStatus};
+use crate::client::traffic::Traffic;
 
 pub(crate) use in_page::{InPageLab, MakeLab, Simulator};
 use log::EventLog;
@@ -41,7 +42,13 @@ impl LabDriver {
     pub(crate) async fn reach(lab: &str) -> Result<(Self, LabStatus), ApiError> {
         let status = api::lab_status(lab).await?;
         let server = ServerLab::new(lab.to_owned(), status.now_ms);
-        server.fetch().await?;
+        match server.fetch().await {
+            // Viewers have their own hourly limit, so the log of a stopped lab can still be read.
+            Err(ApiError::RateLimited(_)) if lab != status.view => {
+                server.log.take(api::events_after(&status.view, 0).await?);
+            }
+            fetched => fetched?,
+        }
         Ok((Self::Live(server), status))
     }
 
@@ -55,6 +62,14 @@ impl LabDriver {
         match self {
             Self::Live(server) => &server.log,
             Self::InPage(lab) => &lab.log,
+        }
+    }
+
+    /// The requests that this page has sent to the lab.
+    pub(crate) fn traffic(&self) -> &Traffic {
+        match self {
+            Self::Live(server) => &server.traffic,
+            Self::InPage(lab) => &lab.traffic,
         }
     }
 
@@ -162,7 +177,10 @@ impl Driver for LabDriver {
             log.until(|log| log.last_seq() > seq || !log.is_streaming(), within_ms).await;
             return true;
         }
-        false
+        match self {
+            Self::Live(server) => server.long_poll(seq, within_ms).await,
+            Self::InPage(_) => false,
+        }
     }
 
     fn idle(&self) -> bool {

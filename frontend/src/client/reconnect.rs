@@ -1,34 +1,39 @@
-//! A WebSocket that reconnects with exponential backoff.
+//! A connection that reconnects with exponential backoff, and falls back to HTTP polling.
 //!
-//! At most one connection is open. It closes when the tab has been hidden for a while, and reopens
-//! when the tab becomes visible. An [`Endpoint`] supplies the path and handles messages.
+//! Each attempt starts with a WebSocket. If that fails or hangs, polling takes over until a later
+//! WebSocket opens. The connection closes when the tab has been hidden for a while, and reopens when
+//! the tab becomes visible. An [`Endpoint`] supplies the path and handles messages.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
-use gloo_timers::callback::{Interval, Timeout};
-use leptos::prelude::{WindowListenerHandle, window_event_listener_untyped};
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::prelude::Closure;
-use web_sys::{CloseEvent, MessageEvent, WebSocket};
+use gloo_timers::callback::Timeout;
+use leptos::prelude::{
+    GetUntracked as _, Set as _, WindowListenerHandle, document, window_event_listener_untyped,
+};
 
 use crate::browser::clock::Clock;
+use crate::client::polling::{Channel, Closed, PollingTransport, is_polling};
+use crate::client::websocket::SocketTransport;
 
 /// The initial backoff, which doubles after each failure.
 const BACKOFF_FIRST_MS: u32 = 400;
 const BACKOFF_MAX_MS: u32 = 8_000;
-/// The heartbeat interval. Two unanswered pings indicate a half-open connection.
-const PING_INTERVAL_MS: u32 = 20_000;
+/// How long a WebSocket may take to open before polling starts.
+const FALLBACK_AFTER_MS: u32 = 2_500;
+/// The backoff between attempts to replace polling with a WebSocket.
+const UPGRADE_FIRST_MS: u32 = 5_000;
+const UPGRADE_MAX_MS: u32 = 600_000;
 /// How long a hidden tab stays connected.
 const HIDDEN_TIMEOUT_MS: u32 = 600_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ConnectionState {
-    /// The first attempt is in progress.
+    /// Not up to date yet: connecting, catching up, or suspended in a hidden tab.
     #[default]
     Connecting,
-    /// Connected.
+    /// Connected, by WebSocket or by polling.
     Open,
     /// Disconnected and retrying.
     Lost,
@@ -52,8 +57,11 @@ pub(crate) enum EndpointStatus {
 
 /// The application side of a [`ReconnectingSocket`].
 pub(crate) trait Endpoint: 'static {
-    /// The API path for the next connection.
+    /// The API path for the next WebSocket.
     fn path(&self) -> String;
+
+    /// The polling loop that stands in for the WebSocket.
+    fn poll(&self, channel: Channel) -> LocalBoxFuture<'static, Closed>;
 
     /// The first message to send on each connection.
     fn greeting(&self) -> Option<String> {
@@ -66,7 +74,10 @@ pub(crate) trait Endpoint: 'static {
     /// Called when the connection state changes.
     fn on_state_change(&self, link: ConnectionState);
 
-    /// Called when the socket is dropped or a hidden tab disconnects. No state change is reported.
+    /// Called when a WebSocket starts to carry the traffic.
+    fn on_socket_open(&self) {}
+
+    /// Called when the connection is dropped. No state change is reported.
     fn on_suspend(&self) {}
 
     /// Whether this close code rules out reconnecting.
@@ -78,11 +89,25 @@ pub(crate) trait Endpoint: 'static {
     fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus>;
 }
 
-/// A socket that stays open until it is dropped.
+/// What either transport reports.
+pub(super) enum TransportEvent<'a> {
+    /// The transport works, and has delivered any backlog.
+    Open,
+    /// Polling is paused, or is still reading a backlog.
+    Behind,
+    Message(&'a str),
+    Closed(Closed),
+}
+
+pub(super) type Listener = Box<dyn Fn(TransportEvent<'_>)>;
+
+/// A connection that stays open until it is dropped.
 pub(crate) struct ReconnectingSocket<E: Endpoint>(Rc<Inner<E>>);
 
 struct Inner<E> {
     endpoint: E,
+    /// The state last reported to the endpoint.
+    link: Cell<ConnectionState>,
     state: RefCell<State>,
 }
 
@@ -90,34 +115,27 @@ struct Inner<E> {
 struct State {
     ended: bool,
     n_failures: u32,
-    n_missed_pongs: u32,
-    connection: Option<Connection>,
+    n_upgrades: u32,
+    socket: Option<SocketTransport>,
+    /// While this is set, it carries the traffic and `socket` is only an attempt.
+    polling: Option<PollingTransport>,
+    /// The next fallback or upgrade.
+    switch: Option<Timeout>,
     retry: Option<Timeout>,
-    ping: Option<Interval>,
     /// Runs while the tab is hidden.
     hidden: Option<Timeout>,
     listeners: Vec<WindowListenerHandle>,
 }
 
-struct Connection {
-    socket: WebSocket,
-    _on_open: Closure<dyn FnMut()>,
-    _on_message: Closure<dyn FnMut(MessageEvent)>,
-    _on_close: Closure<dyn FnMut(CloseEvent)>,
-}
-
-impl Drop for Connection {
-    fn drop(&mut self) {
-        self.socket.set_onopen(None);
-        self.socket.set_onmessage(None);
-        self.socket.set_onclose(None);
-        let _ = self.socket.close();
+impl State {
+    fn disconnect(&mut self) {
+        (self.socket, self.polling, self.switch, self.retry) = (None, None, None, None);
     }
 }
 
 impl<E: Endpoint> ReconnectingSocket<E> {
     pub(crate) fn open(endpoint: E) -> Self {
-        let inner = Rc::new(Inner { endpoint, state: RefCell::default() });
+        let inner = Rc::new(Inner { endpoint, link: Cell::default(), state: RefCell::default() });
         Inner::add_listeners(&inner);
         Inner::connect(&inner);
         Self(inner)
@@ -125,156 +143,167 @@ impl<E: Endpoint> ReconnectingSocket<E> {
 
     /// Reconnects without waiting for the backoff.
     pub(crate) fn retry_now(&self) {
-        if self.0.state.borrow().connection.is_none() {
-            Inner::connect(&self.0);
-        }
+        Inner::connect(&self.0);
     }
 
-    /// Sends a message. Returns `false` if it could not be sent.
+    /// Sends a message. Returns `false` if disconnected. `true` does not guarantee delivery.
     pub(crate) fn send(&self, text: &str) -> bool {
-        let state = self.0.state.borrow();
-        let socket = state.connection.as_ref().map(|connection| &connection.socket);
-        socket.is_some_and(|socket| {
-            socket.ready_state() == WebSocket::OPEN && socket.send_with_str(text).is_ok()
-        })
+        self.0.link.get() == ConnectionState::Open && self.0.send(text)
     }
 }
 
 impl<E: Endpoint> Drop for ReconnectingSocket<E> {
     fn drop(&mut self) {
-        let mut state = self.0.state.borrow_mut();
-        state.ended = true;
-        state.connection = None;
-        state.retry = None;
-        state.ping = None;
-        state.hidden = None;
-        for listener in state.listeners.drain(..) {
-            listener.remove();
-        }
-        drop(state);
+        let state = self.0.state.replace(State { ended: true, ..State::default() });
+        state.listeners.into_iter().for_each(WindowListenerHandle::remove);
         self.0.endpoint.on_suspend();
     }
 }
 
 impl<E: Endpoint> Inner<E> {
+    /// Starts an attempt, unless one is in progress or has succeeded.
     fn connect(this: &Rc<Self>) {
-        if this.state.borrow().ended {
+        let mut state = this.state.borrow_mut();
+        if state.ended || state.socket.is_some() || state.switch.is_some() {
             return;
         }
-        let Some(url) = this.url() else { return };
-        let Ok(socket) = WebSocket::new(&url) else {
-            Self::on_disconnect(this);
-            return;
-        };
-        let weak = Rc::downgrade(this);
-        let on_open = Closure::<dyn FnMut()>::new(move || {
-            let Some(this) = weak.upgrade() else { return };
-            this.state.borrow_mut().n_failures = 0;
-            Self::start_pings(&this);
-            if let (Some(greeting), Some(connection)) =
-                (this.endpoint.greeting(), &this.state.borrow().connection)
-            {
-                let _ = connection.socket.send_with_str(&greeting);
-            }
-            this.endpoint.on_state_change(ConnectionState::Open);
-        });
-        let weak = Rc::downgrade(this);
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-            let Some(this) = weak.upgrade() else { return };
-            this.state.borrow_mut().n_missed_pongs = 0;
-            let Some(text) = message.data().as_string() else { return };
-            if text != "pong" && !this.endpoint.on_message(&text) {
-                Self::on_disconnect(&this);
-            }
-        });
-        let weak = Rc::downgrade(this);
-        let on_close = Closure::<dyn FnMut(CloseEvent)>::new(move |event: CloseEvent| {
-            let Some(this) = weak.upgrade() else { return };
-            if this.endpoint.is_final_close(event.code()) {
-                this.state.borrow_mut().ended = true;
-            }
-            Self::on_disconnect(&this);
-        });
-        socket.set_onopen(Some(on_open.as_ref().unchecked_ref()));
-        socket.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        socket.set_onclose(Some(on_close.as_ref().unchecked_ref()));
-        let connection =
-            Connection { socket, _on_open: on_open, _on_message: on_message, _on_close: on_close };
-        this.state.borrow_mut().connection = Some(connection);
+        let delay_ms = if is_polling().get_untracked() { 0 } else { FALLBACK_AFTER_MS };
+        state.switch = Some(Self::after(this, delay_ms, Self::fall_back));
+        state.socket = Self::open_socket(this);
+        (state.retry, state.n_upgrades) = (None, 0);
     }
 
-    fn url(&self) -> Option<String> {
-        let location = web_sys::window()?.location();
-        let scheme = if location.protocol().ok()? == "https:" { "wss" } else { "ws" };
-        let host = location.host().ok()?;
-        Some(format!("{scheme}://{host}{}", self.endpoint.path()))
+    fn open_socket(this: &Rc<Self>) -> Option<SocketTransport> {
+        SocketTransport::open(&this.endpoint.path(), Self::listener(this, Self::on_socket_event))
+    }
+
+    fn fall_back(this: &Rc<Self>) {
+        let polling = PollingTransport::open(&this.endpoint, Self::listener(this, Self::on_event));
+        let mut state = this.state.borrow_mut();
+        state.polling = Some(polling);
+        state.switch = Some(Self::after(this, UPGRADE_FIRST_MS, Self::try_upgrade));
+    }
+
+    fn try_upgrade(this: &Rc<Self>) {
+        let mut state = this.state.borrow_mut();
+        state.n_upgrades += 1;
+        let pause_ms = backoff_ms(UPGRADE_FIRST_MS, state.n_upgrades, UPGRADE_MAX_MS);
+        state.switch = Some(Self::after(this, pause_ms, Self::try_upgrade));
+        state.socket = Self::open_socket(this);
+    }
+
+    /// Chooses between the transports when a WebSocket opens or closes.
+    fn on_socket_event(this: &Rc<Self>, event: TransportEvent<'_>) {
+        let is_open = this.link.get() == ConnectionState::Open;
+        let has_fallback = this.state.borrow().polling.is_some();
+        match event {
+            TransportEvent::Open => {
+                let greeting = this.endpoint.greeting();
+                let mut state = this.state.borrow_mut();
+                // A greeting is in flight over HTTP, and a second one would race it.
+                if has_fallback && !is_open && greeting.is_some() {
+                    state.socket = None;
+                    return;
+                }
+                (state.polling, state.switch) = (None, None);
+                drop(state);
+                if let Some(greeting) = greeting {
+                    this.send(&greeting);
+                }
+                this.endpoint.on_socket_open();
+                this.opened();
+            }
+            TransportEvent::Closed(_) if has_fallback => this.state.borrow_mut().socket = None,
+            TransportEvent::Closed(_) if !is_open => {
+                this.state.borrow_mut().socket = None;
+                Self::fall_back(this);
+            }
+            _ => Self::on_event(this, event),
+        }
+    }
+
+    fn on_event(this: &Rc<Self>, event: TransportEvent<'_>) {
+        match event {
+            TransportEvent::Open if this.link.get() == ConnectionState::Open => {}
+            TransportEvent::Open => this.opened(),
+            TransportEvent::Behind => this.report(ConnectionState::Connecting),
+            TransportEvent::Message(text) => {
+                if !this.endpoint.on_message(text) {
+                    Self::on_disconnect(this);
+                }
+            }
+            TransportEvent::Closed(Some(code)) if this.endpoint.is_final_close(code) => this.end(),
+            TransportEvent::Closed(_) => Self::on_disconnect(this),
+        }
+    }
+
+    fn opened(&self) {
+        self.state.borrow_mut().n_failures = 0;
+        let has_fallback = self.state.borrow().polling.is_some();
+        is_polling().set(has_fallback);
+        self.report(ConnectionState::Open);
+    }
+
+    fn report(&self, link: ConnectionState) {
+        if self.link.replace(link) != link {
+            self.endpoint.on_state_change(link);
+        }
+    }
+
+    fn send(&self, text: &str) -> bool {
+        let state = self.state.borrow();
+        if let Some(polling) = &state.polling {
+            polling.send(text);
+            return true;
+        }
+        state.socket.as_ref().is_some_and(|socket| socket.send(text))
+    }
+
+    fn end(&self) {
+        let mut state = self.state.borrow_mut();
+        state.ended = true;
+        state.disconnect();
     }
 
     /// Drops the connection and schedules a retry with backoff.
     fn on_disconnect(this: &Rc<Self>) {
-        let pause_ms = {
-            let mut state = this.state.borrow_mut();
-            if state.ended || state.retry.is_some() {
-                return;
-            }
-            let closed = state.connection.take();
-            state.ping = None;
-            state.n_failures += 1;
-            drop(state);
-            // Defer the drop, because one of the connection's callbacks may be running.
-            Timeout::new(0, move || drop(closed)).forget();
-            let n_failures = this.state.borrow().n_failures;
-            (BACKOFF_FIRST_MS << (n_failures - 1).min(6)).min(BACKOFF_MAX_MS)
-        };
-        this.endpoint.on_state_change(ConnectionState::Lost);
+        let mut state = this.state.borrow_mut();
+        if state.ended || state.retry.is_some() {
+            return;
+        }
+        state.disconnect();
+        let pause_ms = backoff_ms(BACKOFF_FIRST_MS, state.n_failures, BACKOFF_MAX_MS);
+        state.n_failures += 1;
+        drop(state);
         Self::retry_in(this, pause_ms);
+        this.report(ConnectionState::Lost);
     }
 
     fn retry_in(this: &Rc<Self>, pause_ms: u32) {
-        let weak = Rc::downgrade(this);
-        let retry = Timeout::new(pause_ms, move || {
-            let Some(this) = weak.upgrade() else { return };
-            this.state.borrow_mut().retry = None;
-            wasm_bindgen_futures::spawn_local(Self::probe_and_connect(this));
-        });
-        this.state.borrow_mut().retry = Some(retry);
+        this.state.borrow_mut().retry = Some(Self::after(this, pause_ms, |this| {
+            wasm_bindgen_futures::spawn_local(Self::probe_and_connect(Rc::clone(this)));
+        }));
     }
 
     async fn probe_and_connect(this: Rc<Self>) {
-        let probe = this.endpoint.probe();
-        match probe.await {
+        let status = this.endpoint.probe().await;
+        // The retry is canceled if the connection was reopened or dropped during the probe.
+        if this.state.borrow_mut().retry.take().is_none() {
+            return;
+        }
+        match status {
             EndpointStatus::Available => Self::connect(&this),
             EndpointStatus::Gone => {
-                this.state.borrow_mut().ended = true;
-                this.endpoint.on_state_change(ConnectionState::Gone);
+                this.end();
+                this.report(ConnectionState::Gone);
             }
             EndpointStatus::QuotaExceededUntil(until_ms) => {
                 let pause_ms = until_ms.saturating_sub(Clock::local().now_ms());
-                Self::retry_in(&this, u32::try_from(pause_ms).unwrap_or(BACKOFF_MAX_MS));
+                // The minimum prevents a busy loop when the local clock is ahead.
+                Self::retry_in(&this, u32::try_from(pause_ms).unwrap_or(0).max(BACKOFF_MAX_MS));
             }
             EndpointStatus::Unknown => Self::on_disconnect(&this),
         }
-    }
-
-    fn start_pings(this: &Rc<Self>) {
-        let weak = Rc::downgrade(this);
-        let ping = Interval::new(PING_INTERVAL_MS, move || {
-            let Some(this) = weak.upgrade() else { return };
-            let is_dead = {
-                let mut state = this.state.borrow_mut();
-                state.n_missed_pongs += 1;
-                if let Some(connection) = &state.connection {
-                    let _ = connection.socket.send_with_str("ping");
-                }
-                state.n_missed_pongs > 2
-            };
-            if is_dead {
-                Self::on_disconnect(&this);
-            }
-        });
-        let mut state = this.state.borrow_mut();
-        state.n_missed_pongs = 0;
-        state.ping = Some(ping);
     }
 
     /// Listens for network and tab visibility changes.
@@ -297,33 +326,45 @@ impl<E: Endpoint> Inner<E> {
 
     /// Resets the backoff, and connects if disconnected.
     fn resume(this: &Rc<Self>) {
-        {
-            let mut state = this.state.borrow_mut();
-            state.retry = None;
-            state.n_failures = 0;
-        }
-        if this.state.borrow().connection.is_none() {
-            Self::connect(this);
+        this.state.borrow_mut().n_failures = 0;
+        Self::connect(this);
+    }
+
+    fn suspend(this: &Rc<Self>) {
+        if !this.state.borrow().ended {
+            this.state.borrow_mut().disconnect();
+            this.report(ConnectionState::Connecting);
         }
     }
 
     fn on_visibility_change(this: &Rc<Self>) {
-        let document = web_sys::window().and_then(|window| window.document());
-        if document.is_none_or(|document| !document.hidden()) {
-            this.state.borrow_mut().hidden = None;
-            return Self::resume(this);
+        let is_hidden = document().hidden();
+        this.state.borrow_mut().hidden =
+            is_hidden.then(|| Self::after(this, HIDDEN_TIMEOUT_MS, Self::suspend));
+        if !is_hidden {
+            Self::resume(this);
         }
-        let weak = Rc::downgrade(this);
-        let hidden = Timeout::new(HIDDEN_TIMEOUT_MS, move || {
-            let Some(this) = weak.upgrade() else { return };
-            let mut state = this.state.borrow_mut();
-            state.ping = None;
-            state.retry = None;
-            let left = state.connection.take();
-            drop(state);
-            drop(left);
-            this.endpoint.on_suspend();
-        });
-        this.state.borrow_mut().hidden = Some(hidden);
     }
+
+    fn after(this: &Rc<Self>, delay_ms: u32, act: fn(&Rc<Self>)) -> Timeout {
+        let weak = Rc::downgrade(this);
+        Timeout::new(delay_ms, move || {
+            if let Some(this) = weak.upgrade() {
+                act(&this);
+            }
+        })
+    }
+
+    fn listener(this: &Rc<Self>, handle: fn(&Rc<Self>, TransportEvent<'_>)) -> Listener {
+        let weak = Rc::downgrade(this);
+        Box::new(move |event| {
+            if let Some(this) = weak.upgrade() {
+                handle(&this, event);
+            }
+        })
+    }
+}
+
+fn backoff_ms(first_ms: u32, n_attempts: u32, max_ms: u32) -> u32 {
+    first_ms.saturating_mul(2_u32.saturating_pow(n_attempts)).min(max_ms)
 }

@@ -1,8 +1,9 @@
-//! The lab's event stream over a WebSocket.
+//! The lab's event stream over a WebSocket, or over HTTP polling if that fails.
 //!
 //! Each connection resumes after the last event in the local log. If the log still detects a gap,
 //! the socket reconnects.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use futures_util::FutureExt as _;
@@ -11,7 +12,9 @@ use protocol::trace::TraceEvent;
 use serde::Deserialize;
 
 use crate::client::api::{self, ApiError};
+use crate::client::lab_polling;
 use crate::client::live::log::EventLog;
+use crate::client::polling::{Channel, Closed};
 use crate::client::reconnect::{Endpoint, EndpointStatus, ReconnectingSocket};
 
 pub(crate) use crate::client::reconnect::ConnectionState;
@@ -25,6 +28,8 @@ pub(crate) struct LabEndpoint {
     log: Rc<EventLog>,
     /// Called when the connection state changes.
     on_link: Box<dyn Fn(ConnectionState)>,
+    /// Set once an event could not be parsed. The log then stays stale until a reload.
+    is_outdated: Cell<bool>,
 }
 
 impl LabEndpoint {
@@ -33,13 +38,16 @@ impl LabEndpoint {
         log: Rc<EventLog>,
         on_link: impl Fn(ConnectionState) + 'static,
     ) -> Self {
-        Self { lab: lab.to_owned(), log, on_link: Box::new(on_link) }
+        Self { lab: lab.to_owned(), log, on_link: Box::new(on_link), is_outdated: Cell::new(false) }
     }
 }
 
+/// A WebSocket frame, or a page of the log.
 #[derive(Deserialize)]
-struct Frame {
-    events: Vec<TraceEvent>,
+pub(super) struct Frame {
+    pub(super) events: Vec<TraceEvent>,
+    #[serde(default)]
+    pub(super) more: bool,
 }
 
 impl Endpoint for LabEndpoint {
@@ -47,19 +55,35 @@ impl Endpoint for LabEndpoint {
         format!("/api/labs/{}/socket?after={}&changes=1", self.lab, self.log.last_seq())
     }
 
+    fn poll(&self, channel: Channel) -> LocalBoxFuture<'static, Closed> {
+        if self.is_outdated.get() {
+            return std::future::pending().boxed_local();
+        }
+        lab_polling::run(self.lab.clone(), Rc::clone(&self.log), channel).boxed_local()
+    }
+
     fn on_message(&self, text: &str) -> bool {
         match serde_json::from_str::<Frame>(text) {
             Ok(frame) => self.log.take(frame.events),
             Err(_) => {
                 self.on_state_change(ConnectionState::Outdated);
+                self.is_outdated.set(true);
                 true
             }
         }
     }
 
     fn on_state_change(&self, link: ConnectionState) {
-        self.log.set_streaming(link == ConnectionState::Open);
-        (self.on_link)(link);
+        if link != ConnectionState::Open {
+            self.log.set_streaming(false);
+        }
+        if !self.is_outdated.get() {
+            (self.on_link)(link);
+        }
+    }
+
+    fn on_socket_open(&self) {
+        self.log.set_streaming(!self.is_outdated.get());
     }
 
     fn on_suspend(&self) {
@@ -82,7 +106,9 @@ impl EndpointStatus {
     pub(crate) fn from_error(error: ApiError) -> Self {
         match error {
             error if error.is_gone() => Self::Gone,
-            ApiError::QuotaExceeded(until_ms) => Self::QuotaExceededUntil(until_ms),
+            ApiError::QuotaExceeded(until_ms) | ApiError::RateLimited(until_ms) => {
+                Self::QuotaExceededUntil(until_ms)
+            }
             _ => Self::Unknown,
         }
     }

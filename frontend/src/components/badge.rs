@@ -1,7 +1,8 @@
-//! Where the machines run, and whether what is shown is happening now.
+//! Shows where the state machines run. It says LIVE only while the page is receiving events.
 
 use leptos::prelude::*;
 
+use crate::client::polling::is_polling;
 use crate::client::socket::ConnectionState;
 use crate::client::watch::{Mode, Watch};
 
@@ -18,7 +19,9 @@ pub(crate) fn Badge(
         (Mode::Simulated, ..) => ("simulated", "SIMULATED"),
         (Mode::Live(_), _, ConnectionState::Lost) => ("lost", "RECONNECTING"),
         (Mode::Live(_), _, ConnectionState::Gone) => ("lost", "EXPIRED"),
-        (Mode::Live(_), ..) => ("live", "LIVE"),
+        (Mode::Live(_), _, ConnectionState::Outdated) => ("lost", "OUTDATED"),
+        (Mode::Live(_), _, ConnectionState::Connecting) => ("starting", "CONNECTING"),
+        (Mode::Live(_), _, ConnectionState::Open) => ("live", "LIVE"),
     };
     let place = move || match watch.mode.get() {
         Mode::Starting => view! { <span>"setting up a lab"</span> }.into_any(),
@@ -34,11 +37,12 @@ pub(crate) fn Badge(
         _ if watch.mode.get() == Mode::Recorded => {
             "This is a recording. The first button starts a live run on Durable Objects."
         }
+        "live" if is_polling().get() => "Events arrive by HTTP polling, up to five seconds late.",
         "live" => "These events are happening now, on real Durable Objects.",
         "recorded" => "You are viewing earlier events. The lab has newer ones.",
         "simulated" => "The same state machines are simulated in your browser, without a server.",
         "lost" => "Disconnected from the lab. You can still view the events received so far.",
-        _ => "Setting up a lab",
+        _ => "Connecting to a lab",
     };
     view! {
         <span class="badge" data-testid="badge" data-state=move || state().0 title=title>

@@ -2,8 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::access::access_code_button;
 use super::icon::Icon;
+use super::polling_notice::PollingNotice;
 use super::with_code::with_code;
+use crate::browser::storage;
 use crate::client::socket::ConnectionState;
 use crate::client::watch::{LabError, Mode, Watch};
 
@@ -35,7 +38,7 @@ pub(crate) fn Notices(
     });
     view! {
         <div class="notices">
-            {move || shown.get().then(|| connection_lost(watch))}
+            {move || if shown.get() { connection_lost(watch) } else { PollingNotice().into_any() }}
             {move || watch.lab_error.get().map(|lab_error| error_notice(watch, on_again, lab_error))}
         </div>
     }
@@ -59,6 +62,13 @@ fn connection_lost(watch: Watch) -> AnyView {
 fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabError) -> AnyView {
     // Somebody has to decide which tab goes on.
     let needs_decision = lab_error == LabError::Elsewhere;
+    let needs_code = lab_error == LabError::AccessRequired;
+    let dismiss = move |_| {
+        if needs_code {
+            storage::dismiss_access_notice();
+        }
+        watch.lab_error.set(None);
+    };
     let (kind, head, text, button) = match lab_error {
         LabError::Expired => (
             "amber",
@@ -105,6 +115,12 @@ fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabE
             format!("{problem} Until then, labs are simulated in your browser."),
             None,
         ),
+        LabError::AccessRequired => (
+            "amber",
+            "Live labs need an access code.",
+            "Without it, the whole course is simulated in your browser.".to_owned(),
+            None,
+        ),
         LabError::Outdated => (
             "amber",
             "Fencepost has been updated.",
@@ -136,6 +152,7 @@ fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabE
                         </button>
                     }
                 })}
+            {needs_code.then(access_code_button)}
             {can_dismiss
                 .then(|| {
                     view! {
@@ -143,7 +160,7 @@ fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabE
                             class="icon-button"
                             type="button"
                             aria-label="Dismiss"
-                            on:click=move |_| watch.lab_error.set(None)
+                            on:click=dismiss
                         >
                             <Icon name="close" />
                         </button>

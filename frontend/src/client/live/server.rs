@@ -18,6 +18,9 @@ use protocol::trace::TraceEvent;
 use super::log::EventLog;
 use crate::browser::clock::{Clock, uptime_ms};
 use crate::client::api::{self, ApiError};
+use crate::client::lab_polling::read_page;
+use crate::client::polling::WAIT_MS;
+use crate::client::traffic::Traffic;
 
 /// How long to keep retrying.
 const RETRY_TIMEOUT_MS: f64 = 300_000.0;
@@ -30,6 +33,7 @@ pub(crate) struct ServerLab {
     pub(crate) lab: String,
     pub(super) clock: Clock,
     pub(crate) log: Rc<EventLog>,
+    pub(super) traffic: Traffic,
     /// Set when the driver is closed, to stop retries.
     pub(super) ended: Cell<bool>,
     /// Whether the server has reported that its daily quota is exhausted.
@@ -43,13 +47,14 @@ impl ServerLab {
             lab,
             clock: Clock::of_server(now_ms),
             log: Rc::default(),
+            traffic: Traffic::default(),
             ended: Cell::new(false),
             is_over_quota: Cell::new(false),
         }
     }
 
     fn failed(&self, error: ApiError) -> DriverError {
-        if let ApiError::QuotaExceeded(_) = error {
+        if error.is_over_quota() {
             self.is_over_quota.set(true);
         }
         DriverError(error.to_string())
@@ -110,6 +115,11 @@ impl ServerLab {
         Ok(())
     }
 
+    /// Waits over HTTP for an event after `seq`. Returns `false` if the request failed.
+    pub(super) async fn long_poll(&self, seq: u64, within_ms: u64) -> bool {
+        read_page(&self.lab, seq, within_ms.min(WAIT_MS.into()) as u32).await.is_some()
+    }
+
     /// Retries an idempotent call while the server is unreachable.
     async fn with_retry<T, F: Future<Output = Result<T, ApiError>>>(
         &self,
@@ -136,7 +146,7 @@ impl ServerLab {
         request: &Request,
     ) -> Result<Answer, ApiError> {
         loop {
-            match api::operate(&self.lab, to, envelope, request).await {
+            match api::operate(&self.lab, to, envelope, request, &self.traffic).await {
                 Err(ApiError::Unreachable) if !self.ended.get() => {}
                 other => {
                     let (answer, seq) = other?;

@@ -1,0 +1,95 @@
+//! One WebSocket connection, with a heartbeat.
+//!
+//! The connection counts as open only after the first `pong`. A proxy may complete the handshake
+//! and then drop every frame, and a lab sends its backlog before that `pong`.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use gloo_timers::callback::Interval;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen::prelude::Closure;
+use web_sys::{CloseEvent, Event, MessageEvent, WebSocket};
+
+use crate::client::reconnect::{Listener, TransportEvent};
+
+/// The runtime answers pings without waking the Durable Object.
+const PING_INTERVAL_MS: u32 = 5_000;
+/// This many unanswered pings indicate a half-open connection.
+const MISSED_PONGS_MAX: u32 = 2;
+
+/// Closes the socket when dropped, and reports no further events.
+pub(super) struct SocketTransport {
+    shared: Rc<Shared>,
+    _handler: Closure<dyn Fn(Event)>,
+    _heartbeat: Interval,
+}
+
+struct Shared {
+    socket: WebSocket,
+    listener: Listener,
+    is_open: Cell<bool>,
+    n_missed_pongs: Cell<u32>,
+}
+
+impl SocketTransport {
+    /// Returns `None` if the browser does not allow the connection.
+    pub(super) fn open(path: &str, listener: Listener) -> Option<Self> {
+        let origin = web_sys::window()?.location().origin().ok()?;
+        let socket = WebSocket::new(&format!("ws{}{path}", origin.strip_prefix("http")?)).ok()?;
+        let (is_open, n_missed_pongs) = (Cell::new(false), Cell::new(0));
+        let shared = Rc::new(Shared { socket, listener, is_open, n_missed_pongs });
+        let (on_event, on_tick) = (Rc::clone(&shared), Rc::clone(&shared));
+        let handler = Closure::<dyn Fn(Event)>::new(move |event| on_event.handle(&event));
+        shared.set_handler(Some(handler.as_ref().unchecked_ref()));
+        let heartbeat = Interval::new(PING_INTERVAL_MS, move || on_tick.ping());
+        Some(Self { shared, _handler: handler, _heartbeat: heartbeat })
+    }
+
+    pub(super) fn send(&self, text: &str) -> bool {
+        self.shared.send(text)
+    }
+}
+
+impl Drop for SocketTransport {
+    fn drop(&mut self) {
+        self.shared.set_handler(None);
+        _ = self.shared.socket.close();
+    }
+}
+
+impl Shared {
+    fn set_handler(&self, handler: Option<&js_sys::Function>) {
+        self.socket.set_onopen(handler);
+        self.socket.set_onmessage(handler);
+        self.socket.set_onclose(handler);
+    }
+
+    fn handle(&self, event: &Event) {
+        self.n_missed_pongs.set(0);
+        if let Some(close) = event.dyn_ref::<CloseEvent>() {
+            (self.listener)(TransportEvent::Closed(Some(close.code())));
+        } else if let Some(message) = event.dyn_ref::<MessageEvent>() {
+            let Some(text) = message.data().as_string() else { return };
+            if text != "pong" {
+                (self.listener)(TransportEvent::Message(&text));
+            } else if !self.is_open.replace(true) {
+                (self.listener)(TransportEvent::Open);
+            }
+        } else {
+            self.ping();
+        }
+    }
+
+    fn ping(&self) {
+        if self.n_missed_pongs.get() >= MISSED_PONGS_MAX {
+            return (self.listener)(TransportEvent::Closed(None));
+        }
+        self.n_missed_pongs.update(|n| n + 1);
+        self.send("ping");
+    }
+
+    fn send(&self, text: &str) -> bool {
+        self.socket.ready_state() == WebSocket::OPEN && self.socket.send_with_str(text).is_ok()
+    }
+}
