@@ -38,6 +38,7 @@ impl Profile {
     }
 }
 
+#[derive(Clone)]
 pub(crate) struct Project {
     root: PathBuf,
     /// Overrides `PATH` for child processes.

@@ -26,6 +26,8 @@ pub(crate) struct Report {
     pub(crate) failures: Vec<Failure>,
     /// Tests that failed but passed on a rerun. They also count as passed.
     pub(crate) flaky: Vec<Failure>,
+    /// Tests that could not run here, each with the reason.
+    pub(crate) skipped: Vec<String>,
 }
 
 impl Report {
@@ -60,12 +62,15 @@ impl Report {
         let (flaky, failures): (Vec<_>, Vec<_>) =
             self.failures.into_iter().partition(|failure| alone(failure));
         let passed = self.passed + u32::try_from(flaky.len()).unwrap_or(0);
-        Self { passed, failures, flaky }
+        Self { passed, failures, flaky, skipped: self.skipped }
     }
 
-    /// Formats a stage's flaky and failed tests for the final recap.
+    /// Formats a stage's skipped, flaky and failed tests for the final recap.
     pub(crate) fn recap(&self, stage: &str) -> String {
         let mut text = String::new();
+        for skipped in &self.skipped {
+            text += &format!("skipped: {stage}: {skipped}\n");
+        }
         for (what, failures) in [("flaky", &self.flaky), ("failed", &self.failures)] {
             for (nth, Failure { name, message, .. }) in failures.iter().enumerate() {
                 text += &format!("{what}: {stage}: {name}\n");
@@ -86,12 +91,17 @@ impl AddAssign for Report {
         self.passed += other.passed;
         self.failures.extend(other.failures);
         self.flaky.extend(other.flaky);
+        self.skipped.extend(other.skipped);
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} passed, {} failed", self.passed, self.failures.len())
+        write!(f, "{} passed, {} failed", self.passed, self.failures.len())?;
+        if !self.skipped.is_empty() {
+            write!(f, ", {} skipped", self.skipped.len())?;
+        }
+        Ok(())
     }
 }
 

@@ -5,6 +5,7 @@
 //! automatically.
 
 mod apt;
+pub(crate) mod browsers;
 mod cache;
 pub(crate) mod chromium;
 mod node;

@@ -14,9 +14,10 @@ export default async function* lines(events) {
   for await (const { type, data } of events) {
     const passed = type === "test:pass";
     if (!passed && type !== "test:fail") continue;
-    // A suite fails with its tests, which speak for themselves; a skipped test says nothing.
-    if (data.details.type === "suite" || data.details.error?.failureType === "subtestsFailed" || data.skip) continue;
+    // A suite fails with its tests, which speak for themselves.
+    if (data.details.type === "suite" || data.details.error?.failureType === "subtestsFailed") continue;
     const message = passed ? "" : messageOf(data.details.error);
-    yield `${JSON.stringify({ name: data.name, file: data.file, passed, message })}\n`;
+    const skipped = data.skip === true ? "no reason given" : data.skip || undefined;
+    yield `${JSON.stringify({ name: data.name, file: data.file, passed, message, skipped })}\n`;
   }
 }

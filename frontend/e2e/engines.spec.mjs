@@ -1,0 +1,102 @@
+// One lesson and one vote in Firefox and WebKit, and the styles that differ between engines.
+
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { test } from "node:test";
+
+import { until } from "../../worker/tests/support.mjs";
+import { ENGINES } from "./engines.mjs";
+import { baseURL } from "./pages.mjs";
+import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
+
+const NEXT = "[data-testid=next]:not([data-running], [data-walking])";
+const QUESTION = "[data-testid=prediction][data-state=open]";
+
+const has = (page, selector) => page.evaluate((css) => document.querySelector(css) !== null, selector);
+const waitFor = (page, selector) => until(() => has(page, selector), selector);
+
+/** Clicks with the mouse, once a matching element is enabled and not covered. */
+async function click(page, selector, text = "") {
+  const locate = ([css, pattern]) => {
+    const element = [...document.querySelectorAll(css)].find((one) => one.innerText.trim().match(pattern));
+    if (!element || element.disabled) return null;
+    element.scrollIntoView({ block: "nearest", behavior: "instant" });
+    const box = element.getBoundingClientRect();
+    const [x, y] = [box.x + box.width / 2, box.y + box.height / 2].map(Math.round);
+    return element.contains(document.elementFromPoint(x, y)) ? { x, y } : null;
+  };
+  const point = await until(() => page.evaluate(locate, [selector, text]), `${selector} ${text}`);
+  const press = ["pointerDown", "pointerUp"].map((type) => ({ type, button: 0 }));
+  await page.perform([{ type: "pointer", id: "mouse", actions: [{ type: "pointerMove", ...point }, ...press] }]);
+}
+
+async function playLesson(page) {
+  await page.goto(`${baseURL}/lessons/the-paused-holder`);
+  await page.evaluate(() => {
+    globalThis.errors = [];
+    console.error = (...parts) => globalThis.errors.push(parts.join(" "));
+    for (const type of ["error", "unhandledrejection"]) {
+      addEventListener(type, (event) => console.error(event.message ?? event.reason));
+    }
+  });
+  await waitFor(page, "[data-testid=badge][data-state=live]");
+
+  const underlines = new Set();
+  let sawViolation = false;
+  for (let nPresses = 0; !(await has(page, "[data-testid=debrief]")); nPresses += 1) {
+    assert.ok(nPresses < 40, "the lesson reaches its debrief");
+    if (await has(page, QUESTION)) {
+      await click(page, `${QUESTION} input`);
+      await click(page, "[data-testid=predict]");
+    } else {
+      await click(page, NEXT);
+    }
+    await waitFor(page, NEXT);
+    sawViolation ||= await has(page, "[data-testid=broken]");
+    const styles = () =>
+      [...document.querySelectorAll(".text dfn")].map((term) => getComputedStyle(term).textDecorationLine);
+    for (const line of await page.evaluate(styles)) underlines.add(line);
+  }
+  assert.ok(sawViolation, "the stale write violates an invariant");
+  assert.deepEqual([...underlines], ["underline"], "glossary terms are marked");
+  assert.equal(await has(page, "[data-testid=trouble]"), false);
+  assert.deepEqual(await page.evaluate(() => globalThis.errors), []);
+}
+
+async function vote(page) {
+  const room = await roomAtQuestion(serverAt(baseURL));
+  await page.goto(`${baseURL}/room/${room.code}`);
+  await click(page, ".option", "It stores");
+  await click(page, "button", "^Vote$");
+  await until(async () => (await room.inspect()).poll.n_voted === 1);
+  assert.deepEqual(await room.closeVoting(), [0, 1, 0, 0]);
+  await waitFor(page, "[data-testid=split]");
+}
+
+async function checkLegend(page) {
+  await page.goto(`${baseURL}/break`);
+  await waitFor(page, ".break-rules legend");
+  const inset = await page.evaluate(() => {
+    const [card, text] = [document.querySelector(".break-rules"), new Range()];
+    text.selectNodeContents(card.querySelector("legend"));
+    return text.getBoundingClientRect().top - card.getBoundingClientRect().top;
+  });
+  assert.ok(inset >= 12, `the legend is ${inset} px inside its card`);
+}
+
+for (const { name, launch, skip } of ENGINES) {
+  test(`${name} plays a lesson and votes in a room`, { skip, timeout: 240_000 }, async (t) => {
+    const page = await launch(t);
+    await playLesson(page);
+    await vote(page);
+    await checkLegend(page);
+  });
+}
+
+test("every user-select declaration has the prefix that WebKit needs", () => {
+  const folder = new URL("../../assets/styles/", import.meta.url);
+  for (const name of readdirSync(folder).filter((file) => file.endsWith(".css"))) {
+    const css = readFileSync(new URL(name, folder), "utf8");
+    assert.deepEqual(css.match(/(?<=-webkit-)user-select: \w+/g), css.match(/(?<!-)user-select: \w+/g), name);
+  }
+});
