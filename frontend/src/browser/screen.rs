@@ -13,9 +13,24 @@ pub(crate) fn prefers_reduced_motion() -> bool {
 /// Reports the element's size now and on every resize, until the reactive owner is disposed.
 pub(crate) fn watch_size(element: &web_sys::Element, on_size: impl Fn(f64, f64) + 'static) {
     let watched = element.clone();
-    let callback = Closure::<dyn FnMut()>::new(move || {
-        on_size(f64::from(watched.client_width()), f64::from(watched.client_height()));
-    });
+    let last_size = StoredValue::new(None);
+    let on_resize = move |_entries: js_sys::Array, observer: web_sys::ResizeObserver| {
+        let size = (watched.client_width(), watched.client_height());
+        if last_size.try_update_value(|last| last.replace(size) != Some(size)) != Some(true) {
+            return;
+        }
+        on_size(size.0.into(), size.1.into());
+        // Redrawing can remove a scrollbar, which resizes the element again. Within one frame that
+        // is a ResizeObserver loop error, so observation resumes in the next frame.
+        observer.disconnect();
+        let watched = watched.clone();
+        request_animation_frame(move || {
+            if last_size.try_get_value().is_some() {
+                observer.observe(&watched);
+            }
+        });
+    };
+    let callback = Closure::<dyn FnMut(js_sys::Array, web_sys::ResizeObserver)>::new(on_resize);
     let Ok(observer) = web_sys::ResizeObserver::new(callback.as_ref().unchecked_ref()) else {
         return;
     };
