@@ -2,11 +2,10 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use super::endpoint::JSON;
+use super::endpoint::{JSON, KUBERNETES_ROOT};
 use super::{Api, Endpoint, reference};
 use crate::apiserver::LEASE_NAME_LENGTH_MAX;
 
-pub(super) const ROOT: &str = "/api/labs/{lab}/kubernetes";
 const API_VERSION: &str = "coordination.k8s.io/v1";
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 
@@ -26,7 +25,7 @@ pub(super) fn endpoints(api: &mut Api) {
 
 fn endpoint(method: &str, path: &str, id: &str, summary: &str, description: &str) -> Endpoint {
     Endpoint::new(
-        &format!("{method} {ROOT}{path}"),
+        &format!("{method} {KUBERNETES_ROOT}{path}"),
         &format!("kubernetes-{id}"),
         summary,
         description,
