@@ -3,7 +3,8 @@
 //
 //   node room.mjs OURS RIVAL SEATS...      prints a line of JSON for each size
 //
-// Each seat first loads the page's files, as a phone does, and then sees the driver's lab as well.
+// Each attendee also watches the presenter's lab. Progress goes to standard error.
+import { get } from "node:http";
 import WebSocket from "ws";
 
 const [ours, rival, ...sizes] = process.argv.slice(2);
@@ -24,6 +25,7 @@ async function join(n, one) {
   const all = [];
   while (all.length < n) {
     all.push(...(await Promise.all(Array.from({ length: Math.min(AT_ONCE, n - all.length) }, one))));
+    if (all.length % 200 === 0) console.error(`  ${all.length} of ${n} connected`);
   }
   return { all, joinedMs: Math.round(performance.now() - began) };
 }
@@ -72,6 +74,14 @@ async function filesOf(path) {
   return [path, ...new Set(named)];
 }
 
+/** Downloads compressed files without decoding them, which would delay this process's timestamps. */
+async function download(files) {
+  const headers = { "accept-encoding": "gzip, deflate" };
+  for (const file of files) {
+    await new Promise((done, failed) => get(ours + file, { headers }, (body) => body.on("end", done).resume()).on("error", failed));
+  }
+}
+
 async function room(n) {
   const { code, key } = await ask("/api/rooms", {});
   const { lab } = await ask("/api/labs", {});
@@ -83,24 +93,32 @@ async function room(n) {
     await heardBy([socket], (text) => text.startsWith('{"room"'));
     return socket;
   };
+  await download(files);
   const driver = await sit({ key });
   const { all, joinedMs } = await join(n, async () => {
-    for (const file of files) await (await fetch(ours + file)).arrayBuffer();
     return { seat: await sit({}), lab: await socketTo(`${ours}/api/labs/${view}/socket?after=0&changes=1`) };
   });
   const [seats, labs] = [all.map((one) => one.seat), all.map((one) => one.lab)];
   const [room, events] = [[], []];
-  for (let step = 1; step <= ROUNDS; step += 1) {
+  const showStep = async (step) => {
     const sent = performance.now();
     driver.send(JSON.stringify({ show: { lesson: "the-fence", variant: "per-key", step, view } }));
-    room.push(...(await heardBy(seats, (text) => text.includes(`"step":${step},`))).map((at) => at - sent));
+    return (await heardBy(seats, (text) => text.includes(`"step":${step},`))).map((at) => at - sent);
+  };
+  for (let step = 1; step <= ROUNDS; step += 1) {
+    room.push(...(await showStep(step)));
     const acted = performance.now();
     const acquired = ask(`/api/labs/${lab}/leases/orders/acquire`, { holder: `H${step}`, ttl_ms: 100 });
     events.push(...(await heardBy(labs, (text) => text.includes(`"H${step}`))).map((at) => at - acted));
     await acquired;
   }
+  const loading = [];
+  let isLoading = true;
+  const downloads = Promise.all(Array.from({ length: 40 }, () => download(files))).finally(() => (isLoading = false));
+  for (let step = 1; isLoading && step < ROUNDS; step += 1) loading.push(...(await showStep(step)));
+  await downloads;
   for (const socket of [driver, ...seats, ...labs]) socket.terminate();
-  return { joined_ms: joinedMs, room: latenesses(room), lab: latenesses(events) };
+  return { joined_ms: joinedMs, room: latenesses(room), lab: latenesses(events), loading: latenesses(loading) };
 }
 
 for (const size of sizes.map(Number)) {

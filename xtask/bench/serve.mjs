@@ -6,9 +6,10 @@ import path from "node:path";
 import { build } from "esbuild";
 import { Miniflare, convertV4MiniflareOptions } from "miniflare";
 
+import { withCompressedAssets } from "../../worker/npm/serve/compression.mjs";
 import { modulesOf, readConfig } from "../../worker/server.mjs";
 
-const [workerFolder, dist, scratchFolder] = process.argv.slice(2).map((folder) => path.resolve(folder));
+const [workerFolder, scratchFolder, dist = null] = process.argv.slice(2).map((folder) => path.resolve(folder));
 const compatibilityDate = "2026-12-01";
 const start = (options) => new Miniflare(convertV4MiniflareOptions(options));
 const sqlite = (...names) =>
@@ -25,9 +26,7 @@ await build({
 });
 
 const ours = start({
-  ...(await readConfig({ dist })),
-  ...modulesOf(workerFolder),
-  name: "fencepost",
+  workers: withCompressedAssets({ ...(await readConfig({ dist })), ...modulesOf(workerFolder), name: "fencepost" }),
   host: "127.0.0.1",
   port: 0,
   cf: false,

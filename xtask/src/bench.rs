@@ -21,7 +21,8 @@ use clap::builder::RangedU64ValueParser;
 use serde_json::json;
 
 use crate::bench::load::{Measurement, Target};
-use crate::bench::servers::Servers;
+use crate::bench::servers::{Assets, Servers};
+use crate::bench::table::Row;
 use crate::build;
 use crate::build::sizes;
 use crate::progress;
@@ -29,6 +30,9 @@ use crate::project::{Profile, Project};
 
 /// The number of closed-loop clients. Each has its own object.
 const N_CLIENTS: usize = 8;
+
+/// Untimed load, so that the runtime compiles the hot code first.
+const WARM_UP: Duration = Duration::from_secs(1);
 
 /// The table's groups. Rows are compared with the first row of their group.
 const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-5"];
@@ -39,11 +43,11 @@ const ROOM: &str = "room";
 #[derive(clap::Args)]
 pub(crate) struct Options {
     /// Number of rounds
-    #[arg(long = "rounds", value_name = "N", default_value_t = 5)]
+    #[arg(long = "rounds", value_name = "N", default_value_t = 3)]
     #[arg(value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
     n_rounds: usize,
     /// Seconds per target in each round
-    #[arg(long = "seconds", value_name = "N", default_value_t = 3)]
+    #[arg(long = "seconds", value_name = "N", default_value_t = 2)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     seconds_per_turn: u64,
     /// Measure only this group, without sizes and the model checker
@@ -53,44 +57,51 @@ pub(crate) struct Options {
 
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     build::build(project, Profile::Release)?;
-    let servers = Servers::start(project)?;
-    if options.only.as_deref() == Some(ROOM) {
-        return room::run(project, &servers);
-    }
-    let mut targets = servers.targets(N_CLIENTS)?;
-    targets.retain(|target| options.only.as_deref().is_none_or(|group| target.group == group));
-    for target in &targets {
-        progress::line(&format!("warming up {}", target.name));
-        load::drive(target, Duration::from_secs(1))
-            .with_context(|| format!("warming up {}", target.name))?;
-    }
-    let mut measured: Vec<Vec<Measurement>> = targets.iter().map(|_| Vec::new()).collect();
-    for round in 1..=options.n_rounds {
-        for (target, results) in targets.iter().zip(&mut measured) {
-            progress::line(&format!("round {round} of {}: {}", options.n_rounds, target.name));
-            let seconds = Duration::from_secs(options.seconds_per_turn);
-            results.push(load::drive(target, seconds).with_context(|| target.name.to_owned())?);
+    match options.only.as_deref() {
+        Some(ROOM) => room::run(project, &[200, 1000]),
+        Some(group) => measure_group(project, group, options).map(drop),
+        None => {
+            let mut rows = Vec::new();
+            for group in GROUPS {
+                rows.extend(measure_group(project, group, options)?);
+            }
+            room::run(project, &[200])?;
+            report(project, &rows, options)
         }
     }
-    if options.only.is_none() {
-        room::run(project, &servers)?;
-    }
-    // Free the CPU for the model checker benchmark.
-    drop(servers);
-    report(project, &targets, &measured, options)
 }
 
-fn report(
-    project: &Project,
-    targets: &[Target],
-    measured: &[Vec<Measurement>],
-    options: &Options,
-) -> Result<()> {
-    let rows = table::rows(targets, measured);
-    table::print(&rows);
-    if options.only.is_some() {
-        return Ok(());
+/// Measures one group on fresh servers and prints its table.
+fn measure_group(project: &Project, group: &str, options: &Options) -> Result<Vec<Row>> {
+    let start = || -> Result<(Servers, Vec<Target>)> {
+        let servers = Servers::start(project, Assets::Omitted)?;
+        let targets = servers.targets(group, N_CLIENTS)?;
+        Ok((servers, targets))
+    };
+    let (mut servers, mut targets) = start()?;
+    let mut measured: Vec<Vec<Measurement>> = targets.iter().map(|_| Vec::new()).collect();
+    for round in 1..=options.n_rounds {
+        progress::line(&format!("{group}: round {round} of {}", options.n_rounds));
+        for (index, results) in measured.iter_mut().enumerate() {
+            let target = &targets[index];
+            if round == 1 || target.needs_restart {
+                load::drive(target, WARM_UP).with_context(|| target.name)?;
+            }
+            let duration = Duration::from_secs(options.seconds_per_turn);
+            results.push(load::drive(target, duration).with_context(|| target.name)?);
+            if target.needs_restart {
+                drop(servers);
+                (servers, targets) = start()?;
+            }
+        }
     }
+    let rows = table::rows(&targets, &measured);
+    table::print(&rows);
+    Ok(rows)
+}
+
+/// Adds the sizes and the model checker's speed, and writes everything as JSON.
+fn report(project: &Project, rows: &[Row], options: &Options) -> Result<()> {
     let sizes = sizes::measure(project)?;
     println!(
         "\nsizes: worker {} kB gzip, first load of the page {} kB brotli",
@@ -103,7 +114,7 @@ fn report(
         "n_clients": N_CLIENTS,
         "n_rounds": options.n_rounds,
         "seconds_per_turn": options.seconds_per_turn,
-        "rows": rows.iter().map(table::Row::to_json).collect::<Vec<_>>(),
+        "rows": rows.iter().map(Row::to_json).collect::<Vec<_>>(),
         "search": search,
         "sizes": {
             "worker_gzip_bytes": sizes.worker_gzip_bytes,

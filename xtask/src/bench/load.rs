@@ -14,8 +14,9 @@ pub(crate) struct Target {
     pub(crate) clients: Clients,
     /// Text that every response must contain, so that fast errors do not count.
     pub(crate) expected: &'static str,
-    /// The cooldown before each turn.
-    pub(crate) pause: Duration,
+    /// Whether to restart the servers after each turn. A turn of transfers leaves hundreds of
+    /// objects, whose alarms and eviction would slow down the next target.
+    pub(crate) needs_restart: bool,
 }
 
 /// Creates the clients for a turn. This setup is not timed.
@@ -60,7 +61,6 @@ fn next_number() -> u64 {
 
 /// Applies load to a target for `duration`.
 pub(crate) fn drive(target: &Target, duration: Duration) -> Result<Measurement> {
-    thread::sleep(target.pause);
     let clients = (target.clients)()?;
     let started_at = Instant::now();
     let turns = thread::scope(|scope| {

@@ -2,7 +2,6 @@
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
-use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use serde_json::Value;
@@ -14,6 +13,14 @@ use crate::install;
 use crate::process::Group;
 use crate::project::{Profile, Project};
 
+/// Whether our Worker also serves the site.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Assets {
+    Served,
+    /// Requests skip the static-assets router, as the baseline's do.
+    Omitted,
+}
+
 pub(crate) struct Servers {
     ours: String,
     baseline: String,
@@ -22,15 +29,15 @@ pub(crate) struct Servers {
 }
 
 impl Servers {
-    pub(crate) fn start(project: &Project) -> Result<Self> {
+    pub(crate) fn start(project: &Project, assets: Assets) -> Result<Self> {
         let state = project.scratch("bench-state");
         install::remove(&state)?;
         let mut command = project.command("node");
         command
             .arg(project.path("xtask/bench/serve.mjs"))
             .arg(project.worker_build(Profile::Release))
-            .arg(project.dist(Profile::Release))
             .arg(&state)
+            .args((assets == Assets::Served).then(|| project.dist(Profile::Release)))
             .stdin(Stdio::piped())
             .stdout(Stdio::piped());
         let mut group = Group::spawn(&mut command).context("could not run node")?;
@@ -51,8 +58,18 @@ impl Servers {
         [&self.ours, &self.baseline]
     }
 
-    /// All benchmark cases, in table order.
-    pub(crate) fn targets(&self, n_clients: usize) -> Result<Vec<Target>> {
+    /// The cases of one group. The first is its baseline.
+    pub(crate) fn targets(&self, group: &str, n_clients: usize) -> Result<Vec<Target>> {
+        let mut targets = if group.starts_with("transfer") {
+            transfers::targets(&self.ours, &self.baseline, n_clients)?
+        } else {
+            self.single_object_targets(n_clients)?
+        };
+        targets.retain(|target| target.group == group);
+        Ok(targets)
+    }
+
+    fn single_object_targets(&self, n_clients: usize) -> Result<Vec<Target>> {
         let quiet = Labs::create(&self.ours, false, "published", n_clients)?;
         let traced = Labs::create(&self.ours, true, "published", n_clients)?;
         let repaired = Labs::create(&self.ours, true, "repaired", n_clients)?;
@@ -62,10 +79,14 @@ impl Servers {
         };
         let acquire = r#"{"holder":"A","ttl_ms":60000}"#;
         let write = r#"{"lease":"orders","token":{n},"key":"balance","value":{n}}"#;
-        let pause = Duration::ZERO;
-        let target =
-            |name, group, clients, expected| Target { name, group, clients, expected, pause };
-        let mut targets = vec![
+        let target = |name, group, clients, expected| Target {
+            name,
+            group,
+            clients,
+            expected,
+            needs_restart: false,
+        };
+        Ok(vec![
             target("a no-op object", "floor", baseline("nothing", "{}"), "nothing"),
             // Measures per-request overhead.
             target(
@@ -132,8 +153,6 @@ impl Servers {
                 ),
                 "applied",
             ),
-        ];
-        targets.extend(transfers::targets(&self.ours, &self.baseline, n_clients)?);
-        Ok(targets)
+        ])
     }
 }

@@ -12,6 +12,8 @@ pub(crate) struct Row {
     p99_ms: f64,
     /// The median of the per-round throughput ratios to the group's first target.
     ratio: f64,
+    /// The lowest and highest of those ratios.
+    spread: [f64; 2],
 }
 
 impl Row {
@@ -22,31 +24,37 @@ impl Row {
             "p50_ms": self.p50_ms,
             "p99_ms": self.p99_ms,
             "ratio_to_first_of_group": self.ratio,
+            "ratio_spread": self.spread,
         })
     }
 }
 
+/// Summarizes one group.
 pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measurement>]) -> Vec<Row> {
     let row = |(target, rounds): (&Target, &Vec<Measurement>)| {
-        let first = targets.iter().position(|other| other.group == target.group).unwrap_or(0);
-        let ratios = rounds.iter().zip(&measured[first]);
+        let pairs = rounds.iter().zip(&measured[0]);
+        let ratios = pairs.map(|(ours, baseline)| ours.per_second / baseline.per_second);
         Row {
             name: target.name,
             per_second: median(rounds.iter().map(|round| round.per_second)),
             p50_ms: median(rounds.iter().map(|round| round.p50_ms)),
             p99_ms: median(rounds.iter().map(|round| round.p99_ms)),
-            ratio: median(ratios.map(|(ours, baseline)| ours.per_second / baseline.per_second)),
+            spread: [f64::min, f64::max].map(|pick| ratios.clone().fold(f64::NAN, pick)),
+            ratio: median(ratios),
         }
     };
     targets.iter().zip(measured).map(row).collect()
 }
 
 pub(crate) fn print(rows: &[Row]) {
-    println!("\n{:<54} {:>8} {:>9} {:>9} {:>7}", "", "per s", "p50 ms", "p99 ms", "ratio");
-    for Row { name, per_second, p50_ms, p99_ms, ratio } in rows {
-        println!("{name:<54} {per_second:>8.0} {p50_ms:>9.2} {p99_ms:>9.2} {ratio:>7.2}");
+    println!("\n{:<54} {:>8} {:>9} {:>9} {:>7}  spread", "", "per s", "p50 ms", "p99 ms", "ratio");
+    for Row { name, per_second, p50_ms, p99_ms, ratio, spread: [low, high] } in rows {
+        println!(
+            "{name:<54} {per_second:>8.0} {p50_ms:>9.2} {p99_ms:>9.2} {ratio:>7.2}  \
+             {low:.2} to {high:.2}"
+        );
     }
-    println!("\nratio: requests per second against the first line of the same group.");
+    println!("\nratio: requests per second relative to the first row.\n");
 }
 
 fn median(values: impl Iterator<Item = f64>) -> f64 {

@@ -4,8 +4,6 @@
 //! and keeps unsent messages in an outbox. Latency is the time to that response; throughput is
 //! closed-loop.
 
-use std::time::Duration;
-
 use anyhow::{Result, bail};
 use serde_json::{Value, json};
 
@@ -19,9 +17,6 @@ const TRANSFERS_PER_LAB: usize = 58;
 /// Labs per client and turn. The turn ends early if they fill up. One lab each lasts 3 s at a
 /// combined 150 transfers per second.
 const LABS_PER_TURN: usize = 2;
-/// The runtime evicts an object after 10 s idle, which costs as much disk I/O as creating it. A
-/// turn leaves hundreds of objects, so wait for their eviction before the next turn.
-const PAUSE: Duration = Duration::from_secs(12);
 
 pub(super) fn targets(ours: &str, baseline: &str, n_clients: usize) -> Result<Vec<Target>> {
     for n in 0..n_clients {
@@ -57,7 +52,7 @@ pub(super) fn targets(ours: &str, baseline: &str, n_clients: usize) -> Result<Ve
     ] {
         let [baseline_name, published, repaired, traced] = names;
         let expected = "committed";
-        let target = |name, clients| Target { name, group, clients, expected, pause: PAUSE };
+        let target = |name, clients| Target { name, group, clients, expected, needs_restart: true };
         targets.push(target(baseline_name, baseline_clients(baseline, n_clients, n_legs)));
         let lab = |tracing, preset| labs(ours, tracing, preset, n_clients, n_legs);
         targets.push(target(published, lab(false, "published")));
