@@ -24,7 +24,7 @@ use crate::release::package;
 use crate::report::Report;
 use crate::runtime::TestServer;
 use crate::setup;
-use crate::setup::chromium;
+use crate::setup::browsers;
 use crate::setup::postgres;
 use crate::smoke;
 use crate::test::node::NodeTests;
@@ -58,7 +58,7 @@ const STAGES: &[Stage] = &[
     tests("docs", "the examples in the documentation", docs),
     tests("gate", "what each crate may depend on", gate),
     check("build", "release build and size budgets", build_release),
-    check("deploy", "wrangler accepts the build", dry_run),
+    tests("deploy", "the npm package, and deploys to a mock Cloudflare account", dry_run),
     tests("worker", "the Worker on the real runtime", worker),
     tests("live", "every lesson's script on the real runtime", live),
     tests("browser", "the site in a browser", browser),
@@ -113,6 +113,9 @@ pub(crate) fn test(
     let started_at = Instant::now();
     let chosen = choose(only, filter.is_some())?;
     setup::ensure(project)?;
+    if chosen.iter().any(|stage| stage.name == "browser") {
+        browsers::install_in_background(project);
+    }
     let context = Context { project, profile, filter };
     let mut total = Report::default();
     let (mut recap, mut times) = (String::new(), Vec::new());
@@ -240,11 +243,11 @@ fn dry_run(context: &Context<'_>) -> Result<Report> {
     let mut command = context.project.wrangler();
     command.args(["deploy", "--dry-run"]).current_dir(&folder);
     report += context.check("wrangler deploy --dry-run of the package", &mut command)?;
-    let archive = package::pack(context.project, &folder)?;
-    let mut command = context.project.command("node");
-    command.arg(context.project.path("worker/tests/packaged.mjs")).arg(&archive).arg(folder);
-    let mut run = || context.check("the npm archive, installed and run", &mut command);
-    report += run()?.retried(|_| run().is_ok_and(|rerun| rerun.failures.is_empty()));
+    package::pack(context.project, &folder)?;
+    let Context { project, profile, filter } = *context;
+    let tests = NodeTests { project, profile, folder: "worker/tests/package", ending: ".test.mjs" };
+    let packaged = tests.run("package tests", filter, |_| ())?;
+    report += packaged.retried(|failure| tests.run_alone(failure, |_| ()).unwrap_or(false));
     Ok(report)
 }
 
@@ -292,7 +295,7 @@ fn run_smoke(
 fn browser(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
     let Context { project, profile, filter } = *context;
-    let chromium = chromium::ensure(project)?;
+    let chromium = browsers::ensure(project)?;
     let tests = NodeTests { project, profile, folder: "frontend/e2e", ending: ".spec.mjs" };
     let visit = |server: &TestServer, command: &mut Command| {
         command.env("CHROMIUM", &chromium).env("FENCEPOST_URL", server.url());
