@@ -1,5 +1,6 @@
 //! The connection to a lab: HTTP calls, the event stream, and the live and simulated drivers.
 
+pub(crate) mod transport;
 pub(crate) mod api;
 mod lab_polling;
 pub(crate) mod live;

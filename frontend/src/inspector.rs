@@ -4,6 +4,8 @@
 //! ([`calls`]). Only the browser that sent a request has its bodies, status code and latency
 //! ([`crate::client::traffic`]). A value that neither source has is shown as missing.
 
+mod known_request;
+mod element_ids;
 mod body;
 mod calls;
 mod changes;

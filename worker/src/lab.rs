@@ -7,6 +7,7 @@
 //! The lab takes no part in protocol decisions, such as granting a lease or fencing a write. With
 //! tracing off, an object only registers and reports its activity periodically.
 
+mod hourly_count;
 mod activity;
 mod dispatch;
 mod events;

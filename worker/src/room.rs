@@ -5,6 +5,8 @@
 //! Invariant: attendees, votes and the presenter's position are persisted before they are
 //! broadcast. After hibernation, the socket attachments tell who is connected.
 
+mod polling_clients;
+mod attachment;
 mod broadcast;
 mod connection;
 mod history;

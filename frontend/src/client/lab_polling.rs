@@ -8,12 +8,13 @@ use std::rc::Rc;
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::document;
+use protocol::trace::TraceEvent;
+use serde::Deserialize;
 
 use crate::browser::clock::uptime_ms;
 use crate::client::live::log::EventLog;
-use crate::client::polling::{Channel, Closed, WAIT_MS, request};
-use crate::client::reconnect::TransportEvent;
-use crate::client::socket::Frame;
+use crate::client::polling::{Channel, WAIT_MS, request};
+use crate::client::transport::{Closed, TransportEvent};
 
 /// The average time between polls is at least this long.
 const INTERVAL_MS: u32 = 5_000;
@@ -22,6 +23,14 @@ const PAUSE_MS: u32 = 500;
 /// How many polls may follow each other faster than the interval.
 const BURST: u32 = 30;
 const READ_ONLY_ID_LENGTH: usize = 64;
+
+/// A WebSocket frame, or a page of the log.
+#[derive(Deserialize)]
+pub(super) struct Frame {
+    pub(super) events: Vec<TraceEvent>,
+    #[serde(default)]
+    pub(super) more: bool,
+}
 
 /// Polls until a request fails.
 pub(super) async fn run(lab: String, log: Rc<EventLog>, channel: Channel) -> Closed {

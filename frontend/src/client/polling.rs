@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::pin::pin;
 use std::rc::Rc;
 
-use futures_util::future::{AbortHandle, Abortable, Either, select};
+use futures_util::future::{AbortHandle, Abortable, Either, LocalBoxFuture, select};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::ArcRwSignal;
 
 use crate::client::api;
-use crate::client::reconnect::{Endpoint, Listener, TransportEvent};
+use crate::client::transport::{Closed, Listener, TransportEvent};
 use crate::notify::Notify;
 
 /// The longest that the server holds a poll.
@@ -22,9 +22,6 @@ pub(crate) fn is_polling() -> ArcRwSignal<bool> {
     thread_local!(static IS_POLLING: ArcRwSignal<bool> = ArcRwSignal::new(false));
     IS_POLLING.with(Clone::clone)
 }
-
-/// How a polling loop ended: with the server's close code, or `None` after a failed request.
-pub(crate) type Closed = Option<u16>;
 
 /// Links a polling loop to its owner.
 #[derive(Clone)]
@@ -58,12 +55,16 @@ impl Channel {
 pub(super) struct PollingTransport(Rc<Shared>);
 
 impl PollingTransport {
-    pub(super) fn open(endpoint: &impl Endpoint, listener: Listener) -> Self {
+    pub(super) fn open(
+        greeting: Option<String>,
+        poll: impl FnOnce(Channel) -> LocalBoxFuture<'static, Closed>,
+        listener: Listener,
+    ) -> Self {
         let (abort, registration) = AbortHandle::new_pair();
-        let outgoing = RefCell::new(endpoint.greeting().into_iter().collect());
+        let outgoing = RefCell::new(greeting.into_iter().collect());
         let shared = Rc::new(Shared { listener, abort, outgoing, queued: Notify::default() });
         let channel = Channel(Rc::clone(&shared));
-        let polling = Abortable::new(endpoint.poll(channel.clone()), registration);
+        let polling = Abortable::new(poll(channel.clone()), registration);
         wasm_bindgen_futures::spawn_local(async move {
             if let Ok(code) = polling.await {
                 channel.emit(TransportEvent::Closed(code));

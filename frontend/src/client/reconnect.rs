@@ -14,7 +14,8 @@ use leptos::prelude::{
 };
 
 use crate::browser::clock::Clock;
-use crate::client::polling::{Channel, Closed, PollingTransport, is_polling};
+use crate::client::polling::{Channel, PollingTransport, is_polling};
+use crate::client::transport::{Closed, Listener, TransportEvent};
 use crate::client::websocket::SocketTransport;
 
 /// The initial backoff, which doubles after each failure.
@@ -88,18 +89,6 @@ pub(crate) trait Endpoint: 'static {
     /// Checks whether the endpoint still exists.
     fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus>;
 }
-
-/// What either transport reports.
-pub(super) enum TransportEvent<'a> {
-    /// The transport works, and has delivered any backlog.
-    Open,
-    /// Polling is paused, or is still reading a backlog.
-    Behind,
-    Message(&'a str),
-    Closed(Closed),
-}
-
-pub(super) type Listener = Box<dyn Fn(TransportEvent<'_>)>;
 
 /// A connection that stays open until it is dropped.
 pub(crate) struct ReconnectingSocket<E: Endpoint>(Rc<Inner<E>>);
@@ -178,7 +167,11 @@ impl<E: Endpoint> Inner<E> {
     }
 
     fn fall_back(this: &Rc<Self>) {
-        let polling = PollingTransport::open(&this.endpoint, Self::listener(this, Self::on_event));
+        let polling = PollingTransport::open(
+            this.endpoint.greeting(),
+            |channel| this.endpoint.poll(channel),
+            Self::listener(this, Self::on_event),
+        );
         let mut state = this.state.borrow_mut();
         state.polling = Some(polling);
         state.switch = Some(Self::after(this, UPGRADE_FIRST_MS, Self::try_upgrade));

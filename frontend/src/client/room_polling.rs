@@ -9,8 +9,8 @@ use leptos::prelude::{WindowListenerHandle, window, window_event_listener_untype
 use serde::Deserialize;
 use web_sys::RequestInit;
 
-use crate::client::polling::{Channel, Closed, WAIT_MS, request};
-use crate::client::reconnect::TransportEvent;
+use crate::client::polling::{Channel, WAIT_MS, request};
+use crate::client::transport::{Closed, TransportEvent};
 
 #[derive(Deserialize)]
 struct Batch {

@@ -8,14 +8,13 @@ use std::rc::Rc;
 
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
-use protocol::trace::TraceEvent;
-use serde::Deserialize;
 
 use crate::client::api::{self, ApiError};
-use crate::client::lab_polling;
+use crate::client::lab_polling::{self, Frame};
 use crate::client::live::log::EventLog;
-use crate::client::polling::{Channel, Closed};
+use crate::client::polling::Channel;
 use crate::client::reconnect::{Endpoint, EndpointStatus, ReconnectingSocket};
+use crate::client::transport::Closed;
 
 pub(crate) use crate::client::reconnect::ConnectionState;
 
@@ -40,14 +39,6 @@ impl LabEndpoint {
     ) -> Self {
         Self { lab: lab.to_owned(), log, on_link: Box::new(on_link), is_outdated: Cell::new(false) }
     }
-}
-
-/// A WebSocket frame, or a page of the log.
-#[derive(Deserialize)]
-pub(super) struct Frame {
-    pub(super) events: Vec<TraceEvent>,
-    #[serde(default)]
-    pub(super) more: bool,
 }
 
 impl Endpoint for LabEndpoint {

@@ -11,7 +11,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{CloseEvent, Event, MessageEvent, WebSocket};
 
-use crate::client::reconnect::{Listener, TransportEvent};
+use crate::client::transport::{Listener, TransportEvent};
 
 /// The runtime answers pings without waking the Durable Object.
 const PING_INTERVAL_MS: u32 = 5_000;

@@ -6,8 +6,8 @@ use protocol::ids::NodeId;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 
+use super::element_ids::DETAILS_ID;
 use super::objects::Objects;
-use super::request_details::DETAILS_ID;
 use super::request_list::Requests;
 use super::saved;
 use super::state::Inspector;

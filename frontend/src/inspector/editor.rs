@@ -8,14 +8,12 @@ use protocol::object::Request;
 use wasm_bindgen_futures::spawn_local;
 
 use super::body;
-use super::request_details::{DETAILS_ID, KnownRequest};
+use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID};
+use super::known_request::KnownRequest;
 use super::state::Inspector;
 use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
 use crate::components::with_code::with_code;
-
-pub(super) const EDITOR_ID: &str = "request-editor";
-pub(super) const EDIT_BUTTON_ID: &str = "edit-request";
 
 /// The client that sends edited requests. The original client may be paused, and a response to it
 /// would change what it believes.

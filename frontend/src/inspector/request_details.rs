@@ -1,66 +1,26 @@
 //! One call in full: its request, its response, the rows it changed and the rule that decided it.
 
 use leptos::prelude::*;
-use protocol::ids::{NodeId, ObjectKind};
-use protocol::object::Operation;
 use protocol::trace::DecidedBy;
 use wasm_bindgen_futures::spawn_local;
 
+use super::body;
 use super::calls::{CallKind, Progress};
 use super::changes::{CellChange, RowChange, changed_rows};
-use super::editor::{EDIT_BUTTON_ID, EDITOR_ID, Editor};
-use super::request_list::row_id;
+use super::editor::Editor;
+use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID, row_id};
+use super::known_request::KnownRequest;
 use super::rows::Row;
 use super::state::{Access, Inspector, LAB_PLACEHOLDER};
-use super::{body, logged};
 use crate::browser::clipboard;
 use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
-use crate::client::api::object_path;
 use crate::client::traffic::Received;
 use crate::components::icon::Icon;
 use crate::components::source::Source;
 use crate::components::with_code::with_code;
 use crate::narration;
-use crate::playback::Playback;
 use crate::wording::{named, title};
-
-pub(super) const DETAILS_ID: &str = "request-details";
-
-/// A client's request, as far as it was recorded.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct KnownRequest {
-    pub(super) to: NodeId,
-    pub(super) operation: Operation,
-    /// The captured body, or else the fields in the log.
-    body: String,
-}
-
-impl KnownRequest {
-    fn of(Row { call, attempts }: &Row, log: &Playback) -> Option<Self> {
-        let kind = call.to.object_kind().filter(|_| call.kind == CallKind::Request)?;
-        let operation = Operation::find(kind, call.operation.as_ref()?)?;
-        let body = match attempts.first() {
-            Some(attempt) => attempt.body.clone(),
-            // The client may have used the Kubernetes API, which has other URLs and bodies.
-            None if kind == ObjectKind::Apiserver => return None,
-            None => {
-                let events = call.events.iter().filter_map(|index| log.event(*index));
-                let bodies = events.filter_map(|e| Some(logged::request(&e.kind)?.1.to_string()));
-                bodies.max_by_key(String::len).unwrap_or_else(|| "{}".to_owned())
-            }
-        };
-        Some(Self { to: call.to.clone(), operation, body })
-    }
-
-    fn path(&self, lab: &str) -> String {
-        format!("{}/{}", object_path(lab, &self.to), self.operation.as_str())
-    }
-
-    fn url(&self, lab: &str) -> String {
-        window().location().origin().unwrap_or_default() + &self.path(lab)
-    }
-}
 
 #[component]
 pub(super) fn RequestDetails(inspector: Inspector, call_key: String) -> impl IntoView {

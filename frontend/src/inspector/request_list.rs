@@ -4,7 +4,8 @@ use leptos::html::Table;
 use leptos::prelude::*;
 
 use super::calls::CallKind;
-use super::request_details::{DETAILS_ID, RequestDetails};
+use super::element_ids::{DETAILS_ID, row_id};
+use super::request_details::RequestDetails;
 use super::rows::Row;
 use super::state::{Access, Inspector};
 use crate::browser::focus::{focus, is_lost};
@@ -112,11 +113,6 @@ fn limitation(access: &Access) -> &'static str {
         Access::ReadOnly => "Read-only view: no HTTP bodies, status codes or latencies.",
         Access::Recording => "Recording: no HTTP bodies, status codes or latencies.",
     }
-}
-
-/// The element ID of a row's button.
-pub(super) fn row_id(key: &str) -> String {
-    format!("call-{key}")
 }
 
 fn list_row(

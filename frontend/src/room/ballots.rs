@@ -1,24 +1,12 @@
 //! This attendee's votes. A vote is pending, and is retried, until the room replies to it.
 
-use std::collections::BTreeMap;
-
 use leptos::prelude::*;
-use protocol::room::{Ballot, Request, Round, RoundId};
+use protocol::room::{Ballot, Request, Round};
 
 use super::seat::RoomConnection;
 use super::storage::Scope;
 
-#[derive(Clone, Default)]
-pub(crate) struct Ballots {
-    /// The vote that the room has not replied to.
-    pub(super) pending: Option<Ballot>,
-    /// The acknowledged answer in each round.
-    pub(super) counted: BTreeMap<RoundId, u8>,
-    /// The rounds that this attendee voted in, for their notes.
-    pub(crate) rounds: Vec<Round>,
-}
-
-/// The last copy of [`Ballots::rounds`], which outlives the room.
+/// The last copy of [`super::seat::Ballots::rounds`], which outlives the room.
 pub(crate) fn saved_rounds(code: &str) -> Vec<Round> {
     Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default()
 }

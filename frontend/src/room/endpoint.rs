@@ -1,4 +1,4 @@
-//! Applies the room's messages to a [`RoomConnection`].
+//! Opens a [`RoomConnection`]'s socket, and applies the room's messages to its state.
 
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
@@ -7,10 +7,11 @@ use protocol::room::{Reply, Sit, Told, Workshop};
 use serde::Deserialize;
 
 use super::seat::{CloseReason, RoomConnection};
-use super::storage::{self, HostedRoom, Scope};
+use super::storage::{self, HostedRoom, Identity, Scope};
 use crate::browser::storage::set_last_room;
-use crate::client::polling::{Channel, Closed};
-use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus};
+use crate::client::polling::Channel;
+use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus, ReconnectingSocket};
+use crate::client::transport::Closed;
 use crate::client::{api, room_polling};
 
 /// The part of a snapshot that [`Told::Room`] leaves out.
@@ -24,8 +25,31 @@ struct SnapshotMessage {
     room: WorkshopField,
 }
 
-pub(super) struct RoomEndpoint {
-    pub(super) seat: RoomConnection,
+impl RoomConnection {
+    /// Joins the room, and reconnects automatically.
+    pub(crate) fn join(code: &str, identity: Identity, key: Option<String>) -> Self {
+        let seat = Self::new(code, identity, key);
+        seat.open_socket();
+        seat.fetch_on_change();
+        seat
+    }
+
+    /// Reconnects, replacing the other tab's connection.
+    pub(crate) fn reconnect(self) {
+        // Wait for a new snapshot, because the other tab may have moved the room.
+        self.state.set(None);
+        self.closed.set(None);
+        self.open_socket();
+    }
+
+    fn open_socket(self) {
+        let socket = ReconnectingSocket::open(RoomEndpoint { seat: self });
+        self.sender.set_value(Some(Box::new(move |text: &str| socket.send(text))));
+    }
+}
+
+struct RoomEndpoint {
+    seat: RoomConnection,
 }
 
 impl RoomEndpoint {

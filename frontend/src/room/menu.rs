@@ -4,18 +4,8 @@ use leptos::prelude::*;
 use protocol::room::Target;
 
 use super::context::{InRoom, Role};
-use super::seat::RoomConnection;
+use super::seat::{Panel, RoomConnection};
 use super::widgets::count;
-
-/// A dialog of the room page. Dialogs stay open when the room changes stops.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Panel {
-    Menu,
-    Plan,
-    Question,
-    Sandbox,
-    Notes,
-}
 
 /// Opens the Room menu. It shows counts only to moderators, who are told about every join.
 #[component]

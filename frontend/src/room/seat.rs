@@ -3,21 +3,20 @@
 //! Invariant: the page keeps only the latest state that the room sent, so one message brings a
 //! suspended or late page up to date.
 
+use std::collections::BTreeMap;
+
 use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::plan::Plan;
 use protocol::room::{
-    Backstage, Poll, Press, Request, RoomState, Round, RoundId, Said, Seat, Seated, Shown, Target,
-    Workshop,
+    Backstage, Ballot, Poll, Press, Request, RoomState, Round, RoundId, Said, Seat, Seated, Shown,
+    Target, Workshop,
 };
 use serde::Serialize;
 
-use super::ballots::Ballots;
-use super::endpoint::RoomEndpoint;
-use super::menu::Panel;
 use super::storage::Identity;
 use super::widgets::count;
-use crate::client::reconnect::{ConnectionState, ReconnectingSocket};
+use crate::client::reconnect::ConnectionState;
 
 /// Why the connection was closed for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,6 +28,30 @@ pub(crate) enum CloseReason {
     /// The room is at capacity.
     Full,
 }
+
+/// A dialog of the room page. Dialogs stay open when the room changes stops.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Panel {
+    Menu,
+    Plan,
+    Question,
+    Sandbox,
+    Notes,
+}
+
+/// This attendee's votes.
+#[derive(Clone, Default)]
+pub(crate) struct Ballots {
+    /// The vote that the room has not replied to.
+    pub(super) pending: Option<Ballot>,
+    /// The acknowledged answer in each round.
+    pub(super) counted: BTreeMap<RoundId, u8>,
+    /// The rounds that this attendee voted in, for their notes.
+    pub(crate) rounds: Vec<Round>,
+}
+
+/// Sends a message, and returns `false` if disconnected. Dropping it closes the socket.
+type Sender = Box<dyn Fn(&str) -> bool>;
 
 /// A handle to the connection; cheap to copy.
 #[derive(Clone, Copy)]
@@ -62,13 +85,13 @@ pub(crate) struct RoomConnection {
     pub(crate) code: StoredValue<String>,
     /// The host's key, if this page has it.
     pub(crate) key: StoredValue<Option<String>>,
-    socket: StoredValue<Option<ReconnectingSocket<RoomEndpoint>>, LocalStorage>,
+    pub(super) sender: StoredValue<Option<Sender>, LocalStorage>,
 }
 
 impl RoomConnection {
-    /// Joins the room, and reconnects automatically.
-    pub(crate) fn join(code: &str, identity: Identity, key: Option<String>) -> Self {
-        let seat = Self {
+    /// The state before the socket opens.
+    pub(super) fn new(code: &str, identity: Identity, key: Option<String>) -> Self {
+        Self {
             state: RwSignal::new(None),
             workshop: RwSignal::default(),
             plan: RwSignal::default(),
@@ -85,15 +108,12 @@ impl RoomConnection {
             act: RwSignal::new(None),
             code: StoredValue::new(code.to_owned()),
             key: StoredValue::new(key),
-            socket: StoredValue::new_local(None),
-        };
-        seat.socket.set_value(Some(ReconnectingSocket::open(RoomEndpoint { seat })));
-        seat.fetch_on_change();
-        seat
+            sender: StoredValue::new_local(None),
+        }
     }
 
     /// Fetches what snapshots leave out: the plan, and revealed answers for the notes.
-    fn fetch_on_change(self) {
+    pub(super) fn fetch_on_change(self) {
         let version =
             Memo::new(move |_| Some(self.workshop.read().backstage.as_ref()?.plan_version));
         Effect::new(move |_| {
@@ -123,7 +143,7 @@ impl RoomConnection {
 
     fn transmit(self, message: &impl Serialize) -> bool {
         let Ok(text) = serde_json::to_string(message) else { return false };
-        self.socket.with_value(|socket| socket.as_ref().is_some_and(|socket| socket.send(&text)))
+        self.sender.with_value(|sender| sender.as_ref().is_some_and(|send| send(&text)))
     }
 
     /// Moves the room to another stop.
@@ -160,14 +180,6 @@ impl RoomConnection {
             }
             n
         });
-    }
-
-    /// Reconnects, replacing the other tab's connection.
-    pub(crate) fn reconnect(self) {
-        // Wait for a new snapshot, because the other tab may have moved the room.
-        self.state.set(None);
-        self.closed.set(None);
-        self.socket.set_value(Some(ReconnectingSocket::open(RoomEndpoint { seat: self })));
     }
 
     /// This attendee's number, once assigned.

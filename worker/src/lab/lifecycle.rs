@@ -9,8 +9,8 @@ use serde_json::json;
 use worker::{Response, console_log, console_warn};
 
 use crate::http::body;
+use crate::lab::hourly_count::HourlyCount;
 use crate::lab::instance::LabObject;
-use crate::lab::rate_limit::HourlyCount;
 use crate::lab::stored_lab::{Metadata, SCHEMA, StoredLab};
 use crate::problem::Problem;
 use crate::rpc::lab::LabReply;

@@ -11,8 +11,8 @@ use protocol::trace::DeliveryMode;
 use serde::{Deserialize, Serialize};
 use worker::State;
 
+use crate::lab::hourly_count::HourlyCount;
 use crate::lab::log::{Log, Sequenced, object_node, paginate};
-use crate::lab::rate_limit::HourlyCount;
 use crate::problem::Problem;
 use crate::storage::migrate;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use worker::WebSocket;
 
 use crate::problem::Problem;
+use crate::room::attachment::Attachment;
 use crate::room::mailbox::Mailbox;
-use crate::room::stored_room::Attachment;
 use crate::runtime::websocket;
 
 #[derive(Clone)]

@@ -7,7 +7,7 @@ use worker::{Env, Response, State};
 use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
 use crate::problem::Problem;
-use crate::room::polling::PollingClients;
+use crate::room::polling_clients::PollingClients;
 use crate::room::stored_room::StoredRoom;
 use crate::rpc::room::{RoomCall, RoomReply};
 use crate::runtime::clock::now_ms;

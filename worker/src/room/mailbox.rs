@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 
 use serde_json::{Value, json};
 
-use crate::room::stored_room::Attachment;
+use crate::room::attachment::Attachment;
 use crate::runtime::wakeup::Wakeup;
 use crate::runtime::websocket::CLOSE_POLICY;
 

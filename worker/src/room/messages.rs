@@ -5,10 +5,11 @@ use protocol::room::{Concerns, Outcome, Refusal, Request, Said, Seat, Seated, Si
 use worker::console_warn;
 
 use crate::problem::Problem;
+use crate::room::attachment::Attachment;
 use crate::room::broadcast::send_message;
 use crate::room::connection::Connection;
 use crate::room::instance::RoomObject;
-use crate::room::stored_room::{Attachment, Attendee, StoredRoom};
+use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
 use crate::runtime::random;
 use crate::runtime::websocket::{CLOSE_GONE, CLOSE_INTERNAL_ERROR, CLOSE_POLICY};

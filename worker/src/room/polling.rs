@@ -3,8 +3,6 @@
 //! Polling connections exist only in memory. After an eviction, the next poll reports a closed
 //! connection, and the client rejoins with its secret as it would after a dropped socket.
 
-use core::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use protocol::ids::MAX_SAFE_INTEGER;
@@ -15,24 +13,9 @@ use crate::http::routes::{RoomAction, Route, path_and_query, query_number, route
 use crate::problem::Problem;
 use crate::room::connection::Connection;
 use crate::room::instance::RoomObject;
-use crate::room::mailbox::Mailbox;
-use crate::runtime::awake::AwakeTimer;
 use crate::runtime::clock::now_ms;
-use crate::runtime::random;
 use crate::runtime::wakeup::WAIT_MS_MAX;
 use crate::runtime::websocket::CLOSE_NORMAL;
-
-/// Bounds the memory that unread messages can use.
-const CONNECTIONS_MAX: usize = 200;
-const CLOSE_SERVICE_RESTART: u16 = 1012;
-const CLOSE_FULL: u16 = 4429;
-
-#[derive(Default)]
-pub(super) struct PollingClients {
-    /// By connection ID, which is a secret.
-    mailboxes: RefCell<BTreeMap<String, Rc<Mailbox>>>,
-    awake: AwakeTimer,
-}
 
 impl RoomObject {
     /// Returns `None` if the request is for another route.
@@ -105,35 +88,5 @@ impl RoomObject {
         if let Some(mailbox) = removed {
             self.on_disconnect(&Connection::Polling(mailbox));
         }
-    }
-}
-
-impl PollingClients {
-    /// Opens a connection. At the limit, the new connection is already closed.
-    fn open(&self) -> Result<(String, Rc<Mailbox>), Problem> {
-        let (id, mailbox) = (random::secret()?, Rc::<Mailbox>::default());
-        let mut mailboxes = self.mailboxes.borrow_mut();
-        if mailboxes.len() < CONNECTIONS_MAX {
-            mailboxes.insert(id.clone(), Rc::clone(&mailbox));
-        } else {
-            let reason = format!("the room has {CONNECTIONS_MAX} polling clients: use a WebSocket");
-            mailbox.close(CLOSE_FULL, &reason);
-        }
-        Ok((id, mailbox))
-    }
-
-    /// An unknown connection reads as closed.
-    fn find(&self, id: &str) -> Rc<Mailbox> {
-        self.mailboxes.borrow().get(id).cloned().unwrap_or_else(|| {
-            let mailbox = Mailbox::default();
-            mailbox.close(CLOSE_SERVICE_RESTART, "unknown connection: join again");
-            Rc::new(mailbox)
-        })
-    }
-
-    fn expired(&self) -> Vec<String> {
-        let (now_ms, mailboxes) = (now_ms(), self.mailboxes.borrow());
-        let expired = mailboxes.iter().filter(|(_, mailbox)| mailbox.is_expired(now_ms));
-        expired.map(|(id, _)| id.clone()).collect()
     }
 }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use worker::State;
 
 use crate::problem::Problem;
+use crate::room::attachment::Attachment;
 use crate::room::connection::Connection;
 use crate::room::history;
 use crate::runtime::clock::now_ms;
@@ -40,26 +41,6 @@ pub(super) struct Metadata {
     pub(super) key: String,
     pub(super) active_at_ms: u64,
     pub(super) record: RoomRecord,
-}
-
-/// A socket's attachment, which survives hibernation. Field names must not change.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Attachment {
-    pub(super) seat: Seat,
-    pub(super) connection: u32,
-    /// Whether the attendee is a host.
-    pub(super) leads: bool,
-    /// Where the attendee is working independently of the presenter, and since when.
-    pub(super) apart: Option<(OwnPlace, u64)>,
-    /// The rate limit's current window: its start time, and the messages counted in it.
-    #[serde(default)]
-    pub(super) rate_window: (u64, u32),
-    /// A snapshot of [`StoredRoom::used`].
-    #[serde(default)]
-    pub(super) used: Usage,
-    /// A snapshot of [`StoredRoom::n_messages`].
-    #[serde(default)]
-    pub(super) n_messages: u32,
 }
 
 /// A connected attendee.

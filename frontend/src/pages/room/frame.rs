@@ -114,3 +114,9 @@ fn bar(seat: RoomConnection) -> impl IntoView {
         </footer>
     }
 }
+
+/// Keeps Back and Next working, so that one broken stop can't end a workshop.
+pub(super) fn unavailable(room: InRoom, problem: String, action: AnyView) -> AnyView {
+    let body = view! { <h1 class="serif">"This stop did not load"</h1> <p role="alert">{problem}</p> {action} };
+    frame(room, "slide", body.into_any())
+}

@@ -7,10 +7,11 @@ use protocol::room::plan::{Content, Stop};
 use protocol::room::{Apart, Press, Said, name_of};
 
 use super::closed::{message, unless_closed};
+use super::course::with_course;
 use super::credentials::{reload_on_presenter_link, tab_key};
 use super::dialogs::Dialogs;
 use super::lobby::plan_choice;
-use super::plan_editor::{Editor, with_course};
+use super::plan_editor::Editor;
 use super::schedule::{Schedule, stop_list};
 use crate::arrival::await_into;
 use crate::browser::tab_title::set_title;

@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part};
 
+use super::course::with_course;
 use super::frame::frame;
-use super::plan_editor::{BuiltInPlans, Editor, with_course};
+use super::plan_editor::{BuiltInPlans, Editor};
 use super::schedule::summary;
 use crate::room::context::{InRoom, Role};
 use crate::room::invitation::Invitation;
-use crate::room::menu::Panel;
-use crate::room::seat::RoomConnection;
+use crate::room::seat::{Panel, RoomConnection};
 use crate::room::widgets::button;
 
 pub(super) fn screen(room: InRoom) -> AnyView {

@@ -7,6 +7,7 @@ use protocol::room::Request;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
+use super::course::Course;
 use super::schedule::summary;
 use super::stop_form::{StopForm, discard_draft};
 use crate::arrival::arrival;
@@ -17,20 +18,6 @@ use crate::room::seat::RoomConnection;
 use crate::room::widgets::{alert, button};
 use crate::room::{catalog, plan_file};
 use crate::sharing::file;
-
-/// The list of lessons.
-pub(super) type Course = StoredValue<Vec<Entry>>;
-
-/// Shows `content` once the list of lessons has loaded.
-pub(super) fn with_course(content: impl Fn(Course) -> AnyView + Send + 'static) -> AnyView {
-    let course = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
-    (move || match course.get() {
-        None => view! { <p class="soft" aria-busy="true">"Loading the lessons…"</p> }.into_any(),
-        Some(Err(error)) => view! { <p role="alert">{error.to_string()}</p> }.into_any(),
-        Some(Ok(course)) => untrack(|| content(StoredValue::new(course))),
-    })
-    .into_any()
-}
 
 #[derive(Clone, Copy)]
 pub(super) struct Editor {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::script;
 use protocol::room::Target;
 
-use super::stop::unavailable;
+use super::frame::unavailable;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, Wish};

@@ -5,7 +5,7 @@ use lessons::article::{Article, Section};
 use protocol::ids::Name;
 use protocol::room::plan::{Choices, Content, Stop};
 
-use super::frame::frame;
+use super::frame::{frame, unavailable};
 use super::notes::Notes;
 use super::results::export_button;
 use super::{closed, scenario};
@@ -42,12 +42,6 @@ fn lesson(room: InRoom, slug: Name) -> AnyView {
         Some(Ok(lesson)) => view! { <Opened lesson slug=String::new() /> }.into_any(),
     })
     .into_any()
-}
-
-/// Keeps Back and Next working, so that one broken stop can't end a workshop.
-pub(super) fn unavailable(room: InRoom, problem: String, action: AnyView) -> AnyView {
-    let body = view! { <h1 class="serif">"This stop did not load"</h1> <p role="alert">{problem}</p> {action} };
-    frame(room, "slide", body.into_any())
 }
 
 fn question(room: InRoom, text: &str, choices: &Choices) -> AnyView {

@@ -5,7 +5,7 @@ use lessons::scene::SCENES;
 use lessons::script;
 use protocol::room::plan::{CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
-use super::plan_editor::Course;
+use super::course::Course;
 use crate::browser::focus::focus;
 use crate::browser::storage;
 use crate::room::catalog;
