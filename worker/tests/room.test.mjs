@@ -94,7 +94,7 @@ test("a vote is hidden until it is closed, and counts although its phone sleeps"
   await until(() => one.room.poll && two.room.poll, "the question");
   one.say({ vote: { question: "stale", answer: 0 } });
   two.say({ vote: { question: "stale", answer: 2 } });
-  await until(() => leader.room.poll.n_voted === 2, "two votes");
+  await until(() => leader.room.poll?.n_voted === 2, "two votes");
   two.ws.terminate();
   for (const told of [leader.room, one.room, await room.inspect()]) {
     assert.equal(told.poll.split, null);
@@ -169,7 +169,7 @@ test("nobody loses a seat, a vote or the place when the runtime dies", async () 
   leader.say(shown(4, "stale"));
   await until(() => seat.room.poll, "the question");
   seat.say({ vote: { question: "stale", answer: 1 } });
-  await until(() => leader.room.poll.n_voted === 1, "a vote");
+  await until(() => leader.room.poll?.n_voted === 1, "a vote");
   await holder.server.kill();
   await holder.server.restart();
   const back = await room.sit({ secret: seat.secret, is_mine: true });
