@@ -49,7 +49,7 @@ impl Built {
 
 /// Builds the Worker if its sources have changed.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
-    let digest = Fingerprint::new(concat!(file!(), " 3"))
+    let digest = Fingerprint::new(concat!(file!(), " 4"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
         .text(profile.cargo())
@@ -80,8 +80,20 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
     }
     command.arg("--").args(WASM_PACKAGES);
     progress::run(project, &format!("{label}: worker-build"), &mut command)?;
+    if profile == Profile::Release {
+        strip_names(project, &next.join("index_bg.wasm"))?;
+    }
     add_entry(project, &next)?;
     Ok(Built { stamp, next: Some(next) })
+}
+
+/// Removes the function names, which worker-build always keeps. They are over a quarter of the
+/// compressed upload. Panics still report their location.
+fn strip_names(project: &Project, wasm: &Path) -> Result<()> {
+    let mut command = project.command(project.node_bin("wasm-opt"));
+    command.arg("--strip-debug").arg(wasm).arg("-o").arg(wasm);
+    progress::run(project, "worker: strip names", &mut command)?;
+    Ok(())
 }
 
 /// Bundles `entry.js` with worker-build's output, because Wrangler uploads only one script and the
