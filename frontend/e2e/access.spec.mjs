@@ -49,7 +49,7 @@ test("a lesson can be taken with the keyboard alone, and the focus is seen", () 
     await lesson.open("the-paused-holder");
     for (let step = 1; step <= 3; step += 1) {
       await page.keyboard.press("ArrowRight");
-      await page.getByText(`Step ${step} of 5`).waitFor();
+      await page.getByText(new RegExp(`Step ${step} of 5`)).waitFor();
       await lesson.settled();
     }
     await page.keyboard.press("ArrowRight");
@@ -88,7 +88,7 @@ test("whoever starts a lesson by keyboard finds the focus at what comes next", (
     await lesson.open("the-paused-holder");
     await page.getByTestId("start").focus();
     await page.keyboard.press("Enter");
-    await page.getByText("Step 1 of 5").waitFor();
+    await page.getByText(/Step 1 of 5/).waitFor();
     await lesson.settled();
     assert.equal(await page.evaluate(() => document.activeElement.dataset.testid), "next");
   }));

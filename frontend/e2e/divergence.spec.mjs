@@ -31,7 +31,7 @@ const crash = (page, node) =>
 async function openPartTwo(page) {
   const lesson = new LessonPage(page);
   await page.goto(PART_TWO);
-  await page.getByText("Step 1 of 3").waitFor();
+  await page.getByText(/Step 1 of 3/).waitFor();
   await lesson.ready();
   return lesson;
 }

@@ -194,7 +194,7 @@ test("a run that was left for a new one can be taken up again", () =>
     await lesson.ready();
     assert.equal(await lesson.stop(), "introduction");
     await page.getByTestId("take-back").click();
-    await page.getByText("Step 2 of 5").waitFor();
+    await page.getByText(/Step 2 of 5/).waitFor();
     await lesson.ready();
     assert.equal(await lesson.badge.innerText(), before);
     await lesson.run();

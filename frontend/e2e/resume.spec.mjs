@@ -97,7 +97,7 @@ test("a question that was passed over can be answered later, and no step runs by
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await page.goto("/lessons/the-fence?rules=per-key&step=stale");
-    await page.getByText("Step 6 of 8").waitFor();
+    await page.getByText(/Step 6 of 8/).waitFor();
     await lesson.ready();
     while ((await lesson.step()) > 4) await lesson.back.click();
     await lesson.answer(/./);
@@ -191,7 +191,7 @@ test("a press on Next before there is a lab is kept, and runs the first step onc
     await lesson.next.click();
     await page.getByRole("button", { name: "Running…" }).waitFor();
     await held[0].continue();
-    await page.getByText("Step 1 of 8").waitFor();
+    await page.getByText(/Step 1 of 8/).waitFor();
     await lesson.settled();
     const steps = (await log(await lab(page))).filter((event) => event.text?.startsWith("step: "));
     assert.equal(steps.length, 1);
@@ -232,7 +232,7 @@ test("a lesson in two tabs goes on in one of them, and either can be it", () =>
     const notice = page.getByTestId("trouble");
     await notice.getByText(/is running in another tab/).waitFor();
     await notice.getByRole("button", { name: "Continue here" }).click();
-    await page.getByText("Step 2 of 5").waitFor();
+    await page.getByText(/Step 2 of 5/).waitFor();
     await first.run();
     assert.equal(await first.step(), 3);
     await other.getByText(/is running in another tab/).waitFor();
