@@ -1,0 +1,35 @@
+import { DurableObject } from "cloudflare:workers";
+
+type Entry = { value: string | null; version: number };
+type Write = { token: number; writeId: string; key: string; value: string };
+
+export class FencedResource extends DurableObject {
+  constructor(ctx: DurableObjectState, env: Cloudflare.Env) {
+    super(ctx, env);
+    ctx.storage.sql.exec("CREATE TABLE IF NOT EXISTS entries (key TEXT PRIMARY KEY, value TEXT, version INTEGER)");
+  }
+
+  claim({ token }: { token: number }) {
+    if (token < this.#highWaterMark()) return { outcome: "fenced" };
+    this.ctx.storage.kv.put("highWaterMark", token);
+    return { outcome: "claimed" };
+  }
+
+  read({ key }: { key: string }): Entry {
+    const [entry] = this.ctx.storage.sql.exec<Entry>("SELECT value, version FROM entries WHERE key = ?", key).toArray();
+    return entry ?? { value: null, version: 0 };
+  }
+
+  write({ token, key, value }: Write) {
+    const { sql } = this.ctx.storage;
+    if (token < this.#highWaterMark()) return { outcome: "fenced" };
+
+    const version = this.read({ key }).version + 1;
+    sql.exec("INSERT OR REPLACE INTO entries VALUES (?, ?, ?)", key, value, version);
+    return { outcome: "applied", version };
+  }
+
+  #highWaterMark(): number {
+    return this.ctx.storage.kv.get<number>("highWaterMark") ?? 0;
+  }
+}
