@@ -11,6 +11,13 @@ export function flaws(selector) {
     return { left: left + 0.5, right: right - 0.5, top: top + spare, bottom: bottom - spare };
   };
   const meet = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const sample = (way) => {
+    const toScreen = way.getScreenCTM();
+    const length = way.getTotalLength();
+    return Array.from({ length: Math.ceil(length / 3) + 1 }, (_, nth) =>
+      way.getPointAtLength(Math.min(nth * 3, length)).matrixTransform(toScreen),
+    );
+  };
   const found = [];
   for (const drawing of document.querySelectorAll(selector)) {
     const room = drawing.getBoundingClientRect();
@@ -24,6 +31,7 @@ export function flaws(selector) {
         return { text, words: text.textContent.trim(), box, hasGround };
       })
       .filter(({ box }) => box.right > box.left);
+    const grounds = [...drawing.querySelectorAll(".words rect")].map((ground) => [ground, ground.getBoundingClientRect()]);
     for (const [nth, { text, words, box }] of texts.entries()) {
       if (box.left < room.left - 1 || box.right > room.right + 1 || box.top < room.top - 1 || box.bottom > room.bottom + 1) {
         found.push(`"${words}" is cut by the edge of the picture`);
@@ -40,23 +48,21 @@ export function flaws(selector) {
         if (meet(box, other.box)) found.push(`"${words}" and "${other.words}" stand on each other`);
       }
       // The ground of a message's words hides what is below it.
-      for (const ground of drawing.querySelectorAll(".words rect")) {
-        const isLater = text.compareDocumentPosition(ground) & Node.DOCUMENT_POSITION_FOLLOWING;
-        if (isLater && meet(box, ground.getBoundingClientRect())) {
+      for (const [ground, groundBox] of grounds) {
+        if (meet(box, groundBox) && text.compareDocumentPosition(ground) & Node.DOCUMENT_POSITION_FOLLOWING) {
           found.push(`"${words}" is covered by "${ground.parentElement.textContent.trim()}"`);
         }
       }
     }
     for (const way of drawing.querySelectorAll("path.way, path.edge")) {
-      const toScreen = way.getScreenCTM();
-      const length = way.getTotalLength();
-      const points = Array.from({ length: Math.ceil(length / 3) + 1 }, (_, nth) =>
-        way.getPointAtLength(Math.min(nth * 3, length)).matrixTransform(toScreen),
-      );
+      const bounds = way.getBoundingClientRect();
+      let points;
       for (const { text, words, box, hasGround } of texts) {
+        // Sampling a path is slow, and it cannot cross a label outside its bounding box.
+        if (!meet(box, bounds)) continue;
         const isLater = !hasGround || text.compareDocumentPosition(way) & Node.DOCUMENT_POSITION_FOLLOWING;
         const isOn = ({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom;
-        if (isLater && points.some(isOn)) found.push(`"${words}" is struck through`);
+        if (isLater && (points ??= sample(way)).some(isOn)) found.push(`"${words}" is struck through`);
       }
     }
   }

@@ -15,22 +15,31 @@ const PAGES = 4;
 const scripts = readdirSync(new URL("../../lessons/scripts", import.meta.url));
 const slugs = scripts.map((file) => file.replace(".txt", ""));
 
+/** Opens each step and checks both diagrams. Runs in the page, which saves thousands of round trips. */
+async function flawsByStep(chapters, { nSteps, check }) {
+  const steps = [];
+  for (let step = 0; step < nSteps; step += 1) {
+    if (!chapters[step]?.isConnected) throw new Error(`step ${step + 1} has no button`);
+    chapters[step].click();
+    // A diagram is laid out again once its size is known. Wait until that second frame is rendered.
+    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
+    steps.push(["#stage .stage-drawing", ".lanes-drawing"].flatMap((diagram) => check.flaws(diagram)));
+  }
+  return steps;
+}
+
 /** The flaws of each step that has been run, with its place. */
 async function look(page, place) {
   const found = [];
   const chapters = page.getByTestId("chapters").getByRole("button");
   const nSteps = (await chapters.count()) - 1;
+  const check = await page.evaluateHandle(`({ flaws: ${flaws} })`);
   for (const [width, height] of SCREENS) {
     await page.setViewportSize({ width, height });
     await page.waitForFunction((width) => innerWidth === width, width);
-    for (let step = 1; step <= nSteps; step += 1) {
-      await chapters.nth(step - 1).evaluate((chapter) => chapter.click());
-      // The picture is laid out anew when its size is known, which is a frame later.
-      await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-      for (const picture of ["#stage .stage-drawing", ".lanes-drawing"]) {
-        const all = await page.evaluate(`(${flaws})(${JSON.stringify(picture)})`);
-        found.push(...all.map((flaw) => `${place}, step ${step}, ${width} px: ${flaw}`));
-      }
+    const steps = await chapters.evaluateAll(flawsByStep, { nSteps, check });
+    for (const [index, all] of steps.entries()) {
+      found.push(...all.map((flaw) => `${place}, step ${index + 1}, ${width} px: ${flaw}`));
     }
   }
   await page.setViewportSize({ width: SCREENS[0][0], height: SCREENS[0][1] });

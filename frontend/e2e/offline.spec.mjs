@@ -7,7 +7,8 @@ import { test } from "node:test";
 import { start } from "../../worker/server.mjs";
 import { browserForTests } from "./pages.mjs";
 
-const browser = browserForTests();
+// The headless shell cannot install apps, so it would report no installability errors.
+const browser = browserForTests({ full: true });
 
 test("once a page has been open, every page opens without a server", async () => {
   const server = await start();

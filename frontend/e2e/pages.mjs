@@ -21,8 +21,9 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/
 /** Fails with every violation that axe finds on the page as it is now. */
 export async function assertAccessible(page, what) {
   // The page's policy forbids foreign scripts, so it is evaluated, not added.
-  await page.evaluate(axeSource);
-  const { violations } = await page.evaluate(() => globalThis.axe.run());
+  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axeSource);
+  // Every rule still runs. `resultTypes` only skips building selectors for the elements that pass.
+  const { violations } = await page.evaluate(() => globalThis.axe.run({ resultTypes: ["violations"] }));
   const found = violations.map((one) => {
     const nodes = one.nodes.slice(0, 4).map((node) => `${node.target} ${node.failureSummary}`);
     return `${one.id}: ${one.help}\n  ${nodes.join("\n  ")}`;
@@ -30,13 +31,19 @@ export async function assertAccessible(page, what) {
   assert.deepEqual(found, [], what);
 }
 
-/** A browser for the tests of one file: `{visit}` gives a page of its own each time. */
-export function browserForTests() {
+/**
+ * A browser for the tests of one file. Each `visit` gets a new context.
+ *
+ * Prefers Chromium's headless shell, because the full browser renders its own toolbar for every context.
+ * Set `full` to test a feature that the shell lacks.
+ */
+export function browserForTests({ full = false } = {}) {
   const holder = {};
   before(async () => {
-    const executablePath = process.env.CHROMIUM ?? BROWSERS.find((path) => existsSync(path));
+    const browser = process.env.CHROMIUM ?? BROWSERS.find((path) => existsSync(path));
+    const shell = `${browser}-headless-shell`;
     holder.browser = await chromium.launch({
-      executablePath,
+      executablePath: !full && existsSync(shell) ? shell : browser,
       args: [
         "--no-sandbox",
         "--disable-gpu",
@@ -44,6 +51,8 @@ export function browserForTests() {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
+        // A test's page closes before optimized wasm pays off, so optimize only very hot functions.
+        "--js-flags=--wasm-tiering-budget=300000000",
       ],
     });
   });

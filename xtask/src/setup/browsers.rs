@@ -15,6 +15,8 @@ use crate::setup::{apt, chromium};
 
 /// Each Debian package, with the programs that make it unnecessary.
 const OPTIONAL: &[(&str, &[&str])] = &[
+    // The tests use about a quarter less CPU time with it than with the full browser.
+    ("chromium-headless-shell", &["chromium-headless-shell"]),
     ("firefox-esr", &["firefox-esr", "firefox"]),
     ("webkit2gtk-driver", &["WebKitWebDriver"]),
     // WebKitGTK has no headless mode.
