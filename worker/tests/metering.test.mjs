@@ -92,3 +92,17 @@ test("reads of an empty room are counted", async () => {
   for (let n = 0; n < 10; n += 1) await call(server, "GET", `/api/rooms/${code}`);
   await until(async () => (await today()) >= first + 11);
 });
+
+test("the usage of a busy object lags by fewer than 10 requests", async () => {
+  const lab = await bank(server, {});
+  const read = () => lab.inspect("accounts/a");
+  const reported = async () => (await lab.inspect()).usage.requests;
+  // Batches grow with the object's traffic.
+  for (let n = 0; n < 250; n += 1) await read();
+  for (let round = 0; round < 4; round += 1) {
+    const first = await reported();
+    for (let n = 0; n < 10; n += 1) await read();
+    const counted = (await reported()) - first;
+    assert.ok(counted >= 10, `${counted} of 10 reads`);
+  }
+});

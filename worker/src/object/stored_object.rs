@@ -24,7 +24,7 @@ use crate::runtime::clock::now_ms;
 use crate::storage::migrate;
 use crate::storage::record_json;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
-use crate::storage::usage::{Usage, is_batch_due};
+use crate::storage::usage::{Usage, is_report_due};
 
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \
@@ -336,7 +336,7 @@ impl<M: Addressed> StoredObject<M> {
 
     /// Whether the request count needs a report, even without events.
     pub(super) fn is_usage_due(&self) -> bool {
-        is_batch_due(self.used.requests, self.n_reported)
+        is_report_due(self.used.requests, self.n_reported)
     }
 
     /// Takes the unreported usage and activity flag, and resets both.

@@ -30,6 +30,8 @@ const FREE_AWAKE_MS: f64 = 13_000_000.0 / 0.128;
 
 /// The largest number of requests that are counted in one batch.
 const BATCH_REQUESTS_MAX: u64 = 25;
+/// The same for an object's report to its lab.
+const REPORT_REQUESTS_MAX: u64 = 10;
 
 /// Whether to save `pending` requests, in an instance that has handled `total` since it started.
 ///
@@ -37,6 +39,14 @@ const BATCH_REQUESTS_MAX: u64 = 25;
 /// read. So batches grow with the instance's traffic, and an eviction loses at most 1 request in 16.
 pub(crate) fn is_batch_due(pending: u64, total: u64) -> bool {
     pending > total / 16 || pending >= BATCH_REQUESTS_MAX
+}
+
+/// Whether an object must report `pending` requests to its lab.
+///
+/// The lab's usage lags by the unreported requests, so these batches are smaller. The count of any
+/// 100 consecutive requests is then within 10%, however much traffic came before them.
+pub(crate) fn is_report_due(pending: u64, total: u64) -> bool {
+    is_batch_due(pending, total) || pending >= REPORT_REQUESTS_MAX
 }
 
 /// Usage of the three metered resources.
