@@ -29,10 +29,10 @@ use crate::storage::usage::{Usage, is_report_due};
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \
      tables TEXT, host TEXT, fingerprints TEXT, lab_status TEXT) STRICT";
-const PUT_HOST: &str = "INSERT INTO host (id, lab, node, record, schema, events, tables, host, \
-     fingerprints) VALUES (0, ?, ?, '', ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET \
-     record = excluded.record, events = excluded.events, tables = excluded.tables, \
-     host = excluded.host, fingerprints = excluded.fingerprints";
+const INSERT_HOST: &str = "INSERT INTO host (id, record, events, tables, host, fingerprints, lab, \
+     node, schema) VALUES (0, '', ?, ?, ?, ?, ?, ?, ?)";
+const UPDATE_HOST: &str =
+    "UPDATE host SET record = '', events = ?, tables = ?, host = ?, fingerprints = ? WHERE id = 0";
 const PUT_LAB_STATUS: &str = "UPDATE host SET lab_status = ?";
 /// Selects `*` because older schemas lack some of the columns.
 const SELECT_HOST: &str = "SELECT * FROM host";
@@ -531,23 +531,21 @@ impl<M: Addressed> StoredObject<M> {
         if is_written {
             return Ok(());
         }
-        if core::mem::take(&mut self.is_new) {
-            writes.add(CREATE_HOST, Vec::new());
-        }
-        let (node, json) = (self.host.node().to_string(), serde_json::to_string(record)?);
         let events = record.tracing.then(|| self.unsent.to_text());
-        writes.add(
-            PUT_HOST,
-            vec![
-                self.lab.as_str().into(),
-                node.into(),
-                integer(migrate::SCHEMA),
-                events.map_or(SqlStorageValue::Null, SqlStorageValue::String),
-                self.tables.as_str().into(),
-                json.into(),
-                self.fingerprints.clone().map_or(SqlStorageValue::Null, SqlStorageValue::String),
-            ],
-        );
+        let mut values = vec![
+            events.map_or(SqlStorageValue::Null, SqlStorageValue::String),
+            self.tables.as_str().into(),
+            serde_json::to_string(record)?.into(),
+            self.fingerprints.clone().map_or(SqlStorageValue::Null, SqlStorageValue::String),
+        ];
+        if core::mem::take(&mut self.is_new) {
+            let node = self.host.node().to_string();
+            values.extend([self.lab.as_str().into(), node.into(), integer(migrate::SCHEMA)]);
+            writes.add(CREATE_HOST, Vec::new());
+            writes.add(INSERT_HOST, values);
+        } else {
+            writes.add(UPDATE_HOST, values);
+        }
         if core::mem::take(&mut self.unsent.has_old_rows) {
             writes.add(DELETE_OLD, Vec::new());
         }
