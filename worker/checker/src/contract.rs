@@ -1,0 +1,131 @@
+//! The contracts in `lessons/exercises/contracts`, as executable monitors.
+//!
+//! Invariant: a monitor sees only calls and responses, and enforces only what its contract states.
+
+mod account;
+mod coordinator;
+mod lease;
+mod resource;
+
+use crate::call::{Request, Response};
+use crate::linearizability::Linearizable;
+use crate::scenario::{self, Scenario};
+use crate::time::Millis;
+
+pub(crate) struct Contract {
+    /// The Durable Object's name in the timeline.
+    pub(crate) node: &'static str,
+    /// Its `ctx.id.name`.
+    pub(crate) name: &'static str,
+    pub(crate) methods: &'static [&'static str],
+    pub(crate) monitor: fn(&Scenario) -> Box<dyn Monitor>,
+    pub(crate) scenarios: Vec<Scenario>,
+}
+
+impl Contract {
+    pub(crate) fn of(class: &str) -> Option<Self> {
+        Some(match class {
+            "LeaseAuthority" => Self {
+                node: "Lease authority",
+                name: "orders",
+                methods: &["acquire", "renew", "release"],
+                monitor: |_| Box::<Linearizable<lease::Lease>>::default(),
+                scenarios: scenario::lease::all(),
+            },
+            "FencedResource" => Self {
+                node: "Resource",
+                name: "ledger",
+                methods: &["claim", "read", "write"],
+                monitor: |_| Box::<Linearizable<resource::Resource>>::default(),
+                scenarios: scenario::resource::all(),
+            },
+            "Account" => Self {
+                node: "Account",
+                name: "alice",
+                methods: &["open", "read", "prepare", "commit", "abort"],
+                monitor: |_| Box::<Linearizable<account::Account>>::default(),
+                scenarios: scenario::account::all(),
+            },
+            "TransactionCoordinator" => Self {
+                node: "Coordinator",
+                name: scenario::coordinator::TXN_ID,
+                methods: &["run"],
+                monitor: |scenario| Box::new(coordinator::AtomicCommit::new(scenario.legs)),
+                scenarios: scenario::coordinator::all(),
+            },
+            _ => return None,
+        })
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Violation {
+    /// The invariant's name in the contract.
+    pub(crate) invariant: &'static str,
+    pub(crate) detail: String,
+}
+
+pub(crate) type Check<T = ()> = Result<T, Violation>;
+
+fn violated<T>(invariant: &'static str, detail: impl Into<String>) -> Check<T> {
+    Err(Violation { invariant, detail: detail.into() })
+}
+
+/// Watches one run. The methods with defaults matter only for a class that calls participants.
+pub(crate) trait Monitor {
+    /// A request reached the Durable Object.
+    fn invoke(&mut self, call: usize, request: &Request, now: Millis);
+
+    /// A response left the Durable Object. It is judged even if the network then loses it.
+    fn complete(&mut self, call: usize, response: &Response, now: Millis) -> Check;
+
+    /// Whether a client stops retrying when it gets this response.
+    fn is_final(&self, _response: &Response) -> bool {
+        true
+    }
+
+    /// A request to a participant left the Durable Object.
+    fn send(&mut self, account: &str, _request: &Request) -> Check {
+        violated(
+            "Interface",
+            format!("The class calls account `{account}`, but has no participants."),
+        )
+    }
+
+    /// A request reached a participant.
+    fn serve(&mut self, account: &str, _request: &Request) -> Response {
+        Response::Threw(format!("There is no account {account}."))
+    }
+
+    fn note_fault(&mut self) {}
+
+    /// The violation to report if nothing more happens.
+    fn unfinished(&self) -> Option<Violation> {
+        None
+    }
+}
+
+/// Classifies a response by one field. An exception is a rejection.
+fn succeeded(
+    response: &Response,
+    field: &str,
+    success: &[&str],
+    rejection: &[&str],
+) -> Check<bool> {
+    let word = response.field(field).as_str().unwrap_or_default();
+    if success.contains(&word)
+        || rejection.contains(&word)
+        || matches!(response, Response::Threw(_))
+    {
+        return Ok(success.contains(&word));
+    }
+    let words = [success, rejection].concat().join("` or `");
+    violated("Interface", format!("The field `{field}` must be `{words}`."))
+}
+
+fn integer(response: &Response, field: &str) -> Check<i64> {
+    match response.field(field).as_i64() {
+        Some(value) => Ok(value),
+        None => violated("Interface", format!("The response needs an integer field `{field}`.")),
+    }
+}

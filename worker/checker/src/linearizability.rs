@@ -1,0 +1,124 @@
+//! Checks that some sequential order of the calls explains their responses.
+//!
+//! A call takes effect between its arrival and its response. A call with no response, because it
+//! is still running or was interrupted by a crash, may take effect at any later time, or never.
+
+use crate::call::{Request, Response};
+use crate::contract::{Check, Monitor, Violation};
+use crate::time::Millis;
+
+/// When a call could have taken effect.
+#[derive(Clone, Copy)]
+pub(crate) struct Window {
+    pub(crate) start: Millis,
+    pub(crate) end: Millis,
+}
+
+/// A sequential specification.
+pub(crate) trait Model: Clone + Default + PartialEq {
+    /// Applies a call, if the specification allows its response.
+    fn observe(&mut self, request: &Request, response: &Response, window: Window) -> Check;
+
+    /// Applies a call whose response is unknown, if it could have succeeded.
+    fn assume(&mut self, request: &Request, window: Window);
+}
+
+struct Operation {
+    call: usize,
+    request: Request,
+    window: Window,
+    response: Option<Response>,
+    /// How many operations had been invoked when this one completed. All later ones follow it.
+    horizon: usize,
+}
+
+#[derive(Default)]
+pub(crate) struct Linearizable<M> {
+    /// The state after the history's sequential prefix, which needs no search.
+    base: M,
+    /// The rest of the history, in order of arrival.
+    operations: Vec<Operation>,
+}
+
+impl<M: Model> Monitor for Linearizable<M> {
+    fn invoke(&mut self, call: usize, request: &Request, now: Millis) {
+        let (request, window) = (request.clone(), Window { start: now, end: now });
+        self.operations.push(Operation {
+            call,
+            request,
+            window,
+            response: None,
+            horizon: usize::MAX,
+        });
+    }
+
+    fn complete(&mut self, call: usize, response: &Response, now: Millis) -> Check {
+        let horizon = self.operations.len();
+        for open in self.operations.iter_mut().filter(|open| open.response.is_none()) {
+            open.window.end = now;
+            if open.call == call {
+                open.response = Some(response.clone());
+                open.horizon = horizon;
+            }
+        }
+        if horizon == 1 {
+            return self.operations.remove(0).apply(&mut self.base);
+        }
+        let mut search =
+            Search { operations: &self.operations, visited: Vec::new(), closest: None };
+        if search.finds_order(self.base.clone(), (0..horizon).collect()) {
+            return Ok(());
+        }
+        Err(search.closest.expect("only a violation rules out an order").1)
+    }
+}
+
+impl Operation {
+    fn apply(&self, model: &mut impl Model) -> Check {
+        let Some(response) = &self.response else {
+            model.assume(&self.request, self.window);
+            return Ok(());
+        };
+        model.observe(&self.request, response, self.window).map_err(|violation| Violation {
+            detail: format!("{} {response}. {}", self.request, violation.detail),
+            ..violation
+        })
+    }
+}
+
+/// A depth-first search with memoization.
+struct Search<'a, M> {
+    operations: &'a [Operation],
+    visited: Vec<(Vec<usize>, M)>,
+    /// The violation in the order that left the fewest responses unexplained, with that number.
+    closest: Option<(usize, Violation)>,
+}
+
+impl<M: Model> Search<'_, M> {
+    fn finds_order(&mut self, model: M, remaining: Vec<usize>) -> bool {
+        let operations = remaining.iter().map(|&index| &self.operations[index]);
+        let completed = operations.filter(|operation| operation.response.is_some());
+        let unexplained = completed.clone().count();
+        let Some(horizon) = completed.map(|operation| operation.horizon).min() else { return true };
+        if self.visited.iter().any(|seen| seen.0 == remaining && seen.1 == model) {
+            return false;
+        }
+        for &index in remaining.iter().filter(|&&index| index < horizon) {
+            let mut next = model.clone();
+            if let Err(violation) = self.operations[index].apply(&mut next) {
+                if self.closest.as_ref().is_none_or(|(fewest, _)| unexplained < *fewest) {
+                    self.closest = Some((unexplained, violation));
+                }
+                continue;
+            }
+            // Trying every subset of the open calls that change nothing would take exponential time.
+            let is_redundant = self.operations[index].response.is_none() && next == model;
+            let rest = remaining.iter().copied().filter(|&other| other != index).collect();
+            if !is_redundant && self.finds_order(next, rest) {
+                return true;
+            }
+        }
+        self.visited.push((remaining, model));
+        false
+    }
+}

@@ -1,0 +1,252 @@
+//! Delivers, drops, delays and duplicates messages.
+
+use std::mem;
+
+use crate::call::{Request, Response};
+use crate::fault::FaultKind::{self, Delay, Duplicate, DuplicateLate, Lose, RaceAlarm, TimeOut};
+use crate::runtime::{Handle, Input};
+use crate::scheduler::{DELAY, Scheduler, Stop, Task};
+use crate::time::{MINUTE, Millis, SECOND, seconds};
+use crate::trace::Kind;
+
+pub(super) const LATENCY: Millis = 10;
+/// How long a caller takes to notice a lost message.
+const TIMEOUT: Millis = SECOND;
+const MAX_DELAY: Millis = 30 * MINUTE;
+
+const OUTAGE: Millis = 20 * MINUTE;
+/// Ends an outage early, so that a fast retry loop doesn't slow the search.
+const OUTAGE_MAX_CALLS: u32 = 60;
+
+#[derive(Clone)]
+pub(super) enum Caller {
+    /// A client calls the learner's Durable Object.
+    Client(usize),
+    /// The learner's Durable Object calls a participant.
+    Object { handle: Handle, account: String },
+}
+
+#[derive(Clone)]
+pub(super) struct Call {
+    pub(super) caller: Caller,
+    from: String,
+    to: String,
+    request: Request,
+    message: usize,
+    /// False once the caller has a result or has crashed, and for a duplicate.
+    pub(super) is_awaited: bool,
+}
+
+impl Call {
+    pub(super) fn is_incoming(&self) -> bool {
+        matches!(self.caller, Caller::Client(_))
+    }
+
+    fn point(&self, stage: &str) -> String {
+        format!("{stage}: {} calls {} on {}", self.from, self.request, self.to)
+    }
+}
+
+pub(super) struct Outage {
+    node: String,
+    until: Millis,
+    failed_calls: u32,
+}
+
+impl Scheduler<'_> {
+    pub(super) fn send_request(&mut self, caller: Caller, request: Request) {
+        let object = self.runner.contract.node.to_owned();
+        let (from, to, target) = match &caller {
+            Caller::Client(index) => (self.clients[*index].name.to_owned(), object, String::new()),
+            Caller::Object { account, .. } => {
+                (object, format!("Account {account}"), format!(" on account `{account}`"))
+            }
+        };
+        let text = format!("{from} calls {request}{target}.");
+        let message = self.log_message(&from, &to, Kind::Request, &request.method, text);
+        self.enqueue(LATENCY, Task::Request { call: self.calls.len() });
+        self.calls.push(Call { caller, from, to, request, message, is_awaited: true });
+    }
+
+    pub(super) fn send_response(&mut self, call: usize, response: Response) {
+        let Call { from, to, request, .. } = self.calls[call].clone();
+        let text = format!("{to} {response} for {from}'s `{}`.", request.method);
+        let message = self.log_message(&to, &from, Kind::Response, &response.label(), text);
+        self.enqueue(LATENCY, Task::Response { call, message, response });
+    }
+
+    pub(super) async fn deliver_request(
+        &mut self,
+        id: usize,
+        is_delayed: bool,
+    ) -> Result<(), Stop> {
+        let call = self.calls[id].clone();
+        if !is_delayed && !self.request_survives(id, &call) {
+            return Ok(());
+        }
+        let text = format!("{} receives `{}` from {}.", call.to, call.request.method, call.from);
+        self.log(&call.to, Kind::Deliver, &call.request.method, text).message = Some(call.message);
+        if let Caller::Object { account, .. } = &call.caller {
+            let response = self.monitor.serve(account, &call.request);
+            self.send_response(id, response);
+            return Ok(());
+        }
+        self.monitor.invoke(id, &call.request, self.now);
+        self.object.open_calls.push(id);
+        self.turn(call.point("handled"), Input::Request { call: id, request: call.request }).await
+    }
+
+    /// Applies any fault, and returns whether the request arrives now.
+    fn request_survives(&mut self, id: usize, call: &Call) -> bool {
+        let subject = format!("{}'s `{}` request to {}", call.from, call.request.method, call.to);
+        if self.hits_outage(&call.to) {
+            self.restart_deadline(self.now + DELAY);
+            self.lose(id, &call.from, call.message, &subject, DELAY);
+            return false;
+        }
+        let kinds: &[_] = if call.is_incoming() {
+            &[Lose, Delay, TimeOut, Duplicate, DuplicateLate]
+        } else {
+            &[Lose, Delay, TimeOut, FaultKind::Outage]
+        };
+        let Some(kind) = self.fault_at(call.point("request"), kinds) else { return true };
+        match kind {
+            Duplicate | DuplicateLate => {
+                self.log(
+                    &call.from,
+                    Kind::Fault,
+                    "duplicated",
+                    format!("{subject} is duplicated."),
+                );
+                let delay = if kind == Duplicate { 0 } else { DELAY };
+                self.postpone(delay, Task::Request { call: self.calls.len() });
+                self.calls.push(Call { is_awaited: false, ..call.clone() });
+                return true;
+            }
+            Delay | TimeOut => {
+                self.delay(&call.from, &subject, DELAY, Task::Request { call: id });
+                if kind == TimeOut {
+                    self.enqueue(TIMEOUT, Task::Disconnect { call: id });
+                }
+            }
+            FaultKind::Outage => {
+                self.log(
+                    &call.to,
+                    Kind::Fault,
+                    "outage",
+                    format!("{} becomes unreachable.", call.to),
+                );
+                self.outage = Some(Outage {
+                    node: call.to.clone(),
+                    until: self.now + OUTAGE,
+                    failed_calls: 0,
+                });
+                self.lose(id, &call.from, call.message, &subject, TIMEOUT);
+            }
+            _ => self.lose(id, &call.from, call.message, &subject, TIMEOUT),
+        }
+        false
+    }
+
+    fn hits_outage(&mut self, node: &str) -> bool {
+        let Some(outage) = self.outage.as_mut().filter(|outage| outage.node == node) else {
+            return false;
+        };
+        outage.failed_calls += 1;
+        self.now < outage.until && outage.failed_calls <= OUTAGE_MAX_CALLS
+    }
+
+    pub(super) async fn deliver_response(
+        &mut self,
+        id: usize,
+        message: usize,
+        response: Response,
+        is_delayed: bool,
+    ) -> Result<(), Stop> {
+        let call = self.calls[id].clone();
+        let subject = format!("{}'s response to `{}`", call.to, call.request.method);
+        if !call.is_awaited {
+            let text = format!("{subject} is discarded, because no call is waiting for it.");
+            self.log(&call.to, Kind::Drop, "discarded", text).message = Some(message);
+            return Ok(());
+        }
+        let race = self.time_to_alarm().filter(|&delay| delay < MAX_DELAY && !call.is_incoming());
+        let kinds: &[_] = if race.is_some() { &[Lose, RaceAlarm, Delay] } else { &[Lose, Delay] };
+        match if is_delayed { None } else { self.fault_at(call.point("response"), kinds) } {
+            Some(Lose) => self.lose(id, &call.to, message, &subject, TIMEOUT),
+            Some(kind) => {
+                let delay = race.filter(|_| kind == RaceAlarm).map_or(DELAY, |delay| delay + 1);
+                self.delay(
+                    &call.to,
+                    &subject,
+                    delay,
+                    Task::Response { call: id, message, response },
+                );
+            }
+            None => {
+                let text = format!("{} receives {subject}.", call.from);
+                self.log(&call.from, Kind::Deliver, &response.label(), text).message =
+                    Some(message);
+                self.resume_caller(id, Some(response)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// `response` is `None` for a connection error.
+    pub(super) async fn resume_caller(
+        &mut self,
+        id: usize,
+        response: Option<Response>,
+    ) -> Result<(), Stop> {
+        if !mem::take(&mut self.calls[id].is_awaited) {
+            return Ok(());
+        }
+        let call = self.calls[id].clone();
+        if response.is_none() {
+            let text = format!(
+                "{}'s `{}` call fails with a connection error.",
+                call.from, call.request.method
+            );
+            self.log(&call.from, Kind::Note, "connection error", text);
+        }
+        match call.caller {
+            Caller::Client(index) => self.resume_client(index, response),
+            Caller::Object { handle, .. } => {
+                self.turn(call.point("resumed"), Input::Response { handle, response }).await?;
+            }
+        }
+        Ok(())
+    }
+
+    fn lose(&mut self, call: usize, sender: &str, message: usize, subject: &str, timeout: Millis) {
+        self.log(sender, Kind::Drop, "lost", format!("{subject} is lost.")).message = Some(message);
+        self.enqueue(timeout, Task::Disconnect { call });
+    }
+
+    pub(super) fn delay(&mut self, node: &str, subject: &str, delay: Millis, task: Task) {
+        self.log(
+            node,
+            Kind::Fault,
+            "delayed",
+            format!("{subject} is delayed by {}.", seconds(delay)),
+        );
+        self.postpone(delay, task);
+    }
+
+    /// Returns the new message's number.
+    fn log_message(
+        &mut self,
+        from: &str,
+        to: &str,
+        kind: Kind,
+        label: &str,
+        text: String,
+    ) -> usize {
+        let message = self.run.events.len() + 1;
+        let event = self.log(from, kind, label, text);
+        event.to = Some(to.to_owned());
+        event.message = Some(message);
+        message
+    }
+}
