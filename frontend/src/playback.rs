@@ -21,6 +21,7 @@ mod condition;
 mod entry;
 mod fold;
 mod letter;
+mod lookup;
 pub mod message;
 pub mod money;
 mod object;
@@ -108,8 +109,9 @@ impl Playback {
         rules: impl IntoIterator<Item = (&'a NodeId, &'a RulesUpdate)>,
     ) -> Self {
         for (node, update) in rules {
-            let found = self.latest.objects.iter_mut().find(|object| object.node == *node);
-            found.into_iter().for_each(|object| object.set_up(update));
+            if let Some(object) = self.latest.object_mut(node) {
+                object.set_up(update);
+            }
         }
         self.checkpoints = vec![self.latest.clone()];
         self

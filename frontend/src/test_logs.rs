@@ -307,6 +307,20 @@ pub(crate) fn transfer_in_doubt() -> Rehearsal {
     lab
 }
 
+/// The log of `n` consecutive transfers from Alice to Bob, named `t0`, `t1` and so on.
+pub(crate) fn transfers(n: usize) -> Playback {
+    let mut lab = Rehearsal::new(Preset::Repaired);
+    for account in ["alice", "bob"] {
+        let open = OpenAccount { balance: 100.try_into().expect("a safe integer") };
+        lab.ask("App", &format!("account/{account}"), Request::OpenAccount(open));
+    }
+    for nth in 0..n {
+        lab.ask("App", &format!("transaction/t{nth}"), run([("alice", -1), ("bob", 1)]));
+        lab.world.advance(100);
+    }
+    Playback::of(Preset::Repaired, lab.world.log().to_vec())
+}
+
 fn run(legs: [(&str, i64); 2]) -> Request {
     let leg = |(account, delta): (&str, i64)| Leg {
         account: account.try_into().expect("a valid name"),

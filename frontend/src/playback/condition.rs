@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use protocol::control::{Fault, FaultAction};
 use protocol::rules::RuleValue;
-use protocol::trace::{ObjectRecord, TraceKind};
+use protocol::trace::TraceKind;
 
-use super::entry::Entry;
+use super::entry::{Entry, SharedRecord};
 
 /// Names and values of rules, in the order of the source.
 pub type RuleList = Vec<(String, RuleValue)>;
@@ -31,9 +31,9 @@ pub struct Condition {
     /// Position of the last event at this object.
     pub changed_at: usize,
     /// The durable record, and where it was written.
-    pub record: Option<Arc<ObjectRecord>>,
+    pub record: Option<SharedRecord>,
     /// The record before that, for marking what changed.
-    pub previous_record: Option<Arc<ObjectRecord>>,
+    pub previous_record: Option<SharedRecord>,
     /// Position of the event that wrote the record.
     pub record_at: usize,
 }

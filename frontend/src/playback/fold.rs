@@ -53,7 +53,7 @@ impl Scene {
         if let NodeId::Object(kind, _) = node
             && self.object(node).is_none()
         {
-            self.objects.push(Object::new(node.clone(), *kind, self.preset));
+            self.objects.push(Object::new(node.clone(), *kind, self.preset).into());
         }
     }
 
@@ -188,8 +188,13 @@ impl Scene {
     fn apply_object(&mut self, index: usize, entry: &Entry) {
         let node = &entry.event.node;
         self.add_object(node);
-        if let Some(object) = self.objects.iter_mut().find(|one| one.node == *node) {
-            object.apply(index, entry);
+        let Some(object) = self.object_mut(node) else { return };
+        object.apply(index, entry);
+        if object.condition.crashed.is_none() {
+            object.unsent.clear();
+            self.crashed.retain(|crashed| crashed != node);
+        } else if !self.crashed.contains(node) {
+            self.crashed.push(node.clone());
         }
     }
 }

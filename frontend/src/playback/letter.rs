@@ -13,12 +13,12 @@ impl Scene {
     /// Finds the letters that are still inside an object that has crashed: they leave when it
     /// starts again.
     pub(super) fn find_unsent(&mut self) {
-        for object in &mut self.objects {
-            object.unsent.clear();
-            if object.condition.crashed.is_some() {
-                let own = self.messages.iter().filter(|one| one.from == object.node);
-                let waiting = own.filter(|one| one.phase == Phase::Requesting);
-                object.unsent.extend(waiting.map(|one| one.to.clone()));
+        for node in self.crashed.clone() {
+            let own = self.messages.iter().filter(|one| one.from == node);
+            let waiting = own.filter(|one| one.phase == Phase::Requesting);
+            let unsent = waiting.map(|one| one.to.clone()).collect();
+            if let Some(object) = self.object_mut(&node) {
+                object.unsent = unsent;
             }
         }
     }

@@ -13,6 +13,7 @@ use protocol::server::LockServer;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::client::{Belief, Client, Majority};
+use super::lookup::position;
 use super::message::Message;
 use super::object::{Lease, Object, State};
 
@@ -27,8 +28,9 @@ pub struct Scene {
     pub spotlight: Option<Arc<TraceEvent>>,
     /// Clients in the order in which they appeared.
     pub clients: Vec<Client>,
-    /// Objects in the order in which they were added.
-    pub objects: Vec<Object>,
+    /// Objects in the order in which they were added. They are copied on write, so checkpoints share
+    /// the objects that did not change.
+    pub objects: Vec<Arc<Object>>,
     /// Objects that run on one machine, as the lesson has it.
     pub machines: Vec<Vec<NodeId>>,
     /// Messages under way, and the last finished one between each two nodes.
@@ -36,6 +38,8 @@ pub struct Scene {
     /// What the spotlighted event broke, one sentence each.
     pub broken: Vec<String>,
     pub(super) preset: Preset,
+    /// The objects that have crashed and not restarted.
+    pub(super) crashed: Vec<NodeId>,
     /// Somebody has asked for something: what is set up before is no event to look at.
     pub(super) has_begun: bool,
     /// What all accounts were opened with, together.
@@ -48,14 +52,18 @@ const OVER_SHOWN: usize = 3;
 impl Scene {
     /// What there is to see among many: of the transactions that are over, only the last ones.
     pub fn latest(&self) -> Self {
-        let is_over = |object: &&Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());
-        let over: Vec<_> = self.objects.iter().filter(is_over).map(|one| &one.node).collect();
-        let left_out = &over[..over.len().saturating_sub(OVER_SHOWN)];
+        let is_over = |object: &Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());
+        let n_over = self.objects.iter().filter(|object| is_over(object)).count();
+        let mut n_to_hide = n_over.saturating_sub(OVER_SHOWN);
         let mut latest = self.clone();
-        latest.objects.retain(|object| !left_out.contains(&&object.node));
-        latest
-            .messages
-            .retain(|one| !left_out.contains(&&one.from) && !left_out.contains(&&one.to));
+        latest.objects.retain(|object| {
+            if n_to_hide == 0 || !is_over(object) {
+                return true;
+            }
+            n_to_hide -= 1;
+            latest.messages.retain(|one| one.from != object.node && one.to != object.node);
+            false
+        });
         latest
     }
 
@@ -71,6 +79,7 @@ impl Scene {
             messages: Vec::new(),
             broken: Vec::new(),
             preset,
+            crashed: Vec::new(),
             has_begun: false,
             opened_with: 0,
         }
@@ -83,12 +92,18 @@ impl Scene {
 
     /// The lease authorities.
     pub fn leases(&self) -> impl Iterator<Item = &Lease> {
-        self.objects.iter().filter_map(lease_of)
+        self.objects.iter().filter_map(|object| lease_of(object))
     }
 
     /// The object with this node.
     pub fn object(&self, node: &NodeId) -> Option<&Object> {
-        self.objects.iter().find(|object| object.node == *node)
+        Some(&self.objects[position(&self.objects, |object| object.node == *node)?])
+    }
+
+    /// The object with this node, copied first if another scene shares it.
+    pub(super) fn object_mut(&mut self, node: &NodeId) -> Option<&mut Object> {
+        let index = position(&self.objects, |object| object.node == *node)?;
+        Some(Arc::make_mut(&mut self.objects[index]))
     }
 
     /// The lease with this node.
@@ -116,7 +131,7 @@ impl Scene {
 
     /// Whether most lock servers keep their lock for this value, each by its own clock.
     pub fn has_majority(&self, majority: &Majority, now_ms: u64) -> bool {
-        let holds = |object: &&Object| {
+        let holds = |object: &&Arc<Object>| {
             let clock_ms = now_ms.saturating_add_signed(object.condition.clock_offset_ms);
             let record = object.record_of::<LockServer>();
             let held = record.and_then(|record| record.held_at(clock_ms));

@@ -6,7 +6,7 @@ use protocol::trace::ObjectRecord;
 
 use super::tracks::{Bar, BarKind};
 use super::*;
-use crate::test_logs::{Rehearsal, acquire, add, node, paused_holder, write};
+use crate::test_logs::{Rehearsal, acquire, add, node, paused_holder, transfers, write};
 
 fn playback(lab: &Rehearsal) -> Playback {
     Playback::of(Preset::Repaired, lab.world.log().to_vec())
@@ -29,6 +29,24 @@ fn every_cursor_is_the_fold_from_the_start() {
             scene.apply(entry);
         }
     }
+}
+
+#[test]
+fn scenes_share_unchanged_objects_and_the_records_of_events() {
+    let (log, first) = (transfers(10), node("transaction/t0"));
+    let (early, late) = (log.scene_at(2 * CHECKPOINT_EVERY), log.scene_at(log.len()));
+    let object = late.object(&first).unwrap();
+    assert!(std::ptr::eq(early.object(&first).unwrap(), object));
+    let logged = log.event(object.condition.record_at).unwrap().record.as_ref();
+    assert!(std::ptr::eq(object.record().unwrap(), logged.unwrap()));
+}
+
+#[test]
+fn the_diagram_keeps_the_last_three_finished_transactions() {
+    let log = transfers(5);
+    let scene = log.scene_at(log.len()).latest();
+    let names: Vec<_> = scene.objects.iter().map(|object| object.node.name()).collect();
+    assert_eq!(names, ["alice", "bob", "t2", "t3", "t4"]);
 }
 
 /// The text says that nothing stands in front of the ledger.

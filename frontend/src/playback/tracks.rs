@@ -12,15 +12,15 @@ mod retries;
 use std::collections::{BTreeMap, VecDeque};
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{MessageId, Remark, TraceEvent, TraceKind};
-use protocol::transaction::account::Account;
+use protocol::trace::{MessageId, ObjectRecord, Remark, TraceEvent, TraceKind};
 
 use letters::Letters;
 pub use mark::{At, Bar, BarKind, Chapter, Edge, Fate};
 use retries::Retries;
 
 use super::client::Majority;
-use super::object::{Object, State};
+use super::lookup::position;
+use super::object::State;
 use super::refusal::refusal;
 use super::scene::Scene;
 
@@ -61,6 +61,8 @@ pub struct Tracks {
     pub chapters: Vec<Chapter>,
     /// The first step or request: what was set up before is no part of the story.
     pub begun_at: Option<usize>,
+    /// The indexes of the open bars, so that an event does not scan the whole history.
+    open_bars: Vec<usize>,
     n_steps: usize,
     flights: BTreeMap<MessageId, Flight>,
     letters: Letters,
@@ -106,7 +108,7 @@ impl Tracks {
                 match kind {
                     ObjectKind::Lease => self.observe_lease(index, lane, event, scene),
                     ObjectKind::Apiserver => self.observe_election(index, lane, event, scene),
-                    ObjectKind::Account => self.observe_account(index, lane, event, scene),
+                    ObjectKind::Account => self.observe_account(index, lane, event),
                     ObjectKind::Transaction => self.observe_transaction(index, lane, event),
                     _ => {}
                 }
@@ -125,7 +127,7 @@ impl Tracks {
     }
 
     fn lane(&mut self, node: &NodeId) -> usize {
-        let known = self.lanes.iter().position(|lane| lane == node);
+        let known = position(&self.lanes, |lane| lane == node);
         known.unwrap_or_else(|| {
             self.lanes.push(node.clone());
             self.entered_at.push(None);
@@ -149,15 +151,25 @@ impl Tracks {
     }
 
     fn open_bar(&mut self, lane: usize, kind: BarKind, from: At, to: Option<At>) {
+        self.open_bars.push(self.bars.len());
         self.bars.push(Bar { lane, kind, from, to, closed: false });
     }
 
+    /// The index of the latest open bar that matches.
+    fn find_open(&self, which: impl Fn(&Bar) -> bool) -> Option<usize> {
+        self.open_bars.iter().copied().rfind(|open| which(&self.bars[*open]))
+    }
+
     fn close(&mut self, to: At, which: impl Fn(&Bar) -> bool) {
-        let bar = self.bars.iter_mut().rev().find(|bar| !bar.closed && which(bar));
-        if let Some(bar) = bar {
-            bar.to = Some(to);
-            bar.closed = true;
+        if let Some(open) = self.find_open(which) {
+            self.close_bar(open, to);
         }
+    }
+
+    fn close_bar(&mut self, index: usize, to: At) {
+        let bar = &mut self.bars[index];
+        (bar.to, bar.closed) = (Some(to), true);
+        self.open_bars.retain(|open| *open != index);
     }
 
     fn observe_client(&mut self, index: usize, lane: usize, event: &TraceEvent) {
@@ -192,7 +204,8 @@ impl Tracks {
 
     /// The servers do not say when a majority ends: whoever looks at all of them sees it.
     fn observe_majorities(&mut self, index: usize, event: &TraceEvent, scene: &Scene) {
-        for bar in self.bars.iter_mut().filter(|bar| !bar.closed) {
+        for open in &self.open_bars {
+            let bar = &mut self.bars[*open];
             if let BarKind::Majority { belief, false_from: false_from @ None } = &mut bar.kind
                 && !scene.has_majority(belief, event.at_ms)
             {
@@ -227,8 +240,7 @@ impl Tracks {
         let Some(object) = scene.object(&event.node) else { return };
         let State::Lease(lease) = &object.state else { return };
         let clock_offset_ms = object.condition.clock_offset_ms;
-        let is_open =
-            |bar: &Bar| !bar.closed && bar.lane == lane && matches!(bar.kind, BarKind::Held { .. });
+        let is_open = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Held { .. });
         match &event.kind {
             TraceKind::LeaseGranted { holder, token, .. } => {
                 self.close(At::Event(index), is_open);
@@ -242,8 +254,8 @@ impl Tracks {
                 self.move_end(expires, is_open);
             }
             TraceKind::LeaseExpired { .. } => {
-                let open = self.bars.iter().rev().find(|bar| is_open(bar));
-                let promised = match open.and_then(|bar| bar.to) {
+                let open = self.find_open(is_open);
+                let promised = match open.and_then(|open| self.bars[open].to) {
                     Some(At::Time(at_ms)) if at_ms <= event.at_ms => At::Time(at_ms),
                     _ => At::Event(index),
                 };
@@ -259,9 +271,8 @@ impl Tracks {
     }
 
     /// An account is in doubt about what its record says, from one event to another.
-    fn observe_account(&mut self, index: usize, lane: usize, event: &TraceEvent, scene: &Scene) {
-        let object = scene.object(&event.node);
-        let Some(record) = object.and_then(Object::record_of::<Account>) else { return };
+    fn observe_account(&mut self, index: usize, lane: usize, event: &TraceEvent) {
+        let Some(ObjectRecord::Account(record)) = &event.record else { return };
         let at = At::Event(index);
         let mut begun: Vec<BarKind> = record
             .in_doubt()
@@ -270,13 +281,14 @@ impl Tracks {
                 delta: hold.delta,
             })
             .collect();
-        let is_doubt = |bar: &&mut Bar| {
-            !bar.closed && bar.lane == lane && matches!(bar.kind, BarKind::InDoubt { .. })
-        };
-        for bar in self.bars.iter_mut().filter(is_doubt) {
+        for open in self.open_bars.clone() {
+            let bar = &self.bars[open];
+            if bar.lane != lane || !matches!(bar.kind, BarKind::InDoubt { .. }) {
+                continue;
+            }
             match begun.iter().position(|kind| *kind == bar.kind) {
                 Some(known) => drop(begun.remove(known)),
-                None => (bar.to, bar.closed) = (Some(at), true),
+                None => self.close_bar(open, at),
             }
         }
         for kind in begun {
@@ -305,8 +317,8 @@ impl Tracks {
     }
 
     fn move_end(&mut self, to: At, which: impl Fn(&Bar) -> bool) {
-        if let Some(bar) = self.bars.iter_mut().rev().find(|bar| which(bar)) {
-            bar.to = Some(to);
+        if let Some(open) = self.find_open(which) {
+            self.bars[open].to = Some(to);
         }
     }
 

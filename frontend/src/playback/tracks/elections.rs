@@ -25,9 +25,9 @@ impl Tracks {
         };
         let is_open = |bar: &Bar| {
             let is_its = matches!(&bar.kind, BarKind::Held { of: Some(of), .. } if of == lease);
-            is_its && bar.lane == lane && !bar.closed
+            is_its && bar.lane == lane
         };
-        let open = self.bars.iter().rposition(is_open);
+        let open = self.find_open(is_open);
         let goes_on = |bar: &Bar| matches!((&bar.kind, leader), (BarKind::Held { token, .. }, Some((_, since, _))) if *token == since);
         let held = match (open, leader) {
             (Some(open), Some((_, _, until))) if goes_on(&self.bars[open]) => {
@@ -40,8 +40,7 @@ impl Tracks {
                     let ended = self.bars[open]
                         .to
                         .filter(|to| matches!(to, At::Time(ms) if *ms <= event.at_ms));
-                    let bar = &mut self.bars[open];
-                    (bar.to, bar.closed) = (Some(ended.unwrap_or(At::Event(index))), true);
+                    self.close_bar(open, ended.unwrap_or(At::Event(index)));
                 }
                 let Some((holder, token, until)) = leader else {
                     return self.give_up(index, event, scene);
@@ -65,10 +64,9 @@ impl Tracks {
         let lane = self.lane(&node);
         let is_same = |bar: &Bar| {
             bar.lane == lane
-                && !bar.closed
                 && matches!(&bar.kind, BarKind::Believed { token: known, .. } if *known == token)
         };
-        if !self.bars.iter().any(is_same) {
+        if self.find_open(is_same).is_none() {
             let is_its =
                 |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
             self.close(At::Event(index), is_its);

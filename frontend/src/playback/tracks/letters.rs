@@ -34,6 +34,9 @@ impl Letters {
     pub(super) fn forget(&mut self, id: &MessageId, edge: usize) {
         if let Some(copies) = self.copies.get_mut(id) {
             copies.retain(|copy| copy.edge != edge);
+            if copies.is_empty() {
+                self.copies.remove(id);
+            }
         }
     }
 
