@@ -161,11 +161,10 @@ macro_rules! objects {
             }
 
             /// The record of an object of the same kind that these rows hold.
-            pub(crate) fn of_same_kind(&self, tables: Vec<(&'static TableSchema, Rows)>) -> Self {
-                let rows: Vec<Rows> = tables.into_iter().map(|(_, rows)| rows).collect();
+            pub(crate) fn of_same_kind(&self, rows: &[Rows]) -> Self {
                 match self {
                     $(Self::$kind(_) => {
-                        Self::$kind(<$machine as Machine>::Record::from_rows(&rows).unwrap_or_default())
+                        Self::$kind(<$machine as Machine>::Record::from_rows(rows).unwrap_or_default())
                     })+
                 }
             }

@@ -42,14 +42,6 @@ impl RecordChanges {
         });
         Self(changes.collect())
     }
-
-    fn apply(&self, tables: &mut Tables) {
-        for (table, rows) in tables {
-            if let Some(changes) = self.0.get(table.name) {
-                changes.apply(rows);
-            }
-        }
-    }
 }
 
 impl TableChanges {
@@ -97,23 +89,41 @@ impl Told {
 
 /// The latest record of every object, as far as a log has been read.
 #[derive(Clone, Debug, Default)]
-pub struct Records(BTreeMap<NodeId, ObjectRecord>);
+pub struct Records(BTreeMap<NodeId, Replica>);
 
 impl Records {
     /// Takes the next event of the log, and gives it the whole record that it only says the changes
     /// of.
     pub fn read(&mut self, event: &mut TraceEvent) {
-        if let Some(changes) = event.changes.take()
-            && event.record.is_none()
-            && let Some(before) = self.0.get(&event.node)
-        {
-            let mut tables = before.tables();
-            changes.apply(&mut tables);
-            event.record = Some(before.of_same_kind(tables));
-        }
+        let changes = event.changes.take();
         if let Some(record) = &event.record {
-            self.0.insert(event.node.clone(), record.clone());
+            self.0.insert(event.node.clone(), Replica { snapshot: record.clone(), tables: None });
+        } else if let Some(changes) = changes {
+            event.record = self.0.get_mut(&event.node).map(|replica| replica.apply(&changes));
         }
+    }
+}
+
+/// One object's state, as rebuilt from the log.
+#[derive(Clone, Debug)]
+struct Replica {
+    /// The last record that was logged in full.
+    snapshot: ObjectRecord,
+    /// The snapshot's tables with all later changes. `None` until the first change.
+    tables: Option<(Vec<&'static TableSchema>, Vec<Rows>)>,
+}
+
+impl Replica {
+    /// Applies the changes and returns the resulting record.
+    fn apply(&mut self, changes: &RecordChanges) -> ObjectRecord {
+        let (schemas, tables) =
+            self.tables.get_or_insert_with(|| self.snapshot.tables().into_iter().unzip());
+        for (schema, rows) in schemas.iter().zip(tables.iter_mut()) {
+            if let Some(changes) = changes.0.get(schema.name) {
+                changes.apply(rows);
+            }
+        }
+        self.snapshot.of_same_kind(tables)
     }
 }
 
