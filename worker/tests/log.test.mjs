@@ -91,6 +91,18 @@ test("pages: limit, after, more", async () => {
   assertProblem(await lab.call("GET", "/events?limit=0"), 400, /`limit` is "0".*from 1 to 5000/);
 });
 
+test("a page of changes is filled to its limit, however small the batches are", async () => {
+  const lab = await newLab();
+  for (let n = 0; n < 70; n += 1) await lab.acquire({ holder: "A", ttl_ms: 600_000 });
+  const page = async (query) => (await lab.call("GET", `/events?changes=1&${query}`)).body;
+  const part = await page("after=2&limit=67");
+  assertNumbered(part.events, 3);
+  assert.deepEqual([part.events.length, part.next_after, part.more], [67, 69, true]);
+  const all = await page("after=0");
+  assert.deepEqual([all.events.length, all.more], [(await lab.log()).length, false]);
+  assert.deepEqual(await page("after=1000").then(({ events }) => events), []);
+});
+
 test("an answer says how far the log has come", async () => {
   const lab = await newLab();
   for (const [path, body] of [

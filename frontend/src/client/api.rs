@@ -28,8 +28,8 @@ pub(crate) use error::{ApiError, Problem, malformed};
 /// The request timeout. It exceeds the longest injected store delay, which is one minute.
 const TIMEOUT_MS: u32 = 70_000;
 
-/// Events per page of the log.
-const PAGE_LIMIT: u32 = 500;
+/// The most events that the API allows per page of the log.
+const PAGE_LIMIT: u64 = 5_000;
 
 /// A new lab.
 #[derive(Clone, Debug, Deserialize)]
@@ -54,6 +54,8 @@ pub(crate) struct LabStatus {
     /// The lab's read-only id, for viewers.
     #[serde(default)]
     pub(crate) view: String,
+    #[serde(default)]
+    pub(crate) last_seq: u64,
 }
 
 #[derive(Serialize)]
@@ -134,13 +136,23 @@ pub(crate) async fn delete_lab(lab: &str) -> Result<(), ApiError> {
 
 /// `GET /api/labs/{lab}/events`: fetches all pages after `seq`. Records may be delta-encoded.
 pub(crate) async fn events_after(lab: &str, seq: u64) -> Result<Vec<TraceEvent>, ApiError> {
+    events_between(lab, seq, u64::MAX).await
+}
+
+/// Fetches the events after `seq`, up to and including `last_seq`, which must be greater.
+pub(crate) async fn events_between(
+    lab: &str,
+    seq: u64,
+    last_seq: u64,
+) -> Result<Vec<TraceEvent>, ApiError> {
     let mut events = Vec::new();
     let mut after = seq;
     loop {
-        let query = format!("after={after}&limit={PAGE_LIMIT}&changes=1");
+        let limit = PAGE_LIMIT.min(last_seq - after);
+        let query = format!("after={after}&limit={limit}&changes=1");
         let path = format!("/api/labs/{lab}/events?{query}");
         let page: EventsPage = json(call("GET", &path, None, None).await?).await?;
-        let is_last = !page.more || page.next_after <= after;
+        let is_last = !page.more || page.next_after <= after || page.next_after >= last_seq;
         after = page.next_after;
         events.extend(page.events);
         if is_last {

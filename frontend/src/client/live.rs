@@ -42,7 +42,7 @@ impl LabDriver {
     pub(crate) async fn reach(lab: &str) -> Result<(Self, LabStatus), ApiError> {
         let status = api::lab_status(lab).await?;
         let server = ServerLab::new(lab.to_owned(), status.now_ms);
-        match server.fetch().await {
+        match server.fetch_all(status.last_seq).await {
             // Viewers have their own hourly limit, so the log of a stopped lab can still be read.
             Err(ApiError::RateLimited(_)) if lab != status.view => {
                 server.log.take(api::events_after(&status.view, 0).await?);

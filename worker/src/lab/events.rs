@@ -112,9 +112,13 @@ impl LabObject {
         wants_changes: bool,
     ) -> Result<ApiResponse, Problem> {
         self.with_lab(|stored| {
-            let (events, next_after) = stored.events(&self.state, after, limit, PAGE_BYTES)?;
-            let events =
-                if wants_changes { events } else { self.with_records(stored, after, events)? };
+            let (events, next_after) = if wants_changes {
+                stored.full_page(&self.state, after, limit, PAGE_BYTES)?
+            } else {
+                // Full records are far larger than their deltas, so these pages stay short.
+                let (events, last) = stored.events(&self.state, after, limit, PAGE_BYTES)?;
+                (self.with_records(stored, after, events)?, last)
+            };
             let more = next_after < stored.log.last_seq;
             let detail =
                 stored.past_end_hint(after).map(|detail| format!(",\"detail\":{}", json!(detail)));

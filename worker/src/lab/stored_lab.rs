@@ -143,6 +143,12 @@ struct BatchRow {
     events: String,
 }
 
+impl BatchRow {
+    fn as_tuple(&self) -> (u64, u64, &str) {
+        (self.first_seq, self.last_seq, &self.events)
+    }
+}
+
 /// The in-memory state of a lab that exists.
 pub(super) struct StoredLab {
     pub(super) metadata: Metadata,
@@ -373,7 +379,7 @@ impl StoredLab {
         self.objects.difference(&self.metadata.over).cloned().collect()
     }
 
-    /// Reads a page of the log. Returns a JSON array and its last sequence number.
+    /// Reads a page of at most 64 batches. Returns a JSON array and its last sequence number.
     pub(super) fn events(
         &self,
         state: &State,
@@ -383,8 +389,28 @@ impl StoredLab {
     ) -> Result<(String, u64), Problem> {
         let first_wanted = integer(after.saturating_add(1));
         let batches: Vec<BatchRow> = select(state, SELECT_BATCHES, vec![first_wanted])?;
-        let batches = batches.iter().map(|row| (row.first_seq, row.last_seq, row.events.as_str()));
-        paginate(batches, after, limit, bytes)
+        paginate(batches.iter().map(BatchRow::as_tuple), after, limit, bytes)
+    }
+
+    /// Like [`Self::events`], but reads as many batches as it takes to fill the page. A batch often
+    /// holds a single event.
+    pub(super) fn full_page(
+        &self,
+        state: &State,
+        after: u64,
+        limit: u64,
+        bytes: usize,
+    ) -> Result<(String, u64), Problem> {
+        let mut batches: Vec<BatchRow> = Vec::new();
+        let (mut read_seq, mut n_bytes) = (after, 0);
+        while read_seq - after < limit && n_bytes < bytes {
+            let next: Vec<BatchRow> = select(state, SELECT_BATCHES, vec![integer(read_seq + 1)])?;
+            let Some(last) = next.last() else { break };
+            read_seq = last.last_seq;
+            n_bytes += next.iter().map(|row| row.events.len()).sum::<usize>();
+            batches.extend(next);
+        }
+        paginate(batches.iter().map(BatchRow::as_tuple), after, limit, bytes)
     }
 
     fn stage_metadata(&mut self, writes: &mut Writes) -> Result<(), Problem> {

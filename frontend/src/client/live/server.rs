@@ -6,6 +6,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use futures_util::future::try_join;
 use gloo_timers::future::TimeoutFuture;
 use lessons::driver::{Answer, DriverError};
 use protocol::control::{Control, ControlReply};
@@ -27,6 +28,8 @@ const RETRY_TIMEOUT_MS: f64 = 300_000.0;
 const RETRY_DELAY_MS: u32 = 700;
 /// How long to wait for missing events before fetching them over HTTP. The socket may be half-open.
 const STALL_TIMEOUT_MS: u64 = 4_000;
+/// A log with fewer events than this fits in about one page.
+const LARGE_LOG_EVENTS: u64 = 2_000;
 
 pub(crate) struct ServerLab {
     /// The lab's id.
@@ -112,6 +115,19 @@ impl ServerLab {
     /// Fetches the events that the local log lacks.
     pub(super) async fn fetch(&self) -> Result<(), ApiError> {
         self.log.take(api::events_after(&self.lab, self.log.last_seq()).await?);
+        Ok(())
+    }
+
+    /// Fetches the whole log, which has at least `n_events`. The halves of a large log are fetched
+    /// concurrently, so that one page downloads while another is parsed.
+    pub(super) async fn fetch_all(&self, n_events: u64) -> Result<(), ApiError> {
+        if n_events < LARGE_LOG_EVENTS {
+            return self.fetch().await;
+        }
+        let first = api::events_between(&self.lab, 0, n_events / 2);
+        let (first, second) = try_join(first, api::events_after(&self.lab, n_events / 2)).await?;
+        self.log.take(first);
+        self.log.take(second);
         Ok(())
     }
 
