@@ -39,15 +39,15 @@ globalThis.queueMicrotask = (task) => {
 };
 
 /** Calls the program, and waits for it no longer than it lives. */
-async function served(call) {
-  let end;
-  const ended = new Promise((_, reject) => (end = reject));
-  open.add(end);
-  try {
-    return await Promise.race([call(), ended]);
-  } finally {
-    open.delete(end);
-  }
+function served(call) {
+  return new Promise((resolve, reject) => {
+    const settle = (finish) => (result) => {
+      open.delete(reject);
+      finish(result);
+    };
+    call().then(settle(resolve), settle(reject));
+    open.add(reject);
+  });
 }
 
 /**
@@ -60,7 +60,7 @@ function withoutOrigin(request) {
 
 for (const object of new Set(Object.values(program))) {
   const { fetch, alarm, ask } = object.prototype ?? {};
-  if (fetch) {
+  if (fetch && object !== worker) {
     object.prototype.fetch = function (request) {
       return served(() => fetch.call(this, withoutOrigin(request)));
     };
@@ -86,7 +86,7 @@ const FAILED =
 const { fetch } = worker.prototype;
 worker.prototype.fetch = async function (request) {
   try {
-    return await fetch.call(this, request);
+    return await served(() => fetch.call(this, request));
   } catch (error) {
     console.error("the program ended", error);
     const headers = { "access-control-allow-origin": "*", "content-type": "application/problem+json" };

@@ -49,15 +49,16 @@ impl<M: Addressed + 'static> MachineObject<M> {
             return Ok(());
         }
         self.check_grant(lab, request, envelope).await?;
-        let own = self.with_stored(|stored| Ok(M::traced(stored.host.machine().record())))?;
+        let own = || self.with_stored(|stored| Ok(M::traced(stored.host.machine().record())));
         let named = match request {
             Request::Release(Release { token })
             | Request::ForceRelease(ForceRelease { token, .. }) => {
-                lease_record(&own).and_then(|record| grant_info(record, *token).holder)
+                lease_record(&own()?).and_then(|record| grant_info(record, *token).holder)
             }
             Request::Apply(Apply { client, .. }) => client.clone(),
             // An elector releases a Lease by clearing `holderIdentity`, so use the stored holder.
             Request::PutLease(PutLease { namespace, name, version, .. }) => {
+                let own = own()?;
                 let record = apiserver_record(&own);
                 let lease = record.and_then(|record| record.lease(namespace, name));
                 let lease =

@@ -10,6 +10,8 @@
 use std::collections::BTreeMap;
 
 use protocol::table::{Cell, Rows, TableSchema};
+use serde::ser::SerializeMap as _;
+use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 use worker::State;
 
@@ -25,19 +27,31 @@ const FORMAT_KEY: &str = "format";
 
 /// Serializes tables, omitting null cells and empty tables.
 pub(crate) fn write(schema: &[TableSchema], tables: &[Rows]) -> String {
-    let tables = schema.iter().zip(tables).filter(|(_, rows)| !rows.is_empty());
-    let mut fields: Map<String, Value> = tables
-        .map(|(table, rows)| {
-            (table.name.to_owned(), rows.iter().map(|row| named(table, row)).collect())
-        })
-        .collect();
-    fields.insert(FORMAT_KEY.to_owned(), json!(FORMAT));
-    Value::Object(fields).to_string()
+    serde_json::to_string(&NamedTables(schema, tables)).expect("all keys are strings")
 }
 
-fn named(table: &TableSchema, row: &[Cell]) -> Row {
-    let cells = table.columns.iter().zip(row).filter(|(_, cell)| **cell != Cell::Null);
-    cells.map(|((name, _), cell)| ((*name).to_owned(), value(cell))).collect()
+/// Serializes directly from the rows. This runs on every turn, and a `Value` allocates per cell.
+struct NamedTables<'a>(&'a [TableSchema], &'a [Rows]);
+
+impl Serialize for NamedTables<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut fields = serializer.serialize_map(None)?;
+        fields.serialize_entry(FORMAT_KEY, &FORMAT)?;
+        for (table, rows) in self.0.iter().zip(self.1).filter(|(_, rows)| !rows.is_empty()) {
+            let rows: Vec<_> = rows.iter().map(|row| NamedRow(table, row)).collect();
+            fields.serialize_entry(table.name, &rows)?;
+        }
+        fields.end()
+    }
+}
+
+struct NamedRow<'a>(&'a TableSchema, &'a [Cell]);
+
+impl Serialize for NamedRow<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let cells = self.0.columns.iter().map(|(name, _)| name).zip(self.1);
+        serializer.collect_map(cells.filter(|(_, cell)| **cell != Cell::Null))
+    }
 }
 
 /// Loads an object's tables from its JSON, or from an older release's SQL tables if it has none.
@@ -114,7 +128,7 @@ mod tests {
     fn tables_round_trip() {
         let holds = vec![vec!["t".into(), (-30_i64).into(), Cell::Null]];
         let text = write(&[ACCOUNT, HOLDS], &[Rows::new(), holds.clone()]);
-        assert_eq!(text, r#"{"format":2,"holds":[{"delta":-30,"txn":"t"}]}"#);
+        assert_eq!(text, r#"{"format":2,"holds":[{"txn":"t","delta":-30}]}"#);
         assert_eq!(read(&[ACCOUNT, HOLDS], &text).unwrap(), [Rows::new(), holds]);
         assert_eq!(read(&[ACCOUNT], "{}").unwrap(), [Rows::new()], "nothing was ever stored");
     }
