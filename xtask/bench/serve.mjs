@@ -25,8 +25,10 @@ await build({
   external: ["cloudflare:workers"],
 });
 
+// No hourly limit, as on any local server. The baseline has none, and a long run would reach it.
+const bindings = { LAB_REQUESTS_PER_HOUR: "0" };
 const ours = start({
-  workers: withCompressedAssets({ ...(await readConfig({ dist })), ...modulesOf(workerFolder), name: "fencepost" }),
+  workers: withCompressedAssets({ ...(await readConfig({ dist })), ...modulesOf(workerFolder), bindings, name: "fencepost" }),
   host: "127.0.0.1",
   port: 0,
   cf: false,

@@ -7,6 +7,7 @@
 
 mod labs;
 mod load;
+mod operations;
 mod room;
 mod search;
 mod servers;
@@ -32,9 +33,11 @@ use crate::project::{Profile, Project};
 const N_CLIENTS: usize = 8;
 
 /// Untimed load, so that the runtime compiles the hot code first.
-const WARM_UP: Duration = Duration::from_secs(1);
+const WARM_UP: Duration = Duration::from_secs(3);
+/// The same for a target that warms up before every turn.
+const WARM_UP_AFTER_RESTART: Duration = Duration::from_secs(1);
 
-/// The table's groups. Rows are compared with the first row of their group.
+/// The table's groups.
 const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-5"];
 
 /// The room benchmark, which runs separately.
@@ -84,7 +87,9 @@ fn measure_group(project: &Project, group: &str, options: &Options) -> Result<Ve
         progress::line(&format!("{group}: round {round} of {}", options.n_rounds));
         for (index, results) in measured.iter_mut().enumerate() {
             let target = &targets[index];
-            if round == 1 || target.needs_restart {
+            if target.needs_restart {
+                load::drive(target, WARM_UP_AFTER_RESTART).with_context(|| target.name)?;
+            } else if round == 1 {
                 load::drive(target, WARM_UP).with_context(|| target.name)?;
             }
             let duration = Duration::from_secs(options.seconds_per_turn);

@@ -33,9 +33,11 @@ fn create_lab(server: &str, tracing: bool, preset: &str) -> Result<String> {
     let created = post(&format!("{server}/api/labs"), &asked)?;
     let Some(lab) = created["lab"].as_str() else { bail!("no lab: {created}") };
     let url = format!("{server}/api/labs/{lab}");
+    post(&format!("{url}/leases/orders/acquire"), &json!({"holder": "A", "ttl_ms": 600_000}))?;
+    let guard = if preset == "repaired" { "claimed" } else { "at_least" };
     // The paper's resource awaits I/O between the token check and the write. The baseline does not,
     // so match it.
-    let rules = json!({"set": {"atomic_write": true}});
+    let rules = json!({"set": {"atomic_write": true, "guard": guard}});
     put(&format!("{url}/objects/resource/bench/rules"), &rules)?;
     if preset == "repaired" {
         post(&format!("{url}/resources/bench/claim"), &json!({"lease": "orders", "token": 1}))?;

@@ -8,8 +8,9 @@ use anyhow::{Context as _, Result, anyhow, bail};
 /// One benchmark case.
 pub(crate) struct Target {
     pub(crate) name: &'static str,
-    /// Targets in a group share a baseline.
     pub(crate) group: &'static str,
+    /// Whether the targets that follow, up to the next baseline, are compared with this one.
+    pub(crate) is_baseline: bool,
     /// Called before each turn, because a turn can exhaust a lab's limits.
     pub(crate) clients: Clients,
     /// Text that every response must contain, so that fast errors do not count.

@@ -52,8 +52,16 @@ pub(super) fn targets(ours: &str, baseline: &str, n_clients: usize) -> Result<Ve
     ] {
         let [baseline_name, published, repaired, traced] = names;
         let expected = "committed";
-        let target = |name, clients| Target { name, group, clients, expected, needs_restart: true };
-        targets.push(target(baseline_name, baseline_clients(baseline, n_clients, n_legs)));
+        let target = |name, clients| Target {
+            name,
+            group,
+            clients,
+            expected,
+            is_baseline: false,
+            needs_restart: true,
+        };
+        let clients = baseline_clients(baseline, n_clients, n_legs);
+        targets.push(Target { is_baseline: true, ..target(baseline_name, clients) });
         let lab = |tracing, preset| labs(ours, tracing, preset, n_clients, n_legs);
         targets.push(target(published, lab(false, "published")));
         targets.push(target(repaired, lab(false, "repaired")));
