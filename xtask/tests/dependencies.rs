@@ -66,6 +66,11 @@ fn search_adds_nothing() {
 }
 
 #[test]
+fn checker_depends_only_on_serde() {
+    check("checker", &[&["checker"], SERDE, SERDE_JSON]);
+}
+
+#[test]
 fn lessons_adds_the_distance_between_words_alone() {
     check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM]);
 }

@@ -11,7 +11,7 @@ export const line = ({ one, verdict }) => `  ${WORDS[verdict.outcome]}  ${one.sa
 const capital = (text) => text[0].toUpperCase() + text.slice(1);
 
 /** The proof: what took effect, what the program heard, what it did then; and the cure. */
-function proof({ sentence, proof: facts, advice }) {
+export function proof({ sentence, proof: facts, advice }) {
   const lines = facts.map(({ seq, sentence: fact }) => `  event ${String(seq).padEnd(4)} ${fact}`);
   const told = lines.length > 0 ? `\n\n${lines.join("\n")}` : "";
   return `${sentence}${told}${advice && `\n\n${advice}`}`;
@@ -49,7 +49,7 @@ const escaped = (text) =>
     .replace(/[^\t\r -\ufffd]/g, "\ufffd");
 
 /** The form that pipelines read. */
-export function writeJunit(file, name, results, seconds, replay) {
+export function writeJunit(file, name, results, seconds, replay, command = "trial") {
   const cases = results.map(({ one, verdict, seconds: took }) => {
     const begin = `    <testcase classname="fencepost.${name}" name="${escaped(one.says)}" time="${took.toFixed(2)}"`;
     if (verdict.outcome === "held") return `${begin}/>`;
@@ -67,7 +67,7 @@ export function writeJunit(file, name, results, seconds, replay) {
     file,
     `<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="fencepost">
-  <testsuite name="trial ${name}" ${counts} time="${seconds.toFixed(1)}">
+  <testsuite name="${command} ${name}" ${counts} time="${seconds.toFixed(1)}">
 ${cases.join("\n")}
   </testsuite>
 </testsuites>

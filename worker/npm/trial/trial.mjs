@@ -13,7 +13,7 @@ import { judgeOf } from "../player/player.js";
 import { refuse } from "../refuse.mjs";
 import { TASKS, casesOf, fitted, picker, settings, timesOf } from "./cases.mjs";
 import { Door } from "./door.mjs";
-import { describeExit, signalCode } from "./exit.mjs";
+import { EXIT, STOP_SIGNALS, describeExit, signalCode } from "./exit.mjs";
 import { Lab, call } from "./lab.mjs";
 import { Program } from "./program.mjs";
 import { launcher, replayCommand } from "./replay.mjs";
@@ -27,8 +27,7 @@ const STUCK_AFTER_MS = 20_000;
 /** Many programs wait half a minute for an answer. */
 const SILENT_AFTER_MS = 35_000;
 
-const EXIT = { held: 0, broke: 1, proved_nothing: 2 };
-const fail = (why) => refuse(why, 3);
+const fail = (why) => refuse(why, EXIT.error);
 
 const ABOUT = `Usage: fencepost trial TASK -- COMMAND
 
@@ -158,7 +157,7 @@ export async function trial([name, ...more], options, command, version) {
   const folder = mkdtempSync(join(tmpdir(), "fencepost-trial-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
   // Clients have their own process groups, so only the exit handlers can stop them.
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP", process.platform === "win32" ? "SIGBREAK" : "SIGQUIT"]) {
+  for (const signal of STOP_SIGNALS) {
     process.on(signal, () => process.exit(signalCode(signal)));
   }
   const began = Date.now();

@@ -1,0 +1,106 @@
+// Runs one search in its own workerd process.
+
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+
+import { convertV4MiniflareOptions, Log, LogLevel, Miniflare } from "miniflare";
+
+import { watchRuntimes } from "../serve/watchdog.mjs";
+import { CHECKER } from "./paths.mjs";
+import { createStorageFolder } from "./storage.mjs";
+
+/** @import { Report, Update, Verdict } from "./messages.js" */
+
+const RUNTIME = join(import.meta.dirname, "runtime");
+const HANG_SECONDS = 10;
+
+watchRuntimes();
+
+/**
+ * @param {string} code
+ * @param {string} storage
+ */
+function start(code, storage) {
+  const scripts = new Set(["driver.mjs", ...readdirSync(RUNTIME).filter((name) => name.endsWith(".mjs"))]);
+  return new Miniflare(
+    convertV4MiniflareOptions({
+      name: "check",
+      compatibilityDate: "2026-12-01",
+      modulesRoot: RUNTIME,
+      modules: [
+        ...Array.from(scripts, (name) => ({ type: /** @type {const} */ ("ESModule"), path: join(RUNTIME, name) })),
+        { type: "ESModule", path: join(RUNTIME, "learner.js"), contents: code },
+        { type: "CompiledWasm", path: join(RUNTIME, "checker.wasm"), contents: readFileSync(CHECKER) },
+      ],
+      // An eviction would be a crash that the schedule does not know about.
+      durableObjects: { HOST: { className: "Host", useSQLite: true, unsafePreventEviction: true } },
+      host: "127.0.0.1",
+      port: 0,
+      cf: false,
+      resourcePersistencePath: storage,
+      log: new Log(LogLevel.NONE),
+      handleStructuredLogs() {},
+    }),
+  );
+}
+
+/**
+ * @param {Miniflare} runtime
+ * @param {AbortSignal} signal
+ */
+async function nextReports(runtime, signal) {
+  const hung = new AbortController();
+  // Counts ticks rather than elapsed time, so that suspending the process doesn't look like a hang.
+  let seconds = 0;
+  const ticker = setInterval(() => ++seconds >= HANG_SECONDS && hung.abort(), 1000);
+  try {
+    const response = await runtime.dispatchFetch("http://localhost/", {
+      signal: AbortSignal.any([signal, hung.signal]),
+    });
+    return /** @type {Report[]} */ (await response.json());
+  } catch (cause) {
+    signal.throwIfAborted();
+    const message = hung.signal.aborted
+      ? `Your code did not yield for ${HANG_SECONDS} seconds. Look for an endless loop. Date.now() does not advance while code runs.`
+      : `The runtime stopped while it ran your code (${cause}). Check for unbounded memory use, then try again.`;
+    throw new Error(message, { cause });
+  } finally {
+    clearInterval(ticker);
+  }
+}
+
+/**
+ * Throws if there is no verdict. Either way, the runtime has stopped when this settles.
+ *
+ * @param {string} code from `bundle`
+ * @param {(update: Update) => void} onUpdate
+ * @returns {Promise<Verdict>}
+ */
+export async function search(code, onUpdate, signal = new AbortController().signal) {
+  const storage = createStorageFolder();
+  const runtime = start(code, storage);
+  const removeStorage = () => rmSync(storage, { recursive: true, force: true, maxRetries: 5 });
+  // Runs after Miniflare's exit handler, which kills the runtime.
+  process.on("exit", removeStorage);
+  try {
+    await runtime.ready;
+    for (;;) {
+      for (const report of await nextReports(runtime, signal)) {
+        switch (report.type) {
+          case "invalid":
+            throw new Error(report.reason);
+          case "survived":
+          case "failed":
+          case "inconclusive":
+            return report;
+          default:
+            onUpdate(report);
+        }
+      }
+    }
+  } finally {
+    await runtime.dispose();
+    process.off("exit", removeStorage);
+    removeStorage();
+  }
+}

@@ -1,0 +1,151 @@
+// `fencepost exercise` and `fencepost check`, on workerd. `../exercises/all.mjs` judges many more programs.
+
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { exercises } from "../../npm/check/exercises.mjs";
+import { edited } from "../exercises/variants.mjs";
+import { Computer, LIMIT, PACKAGE } from "./support.mjs";
+
+/** The invariant that each starter violates, and a value that its storage must show. */
+const FAILURES = {
+  renewal: ["No revival", "lastToken"],
+  "claim-before-write": ["Fencing", "highWaterMark"],
+  "duplicate-write": ["Idempotency", "red"],
+  "two-holds": ["No overdraft", "hold:rent"],
+  "missing-alarm": ["No participant left in doubt", "transaction"],
+  "deciding-twice": ["Agreement", "decision"],
+};
+const SOURCE = "work/src/index.ts";
+const SCHEDULE = "work/.fencepost/schedule.json";
+const VERDICT = /survived|FAILED|inconclusive/;
+
+const withAcquire = (code) => edited("renewal", ["const active", `${code}; const active`]);
+
+class Learner extends Computer {
+  static async of(t, exercise) {
+    const learner = new Learner(t, { GITHUB_ACTIONS: "" });
+    await learner.run(`exercise ${exercise} work`);
+    return learner;
+  }
+
+  read = (path) => readFileSync(join(this.home, path), "utf8");
+  save = (source) => writeFileSync(join(this.home, SOURCE), source);
+
+  /** Starts `check` in its own process group. `until` returns the next matching line of output. */
+  startCheck(t, ...flags) {
+    const [node, script] = this.launcher;
+    const child = spawn(node, [script, "check", "work", ...flags], { cwd: this.home, env: this.env, detached: true });
+    t.after(() => child.kill());
+    const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    const stderr = text(child.stderr);
+    async function until(pattern) {
+      for (let line; !(line = await lines.next()).done;) if (pattern.test(line.value)) return line.value;
+      assert.fail(`The output ended before ${pattern}. ${await stderr}`);
+    }
+    return { child, until, stderr, exited: once(child, "exit") };
+  }
+}
+
+/** Waits until the child's process group has no live process. */
+async function processesGone(t, child) {
+  const isAlive = new RegExp(`^\\s*${child.pid}\\s+[^Z\\s]`, "m");
+  while (isAlive.test(execFileSync("ps", ["-A", "-o", "pgid=,stat="], { encoding: "utf8" }))) {
+    await sleep(50, null, { signal: t.signal });
+  }
+}
+
+for (const { name } of exercises) {
+  test(`exercise ${name}: the starter fails and the solution survives`, LIMIT, async (t) => {
+    const [invariant, stored] = FAILURES[name];
+    const learner = await Learner.of(t, name);
+    const { stdout } = await learner.run("check work --junit out/report.xml", { code: 1 });
+    assert.ok(stdout.includes(`Invariant violated: ${invariant}`), stdout);
+    assert.ok(learner.read("work/README.md").includes(`**${invariant}.**`));
+    assert.match(learner.read("out/report.xml"), /<testsuite name="check [\w-]+" tests="\d+" failures="1"/);
+    const { events } = JSON.parse(learner.read(SCHEDULE));
+    assert.ok(events.length <= 25, `The schedule has ${events.length} events.`);
+    assert.equal(events.at(-1).kind, "violation");
+    assert.ok(events.findLast((event) => event.tables).tables.some(({ rows }) => rows.flat().includes(stored)));
+
+    learner.save(edited(name));
+    assert.match((await learner.run("check work")).stdout, /survived \d{3,} schedules/);
+    assert.ok(!existsSync(join(learner.home, SCHEDULE)));
+  });
+}
+
+test("check reports bad input without a verdict, and exercise never overwrites", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  for (const [args, message, source = "// My work"] of [
+    ["exercise renewal work", /already contains src\/index\.ts/],
+    ["exercise nope other", /Unknown exercise "nope"\. Use one of: renewal,/],
+    ["exercise renewal", /Missing the folder/],
+    ["check work --fast", /Unknown option '--fast'/],
+    ["check other", /"other" has no fencepost\.json/],
+    ["check work", /Cannot compile[^]*src\/index\.ts:2:/, "\nexport class {"],
+    ["check work", /must export a class named LeaseAuthority/],
+    ["check work", /has no renew\(\) method/, edited("renewal", ["renew(", "extend("])],
+    ["check work", /failed to start: .*oops/, edited("renewal", ["acquire(", "field = oops(); acquire("])],
+    ["check work", /calls fetch\(\)/, withAcquire('fetch("data:,")')],
+  ]) {
+    learner.save(source);
+    const { stdout, stderr } = await learner.run(args, { code: 3 });
+    assert.match(stderr, message);
+    assert.doesNotMatch(stderr, /^\s+at /m);
+    assert.doesNotMatch(stdout, VERDICT);
+    assert.equal(learner.read(SOURCE), source);
+  }
+});
+
+test("a violation that does not recur is inconclusive", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  learner.save(withAcquire("if (!globalThis.hasRun) return (globalThis.hasRun = true)"));
+  assert.match((await learner.run("check work", { code: 2 })).stdout, /did not recur/);
+});
+
+test("an endless loop or Ctrl+C gives one message and leaves no process", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  learner.save(withAcquire("while (true) {}"));
+  const hung = learner.startCheck(t);
+  assert.deepEqual(await hung.exited, [3, null]);
+  assert.match(await hung.stderr, /^Your code did not yield for 10 seconds.*\n$/);
+  await processesGone(t, hung.child);
+
+  learner.save(edited("renewal"));
+  const interrupted = learner.startCheck(t);
+  await interrupted.until(/passed/);
+  interrupted.child.kill("SIGINT");
+  assert.deepEqual(await interrupted.exited, [130, null]);
+  assert.equal(await interrupted.stderr, "The check was interrupted, so there is no verdict.\n");
+  await processesGone(t, interrupted.child);
+});
+
+test("--watch serves the failure, outlives errors, and then passes the reference class", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  const { child, until, exited } = learner.startCheck(t, "--watch");
+  const [url] = /http\S+/.exec(await until(/Timeline/));
+  const shown = async () => (await fetch(new URL("/api/schedule", url))).json();
+  assert.equal((await shown()).invariant, "No revival");
+  await until(/Watching/);
+
+  learner.save("export class {");
+  await until(/Watching/);
+  learner.save(withAcquire("while (true) {}"));
+  await until(/Checking/);
+  cpSync(join(PACKAGE, "examples/typescript/src"), join(learner.home, "work/src"), { recursive: true });
+  await until(/A file changed/);
+  assert.match(await until(VERDICT), /survived/);
+  await until(/Watching/);
+  assert.equal(await shown(), null);
+
+  child.kill("SIGINT");
+  assert.deepEqual(await exited, [0, null]);
+  await processesGone(t, child);
+});
