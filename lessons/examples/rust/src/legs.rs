@@ -1,0 +1,43 @@
+//! The legs of a transfer: how much each account gains or loses.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use crate::validate::{Delta, Id};
+
+const MAX_LEGS: usize = 16;
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Leg {
+    pub account: Id,
+    pub delta: Delta,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "Vec<Leg>")]
+pub struct Legs(Vec<Leg>);
+
+impl Legs {
+    pub fn iter(&self) -> impl Iterator<Item = &Leg> {
+        self.0.iter()
+    }
+}
+
+impl TryFrom<Vec<Leg>> for Legs {
+    type Error = String;
+
+    fn try_from(legs: Vec<Leg>) -> Result<Self, String> {
+        if !(2..=MAX_LEGS).contains(&legs.len()) {
+            return Err(format!("must be an array of 2 to {MAX_LEGS} entries."));
+        }
+        // One leg per account: a participant would take a second leg for a duplicate, and drop it.
+        if legs.iter().map(|leg| leg.account.as_str()).collect::<BTreeSet<_>>().len() < legs.len() {
+            return Err("must name each account only once.".into());
+        }
+        if legs.iter().map(|leg| leg.delta.get()).sum::<i64>() != 0 {
+            return Err("must add up to zero.".into());
+        }
+        Ok(Self(legs))
+    }
+}

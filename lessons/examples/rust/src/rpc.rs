@@ -1,0 +1,32 @@
+//! Calls a Durable Object's methods over `fetch`, as `POST /{method}` with a JSON body.
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use worker::{Method, Request, RequestInit, Response, Stub};
+
+use crate::error::{Error, Result};
+
+pub async fn call(stub: &Stub, method: &str, body: &impl Serialize) -> worker::Result<Response> {
+    let mut init = RequestInit::new();
+    init.with_method(Method::Post).with_body(Some(serde_json::to_string(body)?.into()));
+    let request = Request::new_with_init(&format!("https://object/{method}"), &init)?;
+    stub.fetch_with_request(request).await
+}
+
+/// Reads the whole body before it calls `dispatch`, because that await opens the input gate.
+pub async fn serve(
+    mut request: Request,
+    dispatch: impl AsyncFnOnce(&str, &str) -> Result<Response>,
+) -> worker::Result<Response> {
+    let body = request.text().await?;
+    dispatch(request.path().trim_start_matches('/'), &body).await.or_else(Error::into_response)
+}
+
+pub fn parse<T: DeserializeOwned>(body: &str) -> Result<T> {
+    let json: serde_json::Value = serde_json::from_str(body).map_err(worker::Error::from)?;
+    serde_path_to_error::deserialize(json).map_err(|error| Error::InvalidInput(error.to_string()))
+}
+
+pub fn reply(result: worker::Result<impl Serialize>) -> Result<Response> {
+    Ok(Response::from_json(&result?)?)
+}
