@@ -5,7 +5,7 @@
 
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 
 import { experimental_readRawConfig as readRawConfig } from "wrangler";
 
@@ -23,6 +23,12 @@ for (const { path } of modules) cpSync(join(build, path), join(folder, "worker",
 for (const name of ["player.js", "player.wasm"]) cpSync(join(programs, name), join(folder, "player", name));
 cpSync(import.meta.dirname, folder, { recursive: true, filter: (path) => path !== import.meta.filename });
 for (const name of ["LICENSE", "LICENSE-APACHE", "LICENSE-MIT"]) cpSync(join(root, name), join(folder, name));
+// Skips local secrets and build output, in case a project was run in place.
+const isSource = (path) => !/^(\..*|build|node_modules|target)$/.test(basename(path));
+for (const name of ["examples", "exercises"]) {
+  cpSync(join(root, "lessons", name), join(folder, name), { recursive: true, filter: isSource });
+}
+cpSync(join(root, ".fencepost/checker"), join(folder, "checker"), { recursive: true });
 
 // The program says where it is.
 const { rootPath, assets, ...config } = await readConfig({ dist });
@@ -55,7 +61,7 @@ const about = {
   engines,
   bin: { fencepost: "fencepost.mjs" },
   scripts: { start: "node fencepost.mjs", deploy: "wrangler deploy" },
-  dependencies: Object.fromEntries(["cross-spawn", "miniflare", "undici", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
+  dependencies: Object.fromEntries(["cross-spawn", "esbuild", "miniflare", "undici", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
 };
 writeFileSync(join(folder, "package.json"), `${JSON.stringify(about, null, 2)}\n`);
 // Wrangler leaves something open.

@@ -1,6 +1,5 @@
 #!/usr/bin/env node
-// Fencepost with Node alone: serves it here, puts a program on trial, or puts a copy on Cloudflare and
-// takes it away again.
+// The command line of the npm package, which needs only Node.
 
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -21,6 +20,15 @@ Usage: fencepost [COMMAND] [OPTIONS]
     --access-code CODE    Require this code to create a lab or room
     --budget N            Stop new labs and rooms after N requests in a day
     --public-url URL      The URL that attendees use, behind a reverse proxy or tunnel
+
+  init LANGUAGE FOLDER    Write a Worker with five reference Durable Objects, in rust or typescript
+
+  exercise NAME FOLDER    Write a Durable Object with one bug to fix; \`exercise\` lists the names
+
+  check FOLDER            Test your fix on workerd under crashes and message faults
+    --watch               Check again whenever a file changes
+    --no-open             Don't open a failing schedule in a browser
+    --junit FILE          Write a JUnit XML report
 
   trial TASK -- COMMAND   Test your lock client under injected faults; \`trial\` lists the tasks
     --only CASE           Run only this case, after the baseline without faults
@@ -78,6 +86,7 @@ const HELP = { help: SWITCH, version: SWITCH };
 const COMMANDS = {
   __proto__: null,
   serve: [SERVE, async (args) => (await import("./serve.mjs")).serve(args)],
+  init: [{}, async (_, positionals) => (await import("./init.mjs")).init(positionals)],
   deploy: [DEPLOY, async (args) => (await import("./deploy.mjs")).deploy(args)],
   remove: [REMOVE, async (args) => (await import("./remove.mjs")).remove(args)],
 };
@@ -111,14 +120,18 @@ async function onTrial(args) {
 }
 
 const [first = "", ...others] = process.argv.slice(2);
-checkNode(first === "trial" ? 3 : 1);
+const isExercise = first === "exercise" || first === "check";
+checkNode(first === "trial" || isExercise ? 3 : 1);
 const isServed = first === "" || first.startsWith("-");
 if (first === "trial") {
   await onTrial(others);
+} else if (isExercise) {
+  await (await import("./check/cli.mjs")).main(first, others, USAGE);
 } else {
   const [options, run] = COMMANDS[isServed ? "serve" : first] ?? refuse(`Unknown command "${first}".\n\n${USAGE}`);
-  const { values } = readArgs(options, isServed ? process.argv.slice(2) : others);
+  const args = isServed ? process.argv.slice(2) : others;
+  const { values, positionals } = readArgs(options, args, { allowPositionals: first === "init" });
   if (values.help) console.log(USAGE);
   else if (values.version) console.log(`fencepost ${release}`);
-  else await run(values);
+  else await run(values, positionals);
 }

@@ -4,6 +4,8 @@
 
 mod assets;
 mod bundles;
+pub(crate) mod checker;
+pub(crate) mod examples;
 mod fonts;
 pub(crate) mod publish;
 mod site;

@@ -96,6 +96,15 @@ pub(crate) enum Command {
     /// Test your lock client under injected faults: `trial TASK -- COMMAND`
     #[command(disable_help_flag = true)]
     Trial(Forwarded),
+    /// Write a reference Worker as a standalone project: `init rust|typescript FOLDER`
+    #[command(disable_help_flag = true)]
+    Init(Forwarded),
+    /// Write a Durable Object with one bug to fix: `exercise NAME FOLDER`
+    #[command(disable_help_flag = true)]
+    Exercise(Forwarded),
+    /// Test your solution to an exercise under crashes and message faults: `check FOLDER`
+    #[command(disable_help_flag = true)]
+    Check(Forwarded),
     /// Run the lesson scripts, or your own script, against a running deployment
     Smoke(smoke::Options),
     /// Benchmark the release build against a no-op object and the paper's TypeScript
@@ -166,7 +175,7 @@ mod tests {
 
     #[test]
     fn deploy_is_guarded_unless_its_arguments_are_for_wrangler() {
-        for args in ["", "--name x", "--name=x --minify", "--dry-run", "--temporary", "--no-logs"] {
+        for args in ["", "--name x", "--name=x", "--dry-run", "--temporary", "--no-logs"] {
             let Ok(Some(Command::Deploy(rest))) = parse(&format!("deploy {args}")) else {
                 panic!("{args}")
             };

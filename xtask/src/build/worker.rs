@@ -4,6 +4,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use anyhow::{Context as _, Result};
 
@@ -61,20 +62,11 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
         return Ok(Built { stamp, next: None });
     }
 
-    let worker_build = tools::WORKER_BUILD.ensure(project)?;
-    let wasm_bindgen = tools::WASM_BINDGEN.ensure(project)?;
     let next = project.scratch(profile.name()).join("worker-next");
     install::remove(&next)?;
     fs::create_dir_all(&next).with_context(|| format!("cannot create {}", next.display()))?;
-    let mut command = project.command(worker_build);
-    command
-        .current_dir(project.path("worker"))
-        .env("WASM_BINDGEN_BIN", wasm_bindgen)
-        .env("WASM_OPT_BIN", project.node_bin("wasm-opt"))
-        .env("ESBUILD_BIN", project.node_bin("esbuild"))
-        .args(["--profile", profile.cargo()])
-        .arg("--out-dir")
-        .arg(&next);
+    let mut command = worker_build(project, profile, &next)?;
+    command.current_dir(project.path("worker"));
     if profile == Profile::Dev {
         command.arg("--no-opt");
     }
@@ -85,6 +77,19 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
     }
     add_entry(project, &next)?;
     Ok(Built { stamp, next: Some(next) })
+}
+
+/// A worker-build command that writes to `output`.
+pub(super) fn worker_build(project: &Project, profile: Profile, output: &Path) -> Result<Command> {
+    let mut command = project.command(tools::WORKER_BUILD.ensure(project)?);
+    command
+        .env("WASM_BINDGEN_BIN", tools::WASM_BINDGEN.ensure(project)?)
+        .env("WASM_OPT_BIN", project.node_bin("wasm-opt"))
+        .env("ESBUILD_BIN", project.node_bin("esbuild"))
+        .args(["--profile", profile.cargo()])
+        .arg("--out-dir")
+        .arg(output);
+    Ok(command)
 }
 
 /// Removes the function names, which worker-build always keeps. They are over a quarter of the

@@ -11,6 +11,7 @@ use crate::build;
 use crate::progress;
 use crate::project::{Profile, Project};
 use crate::release::branch;
+use crate::setup;
 
 pub(crate) fn package(project: &Project, branch: Option<&str>) -> Result<()> {
     build::build(project, Profile::Release)?;
@@ -24,20 +25,30 @@ pub(crate) fn package(project: &Project, branch: Option<&str>) -> Result<()> {
     Ok(())
 }
 
-/// `cargo xtask trial`: runs the package's `trial` command without creating an archive.
-pub(crate) fn trial(project: &Project, args: &[String]) -> Result<()> {
+/// Runs one of the package's commands, such as `trial`, without creating an archive.
+pub(crate) fn run(project: &Project, name: &str, args: &[String]) -> Result<()> {
     build::build(project, Profile::Release)?;
-    let folder = assemble(project, Profile::Release)?;
-    let mut trial = project.command("node");
-    trial.arg(folder.join("fencepost.mjs")).arg("trial").args(args);
-    trial.env("FENCEPOST_CALLED_AS", "cargo xtask");
-    let status = trial.current_dir(std::env::current_dir()?).status();
+    run_cli(project, &assemble(project, Profile::Release)?, name, args)
+}
+
+/// Runs a command that needs no build.
+pub(crate) fn run_from_source(project: &Project, name: &str, args: &[String]) -> Result<()> {
+    setup::ensure(project)?;
+    run_cli(project, &project.path("worker/npm"), name, args)
+}
+
+fn run_cli(project: &Project, folder: &Path, name: &str, args: &[String]) -> Result<()> {
+    let mut command = project.command("node");
+    command.arg(folder.join("fencepost.mjs")).arg(name).args(args);
+    command.env("FENCEPOST_CALLED_AS", "cargo xtask");
+    let status = command.current_dir(std::env::current_dir()?).status();
     // The exit code carries the verdict.
     std::process::exit(status.context("could not run node")?.code().unwrap_or(3))
 }
 
 /// Collects the build and its launcher in a folder, and returns the path.
 pub(crate) fn assemble(project: &Project, profile: Profile) -> Result<PathBuf> {
+    build::checker::compile(project)?;
     let folder = project.scratch("package");
     let mut command = project.command("node");
     command.arg(project.path("worker/npm/assemble.mjs")).args([

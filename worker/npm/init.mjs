@@ -1,0 +1,66 @@
+// `fencepost init`: writes a reference Worker as a standalone project.
+
+import { randomBytes } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+import { refuse } from "./refuse.mjs";
+import { readFiles, scaffold } from "./scaffold.mjs";
+
+const PACKAGED = join(import.meta.dirname, "examples");
+// `cargo xtask init` runs the CLI from the source tree, because it needs no build.
+const EXAMPLES = existsSync(PACKAGED) ? PACKAGED : join(import.meta.dirname, "../../lessons/examples");
+
+const LANGUAGES = {
+  rust: {
+    title: "Rust",
+    configs: ["Cargo.toml", "rustfmt.toml"],
+    ignored: ["/target"],
+    setup: ["rustup target add wasm32-unknown-unknown", "cargo install worker-build@0.8.7 --locked"],
+  },
+  typescript: { title: "TypeScript", configs: ["tsconfig.json"], ignored: [], setup: [] },
+};
+
+// In the repository, the crate is a workspace member, which cannot have these tables.
+const STANDALONE_CRATE = `
+[profile.release]
+opt-level = "s"
+lto = true
+
+# Keeps this crate out of any Cargo workspace in a parent folder.
+[workspace]
+`;
+
+/** @param {string[]} args the language and the folder */
+export function init(args) {
+  const [language, folder] = args;
+  if (args.length !== 2) refuse("init needs a language and a folder: init rust|typescript FOLDER");
+  if (language !== "rust" && language !== "typescript")
+    refuse(`Unknown language "${language}". Use rust or typescript.`);
+  scaffold(folder, projectFiles(language));
+
+  const { title, setup } = LANGUAGES[language];
+  const commands = [...setup, "npm install", "npm test", "npm run dev"].map((command) => `  ${command}\n`).join("");
+  console.log(`Created a ${title} Worker in ${resolve(folder)}\n\nIn that folder, run:\n\n${commands}`);
+  console.log("README.md shows how to call and deploy it. Your local API token is in .dev.vars.");
+}
+
+/** @param {keyof typeof LANGUAGES} language */
+function projectFiles(language) {
+  const { configs, ignored } = LANGUAGES[language];
+  /** @param {string} name */
+  const read = (name) => readFileSync(join(EXAMPLES, language, name), "utf8");
+  /** @type {import("./scaffold.mjs").Files} */
+  const files = {
+    "README.md": read("README.md").replaceAll("../API.md", "API.md"),
+    "API.md": read("../API.md"),
+    ...Object.fromEntries(["package.json", "wrangler.toml", ...configs].map((name) => [name, read(name)])),
+    ...readFiles(join(EXAMPLES, language, "src"), "src/"),
+    ...readFiles(join(EXAMPLES, "tests"), "tests/"),
+    // Generated here, because npm leaves .gitignore files out of a package.
+    ".gitignore": ["/.dev.vars", "/.wrangler", "/build", "/node_modules", ...ignored, ""].join("\n"),
+    ".dev.vars": `API_TOKEN=${randomBytes(32).toString("hex")}\n`,
+  };
+  if (language === "rust") files["Cargo.toml"] += STANDALONE_CRATE;
+  return files;
+}

@@ -1,0 +1,82 @@
+// Writes a new project from templates, and never overwrites a file.
+
+import {
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, resolve } from "node:path";
+
+import { refuse } from "./refuse.mjs";
+
+/** @typedef {Record<string, string>} Files contents by relative path */
+
+/**
+ * Reads the text files in a folder and its subfolders.
+ *
+ * @param {string} folder
+ * @param {string} [prefix] added to each path, such as `src/`
+ * @returns {Files}
+ */
+export function readFiles(folder, prefix = "") {
+  return Object.fromEntries(
+    readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory()
+        ? Object.entries(readFiles(join(folder, entry.name), `${prefix}${entry.name}/`))
+        : [[prefix + entry.name, readFileSync(join(folder, entry.name), "utf8")]],
+    ),
+  );
+}
+
+/**
+ * Writes all of the files, or leaves the folder as it was and exits with an error.
+ *
+ * @param {string} folder created if it does not exist
+ * @param {Files} files
+ */
+export function scaffold(folder, files, exitCode = 1) {
+  /** @type {(() => void)[]} */
+  const undo = [];
+
+  /** @param {string} path */
+  function createFolder(path) {
+    const existing = statSync(path, { throwIfNoEntry: false });
+    if (existing?.isDirectory()) return;
+    if (existing) throw new Error(`${path} is not a folder`);
+    if (dirname(path) !== path) createFolder(dirname(path));
+    mkdirSync(path);
+    undo.push(() => rmdirSync(path));
+  }
+
+  try {
+    if (folder === "") throw new Error("the folder name is empty");
+    createFolder(resolve(folder));
+    const taken = Object.keys(files).filter((name) => lstatSync(join(folder, name), { throwIfNoEntry: false }));
+    const others = taken.length > 1 ? ` and ${taken.length - 1} more of the project's files` : "";
+    if (taken.length > 0) throw new Error(`it already contains ${taken[0]}${others}`);
+
+    for (const [name, contents] of Object.entries(files)) {
+      const path = resolve(folder, name);
+      createFolder(dirname(path));
+      // "wx" fails if another process has created the file since the check above.
+      const file = openSync(path, "wx");
+      undo.push(() => rmSync(path));
+      try {
+        writeFileSync(file, contents);
+      } finally {
+        closeSync(file);
+      }
+    }
+  } catch (error) {
+    for (const step of undo.toReversed()) step();
+    const cause = error instanceof Error ? error.message : error;
+    refuse(`Cannot write to "${folder}": ${cause}. Nothing was changed. Choose another folder.`, exitCode);
+  }
+}
