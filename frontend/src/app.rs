@@ -16,6 +16,7 @@ use crate::pages::lesson::LessonPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::progress::ProgressPage;
 use crate::pages::room::{LeadPage, NotesPage, RoomPage, RoomsPage};
+use crate::pages::schedule::SchedulePage;
 use crate::pages::workbench::WorkbenchPage;
 
 /// The page.
@@ -30,6 +31,7 @@ pub(crate) fn App() -> impl IntoView {
         ["", "lab"] => view! { <WorkbenchPage /> }.into_any(),
         ["", "embed"] => view! { <EmbeddedPage /> }.into_any(),
         ["", "progress"] => view! { <ProgressPage /> }.into_any(),
+        ["", "schedule"] => view! { <SchedulePage /> }.into_any(),
         ["", "labs"] => view! { <LabsPage /> }.into_any(),
         ["", "labs", lab] => view! { <LabPage lab=lab.to_owned() /> }.into_any(),
         ["", "lessons", slug] => view! { <LessonPage slug=slug.to_owned() /> }.into_any(),

@@ -24,4 +24,5 @@ pub(crate) mod lesson;
 pub(crate) mod not_found;
 pub(crate) mod progress;
 pub(crate) mod room;
+pub(crate) mod schedule;
 pub(crate) mod workbench;

@@ -1,12 +1,12 @@
 // Serves Fencepost on this machine: the same Worker, on the same runtime, as a deployment.
 
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
 
+import { openBrowser } from "./browser.mjs";
 import { parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
 import { refuse } from "./refuse.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
@@ -27,12 +27,6 @@ async function freePort() {
   const { port } = probe.address();
   await once(probe.close(), "close");
   return port;
-}
-
-function openBrowser(url) {
-  const [program, ...args] = { darwin: ["open"], win32: ["cmd", "/c", "start", ""] }[process.platform] ?? ["xdg-open"];
-  // Without a browser the address in the terminal is enough.
-  spawn(program, [...args, url], { stdio: "ignore", detached: true }).on("error", () => {}).unref();
 }
 
 async function showForRoom(port, publicUrl) {

@@ -1,4 +1,4 @@
-//! The list of pages, apart from the manual.
+//! The list of pages, apart from the manual, the reference Workers and the exercises.
 
 use std::fs;
 use std::path::Path;
@@ -23,7 +23,7 @@ const GLOSSARY_DESCRIPTION: &str =
     "The terms that the course teaches, each linked to the step where you see it happen.";
 
 /// Pages with fixed content: path, title, description and HTML.
-const TOOLS: [(&str, &str, &str, &str); 6] = [
+const TOOLS: [(&str, &str, &str, &str); 7] = [
     (
         "break",
         "Model checker",
@@ -50,6 +50,12 @@ const TOOLS: [(&str, &str, &str, &str); 6] = [
         "Acquire a lease from your own code over HTTP, drop its messages, and see where it \
          goes wrong.",
         include_str!("../templates/labs.html"),
+    ),
+    (
+        "schedule",
+        "Schedule viewer",
+        "Step through the messages, faults and commits that made your solution to an exercise fail.",
+        include_str!("../templates/schedule.html"),
     ),
     (
         "room",

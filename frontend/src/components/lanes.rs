@@ -15,7 +15,7 @@ use crate::narration;
 use crate::playback::Playback;
 use crate::wording::{names_itself, role, title};
 
-mod drawing;
+pub(crate) mod drawing;
 
 /// How far the diagram can be stretched.
 const ZOOM_MIN: f64 = 1.0;

@@ -7,13 +7,16 @@ mod dots;
 mod labels;
 mod placed;
 mod scale;
+mod visible;
 
 use super::measure;
 use crate::playback::Playback;
 use crate::playback::tracks::{At, Edge, Fate, Tracks};
 
 pub use dots::dot;
-pub use placed::{BAR, Dot, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, Tone, View};
+pub use placed::{
+    BAR, Dot, LABEL, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, Tone, View,
+};
 pub use scale::{Axis, Cut, Scale};
 
 use bars::place_bars;
@@ -47,7 +50,7 @@ pub fn rows(n_lanes: usize, order: &[usize], height: f64) -> (Vec<f64>, f64) {
 /// Lays out what is in view.
 pub fn picture(log: &Playback, scale: &Scale, view: View, cursor: usize) -> Picture {
     let tracks = log.tracks();
-    let (rows, height) = rows(tracks.lanes.len(), &tracks.order(), view.height);
+    let (rows, height) = rows(tracks.lanes.len(), &visible::lanes(tracks, scale, view), view.height);
     let (from_x, to_x) = (view.from_x - 40.0, view.from_x + view.width + 40.0);
     let (low, high) = scale.in_view(from_x, to_x);
     let mut picture = Picture { height, ..Picture::default() };

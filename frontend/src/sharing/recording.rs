@@ -29,7 +29,7 @@ struct File {
 pub(crate) fn read(text: &str) -> Result<Recording, String> {
     let file: File = serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
         "This file is not a recording, or it is incomplete. Export it again. For a lock client \
-         test, choose the .json file next to the report."
+         test, choose the .json file next to the report. Open an exercise's schedule at /schedule."
             .to_owned()
     })?;
     if file.recording > FORMAT {

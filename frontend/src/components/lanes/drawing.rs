@@ -13,7 +13,7 @@ use crate::wording::span;
 use protocol::transaction::Decision;
 
 /// Everything in view.
-pub(super) fn draw(picture: &Picture, left: f64, width: f64, cursor: usize) -> AnyView {
+pub(crate) fn draw(picture: &Picture, left: f64, width: f64, cursor: usize) -> AnyView {
     let right = left + width;
     let lanes: String = picture
         .rows

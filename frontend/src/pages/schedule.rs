@@ -1,0 +1,132 @@
+//! `/schedule`: shows a failing schedule from `fencepost check`.
+//!
+//! The schedule comes from a file or, with `?live`, from `worker/npm/check/viewer.mjs`. It has its
+//! own format instead of a lab's typed events, because learners choose their own tables.
+
+mod format;
+mod layout;
+mod report;
+mod storage;
+mod timeline;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+
+use crate::client::api;
+use crate::components::with_code::with_code;
+use crate::pages::history;
+use crate::sharing::file;
+use format::Schedule;
+
+const FILE_MEGABYTES_MAX: f64 = 8.0;
+const POLL_MS: u32 = 1_000;
+
+#[derive(Clone, Copy)]
+struct Viewer {
+    schedule: RwSignal<Option<Arc<Schedule>>>,
+    error: RwSignal<Option<String>>,
+    /// Whether the page is following a running checker.
+    is_live: RwSignal<bool>,
+}
+
+impl Viewer {
+    /// Shows a schedule and saves it for a reload. On an error, the previous schedule stays.
+    fn show(self, text: Result<String, String>) {
+        let result = text.and_then(|text| {
+            self.schedule.set(Some(Arc::new(Schedule::parse(&text)?)));
+            history::save(&text);
+            Ok(())
+        });
+        self.error.set(result.err());
+    }
+
+    /// Polls the checker for its latest result until it stops responding.
+    async fn follow_checker(self) {
+        let mut previous = String::new();
+        while let Ok(text) = api::file("/api/schedule").await {
+            match text.as_str() {
+                _ if text == previous => {}
+                "null" => {
+                    self.schedule.set(None);
+                    self.error.set(None);
+                }
+                _ => self.show(Ok(text.clone())),
+            }
+            previous = text;
+            TimeoutFuture::new(POLL_MS).await;
+        }
+        self.is_live.set(false);
+        self.error.set(Some(
+            "`fencepost check` is not responding, so this page no longer updates. Run it again, \
+             or open a schedule file."
+                .to_owned(),
+        ));
+    }
+}
+
+#[component]
+pub(crate) fn SchedulePage() -> impl IntoView {
+    let is_live = RwSignal::new(window().location().search().is_ok_and(|query| query == "?live"));
+    let viewer = Viewer { schedule: RwSignal::new(None), error: RwSignal::new(None), is_live };
+    if is_live.get_untracked() {
+        spawn_local(viewer.follow_checker());
+    } else if let Some(text) = history::state() {
+        viewer.show(Ok(text));
+    }
+    let on_change = move |event: leptos::ev::Event| {
+        if let Some(file) = file::chosen(&event) {
+            spawn_local(async move { viewer.show(read(file).await) });
+        }
+    };
+    let class = move || if viewer.schedule.read().is_some() { "schedule" } else { "lone" };
+    let status = move || {
+        if viewer.schedule.read().is_some() {
+            "This page shows the latest result of your check."
+        } else {
+            "There is no failing schedule to show. See your terminal for the result."
+        }
+    };
+    view! {
+        <main id="main" class=class tabindex="-1">
+            {move || viewer.schedule.get().map_or_else(introduction, report::report)}
+            <p role="status" hidden=move || !is_live.get()>{status}</p>
+            <p hidden=move || is_live.get()>
+                <label>
+                    "Open a schedule file: "
+                    <input type="file" accept=".json,application/json" on:change=on_change />
+                </label>
+            </p>
+            {move || viewer.error.get().map(|text| view! { <p role="alert">{with_code(&text)}</p> })}
+        </main>
+    }
+}
+
+/// Mirrors `frontend/site/templates/schedule.html`.
+fn introduction() -> AnyView {
+    view! {
+        <p class="eyebrow">"Schedule viewer"</p>
+        <h1 class="serif">"See how your code failed"</h1>
+        <p class="serif">
+            "When your solution to an " <a href="/exercises">"exercise"</a>
+            " violates an invariant, the checker saves the schedule: the messages, faults and \
+             commits that led there. Step through it here. Nothing is uploaded."
+        </p>
+    }
+    .into_any()
+}
+
+async fn read(file: web_sys::File) -> Result<String, String> {
+    if file.size() > FILE_MEGABYTES_MAX * 1e6 {
+        return Err(format!(
+            "This file exceeds the {FILE_MEGABYTES_MAX} MB limit. Choose the JSON file that \
+             `fencepost check` wrote."
+        ));
+    }
+    let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
+    text.ok_or_else(|| "The file could not be read. Try choosing it again.".to_owned())
+}
