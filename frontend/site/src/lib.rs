@@ -16,6 +16,7 @@ mod navigation;
 mod pages;
 mod redirects;
 mod service_worker;
+mod take_home;
 
 use std::path::Path;
 
@@ -26,10 +27,16 @@ pub use service_worker::service_worker;
 
 /// Generates the site from the repository at `root`: each file's path and contents.
 pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
-    let course = Course::load().context("the course has errors")?;
-    let mut files = course.json_files()?;
+    let mut course = Course::load().context("the course has errors")?;
     let outline = navigation::Outline::new(&course.lessons);
-    for page in pages::all(root, &course, &outline.catalog)? {
+    let take_home = take_home::TakeHome::load(root, &outline.catalog)?;
+    for lesson in &mut course.lessons {
+        take_home.extend_debrief(lesson)?;
+    }
+    let mut files = course.json_files()?;
+    let mut pages = pages::all(root, &course, &outline.catalog)?;
+    pages.extend(take_home.pages(root)?);
+    for page in pages {
         files.push(page.into_file(&outline)?);
     }
     files.extend(docs::files(root, &outline)?);

@@ -27,6 +27,8 @@ pub(crate) const SECTIONS: &[Section] = &[
         title: "Your code",
         links: &[
             ("/in-our-system", "Production recipes"),
+            ("/examples", "Reference Workers"),
+            ("/exercises", "Exercises"),
             ("/labs", "Connect your client"),
             ("/trial", "Test your lock client"),
             ("/electors", "Kubernetes electors"),
@@ -54,6 +56,7 @@ impl Section {
         let root = match path.split_once('/') {
             Some(("lessons", _)) => "#course",
             Some((folder, _)) => folder,
+            None if path == "schedule" => "exercises",
             None => path,
         };
         self.links.iter().any(|(url, _)| url.strip_prefix('/') == Some(root))

@@ -1,0 +1,111 @@
+//! Publishes the reference Workers and the exercises, and links each lesson's debrief to them.
+//!
+//! Every link is resolved here, so a stale one fails the build.
+
+mod examples;
+mod exercises;
+mod highlight;
+mod listing;
+mod project;
+mod prose;
+mod safeguard;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, Result, ensure};
+use askama::Template;
+use lessons::catalogue::Entry;
+use lessons::lesson::Lesson;
+
+use crate::inline;
+use crate::layout::Page;
+use examples::{Examples, Reference};
+use exercises::Exercise;
+
+const SAFEGUARDS: &str = "lessons/safeguards.toml";
+
+/// The package is not published, so `npx` needs the path to its archive.
+const CLI: &str = concat!("npx ./fencepost-", env!("CARGO_PKG_VERSION"), ".tgz");
+
+/// The safeguards that each lesson explains, by lesson slug.
+type LessonLinks = BTreeMap<String, Vec<Reference>>;
+
+pub(crate) struct TakeHome<'a> {
+    catalog: &'a [Entry],
+    examples: Examples,
+    exercises: Vec<Exercise<'a>>,
+    links: LessonLinks,
+}
+
+#[derive(Template)]
+#[template(path = "take_home/debrief.html")]
+struct Debrief<'a> {
+    references: &'a [Reference],
+    exercises: Vec<&'a Exercise<'a>>,
+}
+
+impl<'a> TakeHome<'a> {
+    pub(crate) fn load(root: &Path, catalog: &'a [Entry]) -> Result<Self> {
+        let examples = Examples::load(root)?;
+        let links = resolve_links(&read(root, SAFEGUARDS)?, &examples, catalog)
+            .with_context(|| format!("{SAFEGUARDS} has an error"))?;
+        Ok(Self { catalog, examples, exercises: exercises::load(root, catalog)?, links })
+    }
+
+    /// Appends links to the lesson's safeguards and exercises.
+    pub(crate) fn extend_debrief(&self, lesson: &mut Lesson) -> Result<()> {
+        let slug = &lesson.entry.slug;
+        let debrief = Debrief {
+            references: self.links.get(slug).map_or(&[], Vec::as_slice),
+            exercises: self.exercises.iter().filter(|one| one.lesson.slug == *slug).collect(),
+        };
+        Ok(debrief.render_into(&mut lesson.debrief_html)?)
+    }
+
+    pub(crate) fn pages(&self, root: &Path) -> Result<Vec<Page>> {
+        let mut pages = self.examples.pages(root, self.catalog, &self.links)?;
+        pages.extend(exercises::pages(root, &self.exercises)?);
+        Ok(pages)
+    }
+}
+
+fn resolve_links(text: &str, examples: &Examples, catalog: &[Entry]) -> Result<LessonLinks> {
+    let mut links = LessonLinks::new();
+    for (slug, targets) in toml::from_str::<BTreeMap<String, Vec<String>>>(text)? {
+        ensure!(catalog.iter().any(|entry| entry.slug == slug), "there is no lesson `{slug}`");
+        let references: Result<_> = targets.iter().map(|target| examples.resolve(target)).collect();
+        let references = references.with_context(|| format!("lesson `{slug}` has a stale link"))?;
+        links.insert(slug, references);
+    }
+    Ok(links)
+}
+
+fn read(root: &Path, path: &str) -> Result<String> {
+    let text =
+        fs::read_to_string(root.join(path)).with_context(|| format!("cannot read {path}"))?;
+    Ok(text.replace("\r\n", "\n"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stale_link_is_an_error() {
+        let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+        let examples = Examples::load(root).unwrap();
+        assert_eq!(examples.resolve("resource: Fencing check").unwrap().locations.len(), 2);
+        for (target, cause) in [
+            ("resource: Fencing", "src/resource.ts has no comment that starts with `// Fencing: `"),
+            ("ledger: Fencing check", "no module `ledger`"),
+            ("Fencing check", "expected `MODULE: LABEL`"),
+        ] {
+            let error = examples.resolve(target).err().unwrap().to_string();
+            assert!(error.contains(cause), "{error}");
+        }
+        let error = resolve_links("gone = []", &examples, &[]).err().unwrap();
+        assert_eq!(error.to_string(), "there is no lesson `gone`");
+    }
+}
