@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { BreakPage, assertAccessible, browserForTests } from "./pages.mjs";
 
-const browser = browserForTests();
+const browser = browserForTests({ optimizeWasm: true });
 
 for (const colorScheme of ["light", "dark"]) {
   test(`one rule off is broken, and real objects break the same way (${colorScheme})`, () =>

@@ -35,9 +35,9 @@ export async function assertAccessible(page, what) {
  * A browser for the tests of one file. Each `visit` gets a new context.
  *
  * Prefers Chromium's headless shell, because the full browser renders its own toolbar for every context.
- * Set `full` to test a feature that the shell lacks.
+ * Set `full` to test a feature that the shell lacks, and `optimizeWasm` for tests that compute a lot.
  */
-export function browserForTests({ full = false } = {}) {
+export function browserForTests({ full = false, optimizeWasm = false } = {}) {
   const holder = {};
   before(async () => {
     const browser = process.env.CHROMIUM ?? BROWSERS.find((path) => existsSync(path));
@@ -52,7 +52,7 @@ export function browserForTests({ full = false } = {}) {
         "--disable-component-update",
         "--disable-sync",
         // A test's page closes before optimized wasm pays off, so optimize only very hot functions.
-        "--js-flags=--wasm-tiering-budget=300000000",
+        ...(optimizeWasm ? [] : ["--js-flags=--wasm-tiering-budget=1000000000 --no-wasm-inlining"]),
       ],
     });
   });
@@ -144,6 +144,7 @@ export class LessonPage {
     this.debrief = page.getByTestId("debrief");
     this.secondHalf = page.getByTestId("second-half");
     this.lost = page.getByTestId("connection-lost");
+    this.stepLabel = page.locator(".eyebrow").getByText(/^Step \d+ of \d+$/);
     this.position = page.getByRole("slider", { name: "Position in the recording" });
   }
 
@@ -168,7 +169,7 @@ export class LessonPage {
 
   /** Which step is open: the heading's number, 0 for the introduction. */
   async step() {
-    const text = await this.page.getByText(/^Step \d+ of \d+$/).textContent({ timeout: 1_000 });
+    const text = await this.stepLabel.textContent({ timeout: 1_000 });
     return Number(/\d+/.exec(text)[0]);
   }
 
@@ -178,8 +179,8 @@ export class LessonPage {
 
   /** What is open: `Step 2 of 7`, the introduction or the debrief. */
   async stop() {
-    const eyebrow = this.page.getByText(/^Step \d+ of \d+$/);
-    if ((await eyebrow.count()) > 0) return eyebrow.textContent();
+    const [label] = await this.stepLabel.allTextContents();
+    if (label) return label;
     if (await this.secondHalf.isVisible()) return "second half";
     return (await this.debrief.isVisible()) ? "debrief" : "introduction";
   }
