@@ -1,7 +1,7 @@
 //! The animation clock for lease countdown rings.
 //!
 //! It shows the lab's time at the latest event, and the event's timestamp during playback. After
-//! playback it catches up smoothly.
+//! playback it catches up smoothly. With reduced motion, it ticks instead of animating.
 //!
 //! Invariant: animation frames are requested only while the diagram depends on the time.
 
@@ -14,6 +14,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::Closure;
 
 use super::Watch;
+use crate::browser::screen::prefers_reduced_motion;
 use crate::playback::{Client, Scene};
 
 /// The fraction of the lag recovered per frame.
@@ -22,6 +23,8 @@ const FRAME_MS: f64 = 16.0;
 const LAG_MAX_MS: f64 = 30_000.0;
 /// With more time left than this, a lease's ring does not visibly move between frames.
 const RING_MOVES_MS: f64 = 90_000.0;
+/// The redraw interval with reduced motion.
+const TICK_MS: u32 = 500;
 
 /// The diagram's clock, in Unix milliseconds.
 pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
@@ -40,6 +43,14 @@ pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
         }
         let real_ms = watch.now_ms() as f64;
         let last_ms = shown.try_get_untracked()?.max(at_ms);
+        if prefers_reduced_motion() {
+            let next_ms = real_ms.max(last_ms);
+            shown.try_set(next_ms);
+            return Some(match next_redraw(&scene, next_ms) {
+                Redraw::NextFrame => Redraw::AfterMs(TICK_MS),
+                later => later,
+            });
+        }
         let lag_ms = real_ms - last_ms;
         // Jump instead of animating if the lag is very large.
         let gained_ms = lag_ms.clamp(0.0, FRAME_MS) + (lag_ms - FRAME_MS).max(0.0) * CATCH_UP;
@@ -65,7 +76,7 @@ pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Redraw {
     NextFrame,
-    NextSecond,
+    AfterMs(u32),
     Never,
 }
 
@@ -75,7 +86,7 @@ fn next_redraw(scene: &Scene, now_ms: f64) -> Redraw {
         match lease.remaining_ms(now_ms) {
             left_ms if left_ms <= 0.0 => {}
             left_ms if left_ms < RING_MOVES_MS => return Redraw::NextFrame,
-            _ => redraw = Redraw::NextSecond,
+            _ => redraw = Redraw::AfterMs(1_000),
         }
     }
     if scene.clients.iter().any(Client::is_paused) {
@@ -109,7 +120,7 @@ impl Frame {
                 let next = this.tick.borrow().as_ref().and_then(|tick| tick());
                 match next {
                     Some(Redraw::NextFrame) => this.schedule(),
-                    Some(Redraw::NextSecond) => this.schedule_later(),
+                    Some(Redraw::AfterMs(delay_ms)) => this.schedule_later(delay_ms),
                     _ => {}
                 }
             });
@@ -120,14 +131,14 @@ impl Frame {
         self.handle.set(window.request_animation_frame(callback.as_ref().unchecked_ref()).ok());
     }
 
-    fn schedule_later(self: &Rc<Self>) {
+    fn schedule_later(self: &Rc<Self>, delay_ms: u32) {
         let weak = Rc::downgrade(self);
         let schedule = move || {
             if let Some(this) = weak.upgrade() {
                 this.schedule();
             }
         };
-        *self.later.borrow_mut() = Some(Timeout::new(1_000, schedule));
+        *self.later.borrow_mut() = Some(Timeout::new(delay_ms, schedule));
     }
 
     fn end(&self) {
