@@ -29,6 +29,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
     if watch && profile == Profile::Release {
         bail!("--watch is for development builds: a release build takes minutes each time");
     }
+    let project = &project.watched(watch);
     let started_at = Instant::now();
     server::check_port(port)?;
     setup::ensure(project)?;

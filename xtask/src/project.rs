@@ -38,11 +38,20 @@ impl Profile {
     }
 }
 
+/// The CPU priority of a child process.
+#[derive(Clone, Copy)]
+pub(crate) enum Priority {
+    Normal,
+    /// Uses only the CPU time that other processes leave.
+    Idle,
+}
+
 #[derive(Clone)]
 pub(crate) struct Project {
     root: PathBuf,
     /// Overrides `PATH` for child processes.
     path: OnceLock<OsString>,
+    is_watched: bool,
 }
 
 impl Project {
@@ -51,14 +60,22 @@ impl Project {
         let manifest = std::env::var_os("CARGO_MANIFEST_DIR")
             .context("xtask must be run through cargo: `cargo xtask <command>`")?;
         match Path::new(&manifest).parent() {
-            Some(root) => Ok(Self { root: root.into(), path: OnceLock::new() }),
+            Some(root) => Ok(Self::at(root)),
             None => bail!("xtask's manifest has no folder above it"),
         }
     }
 
-    #[cfg(test)]
     pub(crate) fn at(root: &Path) -> Self {
-        Self { root: root.into(), path: OnceLock::new() }
+        Self { root: root.into(), path: OnceLock::new(), is_watched: false }
+    }
+
+    pub(crate) fn watched(&self, is_watched: bool) -> Self {
+        Self { is_watched, ..self.clone() }
+    }
+
+    /// Whether builds must include edits made after xtask was compiled, as in `dev --watch`.
+    pub(crate) fn is_watched(&self) -> bool {
+        self.is_watched
     }
 
     /// Resolves a path relative to the repository root.
@@ -105,6 +122,8 @@ impl Project {
     pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.current_dir(&self.root).stdin(std::process::Stdio::null());
+        // Saves a second of parsing each time Node loads Wrangler or Miniflare.
+        command.env("NODE_COMPILE_CACHE", self.scratch("node-cache"));
         if let Some(path) = self.path.get() {
             command.env("PATH", path);
         }
@@ -112,9 +131,20 @@ impl Project {
     }
 
     pub(crate) fn cargo(&self) -> Command {
+        self.cargo_at(Priority::Normal)
+    }
+
+    pub(crate) fn cargo_at(&self, priority: Priority) -> Command {
         // Reuse the invoking cargo, to get the same toolchain.
         let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-        let mut command = self.command(cargo);
+        let mut command = match priority {
+            Priority::Normal => self.command(cargo),
+            Priority::Idle => {
+                let mut nice = self.command("nice");
+                nice.args(["-n", "19"]).arg(cargo);
+                nice
+            }
+        };
         // Inheriting this variable makes a nested cargo rerun build scripts.
         command.env_remove("CARGO_MANIFEST_DIR");
         command

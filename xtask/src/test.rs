@@ -1,4 +1,4 @@
-//! `cargo xtask test`: every check in the project, cheapest first. CI runs exactly this.
+//! `cargo xtask test`: every check in the project. CI runs exactly this.
 //!
 //! All stages run even if one fails. The last line is `N passed, N failed`.
 //!
@@ -8,17 +8,21 @@
 mod javascript;
 mod node;
 mod rust;
+mod schedule;
 
+use std::env;
+use std::path::Path;
 use std::process::Command;
+use std::sync::OnceLock;
 use std::time::Instant;
 
-use anyhow::{Result, bail};
+use anyhow::{Error, Result, bail};
 
 use crate::build;
 use crate::build::sizes;
 use crate::install;
 use crate::progress;
-use crate::project::{Profile, Project};
+use crate::project::{Priority, Profile, Project};
 use crate::release::deploy;
 use crate::release::package;
 use crate::report::Report;
@@ -28,6 +32,8 @@ use crate::setup::browsers;
 use crate::setup::postgres;
 use crate::smoke;
 use crate::test::node::NodeTests;
+use crate::test::schedule::Finished;
+use crate::test::schedule::Phase::{self, Background, First, Foreground, Last};
 
 type Run = fn(&Context<'_>) -> Result<Report>;
 
@@ -37,31 +43,33 @@ struct Stage {
     description: &'static str,
     /// Whether `--test` can select individual tests in this stage.
     has_names: bool,
+    phase: Phase,
     run: Run,
 }
 
-const fn check(name: &'static str, description: &'static str, run: Run) -> Stage {
-    Stage { name, description, has_names: false, run }
+const fn check(name: &'static str, phase: Phase, description: &'static str, run: Run) -> Stage {
+    Stage { name, description, has_names: false, phase, run }
 }
 
-const fn tests(name: &'static str, description: &'static str, run: Run) -> Stage {
-    Stage { name, description, has_names: true, run }
+const fn tests(name: &'static str, phase: Phase, description: &'static str, run: Run) -> Stage {
+    Stage { name, description, has_names: true, phase, run }
 }
 
-/// The stages in order.
+/// The stages, in the order that `--only` runs them.
 const STAGES: &[Stage] = &[
-    check("format", "the code is formatted", format),
-    check("lint", "clippy, oxlint, prettier and tsc", lint),
-    tests("unit", "unit and integration tests", unit),
-    tests("model", "exhaustive model checks", model),
-    tests("golden", "every lesson's script in the simulator", golden),
-    tests("docs", "the examples in the documentation", docs),
-    tests("gate", "what each crate may depend on", gate),
-    check("build", "release build and size budgets", build_release),
-    tests("deploy", "the npm package, and deploys to a mock Cloudflare account", dry_run),
-    tests("worker", "the Worker on the real runtime", worker),
-    tests("live", "every lesson's script on the real runtime", live),
-    tests("browser", "the site in a browser", browser),
+    check("format", First, "the code is formatted", format),
+    check("lint", First, "clippy, oxlint, prettier and tsc", lint),
+    tests("unit", Last, "unit and integration tests", unit),
+    tests("model", Background, "exhaustive model checks", model),
+    tests("golden", Background, "every lesson's script in the simulator", golden),
+    tests("docs", Background, "the examples in the documentation", docs),
+    tests("gate", Last, "what each crate may depend on", gate),
+    check("build", Foreground, "release build and size budgets", build_release),
+    tests("deploy", Foreground, "the npm package, and deploys to a mock account", dry_run),
+    tests("worker", Foreground, "the Worker on the real runtime", worker),
+    tests("examples", Foreground, "the reference Workers on the real runtime", examples),
+    tests("live", Foreground, "every lesson's script on the real runtime", live),
+    tests("browser", Foreground, "the site in a browser", browser),
 ];
 
 /// Lists the stages for `test --help`.
@@ -75,12 +83,30 @@ struct Context<'a> {
     profile: Profile,
     /// Run only the tests whose names contain this text.
     filter: Option<&'a str>,
+    is_full_run: bool,
+    priority: Priority,
+    /// The path of this executable, read before any stage can relink it.
+    xtask: &'a Path,
+    /// The result of the build, once a stage has needed it.
+    built: &'a OnceLock<Result<(), String>>,
 }
 
 impl Context<'_> {
-    /// Builds the project, unless it is up to date.
+    /// Builds the project once per run.
     fn ensure_build(&self) -> Result<()> {
-        build::prepare(self.project, self.profile)?.install(self.project, self.profile)
+        let Self { project, profile, .. } = *self;
+        let build = || build::prepare(project, profile)?.install(project, profile);
+        let built = self.built.get_or_init(|| build().map_err(|error| format!("{error:#}")));
+        built.clone().map_err(Error::msg)
+    }
+
+    fn cargo(&self) -> Command {
+        let mut command = self.project.cargo_at(self.priority);
+        if self.is_full_run {
+            // Both slow down a cold build. They stay on for `--only`, which is used while debugging.
+            command.env("CARGO_INCREMENTAL", "0").env("CARGO_PROFILE_TEST_DEBUG", "false");
+        }
+        command
     }
 
     fn check(&self, label: &str, command: &mut Command) -> Result<Report> {
@@ -116,20 +142,20 @@ pub(crate) fn test(
     if chosen.iter().any(|stage| stage.name == "browser") {
         browsers::install_in_background(project);
     }
-    let context = Context { project, profile, filter };
+    let context = Context {
+        project,
+        profile,
+        filter,
+        is_full_run: only.is_none() && filter.is_none(),
+        priority: Priority::Normal,
+        xtask: &env::current_exe()?,
+        built: &OnceLock::new(),
+    };
     let mut total = Report::default();
     let (mut recap, mut times) = (String::new(), Vec::new());
-    for stage in chosen {
-        progress::line(&format!("\n{}: {}", stage.name, stage.description));
-        let stage_started_at = Instant::now();
-        let report = (stage.run)(&context).unwrap_or_else(|error| {
-            progress::line(&format!("    {error:#}"));
-            Report::failed(stage.name, &format!("{error:#}"))
-        });
-        let took = progress::seconds(stage_started_at.elapsed());
-        progress::line(&format!("{}: {report} in {took}", stage.name));
-        times.push(format!("{} {took}", stage.name));
-        recap += &report.recap(stage.name);
+    for Finished { name, report, took } in schedule::run(&context, &chosen) {
+        times.push(format!("{name} {took}"));
+        recap += &report.recap(name);
         total += report;
     }
     let all = progress::seconds(started_at.elapsed());
@@ -177,7 +203,7 @@ fn format(context: &Context<'_>) -> Result<Report> {
 }
 
 fn lint(context: &Context<'_>) -> Result<Report> {
-    let mut command = context.project.cargo();
+    let mut command = context.cargo();
     // Lint natively only: no code is wasm-specific, and a second target adds a minute. Flags after
     // `--` apply only to workspace crates, so dependencies are not rebuilt.
     command.args(["clippy", "--workspace", "--all-targets", "--", "--deny", "warnings"]);
@@ -187,29 +213,25 @@ fn lint(context: &Context<'_>) -> Result<Report> {
 }
 
 fn unit(context: &Context<'_>) -> Result<Report> {
-    let mut command = rust::unit(context.project)?;
+    let mut command = rust::unit(context)?;
     command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
     context.cargo_test("unit tests", command)
 }
 
 fn model(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("model tests", rust::named(context.project, "model")?)
+    context.cargo_test("model tests", rust::named(context, "model")?)
 }
 
 fn golden(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("golden tests", rust::named(context.project, "golden")?)
+    context.cargo_test("golden tests", rust::named(context, "golden")?)
 }
 
 fn gate(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("dependency gate", rust::named(context.project, "dependencies")?)
+    context.cargo_test("dependency gate", rust::named(context, "dependencies")?)
 }
 
 fn docs(context: &Context<'_>) -> Result<Report> {
-    let mut command = context.project.cargo();
-    // Doctests recompile the crates and do little work, so skip optimization.
-    command.args(["test", "--profile", "dev", "--doc"]);
-    command.args(["--package", "protocol", "--package", "lessons"]);
-    context.cargo_test("documentation tests", command)
+    context.cargo_test("documentation tests", rust::docs(context)?)
 }
 
 fn build_release(context: &Context<'_>) -> Result<Report> {
@@ -244,18 +266,38 @@ fn dry_run(context: &Context<'_>) -> Result<Report> {
     command.args(["deploy", "--dry-run"]).current_dir(&folder);
     report += context.check("wrangler deploy --dry-run of the package", &mut command)?;
     package::pack(context.project, &folder)?;
-    let Context { project, profile, filter } = *context;
+    let Context { project, profile, filter, .. } = *context;
     let tests = NodeTests { project, profile, folder: "worker/tests/package", ending: ".test.mjs" };
     let packaged = tests.run("package tests", filter, |_| ())?;
     report += packaged.retried(|failure| tests.run_alone(failure, |_| ()).unwrap_or(false));
+    // `cargo xtask deploy` always uses the release build. It runs last, because it assembles the
+    // package again.
+    if profile == Profile::Release {
+        let tests = NodeTests { folder: "worker/tests/checkout", ..tests };
+        report += tests.run("deploy from the checkout", filter, |command| {
+            command.env("XTASK", context.xtask);
+        })?;
+    }
     Ok(report)
 }
 
 fn worker(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
-    let Context { project, profile, filter } = *context;
+    let Context { project, profile, filter, .. } = *context;
     let tests = NodeTests { project, profile, folder: "worker/tests", ending: ".test.mjs" };
     tests.run("worker tests", filter, |_| ())
+}
+
+fn examples(context: &Context<'_>) -> Result<Report> {
+    context.ensure_build()?;
+    let Context { project, profile, filter, .. } = *context;
+    let mut report = Report::default();
+    for language in build::examples::LANGUAGES {
+        let folder = &build::examples::compile(project, profile, language)?;
+        let tests = NodeTests { project, profile, folder, ending: ".test.mjs" };
+        report += tests.run(&format!("{language} example: tests"), filter, |_| ())?;
+    }
+    Ok(report)
 }
 
 fn live(context: &Context<'_>) -> Result<Report> {
@@ -279,9 +321,8 @@ fn run_smoke(
     args: &[&str],
     lesson: Option<&str>,
 ) -> Result<Report> {
-    // Runs through cargo, because an earlier stage may have relinked this executable.
-    let mut command = context.project.cargo();
-    command.args(["run", "--quiet", "--package", "xtask", "--", "smoke"]).args(args);
+    let mut command = context.project.command(context.xtask);
+    command.arg("smoke").args(args);
     if let Some(lesson) = lesson {
         command.args(["--lesson", lesson]);
     }
@@ -294,7 +335,7 @@ fn run_smoke(
 
 fn browser(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
-    let Context { project, profile, filter } = *context;
+    let Context { project, profile, filter, .. } = *context;
     let chromium = browsers::ensure(project)?;
     let tests = NodeTests { project, profile, folder: "frontend/e2e", ending: ".spec.mjs" };
     let visit = |server: &TestServer, command: &mut Command| {

@@ -1,7 +1,8 @@
 //! Runs the site generator (`frontend/site`).
 //!
-//! Lessons and templates are compiled into xtask, so the running process may hold old versions,
-//! for example under `dev --watch`. The generator therefore runs in a subprocess, through cargo.
+//! Lessons and templates are compiled into xtask, so under `dev --watch` the running process holds
+//! old versions. The generator then runs in a subprocess, through cargo.
+//!
 //! This step is never skipped: cargo tracks every included file, and a list of inputs would not.
 
 use std::fs;
@@ -18,13 +19,17 @@ use crate::version;
 pub(crate) fn run(project: &Project) -> Result<PathBuf> {
     let output = project.scratch("published");
     install::remove(&output)?;
-    let mut command = project.cargo();
-    command.args(["run", "--quiet", "--package", "xtask", "--", "publish"]).arg(&output);
-    progress::run(project, "lessons, pages and docs", &mut command)?;
+    if project.is_watched() {
+        let mut command = project.cargo();
+        command.args(["run", "--quiet", "--package", "xtask", "--", "publish"]).arg(&output);
+        progress::run(project, "lessons, pages and docs", &mut command)?;
+    } else {
+        write(project, &output).context("cannot generate the lessons, pages and docs")?;
+    }
     Ok(output)
 }
 
-/// The subprocess: writes the generated files into `folder`.
+/// Writes the generated files into `folder`.
 pub(crate) fn write(project: &Project, folder: &Path) -> Result<()> {
     let label = version::label(project);
     for (path, mut text) in site::generate(&project.path(""))? {

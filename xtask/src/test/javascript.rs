@@ -13,6 +13,9 @@ use crate::report::Report;
 
 const EXEMPT: &str = include_str!("../../lint/exempt.txt");
 
+/// Code that runs on workerd, whose global types conflict with those of Node and browsers.
+const WORKERD: &[&str] = &["lessons/examples/", "lessons/exercises/", "worker/npm/check/runtime/"];
+
 pub(super) fn check(project: &Project) -> Result<Report> {
     let files = files(project)?;
     let mut report = Report::default();
@@ -24,7 +27,10 @@ pub(super) fn check(project: &Project) -> Result<Report> {
         let outcome = progress::attempt(project, tool, command.args(args).args(&files))?;
         report += Report::of_check(tool, outcome.success, &outcome.output);
     }
-    report += check_types(project, &files)?;
+    let (workers, others): (Vec<_>, Vec<_>) =
+        files.into_iter().partition(|path| WORKERD.iter().any(|folder| path.starts_with(folder)));
+    report += check_types(project, "tsconfig.json", &others)?;
+    report += check_types(project, "tsconfig.workers.json", &workers)?;
     Ok(report)
 }
 
@@ -46,12 +52,12 @@ fn is_exempt(path: &str) -> bool {
     EXEMPT.lines().any(|line| line == path)
 }
 
-fn check_types(project: &Project, files: &[String]) -> Result<Report> {
+fn check_types(project: &Project, config_name: &str, files: &[String]) -> Result<Report> {
     let is_test = |path: &str| path.contains("/tests/") || path.contains("/e2e/");
     let sources: Vec<_> =
         files.iter().filter(|path| !is_test(path)).map(|path| project.path(path)).collect();
-    let config = project.scratch("tsconfig.json");
-    let base = project.path("xtask/lint/tsconfig.json");
+    let config = project.scratch(config_name);
+    let base = project.path("xtask/lint").join(config_name);
     fs::write(&config, json!({ "extends": base, "files": sources }).to_string())?;
     let output = project
         .command(project.node_bin("tsc"))

@@ -11,6 +11,9 @@ use crate::progress;
 use crate::project::{Profile, Project};
 use crate::report::{Failure, Report};
 
+/// These files start first, so that a stage does not end with one of them running alone.
+const SLOWEST: &[&str] = &["geometry.spec.mjs", "workshop.spec.mjs", "rest.test.mjs"];
+
 /// The tests in one folder.
 pub(crate) struct NodeTests<'a> {
     pub(crate) project: &'a Project,
@@ -73,9 +76,7 @@ impl NodeTests<'_> {
         let mut command = self.project.command("node");
         command
             .env("FENCEPOST_PROFILE", self.profile.name())
-            // These tests mostly wait for timers and subprocesses, so concurrency nearly halves the
-            // run time.
-            .args(["--test", "--test-concurrency=3"])
+            .args(["--test", &format!("--test-concurrency={}", self.concurrency())])
             .args(["--test-reporter=spec", "--test-reporter-destination=stdout"])
             .arg(format!(
                 "--test-reporter={}",
@@ -87,7 +88,12 @@ impl NodeTests<'_> {
             // so it would hang.
             command.arg("--test-force-exit").arg(format!("--test-name-pattern={pattern}"));
         }
-        command.args(files);
+        // Node sorts its arguments, and an absolute path sorts before a relative one.
+        for file in files {
+            let relative = file.strip_prefix(self.project.path("")).unwrap_or(file);
+            let is_slow = SLOWEST.iter().any(|name| file.ends_with(name));
+            command.arg(if is_slow { file.as_path() } else { relative });
+        }
         prepare(&mut command);
         let outcome = progress::attempt(self.project, label, &mut command)?;
         if !outcome.success {
@@ -95,6 +101,11 @@ impl NodeTests<'_> {
         }
         let report = read(&fs::read_to_string(&lines)?)?;
         Ok(report.or_failed(label, outcome.success, &outcome.output))
+    }
+
+    /// How many files run at once. Tests often wait for timers, and a browser also for playback.
+    fn concurrency(&self) -> usize {
+        if self.ending == ".spec.mjs" { 4 } else { 3 }
     }
 
     fn files(&self) -> Result<Vec<PathBuf>> {
@@ -125,7 +136,7 @@ fn read(lines: &str) -> Result<Report> {
             report.skipped.push(format!("{name} ({reason})"));
         } else if passed {
             // A file with no matching test is reported as a pass. Do not count it.
-            let is_file = file.as_ref().is_some_and(|file| file == &name);
+            let is_file = file.as_ref().is_some_and(|file| file.ends_with(name.as_str()));
             report.passed += u32::from(!is_file);
         } else {
             report.failures.push(Failure { name, file, message });
@@ -155,7 +166,7 @@ mod tests {
     #[test]
     fn reads_what_the_reporter_writes() {
         let lines = r#"{"name":"a","file":"/x/a.test.mjs","passed":true,"message":""}
-{"name":"/x/none.test.mjs","file":"/x/none.test.mjs","passed":true,"message":""}
+{"name":"x/none.test.mjs","file":"/x/none.test.mjs","passed":true,"message":""}
 {"name":"b","file":"/x/a.test.mjs","passed":false,"message":"1 is not 2"}"#;
         let report = read(lines).unwrap();
         assert_eq!(report.to_string(), "1 passed, 1 failed");

@@ -3,6 +3,7 @@
 //! Tests are split into stages by file name: `model*`, `golden*`, `dependencies`, and the rest. All
 //! stages share one compilation.
 
+use std::fs;
 use std::process::Command;
 
 use anyhow::Result;
@@ -10,6 +11,7 @@ use anyhow::Result;
 use crate::fingerprint;
 use crate::project::Project;
 use crate::report::{Failure, Report};
+use crate::test::Context;
 
 /// Name prefixes of the test files that have their own stage.
 const STAGE_PREFIXES: &[&str] = &["model", "golden", "dependencies"];
@@ -25,13 +27,17 @@ const CRATES: &[&str] = &[
     "xtask",
 ];
 
+/// The libraries whose documentation examples are tested, with their source folders.
+const LIBRARIES: &[(&str, &str)] =
+    &[("protocol", "worker/protocol/src"), ("lessons", "lessons/src")];
+
 /// All tests without a stage of their own.
-pub(crate) fn unit(project: &Project) -> Result<Command> {
-    let mut command = cargo_test(project);
+pub(super) fn unit(context: &Context<'_>) -> Result<Command> {
+    let mut command = cargo_test(context);
     // Skip the front end's binaries, which are thin wrappers. Testing them would compile its
     // library a second time, the slowest step of the run.
     command.args(["--lib", "--bin", "xtask"]);
-    for file in files(project)? {
+    for file in files(context.project)? {
         if !STAGE_PREFIXES.iter().any(|start| file.starts_with(start)) {
             command.args(["--test", &file]);
         }
@@ -40,10 +46,26 @@ pub(crate) fn unit(project: &Project) -> Result<Command> {
 }
 
 /// The test files whose name starts with `start`.
-pub(crate) fn named(project: &Project, start: &str) -> Result<Command> {
-    let mut command = cargo_test(project);
-    for file in files(project)?.iter().filter(|file| file.starts_with(start)) {
+pub(super) fn named(context: &Context<'_>, start: &str) -> Result<Command> {
+    let mut command = cargo_test(context);
+    for file in files(context.project)?.iter().filter(|file| file.starts_with(start)) {
         command.args(["--test", file]);
+    }
+    Ok(command)
+}
+
+/// The documentation examples.
+///
+/// Selecting xtask and its profile reuses the crates that `cargo xtask` has compiled. A library with
+/// no code block is left out, because its dev-dependencies could change their features.
+pub(super) fn docs(context: &Context<'_>) -> Result<Command> {
+    let mut command = context.project.cargo_at(context.priority);
+    command.args(["test", "--profile", "dev", "--doc", "--package", "xtask"]);
+    for (package, folder) in LIBRARIES {
+        let sources = fingerprint::files_below(&context.project.path(folder))?;
+        if sources.iter().flat_map(fs::read_to_string).any(|text| text.contains("```")) {
+            command.args(["--package", package]);
+        }
     }
     Ok(command)
 }
@@ -66,8 +88,8 @@ fn files(project: &Project) -> Result<Vec<String>> {
     Ok(names)
 }
 
-fn cargo_test(project: &Project) -> Command {
-    let mut command = project.cargo();
+fn cargo_test(context: &Context<'_>) -> Command {
+    let mut command = context.cargo();
     command.args(["test", "--workspace", "--no-fail-fast"]);
     command
 }
