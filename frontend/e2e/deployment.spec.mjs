@@ -87,3 +87,14 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
     await press(page, "Remove the code");
     await page.getByRole("button", { name: "Enter access code" }).waitFor();
   }));
+
+test("at the spending limit, a lesson is simulated and says that the owner can raise the limit", () =>
+  visit(async (page) => {
+    const json = { type: "urn:fencepost:problem:used-up", status: 429, reason: "spending-limit" };
+    await page.route("**/api/labs", (route) => route.fulfill({ status: 429, json }));
+    await new LessonPage(page).open("the-fence");
+    await badge(page, "simulated");
+    const notice = await page.getByTestId("trouble").innerText();
+    assert.match(notice, /reached its spending limit\. Its owner can raise it\./);
+    assert.doesNotMatch(notice, /resets/);
+  }));

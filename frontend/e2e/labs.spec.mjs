@@ -97,7 +97,7 @@ test("somebody else looks on, and has nothing to act with", () =>
     await assertAccessible(guest, "looking on");
   }));
 
-test("a text of a program's is shown as text", () =>
+test("a client's text is never rendered as HTML", () =>
   browser.visit({}, async (page) => {
     const ask = await openLab(page);
     const text = '<img src="x" onerror="document.title=1"><b>bold</b>';

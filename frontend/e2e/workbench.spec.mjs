@@ -220,7 +220,7 @@ step one "A, and then B"
     assert.equal(await page.getByTestId("own-scenes").getByRole("listitem").count(), 1);
   }));
 
-test("a scene plays in the page until somebody asks for real objects, and can be searched", () =>
+test("a scenario is simulated until the user runs it live, and can be model checked", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     const labs = [];
@@ -255,7 +255,7 @@ test("a lesson ends in the workbench, with its scene and its step", () =>
     await page.getByTestId("place").getByText(/You are at step \d of \d/).waitFor();
   }));
 
-test("another page can have a scene in it, and no room", () =>
+test("another site can embed a scenario, but not a room", () =>
   browser.visit({ viewport: { width: 720, height: 520 } }, async (page) => {
     await page.goto(`/embed#${FIRST_LINK.replace("step=3", "step=2")}`);
     await page.getByTestId("step").getByText("2 of 3: B has it now").waitFor();

@@ -37,7 +37,7 @@ async function plan(name) {
     throw new Error(`Your account has no deployment named "${name}".${advice}`);
   }
   const database = databaseOf(worker, await account.databases());
-  // Plain `wrangler deploy --name` binds every Worker to the database "fencepost", whoever created it.
+  // Plain `wrangler deploy --name` binds every Worker to the database "fencepost", even if it is already in use.
   const ownsDatabase = database?.name === name && ![...others.values()].some((other) => databaseOf(other, [database]));
   const bucket = bindingOf(worker, "FILES")?.bucket_name;
   const lines = [

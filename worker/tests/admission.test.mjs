@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 
 import WebSocket from "ws";
@@ -90,4 +91,23 @@ test("URLs use the configured public URL, or else the proxy's headers", async ()
     assert.ok(text.endsWith(`server: "${origin}${path}"\n`), text);
     assert.deepEqual((await call(server, "GET", "/api/health")).body.addresses, addresses);
   }
+});
+
+test("a budget that cannot be read from D1 gets 503 and creates nothing", async () => {
+  const { server } = budgeted;
+  const usage = async () => (await call(server, "GET", "/api/usage")).body.requests;
+  assert.equal(typeof (await usage()), "number");
+  await server.kill();
+  const folder = join(server.persist, "d1");
+  const file = readdirSync(folder, { recursive: true }).find((name) => /[0-9a-f]{64}\.sqlite$/.test(name));
+  const database = new DatabaseSync(join(folder, file));
+  // Makes every query for a day's usage fail.
+  database.exec("ALTER TABLE usage RENAME COLUMN day TO unreadable");
+  database.close();
+  await server.restart();
+
+  const before = databases(budgeted);
+  for (const what of ["labs", "rooms"]) assertProblem(await create(budgeted, what), 503, /budget could not be checked/);
+  assert.deepEqual(databases(budgeted), before);
+  assert.equal(await usage(), null);
 });

@@ -86,7 +86,7 @@ test("everybody sees where the driver is, also who comes late", async () => {
   assert.equal((await room.inspect()).shown.lesson, "the-fence");
 });
 
-test("a vote is hidden until it is closed, and counts although its phone sleeps", async () => {
+test("results are hidden until voting closes, and a disconnected attendee's vote counts", async () => {
   const room = await TestRoom.open();
   const leader = await room.lead();
   const [one, two] = [await room.sit(), await room.sit()];
@@ -108,7 +108,7 @@ test("a vote is hidden until it is closed, and counts although its phone sleeps"
   assert.deepEqual(one.room.poll.before, [1, 0, 1]);
 });
 
-test("what is not for a seat to say has no effect", async () => {
+test("an attendee's presenter commands have no effect", async () => {
   const room = await TestRoom.open();
   const [leader, seat] = [await room.lead(), await room.sit()];
   leader.say(shown(4, "stale"));
