@@ -26,9 +26,9 @@ pub(crate) const SECTIONS: &[Section] = &[
     Section {
         title: "Your code",
         links: &[
-            ("/in-our-system", "Production recipes"),
             ("/examples", "Reference Workers"),
             ("/exercises", "Exercises"),
+            ("/in-our-system", "Production recipes"),
             ("/labs", "Connect your client"),
             ("/trial", "Test your lock client"),
             ("/electors", "Kubernetes electors"),

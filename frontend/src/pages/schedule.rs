@@ -83,7 +83,7 @@ pub(crate) fn SchedulePage() -> impl IntoView {
             spawn_local(async move { viewer.show(read(file).await) });
         }
     };
-    let class = move || if viewer.schedule.read().is_some() { "schedule" } else { "lone" };
+    let class = move || if viewer.schedule.read().is_some() { "schedule-viewer" } else { "lone" };
     let status = move || {
         if viewer.schedule.read().is_some() {
             "This page shows the latest result of your check."
