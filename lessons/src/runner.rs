@@ -159,6 +159,7 @@ impl<D: Driver + 'static> Runner<D> {
         let is_act = |line: &Line| matches!(line.command, Command::Act { .. });
         let may_lack = last.is_none() && runner.script.setup.iter().any(is_act);
         runner.set_up = chosen.is_some() && !may_lack;
+        runner.pace = Pace::restore(log);
         runner.log = log.to_vec();
         runner
     }

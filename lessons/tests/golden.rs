@@ -208,6 +208,19 @@ fn a_page_that_is_reloaded_goes_on_where_it_was() {
     }
 }
 
+#[test]
+fn a_short_lease_still_allows_for_a_slow_connection_after_a_reload() {
+    let text = "clients A\nlease orders\n\
+        step one \"1\"\nA acquire orders ttl=1h\nA release orders\n\
+        step two \"2\"\nA acquire orders ttl=1s\nA check orders\n-> valid\n";
+    let script = parse(text).unwrap();
+    let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired).with_latency_ms(600));
+    block_on(Runner::new(script.clone(), Rc::clone(&driver)).run_step()).unwrap();
+    let log = driver.world().log().to_vec();
+    let report = block_on(Runner::restore(script, driver, &log).run_step()).unwrap().unwrap();
+    assert_eq!((report.step.as_str(), report.is_as_expected()), ("two", true));
+}
+
 /// Whoever reloads the page while it opens the accounts finds them all opened.
 #[test]
 fn a_lab_that_was_left_at_its_beginning_has_what_it_lacks() {

@@ -5,7 +5,8 @@
 
 use std::collections::VecDeque;
 
-use protocol::ids::OutOfRange;
+use protocol::ids::{NodeId, OutOfRange};
+use protocol::trace::{TraceEvent, TraceKind};
 
 /// How many round trips fit into a time that a script gives, and how many of the slow ones: a busy
 /// machine answers quickly most of the time, and now and then not at all for a second.
@@ -22,6 +23,26 @@ pub(super) struct Pace {
 }
 
 impl Pace {
+    /// Recovers the measured round trips after a reload.
+    ///
+    /// A request counts only if no client or step did anything before its response. Otherwise its
+    /// duration can include a pause, or the time that the user spent reading.
+    pub(super) fn restore(log: &[TraceEvent]) -> Self {
+        let mut pace = Self::default();
+        let events = log.iter().filter(|event| !matches!(event.node, NodeId::Object(..)));
+        for (sent, received) in events.clone().zip(events.skip(1)) {
+            if let TraceKind::RequestSent { operation, .. } = &sent.kind
+                && matches!(received.kind, TraceKind::ReplyReceived { .. })
+                && sent.request == received.request
+                // A whole transaction takes several round trips.
+                && operation.as_str() != "run"
+            {
+                pace.note(received.at_ms.saturating_sub(sent.at_ms));
+            }
+        }
+        pace
+    }
+
     pub(super) fn note(&mut self, trip_ms: u64) {
         self.trips_ms.push_back(trip_ms);
         if self.trips_ms.len() > KEPT {

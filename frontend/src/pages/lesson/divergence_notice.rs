@@ -36,7 +36,7 @@ pub(super) fn DivergenceNotice(session: Session, is_attendee: bool) -> impl Into
                 <p>
                     <b>{format!("This run diverged from the script at step {step}. ")}</b>
                     {with_code(&reason)}
-                    " From that step on, the text may not match and answers are not graded. "
+                    " From that step on, the text may not match, answers are not graded, and questions are skipped. "
                     {remedy}
                 </p>
                 {(!is_attendee).then(|| view! {
