@@ -30,7 +30,6 @@ use crate::components::badge::Badge;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
-use crate::components::polling_notice::PollingNotice;
 use crate::components::take_along::{Share, Shown};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
@@ -39,7 +38,7 @@ use crate::pages::replace_address;
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
-use crate::room::notices::RoomNotices;
+use crate::room::notices::{RoomNotices, attendee_lab_notice};
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::{LabError, Session};
 
@@ -267,7 +266,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                 {room.map(|room| view! { <RoomNotices seat=room.seat /> })}
                 <DivergenceNotice session is_attendee=is_led />
                 {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
-                {is_led.then(|| view! { <PollingNotice /> })}
+                {is_led.then(|| attendee_lab_notice(session.link))}
             </div>
             {match room {
                 Some(room) if is_led => view! { <AttendeeBar room session /> }.into_any(),

@@ -7,12 +7,21 @@ use super::seat::RoomConnection;
 use super::storage::Identity;
 use super::volunteers::take_back;
 use super::widgets::button;
+use crate::client::reconnect::ConnectionState;
+use crate::components::polling_notice::PollingNotice;
 
 #[component]
 pub(crate) fn RoomNotices(seat: RoomConnection) -> impl IntoView {
     let solo = use_context::<InRoom>().filter(|room| room.role == Role::Solo);
     let is_away = Memo::new(move |_| seat.is_presenter_away() && !seat.workshop.read().has_ended);
     let is_voting = Memo::new(move |_| seat.is_voting_open());
+    // After a handover to an attendee, the host stays the same, and the projector needs no notice.
+    let is_displaced = Memo::new(move |_| {
+        seat.identity == Identity::Presenter
+            && seat.is_host()
+            && !seat.is_presenter()
+            && seat.backstage().host == seat.presenter()
+    });
     move || {
         let (text, action) = if !seat.is_connected() {
             ("Not connected to the room. Reconnecting…".to_owned(), None)
@@ -24,6 +33,11 @@ pub(crate) fn RoomNotices(seat: RoomConnection) -> impl IntoView {
                 _ => "Votes are saved.",
             };
             (format!("The presenter is disconnected. {advice}"), Some(take_back(seat)))
+        } else if is_displaced.get() {
+            (
+                "Another device is presenting with the presenter link.".to_owned(),
+                Some(take_back(seat)),
+            )
         } else {
             let room = solo.filter(|_| is_voting.get())?;
             (
@@ -31,11 +45,29 @@ pub(crate) fn RoomNotices(seat: RoomConnection) -> impl IntoView {
                 Some(button("Return and vote", move || room.solo.set(None))),
             )
         };
-        Some(view! {
-            <div class="notice inline room-notice" data-kind="amber" role="status" data-testid="room-notice">
-                <p>{text}</p>
-                {action}
-            </div>
-        })
+        Some(notice(text, action))
     }
+}
+
+/// Tells an attendee why the diagram is stale or delayed. `link` is the connection to the lab.
+pub(crate) fn attendee_lab_notice(link: RwSignal<ConnectionState>) -> AnyView {
+    let is_outdated = Memo::new(move |_| link.get() == ConnectionState::Outdated);
+    let content = move || match is_outdated.get() {
+        true => notice(
+            "Fencepost has been updated. Reload to see the current diagram.".to_owned(),
+            Some(button("Reload", || _ = window().location().reload())),
+        ),
+        false => PollingNotice().into_any(),
+    };
+    content.into_any()
+}
+
+fn notice(text: String, action: Option<AnyView>) -> AnyView {
+    view! {
+        <div class="notice inline room-notice" data-kind="amber" role="status" data-testid="room-notice">
+            <p>{text}</p>
+            {action}
+        </div>
+    }
+    .into_any()
 }

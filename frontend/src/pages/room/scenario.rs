@@ -9,7 +9,6 @@ use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, Wish};
 use crate::components::notice::Notices;
-use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
@@ -17,7 +16,7 @@ use crate::pages::lesson::figure::{Details, Figure, initial_pane};
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
-use crate::room::notices::RoomNotices;
+use crate::room::notices::{RoomNotices, attendee_lab_notice};
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
 use crate::session::steps::Press;
@@ -101,7 +100,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
             <div class="lesson-notices">
                 <RoomNotices seat />
                 {match is_attendee {
-                    true => view! { <PollingNotice /> }.into_any(),
+                    true => attendee_lab_notice(session.link),
                     false => view! { <Notices watch=session on_again /> }.into_any(),
                 }}
             </div>
