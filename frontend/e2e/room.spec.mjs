@@ -88,7 +88,7 @@ test("one steps out into a lab of one's own at that step, and is called back", (
       await other.getByTestId("next").waitFor();
       assert.equal(await stepOf(other).innerText(), await stepOf(page).innerText());
       assert.match(await own.badge.innerText(), /LIVE/);
-      const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
+      const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
       await sit(`${address}/lead#${key}`, (leader) => leader.getByTestId("apart").getByText(/0 min/).waitFor());
       await other.getByRole("button", { name: "Back to the room" }).click();
       await other.getByTestId("follow-bar").waitFor();
@@ -120,7 +120,7 @@ test("driving is handed over in two clicks, and led from another page", () =>
       await page.getByRole("button", { name: /^Hand over to/ }).click();
       await other.getByTestId("next").waitFor();
       await page.getByTestId("follow-bar").waitFor();
-      const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
+      const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
       await sit(`${address}/lead#${key}`, async (leader) => {
         await new LessonPage(other).ready();
         assert.equal(await labOf(address), lab, "the new presenter continues in the same lab");
@@ -136,7 +136,7 @@ test("driving is handed over in two clicks, and led from another page", () =>
 test("whoever leads from a phone gets through both halves and on to the next lesson", () =>
   withRoom(async ({ page, lesson, drive, address }) => {
     await drive();
-    const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
+    const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
     await sit(`${address}/lead#${key}`, async (leader) => {
       const next = leader.getByRole("button", { name: /^(Next|Close voting)$/ });
       const title = () => page.locator(".prose h1").innerText();
@@ -172,7 +172,7 @@ test("somebody acts as a client from another page, and nobody else does", () =>
 
 test("the plan of whoever leads follows the room, and a seat takes home what it has said", () =>
   withRoom(async ({ page, lesson, address }) => {
-    const key = await page.evaluate(() => Object.entries(sessionStorage).find(([name]) => name.includes("key."))[1]);
+    const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
     await sit(`${address}/lead#${key}`, async (leader) => {
       await leader.getByRole("button", { name: /^20 minutes/ }).click();
       await page.getByRole("button", { name: "Start", exact: true }).click();

@@ -44,6 +44,9 @@ pub(crate) fn RoomPage(code: String) -> impl IntoView {
         let Some(Credentials { key, claims_role }) = credentials.get() else {
             return closed::message("Joining…", ().into_any());
         };
+        if key.is_some() {
+            credentials::reload_on_forget(code.clone());
+        }
         let identity = if key.is_some() { Identity::Presenter } else { Identity::Attendee };
         let seat = untrack(|| RoomConnection::join(&code, identity, key));
         claim_presenter_role(seat, claims_role);

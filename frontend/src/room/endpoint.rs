@@ -95,7 +95,8 @@ impl RoomEndpoint {
                 // Only hosts receive the plan, so the room has accepted the key.
                 if let Some(key) = seat.key.get_value() {
                     let (code, title) = (seat.code.get_value(), plan.title.clone());
-                    storage::remember(HostedRoom { code, key, title });
+                    storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
+                    storage::set_tab_key(&code, &key);
                 }
                 if seat.plan_version.get_value() != version {
                     seat.plan_version.set_value(version);

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 
 /// The length of the list at `/room`.
 const HOSTED_ROOMS_MAX: usize = 30;
+/// A tab stores this in place of a key that the browser has saved, so [`forget`] leaves no copy.
+const SAVED_KEY: &str = "saved";
 
 /// Who shares a stored value.
 #[derive(Clone, Copy)]
@@ -108,6 +110,21 @@ pub(crate) fn saved_key(code: &str) -> Option<String> {
     hosted_rooms().into_iter().find(|room| room.code == code).map(|room| room.key)
 }
 
+fn key_slot(code: &str) -> String {
+    format!("key.{code}")
+}
+
+/// The key that this tab joins with after a reload.
+pub(crate) fn tab_key(code: &str) -> Option<String> {
+    let stored = Scope::Tab.get(&key_slot(code))?;
+    if stored == SAVED_KEY { saved_key(code) } else { Some(stored) }
+}
+
+pub(crate) fn set_tab_key(code: &str, key: &str) {
+    let is_saved = saved_key(code).as_deref() == Some(key);
+    Scope::Tab.set(&key_slot(code), if is_saved { SAVED_KEY } else { key });
+}
+
 pub(crate) fn remember(room: HostedRoom) {
     let mut rooms = hosted_rooms();
     rooms.retain(|other| other.code != room.code);
@@ -121,7 +138,7 @@ pub(crate) fn forget(code: &str) {
     let mut rooms = hosted_rooms();
     rooms.retain(|room| room.code != code);
     Scope::Browser.save("rooms", &rooms);
-    Scope::Tab.remove(&format!("key.{code}"));
+    Scope::Tab.remove(&key_slot(code));
     for identity in [Identity::Presenter, Identity::Remote] {
         Scope::Browser.remove(&identity.slot(code));
     }

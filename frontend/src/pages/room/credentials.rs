@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::client::api;
 use crate::pages::replace_address;
 use crate::room::endpoint::WorkshopField;
-use crate::room::storage::{self, Scope};
+use crate::room::storage;
 
 /// The URL fragment that asks to present with the key saved in this browser.
 pub(super) const PRESENT: &str = "present";
@@ -26,7 +26,7 @@ pub(super) async fn for_screen(code: String) -> Credentials {
     if let (None, Some(saved)) = (&key, storage::saved_key(&code)) {
         let room = api::json_file::<WorkshopField>(&format!("/api/rooms/{code}")).await;
         if room.is_ok_and(|room| room.workshop.is_presenter_away) {
-            Scope::Tab.set(&format!("key.{code}"), &saved);
+            storage::set_tab_key(&code, &saved);
             key = Some(saved);
         }
     }
@@ -35,12 +35,11 @@ pub(super) async fn for_screen(code: String) -> Credentials {
 
 /// The key that this tab was opened with. Removes it from the URL, which may be projected.
 pub(super) fn tab_key(code: &str) -> Option<String> {
-    let slot = format!("key.{code}");
-    let Some(fragment) = presenter_fragment() else { return Scope::Tab.get(&slot) };
+    let Some(fragment) = presenter_fragment() else { return storage::tab_key(code) };
     replace_address(&window().location().pathname().ok()?);
     // A mistyped link must not replace a key that is known to work.
     let key = storage::saved_key(code).or((fragment != PRESENT).then_some(fragment))?;
-    Scope::Tab.set(&slot, &key);
+    storage::set_tab_key(code, &key);
     Some(key)
 }
 
@@ -55,6 +54,16 @@ fn presenter_fragment() -> Option<String> {
 pub(super) fn reload_on_presenter_link() {
     let handle = window_event_listener(leptos::ev::hashchange, |_| {
         if presenter_fragment().is_some() {
+            _ = window().location().reload();
+        }
+    });
+    on_cleanup(move || handle.remove());
+}
+
+/// Reloads a tab that joined with the key, once another tab has forgotten that key.
+pub(super) fn reload_on_forget(code: String) {
+    let handle = window_event_listener(leptos::ev::storage, move |_| {
+        if storage::saved_key(&code).or_else(|| storage::tab_key(&code)).is_none() {
             _ = window().location().reload();
         }
     });

@@ -5,6 +5,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::credentials::PRESENT;
 use crate::arrival::arrival;
+use crate::browser::focus::focus_in_place;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
@@ -124,6 +125,7 @@ fn HostedRooms() -> impl IntoView {
             {
                 storage::forget(&code);
                 rooms.set(storage::hosted_rooms());
+                focus_in_place("main");
             }
         };
         view! {
