@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { until } from "../../worker/tests/support.mjs";
+import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
 const PROJECTOR = { viewport: { width: 1280, height: 720 } };
@@ -14,6 +16,13 @@ const SCRIPT = 'clients A\nlease invoices\nstep take "A <i>acquires</i>"\nA acqu
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+/** Waits until no part of the element is scrolled out of view. */
+async function inView(locator) {
+  const ratio = (element) =>
+    new Promise((resolve) => new IntersectionObserver(([entry]) => resolve(entry.intersectionRatio)).observe(element));
+  await until(async () => (await locator.evaluate(ratio)) > 0.99, `${locator} to be in view`);
+}
 
 async function createRoom(page) {
   await page.goto("/room");
@@ -46,17 +55,27 @@ async function fillQuestion(page, text) {
 }
 
 async function buildPlan(page) {
+  const scenarios = JSON.stringify([{ id: 1, script: SCRIPT }]);
+  await page.evaluate((json) => localStorage.setItem("fencepost.scenes", json), scenarios);
   await button(page, "Create or load a plan").click();
   await button(page, "Add scenario").click();
-  await page.getByLabel("Title").fill("Invoices");
-  await page.getByRole("textbox", { name: "Script" }).fill(SCRIPT);
+  await page.getByLabel("Start from").selectOption("Yours: Untitled scenario");
+  await button(page, "Save stop").click();
+  await button(page, "Edit").click();
+  await page.getByRole("textbox", { name: "Title", exact: true }).fill("Invoices");
   await button(page, "Save stop").click();
   await button(page, "Add question").click();
   await fillQuestion(page, QUESTION);
+  await inView(button(page, "Save stop"));
   await assertAccessible(page, "the question form");
   await button(page, "Save stop").click();
   await button(page, "Move stop 2 up").click();
   await sees(page, `1. ${QUESTION}`);
+  await button(page, "Clear plan").press("Enter");
+  await sees(page, "Or start from a built-in plan");
+  await page.locator("#add-stop:focus").waitFor();
+  await button(page, "Undo").click();
+  await sees(page, "2. Invoices");
 
   const saved = await download(page, "Save as a file");
   const load = (text) =>
@@ -155,7 +174,7 @@ test("more tabs neither lock the presenter out nor vote twice, and the key leave
     const url = await createRoom(page);
     await sees(page, "--host");
     await choose(page, "Show private QR code");
-    await page.getByTestId("private-links").waitFor();
+    await inView(page.getByTestId("private-links"));
     await button(page, "Close").click();
     await page.getByTestId("room").click();
     await button(page, "Show private QR code").waitFor();
@@ -173,6 +192,70 @@ test("more tabs neither lock the presenter out nor vote twice, and the key leave
     await second.getByRole("link", { name: "Present", exact: true }).click();
     await sees(second, "1 attendee here");
     await third.getByTestId("room-notice").waitFor({ state: "detached" });
+  }));
+
+test("a borrowed computer takes over with a notice, and Forget removes the key from all of its tabs", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await createRoom(page);
+    await choose(page, "Show private QR code");
+    const link = await page.getByTestId("private-links").locator("code").innerText();
+    await button(page, "Close").click();
+    await browser.visit(PROJECTOR, async (borrowed, context) => {
+      await borrowed.goto(link);
+      await sees(borrowed, "Choose a lesson");
+      await sees(page, "Another device is presenting");
+      await button(page, "Take back the presenter role").click();
+      await sees(borrowed, "Another device is presenting");
+
+      const list = await context.newPage();
+      await list.goto("/room");
+      list.on("dialog", (dialog) => dialog.accept());
+      await button(list, "Forget").click();
+      await sees(page, "1 attendee here");
+      const stored = await borrowed.evaluate(() => JSON.stringify([localStorage, sessionStorage]));
+      assert.ok(!stored.includes(link.split("#")[1]));
+    });
+  }));
+
+test("the remote starts a plan, and replaces the schedule with the results when the plan ends", () =>
+  browser.visit(PROJECTOR, async (page, context) => {
+    const url = await createRoom(page);
+    await page.getByRole("button", { name: /^20 minutes/ }).click();
+    const remote = await context.newPage();
+    await remote.goto(`${url}/lead`);
+    await button(remote, "Start").click();
+    await remote.getByTestId("schedule").waitFor();
+    // A list's number can't be measured, so an empty span on the same baseline stands in for it.
+    const numberOffset = await remote.locator(".stop-list li:first-child").evaluate((item) => {
+      item.style.width = "5rem";
+      const probe = item.insertBefore(document.createElement("span"), item.firstChild);
+      return probe.getBoundingClientRect().top - item.getBoundingClientRect().top;
+    });
+    assert.ok(numberOffset < 10, "the number is on the first line of a wrapped title");
+    await choose(remote, "End workshop");
+    await sees(remote, "The workshop has ended");
+    assert.equal(await remote.locator("[data-testid=schedule], .stop-list [aria-current]").count(), 0);
+    assert.ok(await button(remote, "Next").isDisabled());
+    assert.match(await download(remote, "Export results as CSV"), /number,lesson/);
+    await button(remote, "Back").click();
+    await remote.getByTestId("schedule").waitFor();
+  }));
+
+test("an attendee's phone says when a newer release has made its diagram stale", () =>
+  browser.visit(PHONE, async (phone) => {
+    const room = await roomAtQuestion(serverAt(baseURL));
+    let kind = "from_a_newer_release";
+    await phone.routeWebSocket(/labs/, (socket) => {
+      socket.connectToServer().onMessage((text) => socket.send(text.replaceAll("lease_granted", kind)));
+    });
+    await phone.goto(`/room/${room.code}`);
+    const live = phone.locator(".badge[data-state=live]");
+    await live.waitFor({ state: "attached" });
+    await room.lab.acquire({ holder: "Zoe" });
+    await sees(phone, "OUTDATED");
+    kind = "lease_granted";
+    await button(phone, "Reload").click();
+    await live.waitFor({ state: "attached" });
   }));
 
 test("with storage blocked, a presenter keeps the room across a reload", () =>

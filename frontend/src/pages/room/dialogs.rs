@@ -12,6 +12,7 @@ use super::plan_editor::{Editor, plan_editor};
 use super::results::{download_on_arrival, export_button};
 use super::schedule::stop_list;
 use super::stop_form::{StopForm, discard_draft};
+use crate::browser::scroll;
 use crate::components::copy_button::CopyButton;
 use crate::components::keys::Dialog;
 use crate::room::attendee_bar::RaiseHandButton;
@@ -143,8 +144,11 @@ fn private_links(seat: RoomConnection, key: &str) -> AnyView {
             gloo_timers::callback::Timeout::new(KEY_VISIBLE_MS, move || is_visible.set(false));
         // Disposing of this view cancels the timer.
         StoredValue::new_local(hide);
+        // The links are at the end of a long menu, and would otherwise appear out of view.
+        let panel = NodeRef::<leptos::html::Div>::new();
+        Effect::new(move |_| panel.get().map(|panel| scroll::end_with(&panel)));
         view! {
-            <div class="private-links" data-testid="private-links">
+            <div node_ref=panel class="private-links" data-testid="private-links">
                 <p>"Scan this code to use your phone as a remote."</p>
                 {move || qr(&remote.get()?)}
                 <p>"Presenter link: " <code>{presenter}</code></p>
@@ -153,7 +157,7 @@ fn private_links(seat: RoomConnection, key: &str) -> AnyView {
     };
     view! {
         <h2 class="eyebrow room-heading">"Presenter link and phone remote"</h2>
-        <p class="soft">"Keep the link to get back in from any browser. Anyone who has it can control the room."</p>
+        <p class="soft">"The link presents from any browser, and the QR code opens a remote. Anyone who has either can control the room."</p>
         <div class="room-actions">
             <CopyButton text=presenter />
             <button class="button" type="button" on:click=move |_| is_visible.update(|is_visible| *is_visible = !*is_visible)>

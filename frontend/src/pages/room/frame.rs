@@ -16,7 +16,7 @@ use crate::room::vote::can_revote;
 
 /// What Next does.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Advance {
+pub(super) enum Advance {
     Start,
     CloseVoting,
     Reveal,
@@ -25,7 +25,7 @@ enum Advance {
 }
 
 impl Advance {
-    fn of(seat: RoomConnection) -> Self {
+    pub(super) fn of(seat: RoomConnection) -> Self {
         let workshop = seat.workshop.get();
         match workshop.stop {
             Some(_) if seat.is_voting_open() => Self::CloseVoting,
@@ -36,7 +36,7 @@ impl Advance {
         }
     }
 
-    fn label(self) -> &'static str {
+    pub(super) fn label(self) -> &'static str {
         match self {
             Self::Start => "Start",
             Self::CloseVoting => "Close voting",

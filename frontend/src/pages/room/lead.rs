@@ -8,10 +8,12 @@ use protocol::room::{Apart, Press, Said, name_of};
 
 use super::closed::{message, unless_closed};
 use super::course::with_course;
-use super::credentials::{reload_on_presenter_link, tab_key};
+use super::credentials::{reload_on_forget, reload_on_presenter_link, tab_key};
 use super::dialogs::Dialogs;
+use super::frame::Advance;
 use super::lobby::plan_choice;
 use super::plan_editor::Editor;
+use super::results::export_button;
 use super::schedule::{Schedule, stop_list};
 use crate::arrival::await_into;
 use crate::browser::tab_title::set_title;
@@ -32,6 +34,9 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
     set_title("Presenter remote");
     reload_on_presenter_link();
     let key = tab_key(&code).or_else(|| storage::saved_key(&code));
+    if key.is_some() {
+        reload_on_forget(code.clone());
+    }
     let seat = RoomConnection::join(&code, Identity::Remote, key);
     unless_closed(seat, move || {
         match seat.is_host() {
@@ -160,6 +165,8 @@ impl Remote {
         });
         let press = move |press| move |_| seat.send(&Said::Press(press));
         let is_unreachable = move || !seat.is_connected() || seat.is_presenter_away();
+        let advance = Memo::new(move |_| Advance::of(seat));
+        let cannot_advance = move || is_unreachable() || advance.get() == Advance::Nothing;
         let fenced = move || {
             let n = seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
             (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
@@ -172,6 +179,7 @@ impl Remote {
                 <p class="soft">{presenter} {move || seat.head_count()} {fenced}</p>
                 {move || self.question()}
                 <Schedule seat />
+                {move || seat.workshop.read().has_ended.then(|| export_button(seat))}
                 <Show when=move || seat.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
                     {with_course(move |course| plan_choice(Editor::new(seat, course)))}
                 </Show>
@@ -182,8 +190,8 @@ impl Remote {
                     <RoomNotices seat />
                     <PollingNotice />
                     <button class="button" type="button" disabled=is_unreachable on:click=press(Press::Back)>"Back"</button>
-                    <button class="button primary" type="button" disabled=is_unreachable on:click=press(Press::Next)>
-                        {move || if seat.is_voting_open() { "Close voting" } else { "Next" }}
+                    <button class="button primary" type="button" disabled=cannot_advance on:click=press(Press::Next)>
+                        {move || advance.get().label()}
                     </button>
                 </div>
             </main>

@@ -11,7 +11,7 @@ use super::course::Course;
 use super::schedule::summary;
 use super::stop_form::{StopForm, discard_draft};
 use crate::arrival::arrival;
-use crate::browser::focus::focus;
+use crate::browser::focus::{focus, is_lost};
 use crate::browser::scroll::after_paint;
 use crate::client::api;
 use crate::room::seat::RoomConnection;
@@ -65,6 +65,7 @@ impl Editor {
     }
 
     fn undo(self) {
+        self.problem.set(None);
         let plan = self.undo.write().pop();
         plan.into_iter().for_each(|plan| self.save(plan));
     }
@@ -150,6 +151,13 @@ fn overview(editor: Editor) -> AnyView {
             .map(|(index, stop)| row(editor, index, stop))
             .collect_view()
     };
+    // Remove, Clear plan and Undo can remove the button that has the focus.
+    let keep_focus = || {
+        if is_lost() {
+            focus("add-stop");
+        }
+    };
+    Effect::watch(move || plan.track(), move |(), _, _| after_paint(keep_focus), false);
     let has_stops = move || !plan.read().stops.is_empty();
     view! {
         <label class="room-field">

@@ -32,6 +32,11 @@ fn progress(plan: &Plan, index: usize, minute: u32) -> Progress {
         .progress(index, minute)
 }
 
+/// The room keeps its position after the workshop ends, so that Back can return to it.
+fn current_stop(seat: RoomConnection) -> Option<usize> {
+    seat.workshop.with(|workshop| workshop.position.filter(|_| !workshop.has_ended))
+}
+
 #[component]
 pub(super) fn Schedule(seat: RoomConnection) -> impl IntoView {
     let tick = Trigger::new();
@@ -39,7 +44,7 @@ pub(super) fn Schedule(seat: RoomConnection) -> impl IntoView {
     StoredValue::new_local(Interval::new(TICK_MS, move || tick.notify()));
     move || {
         tick.track();
-        let (plan, index) = (seat.plan.get(), seat.workshop.read().position?);
+        let (plan, index) = (seat.plan.get(), current_stop(seat)?);
         let (here, now_ms) = (plan.stops.get(index)?, Clock::local().now_ms());
         let minute = (now_ms.saturating_sub(seat.backstage().started_at_ms.unwrap_or(now_ms))
             / 60_000) as u32;
@@ -65,7 +70,7 @@ pub(super) fn stop_list(seat: RoomConnection) -> AnyView {
             seat.go(Target::Stop(index));
             seat.panel.set(None);
         };
-        let current = move || (seat.workshop.read().position == Some(index)).then_some("step");
+        let current = move || (current_stop(seat) == Some(index)).then_some("step");
         view! { <li><button class="link-button" type="button" aria-current=current on:click=go>{stop.title}</button></li> }
     };
     let items = move || seat.plan.get().stops.into_iter().enumerate().map(item).collect_view();

@@ -36,11 +36,11 @@ pub(super) fn StopForm(
         Content::Lesson(_) => {
             let course = course.map(|course| course.get_value()).unwrap_or_default();
             let lessons = course.iter().filter_map(|entry| catalog::lesson(&course, &entry.slug));
-            picker("Lesson", stop, RwSignal::new(lessons.collect()))
+            picker("Lesson", stop, RwSignal::new(lessons.map(labeled).collect()))
         }
         Content::Article(_) => {
             let articles = catalog::ARTICLES.iter().filter_map(|(slug, _)| catalog::article(slug));
-            picker("Article", stop, RwSignal::new(articles.collect()))
+            picker("Article", stop, RwSignal::new(articles.map(labeled).collect()))
         }
         Content::Scenario(_) => scenario_fields(stop),
         Content::Question(_) => question_fields(stop),
@@ -57,8 +57,8 @@ pub(super) fn StopForm(
         <form id="stop-form" tabindex="-1" on:submit=submit>
             {fields}
             {course.map(|_| planning_fields(stop))}
-            {alert(problem)}
-            <div class="room-actions">
+            <div class="room-actions room-submit">
+                {alert(problem)}
                 <button class="button primary" type="submit">{submit_label}</button>
                 {button("Cancel", move || on_cancel.run(()))}
             </div>
@@ -119,12 +119,21 @@ fn text_area(
     view! { <label class="room-field">{label} <textarea rows="3" prop:value=value on:input=edit></textarea></label> }.into_any()
 }
 
+/// A picker's option that is labeled with its stop's title.
+fn labeled(stop: Stop) -> (String, Stop) {
+    (stop.title.clone(), stop)
+}
+
 /// Copies the title and content of the chosen option into `stop`.
-fn picker(label: &'static str, stop: RwSignal<Stop>, options: RwSignal<Vec<Stop>>) -> AnyView {
+fn picker(
+    label: &'static str,
+    stop: RwSignal<Stop>,
+    options: RwSignal<Vec<(String, Stop)>>,
+) -> AnyView {
     let choose = move |event: web_sys::Event| {
         let index = event_target_value(&event).parse().ok();
         let chosen = index.and_then(|index| options.get_untracked().into_iter().nth(index));
-        let Some(Stop { title, content, minutes, .. }) = chosen else { return };
+        let Some((_, Stop { title, content, minutes, .. })) = chosen else { return };
         stop.update(|stop| {
             (stop.title, stop.content) = (title, content);
             if minutes > 0 {
@@ -132,8 +141,8 @@ fn picker(label: &'static str, stop: RwSignal<Stop>, options: RwSignal<Vec<Stop>
             }
         });
     };
-    let option = move |(index, Stop { title, content, .. }): (usize, Stop)| {
-        view! { <option value=index prop:selected=move || stop.read().content == content>{title}</option> }
+    let option = move |(index, (text, Stop { content, .. })): (usize, (String, Stop))| {
+        view! { <option value=index prop:selected=move || stop.read().content == content>{text}</option> }
     };
     view! {
         <label class="room-field">
@@ -149,16 +158,18 @@ fn picker(label: &'static str, stop: RwSignal<Stop>, options: RwSignal<Vec<Stop>
 
 fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
     let available = || {
-        let saved = storage::scenes();
-        let scripts = saved.iter().map(|saved| saved.script.as_str()).chain(SCENES);
-        scripts.filter_map(catalog::scenario).collect()
+        // An edited scenario keeps the title of the example that it started from.
+        let saved =
+            storage::scenes().into_iter().filter_map(|saved| catalog::scenario(&saved.script));
+        let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
+        saved.chain(SCENES.into_iter().filter_map(catalog::scenario).map(labeled)).collect()
     };
     let options = RwSignal::new(available());
     let handle = window_event_listener(leptos::ev::storage, move |_| options.set(available()));
     on_cleanup(move || handle.remove());
     view! {
         {picker("Start from", stop, options)}
-        <p class="soft">"Scenarios that you edit in the " <a href="/lab" target="_blank">"Sandbox"</a> " appear first in this list."</p>
+        <p class="soft">"Scenarios that you edit in the " <a href="/lab" target="_blank">"Sandbox"</a> " appear first in this list. Leases expire while you talk, so use long TTLs."</p>
         {title_field("Title", stop)}
         <div class="room-script" spellcheck="false">{text_area("Script", stop, body)}</div>
     }
