@@ -15,8 +15,8 @@ use serde_json::Value;
 use crate::call::{Request, Response};
 use crate::time::{MINUTE, Millis};
 
-/// Just under the hour for which the contracts allow retries.
-const LATE_RETRY: Millis = 50 * MINUTE;
+/// Just under the 90 minutes for which the contracts allow retries.
+const LATE_RETRY: Millis = 89 * MINUTE;
 
 #[derive(Default)]
 pub(crate) struct Scenario {
@@ -39,6 +39,8 @@ pub(crate) enum Faults {
     #[default]
     Single,
     Pairs,
+    /// Only outages of this node, in which calls fail quickly and exhaust any retry budget.
+    OutageOf(&'static str),
 }
 
 #[derive(Clone)]

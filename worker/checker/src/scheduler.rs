@@ -28,6 +28,8 @@ const EARLY_DEADLINE_ALARMS: u32 = 20;
 /// How many leftover timers and alarms run after the work is done. They could still undo it.
 const IDLE_TASKS: u32 = 4;
 const IDLE_WINDOW: Millis = 2 * MINUTE;
+/// The longest gap between the end of the work and the audit.
+pub(crate) const MAX_IDLE: Millis = IDLE_TASKS as Millis * IDLE_WINDOW;
 
 /// Why a run ended early.
 pub(crate) enum Stop {
@@ -273,7 +275,11 @@ impl<'a> Scheduler<'a> {
         let count = self.occurrences.entry(point.clone()).or_default();
         *count += 1;
         let occurrence = *count;
+        let faults = self.runner.scenario.faults;
         for &kind in kinds {
+            if matches!(faults, Faults::OutageOf(_)) && kind != FaultKind::Outage {
+                continue;
+            }
             let fault = Fault { kind, point: point.clone(), occurrence };
             if self.schedule.faults.contains(&fault) {
                 self.run.possible_faults.clear();

@@ -43,25 +43,55 @@ pub(crate) struct Failure {
     pub(crate) events: Vec<Event>,
 }
 
-/// A retry loop can produce more events than the viewer accepts.
-const MAX_EVENTS: usize = 1000;
+/// How many events to keep at each end. A retry loop can produce more than the viewer accepts.
+const KEPT: usize = 60;
 
-/// Replaces the end of a long trace with a note and the final storage. Keeps the last event.
+/// Replaces the middle of a long trace with a note that has the storage at that point.
 pub(crate) fn abridge(events: &mut Vec<Event>) {
-    if events.len() <= MAX_EVENTS {
+    if events.len() <= 3 * KEPT {
         return;
     }
-    let omitted: Vec<_> = events.drain(MAX_EVENTS - 2..events.len() - 1).collect();
-    let last = &events[MAX_EVENTS - 2];
-    let note = Event {
-        at_ms: last.at_ms,
-        node: last.node.clone(),
+    let mut tail = events.split_off(events.len() - KEPT);
+    let mut omitted = events.split_off(KEPT);
+    // A delivery can't be drawn without the event that sent its message.
+    let is_needed = |event: &mut Event| {
+        event.to.is_some() && tail.iter().any(|later| later.message == event.message)
+    };
+    events.extend(omitted.extract_if(.., is_needed));
+    events.push(Event {
+        at_ms: tail[0].at_ms,
+        // The last event is the violation, which is on the learner's Durable Object.
+        node: tail[KEPT - 1].node.clone(),
         kind: Kind::Note,
         label: "events omitted".to_owned(),
-        text: format!("{} more events are omitted.", omitted.len()),
+        text: format!("{} events are omitted here.", omitted.len()),
         to: None,
         message: None,
         tables: omitted.into_iter().rev().find_map(|event| event.tables),
-    };
-    events.insert(MAX_EVENTS - 2, note);
+    });
+    events.append(&mut tail);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_abridged_trace_keeps_its_ends_its_storage_and_late_messages() {
+        let event = |at_ms| Event {
+            at_ms,
+            node: String::new(),
+            kind: Kind::Note,
+            label: String::new(),
+            text: String::new(),
+            to: (at_ms == 500).then(String::new),
+            message: [500, 2990].contains(&at_ms).then_some(1),
+            tables: (at_ms <= 700).then(|| at_ms.into()),
+        };
+        let mut events: Vec<_> = (0..3000).map(event).collect();
+        abridge(&mut events);
+        let expected = (0..60).chain([500, 2940]).chain(2940..3000);
+        assert!(events.iter().map(|event| event.at_ms).eq(expected));
+        assert_eq!(events[KEPT + 1].tables, Some(700.into()));
+    }
 }

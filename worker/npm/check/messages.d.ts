@@ -2,7 +2,7 @@
 
 export type Request = { method: string; argument: unknown };
 export type Response = { returned: unknown } | { threw: string };
-export type Table = { name: string; columns: string[]; rows: (string | number | null)[][] };
+export type Table = { name: string; columns: string[]; rows: unknown[][] };
 
 export type Input =
   | { type: "start"; seed: number; methods: string[] }

@@ -30,7 +30,7 @@ function excerpt(events) {
     return [{ seq: index + 1, sentence: `${(at / 1000).toFixed(2).padStart(7)} s  ${printable(text)}` }];
   });
   const omitted = lines.splice(MAX_LINES / 2, lines.length - MAX_LINES).length;
-  return { proof: lines, advice: omitted > 0 ? `${omitted} events in the middle are not shown here.` : "" };
+  return { proof: lines, advice: omitted > 0 ? "Only the start and end of the schedule are shown here." : "" };
 }
 
 export class Reporter {

@@ -10,11 +10,12 @@ const COORDINATORS: [&str; 3] = ["Coordinator A", "Coordinator B", "Coordinator 
 
 pub(crate) fn all() -> Vec<Scenario> {
     let slow = |id, delta, decision| vec![transact(id, delta, vec![Wait(30 * SECOND)], decision)];
+    let small_debits = transact("fee", -15, slow("tip", -10, "commit"), "commit");
     vec![
         scenario(
-            "two debits compete for one balance",
+            "debits compete for one balance",
             100,
-            vec![slow("rent", -80, "commit"), slow("food", -60, "commit")],
+            vec![slow("rent", -80, "commit"), slow("food", -60, "commit"), vec![small_debits]],
         ),
         many_holds(),
         scenario(
@@ -52,7 +53,7 @@ fn many_holds() -> Scenario {
     let steps = [holds, repeats.concat()].concat();
     Scenario {
         faults: Faults::None,
-        ..scenario("many holds last for 50 minutes", 3000, vec![steps])
+        ..scenario("many holds last for 89 minutes", 3000, vec![steps])
     }
 }
 

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use crate::scenario::Step::{Call, Wait};
 use crate::scenario::{Faults, Invocation, LATE_RETRY, Scenario, call};
+use crate::scheduler::MAX_IDLE;
 
 pub(crate) const TXN_ID: &str = "rent";
 
@@ -27,15 +28,15 @@ const UNFUNDED: &[Leg] = &[leg("bob", 90, 0), leg("alice", -10, 0), leg("carol",
 pub(crate) fn all() -> Vec<Scenario> {
     vec![
         Scenario { faults: Faults::Pairs, ..abandoned("the client never retries", FUNDED) },
-        Scenario {
-            faults: Faults::None,
-            audit: vec![Wait(LATE_RETRY), Call(run(SPLIT))],
-            ..retried("the client retries after 50 minutes", SPLIT)
-        },
         retried("the client retries until it has an outcome", FUNDED),
         abandoned("one of three participants votes no", UNFUNDED),
         concurrent("two clients run the same transaction", FUNDED),
         concurrent("a participant votes no, then yes", FUNDED_LATE),
+        Scenario {
+            faults: Faults::OutageOf("Account bob"),
+            audit: vec![Wait(LATE_RETRY - MAX_IDLE), Call(run(SPLIT))],
+            ..abandoned("the client retries long after a 20-minute outage", SPLIT)
+        },
     ]
 }
 

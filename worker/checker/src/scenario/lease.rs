@@ -100,7 +100,7 @@ fn clock_step() -> Scenario {
     let first = acquire("A", "a1", TTL, |old| {
         let second =
             acquire("A", "a2", MINUTE, move |new| vec![release("A", new), renew("A", old, SECOND)]);
-        vec![release("A", old), renew("A", old, TTL), SetClockBack(CLOCK_STEP), second]
+        vec![release("A", old), SetClockBack(CLOCK_STEP), renew("A", old, TTL), second]
     });
     Scenario {
         title: "the lease is released and the clock steps back",

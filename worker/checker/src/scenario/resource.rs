@@ -49,7 +49,7 @@ fn late_retry() -> Scenario {
     steps.extend([write(3, "second", "x", "blue"), first.clone()]);
     steps.extend(others.chain([first]));
     Scenario {
-        title: "a retry arrives after 50 minutes and many writes",
+        title: "a retry arrives after 89 minutes and many writes",
         faults: Faults::None,
         clients: vec![("Client A", vec![claim(3, steps)])],
         audit: vec![read("x")],

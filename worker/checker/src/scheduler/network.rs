@@ -5,6 +5,7 @@ use std::mem;
 use crate::call::{Request, Response};
 use crate::fault::FaultKind::{self, Delay, Duplicate, DuplicateLate, Lose, RaceAlarm, TimeOut};
 use crate::runtime::{Handle, Input};
+use crate::scenario::Faults;
 use crate::scheduler::{DELAY, Scheduler, Stop, Task};
 use crate::time::{MINUTE, Millis, SECOND, seconds};
 use crate::trace::Kind;
@@ -15,8 +16,9 @@ const TIMEOUT: Millis = SECOND;
 const MAX_DELAY: Millis = 30 * MINUTE;
 
 const OUTAGE: Millis = 20 * MINUTE;
-/// Ends an outage early, so that a fast retry loop doesn't slow the search.
-const OUTAGE_MAX_CALLS: u32 = 60;
+// These bound the work that a retry loop causes. An outage ends early when its calls are used up.
+const OUTAGE_FAST_FAILURES: u32 = 300;
+const OUTAGE_SLOW_FAILURES: u32 = 60;
 
 #[derive(Clone)]
 pub(super) enum Caller {
@@ -99,13 +101,15 @@ impl Scheduler<'_> {
     /// Applies any fault, and returns whether the request arrives now.
     fn request_survives(&mut self, id: usize, call: &Call) -> bool {
         let subject = format!("{}'s `{}` request to {}", call.from, call.request.method, call.to);
-        if self.hits_outage(&call.to) {
-            self.restart_deadline(self.now + DELAY);
-            self.lose(id, &call.from, call.message, &subject, DELAY);
+        if let Some(timeout) = self.outage_timeout(&call.to) {
+            self.restart_deadline(self.now + timeout);
+            self.lose(id, &call.from, call.message, &subject, timeout);
             return false;
         }
         let kinds: &[_] = if call.is_incoming() {
             &[Lose, Delay, TimeOut, Duplicate, DuplicateLate]
+        } else if matches!(self.runner.scenario.faults, Faults::OutageOf(node) if node != call.to) {
+            &[]
         } else {
             &[Lose, Delay, TimeOut, FaultKind::Outage]
         };
@@ -148,12 +152,17 @@ impl Scheduler<'_> {
         false
     }
 
-    fn hits_outage(&mut self, node: &str) -> bool {
-        let Some(outage) = self.outage.as_mut().filter(|outage| outage.node == node) else {
-            return false;
+    /// How long a call to this node takes to fail, if the node is unreachable.
+    fn outage_timeout(&mut self, node: &str) -> Option<Millis> {
+        let outage =
+            self.outage.as_mut().filter(|outage| outage.node == node && self.now < outage.until)?;
+        let fast = match self.runner.scenario.faults {
+            Faults::OutageOf(_) => OUTAGE_FAST_FAILURES,
+            _ => 0,
         };
         outage.failed_calls += 1;
-        self.now < outage.until && outage.failed_calls <= OUTAGE_MAX_CALLS
+        let timeout = if outage.failed_calls <= fast { LATENCY } else { DELAY };
+        (outage.failed_calls <= fast + OUTAGE_SLOW_FAILURES).then_some(timeout)
     }
 
     pub(super) async fn deliver_response(

@@ -13,7 +13,7 @@ use crate::scheduler::{DELAY, Pending, Scheduler, Stop, Task};
 use crate::time::{Millis, SECOND, seconds};
 use crate::trace::Kind;
 
-const MAX_TURNS: usize = 5000;
+const MAX_TURNS: usize = 10_000;
 
 #[derive(Default)]
 pub(super) struct Object {
@@ -89,7 +89,7 @@ impl Scheduler<'_> {
             let (kind, label, action) = if is_first {
                 (Kind::Note, "start", "starts")
             } else {
-                (Kind::Commit, "write", "writes to storage")
+                (Kind::Commit, "stored", "writes to storage")
             };
             let text = format!("{} {action}.", self.runner.contract.node);
             self.log_object(kind, label, text).tables = turn.tables;

@@ -9,9 +9,19 @@ const MAX_ROWS = 101;
 const USER_TABLES = `SELECT name FROM sqlite_master WHERE type = 'table'
   AND name NOT GLOB '_cf_*' AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '__miniflare*' ORDER BY name`;
 
-/** @param {unknown} value */
-const cell = (value) =>
-  value === null || (typeof value === "number" && Number.isFinite(value)) ? value : describe(value);
+/**
+ * Keeps a value's type, so that the viewer can tell 10 from "10". Long values become truncated text.
+ *
+ * @param {unknown} value
+ */
+function cell(value) {
+  const text = describe(value);
+  try {
+    return typeof value === "string" ? text : JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
 
 /**
  * @param {DurableObjectStorage} storage

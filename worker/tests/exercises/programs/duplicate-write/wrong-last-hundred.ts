@@ -1,0 +1,36 @@
+// Breaks Idempotency: only the last 100 receipts are kept. A retry that follows 100 other writes is
+// applied again, even within the hour.
+import { DurableObject } from "cloudflare:workers";
+
+type Entry = { value: string | null; version: number };
+type Write = { token: number; writeId: string; key: string; value: string };
+type ClaimResult = { outcome: "claimed" | "fenced" };
+type WriteResult = { outcome: "applied" | "duplicate"; version: number } | { outcome: "fenced" };
+
+export class FencedResource extends DurableObject {
+  claim({ token }: { token: number }): ClaimResult {
+    if (token < this.#mark()) return { outcome: "fenced" };
+    this.ctx.storage.kv.put("mark", token);
+    return { outcome: "claimed" };
+  }
+
+  read({ key }: { key: string }): Entry {
+    return this.ctx.storage.kv.get<Entry>(`entry:${key}`) ?? { value: null, version: 0 };
+  }
+
+  write({ token, writeId, key, value }: Write): WriteResult {
+    const { kv } = this.ctx.storage;
+    const recent = kv.get<[string, number][]>("recent") ?? [];
+    const earlier = recent.find(([id]) => id === writeId);
+    if (earlier) return { outcome: "duplicate", version: earlier[1] };
+    if (token < this.#mark()) return { outcome: "fenced" };
+    const version = this.read({ key }).version + 1;
+    kv.put<Entry>(`entry:${key}`, { value, version });
+    kv.put("recent", [...recent, [writeId, version]].slice(-100));
+    return { outcome: "applied", version };
+  }
+
+  #mark(): number {
+    return this.ctx.storage.kv.get<number>("mark") ?? 0;
+  }
+}
