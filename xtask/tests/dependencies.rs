@@ -18,6 +18,9 @@ const SERDE_JSON: &[&str] = &["serde_json", "itoa", "memchr", "zmij"];
 /// `strum`, which gives the words of enums, and what its derive needs at compile time.
 const STRUM: &[&str] = &["strum", "strum_macros", "heck"];
 
+/// Applies a `macro_rules!` macro as a derive. Compile time only.
+const MACROS: &[&str] = &["macro_rules_attribute", "macro_rules_attribute-proc_macro", "pastey"];
+
 fn tree(args: &[&str], format: &str) -> BTreeSet<String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent();
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
@@ -57,12 +60,12 @@ fn check(package: &str, allowed: &[&[&str]]) {
 
 #[test]
 fn protocol_depends_on_serde_and_strum_alone() {
-    check("protocol", &[&["protocol"], SERDE, SERDE_JSON, STRUM]);
+    check("protocol", &[&["protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 #[test]
 fn search_adds_nothing() {
-    check("search", &[&["search", "protocol"], SERDE, SERDE_JSON, STRUM]);
+    check("search", &[&["search", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 #[test]
@@ -72,7 +75,7 @@ fn checker_depends_only_on_serde() {
 
 #[test]
 fn lessons_adds_the_distance_between_words_alone() {
-    check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM]);
+    check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 /// What anybody may use, change and give away with ours.

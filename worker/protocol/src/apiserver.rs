@@ -7,11 +7,12 @@
 //! Invariant (all rules on): an update applies only if it is based on the stored version. All
 //! leases share one counter, so a version is never reused, even after a lease is deleted.
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use strum::IntoStaticStr;
 
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::ids::ObjectKind;
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
 
@@ -60,7 +61,8 @@ pub enum ApiserverInput {
 }
 
 /// A response from the server.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

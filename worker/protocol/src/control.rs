@@ -8,6 +8,7 @@ use strum::{Display, EnumString, IntoStaticStr};
 
 use crate::event::{CrashPoint, DeliveryMode, Storage};
 use crate::ids::{Label, NodeId, ObjectKind, OffsetMs};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::object::{self, Operation};
 use crate::rules::{Preset, RuleValue, RulesUpdate};
 use crate::transaction::LEGS_MAX;
@@ -510,7 +511,8 @@ pub(crate) fn too_many_faults() -> String {
 }
 
 /// The result of a control.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ControlReply {

@@ -55,7 +55,7 @@ impl<M: Addressed> Host<M> {
     pub fn restore(node: NodeId, record: HostRecord<M::Rules>, machine: Option<M::Record>) -> Self {
         let mut machine = M::restore(machine, record.rules);
         // An unreadable snapshot comes from another release. Discard it, as a crash would.
-        if let Ok(memory) = M::Memory::deserialize(&record.memory) {
+        if let Ok(memory) = M::Memory::deserialize(crate::json::Reader(&record.memory)) {
             machine.recall(memory);
         }
         Self { node, record, machine, waiting: Vec::new(), n_tickets: 0 }

@@ -12,6 +12,7 @@
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
+pub mod json;
 pub mod ids;
 pub mod event;
 pub mod machine;

@@ -500,7 +500,7 @@ impl Reply {
     /// # Errors
     /// When it is none.
     pub fn read(kind: ObjectKind, text: &str) -> serde_json::Result<Self> {
-        with_machine!(kind, M => serde_json::from_str(text).map(M::reply))
+        with_machine!(kind, M => crate::json::from_str(text).map(M::reply))
     }
 
     /// The label in the diagram: `granted · token 34`.

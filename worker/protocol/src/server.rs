@@ -12,6 +12,7 @@ use strum::IntoStaticStr;
 
 use crate::event::{TraceKind, decided};
 use crate::ids::{Label, ObjectKind, TtlMs};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
 use crate::table::{
@@ -64,7 +65,8 @@ pub enum ServerInput {
 }
 
 /// A response from the server.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

@@ -53,6 +53,7 @@ pub struct TraceEvent {
     pub decided_by: Option<DecidedBy>,
     /// The object's persisted state. Present on the last event of a step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::json::buffered")]
     pub record: Option<ObjectRecord>,
     /// The changes to the persisted state. Replaces `record` if you request `changes=1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

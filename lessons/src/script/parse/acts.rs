@@ -174,7 +174,7 @@ fn parse_ask(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Act> {
         let value = value.parse::<i64>().map_or(Json::String(value), Json::from);
         (name, value)
     });
-    let request = operation.deserialize(Json::Object(members.collect()));
+    let request = operation.deserialize(protocol::json::Reader(&Json::Object(members.collect())));
     let request =
         request.map_err(|bad| words.error(format!("{bad} (write fields as name=value)")))?;
     Ok(Act::Ask { object, request })

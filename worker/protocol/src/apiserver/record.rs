@@ -177,7 +177,7 @@ fn json<T: Serialize>(value: &T) -> Cell {
 }
 
 fn from_json<T: Default + for<'a> Deserialize<'a>>(cell: &Cell) -> T {
-    cell.as_text().and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
+    cell.as_text().and_then(|text| crate::json::from_str(text).ok()).unwrap_or_default()
 }
 
 impl Tabled for ApiserverRecord {

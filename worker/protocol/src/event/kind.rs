@@ -3,19 +3,21 @@
 //! Invariant: no field shares its name with a field of [`crate::trace::TraceEvent`], because both
 //! are flattened into one JSON object.
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use strum::IntoStaticStr;
 
 use super::program::Told;
 use super::{Asked, CrashPoint, DeliveryMode, GrantedBy, MessageId, Storage};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::rules::RuleValue;
 use crate::transaction::message::{Answer, Vote, Votes};
 use crate::transaction::{Decision, Grant, Leg};
 
 /// An event's type and its type-specific fields.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

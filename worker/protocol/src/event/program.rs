@@ -1,6 +1,8 @@
 //! What the event log records about a program under test.
 
 use serde::{Deserialize, Serialize};
+
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use strum::{EnumString, IntoStaticStr};
 
 /// The task that a program under test performs.
@@ -19,7 +21,8 @@ pub enum Task {
 }
 
 /// A lifecycle event of a program under test.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Told {

@@ -8,6 +8,7 @@ use strum::IntoStaticStr;
 
 use super::outside::{Said, Statement};
 use crate::ids::{Count, FencingToken, Label, Name, Value};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 
 /// Raises the high-water mark before the holder's first read or write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -83,7 +84,8 @@ pub enum FenceInput {
 }
 
 /// A response from the fenced resource.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

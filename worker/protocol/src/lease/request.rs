@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use crate::ids::{FencingToken, Label, TimestampMs, TtlMs, WaitMs};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 #[cfg(feature = "schema")]
 use crate::transaction::REASON_LENGTH_MAX;
 
@@ -114,7 +115,8 @@ pub enum LeaseInput {
 }
 
 /// A response from the lease authority.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

@@ -11,6 +11,7 @@ use strum::IntoStaticStr;
 
 use super::{KeyedWork, Work};
 use crate::ids::{Count, Label, Value};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 
 /// One operation on the shard's state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -177,7 +178,8 @@ pub enum ShardInput {
 }
 
 /// A response from the shard.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

@@ -12,6 +12,7 @@ use strum::IntoStaticStr;
 use super::message::{Accepted, Message, Vote, Votes};
 use crate::event::{TraceKind, decided};
 use crate::ids::{Name, NodeId, ObjectKind};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::known::Shelf;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
@@ -59,7 +60,8 @@ pub enum AcceptorInput {
 }
 
 /// A response from the acceptor.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

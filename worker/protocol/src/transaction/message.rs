@@ -13,6 +13,7 @@ use strum::{EnumString, IntoStaticStr};
 use super::three_phase::Standing;
 use super::{Decision, Grant, Reason, Termination};
 use crate::ids::{Name, NodeId, ObjectKind};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 
 /// Why a participant votes no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -130,7 +131,8 @@ impl Answer {
 }
 
 /// A message of the commit protocol.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(tag = "message", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

@@ -7,6 +7,7 @@ use strum::IntoStaticStr;
 
 use crate::fence::Claim;
 use crate::ids::{FencingToken, Name, NodeId};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::transaction::message::Message;
 use crate::transaction::{Decision, Reason};
 
@@ -54,7 +55,8 @@ pub enum AccountInput {
 }
 
 /// A response from the account.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]

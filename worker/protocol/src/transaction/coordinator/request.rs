@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use crate::ids::{FencingToken, Name, VoteWithinMs};
+use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::transaction::message::Message;
 use crate::transaction::{Acceptors, Decision, Legs, Reason, Termination};
 
@@ -139,7 +140,8 @@ pub enum TxnInput {
 }
 
 /// A response from the coordinator.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[macro_rules_derive(DeserializeTagged!)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(tag = "outcome", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
