@@ -46,23 +46,6 @@ test("a page that is left alone asks the server for nothing", () =>
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
   }));
 
-test("a first visit loads the first page's files, and the others' later", () =>
-  browser.visit({}, async (page) => {
-    const loaded = [];
-    page.on("request", (request) => {
-      loaded.push(`${request.resourceType()} ${new URL(request.url()).pathname}`);
-    });
-    // While one looks at it, the rest comes.
-    const rest = page.waitForRequest(/\/app-.*\.wasm$/);
-    const home = new HomePage(page);
-    await home.open();
-    await home.play();
-    await rest;
-    const fonts = loaded.filter((one) => one.startsWith("font "));
-    assert.ok(fonts.length > 0 && fonts.every((one) => one.includes("-first-")), fonts.join("\n"));
-    assert.ok(!loaded.some((one) => /^(script|stylesheet) \/app-/.test(one)), loaded.join("\n"));
-  }));
-
 test("the course leads to its lessons and keeps how far one got", () =>
   browser.visit({}, async (page) => {
     const home = new HomePage(page);

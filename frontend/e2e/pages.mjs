@@ -163,6 +163,7 @@ export class LessonPage {
   async settled() {
     await this.page.waitForFunction(() => {
       const next = document.querySelector("[data-testid=next]");
+      if (document.querySelector(".chunk-status[aria-busy]")) return false;
       return next && next.dataset.running === undefined && next.dataset.walking === undefined;
     });
   }

@@ -1,11 +1,8 @@
-// When a phone shows a page, and when its program runs: node frontend/e2e/phone.mjs [FOLDER]
+// Measures how long a slow phone waits for a page: node frontend/e2e/phone.mjs [FOLDER...]
 //
-// The folder is a release build's `dist`. A processor four times slower, 1.6 Mbit/s, 150 ms, nothing
-// cached; files compressed as Cloudflare does. Times are medians in ms from the start of the visit.
-//
-// Measured on two quiet cores: both are painted after 1.0 s, and the program runs after 3.4 s on the
-// first page and after 6.3 s in a lesson. With the whole program instead of its own, the first page
-// runs after 6.1 s.
+// Each folder is a release build's `dist`; visits alternate between them. The CPU is throttled 4x and
+// the network to 1.6 Mbit/s with 150 ms of latency. The cache is cold and files use Brotli level 5.
+// Times are medians in ms. "program" is when the app replaces the prerendered page.
 
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -14,7 +11,8 @@ import { brotliCompressSync, constants } from "node:zlib";
 
 import { chromium } from "playwright-core";
 
-const [dist = "dist"] = process.argv.slice(2);
+const folders = process.argv.length > 2 ? process.argv.slice(2) : ["dist"];
+let dist;
 const VISITS = 5;
 const PATHS = ["/", "/lessons/the-paused-holder"];
 const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json", wasm: "application/wasm" };
@@ -22,10 +20,10 @@ const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json:
 const compressed = new Map();
 
 function file(path) {
-  const name = /\.\w+$/.test(path) ? path : `${path === "/" ? "/index" : path}.html`;
+  const name = join(dist, /\.\w+$/.test(path) ? path : `${path === "/" ? "/index" : path}.html`);
   if (!compressed.has(name)) {
     const params = { [constants.BROTLI_PARAM_QUALITY]: 5 };
-    compressed.set(name, brotliCompressSync(readFileSync(join(dist, name)), { params }));
+    compressed.set(name, brotliCompressSync(readFileSync(name), { params }));
   }
   return { type: TYPES[name.split(".").pop()] ?? "application/octet-stream", body: compressed.get(name) };
 }
@@ -33,7 +31,7 @@ function file(path) {
 const server = createServer((request, response) => {
   try {
     const { type, body } = file(new URL(request.url, "http://localhost").pathname);
-    response.writeHead(200, { "content-type": `${type}; charset=utf-8`, "content-encoding": "br" }).end(body);
+    response.writeHead(200, { "content-type": type, "content-encoding": "br" }).end(body);
   } catch {
     // There is no lab: the machines run in the page.
     response.writeHead(404).end();
@@ -56,7 +54,7 @@ async function visit(browser, path) {
     globalThis.seen = {};
     const look = () => {
       if (document.querySelector("h1")?.checkVisibility()) seen.heading ??= performance.now();
-      if (document.querySelector("body > :not(#shell) h1") && !document.querySelector("#shell")) seen.program ??= performance.now();
+      if (seen.heading && document.readyState !== "loading" && !document.querySelector("#shell")) seen.program ??= performance.now();
       if (!seen.program) requestAnimationFrame(look);
     };
     requestAnimationFrame(look);
@@ -76,10 +74,14 @@ const median = (numbers) => Math.round(numbers.toSorted((a, b) => a - b)[numbers
 const executablePath = process.env.CHROMIUM ?? "/usr/bin/chromium";
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
 for (const path of PATHS) {
-  const visits = [];
-  for (let nth = 0; nth < VISITS; nth += 1) visits.push(await visit(browser, path));
-  const of = (what) => median(visits.map((one) => one[what]));
-  console.log(`${path}: first paint ${of("paint")}, heading ${of("heading")}, program ${of("program")}`);
+  const visits = new Map(folders.map((folder) => [folder, []]));
+  for (let nth = 0; nth < VISITS; nth += 1) {
+    for (dist of folders) visits.get(dist).push(await visit(browser, path));
+  }
+  for (const [folder, times] of visits) {
+    const of = (what) => median(times.map((one) => one[what]));
+    console.log(`${folder} ${path}: first paint ${of("paint")}, heading ${of("heading")}, program ${of("program")}`);
+  }
 }
 await browser.close();
 server.close();

@@ -1,12 +1,13 @@
-//! Which page an address is, and what every page shares.
+//! Chooses the page for the current URL.
 //!
-//! A link loads its page anew: script and wasm come from the browser's cache, so that is a
-//! matter of milliseconds, and a router would be a twentieth of what a first visitor loads.
+//! There is no router: a link loads a new document, and the wasm comes from the browser's cache.
 
+use std::hint::black_box;
+
+use futures_util::FutureExt as _;
 use leptos::prelude::*;
 
-use crate::client::live::MakeLab;
-use crate::client::simulated;
+use crate::chunks::{lazy_view, load};
 use crate::components::experiment;
 use crate::pages::break_it::BreakPage;
 use crate::pages::embedded::EmbeddedPage;
@@ -19,34 +20,68 @@ use crate::pages::room::{LeadPage, NotesPage, RoomPage, RoomsPage};
 use crate::pages::schedule::SchedulePage;
 use crate::pages::workbench::WorkbenchPage;
 
-/// The page.
 #[component]
 pub(crate) fn App() -> impl IntoView {
-    provide_context(MakeLab(simulated::lab));
-    let path = web_sys::window().and_then(|window| window.location().pathname().ok());
-    let path = path.unwrap_or_default();
-    match path.trim_end_matches('/').split('/').collect::<Vec<_>>()[..] {
-        [""] => view! { <HomePage /> }.into_any(),
-        ["", "break"] => view! { <BreakPage /> }.into_any(),
-        ["", "lab"] => view! { <WorkbenchPage /> }.into_any(),
-        ["", "embed"] => view! { <EmbeddedPage /> }.into_any(),
-        ["", "progress"] => view! { <ProgressPage /> }.into_any(),
-        ["", "schedule"] => view! { <SchedulePage /> }.into_any(),
-        ["", "labs"] => view! { <LabsPage /> }.into_any(),
-        ["", "labs", lab] => view! { <LabPage lab=lab.to_owned() /> }.into_any(),
-        ["", "lessons", slug] => view! { <LessonPage slug=slug.to_owned() /> }.into_any(),
-        ["", "room"] => view! { <RoomsPage /> }.into_any(),
-        ["", "room", code, "lead"] => view! { <LeadPage code=code.to_lowercase() /> }.into_any(),
-        ["", "room", code, "notes"] => view! { <NotesPage code=code.to_lowercase() /> }.into_any(),
-        ["", "room", code] => view! { <RoomPage code=code.to_lowercase() /> }.into_any(),
+    keep_lesson_in_one_file();
+    let path = window().location().pathname().unwrap_or_default();
+    match segments(&path)[..] {
+        [] => view! { <HomePage /> }.into_any(),
+        ["lessons", ..] => lazy_view!(lesson, |path: String| lesson_page(&path)),
+        ["room", ..] => lazy_view!(room, |path: String| room_page(&path)),
+        _ => lazy_view!(tools, |path: String| tool_page(&path)),
+    }
+}
+
+fn segments(path: &str) -> Vec<&str> {
+    path.trim_end_matches('/').split('/').skip(1).collect()
+}
+
+fn lesson_page(path: &str) -> AnyView {
+    match segments(path)[..] {
+        [_, slug] => view! { <LessonPage slug=slug.to_owned() /> }.into_any(),
         _ => view! { <NotFoundPage /> }.into_any(),
     }
+}
+
+fn room_page(path: &str) -> AnyView {
+    match segments(path)[..] {
+        [_] => view! { <RoomsPage /> }.into_any(),
+        [_, code, "lead"] => view! { <LeadPage code=code.to_lowercase() /> }.into_any(),
+        [_, code, "notes"] => view! { <NotesPage code=code.to_lowercase() /> }.into_any(),
+        [_, code] => view! { <RoomPage code=code.to_lowercase() /> }.into_any(),
+        _ => view! { <NotFoundPage /> }.into_any(),
+    }
+}
+
+fn tool_page(path: &str) -> AnyView {
+    match segments(path)[..] {
+        ["break"] => view! { <BreakPage /> }.into_any(),
+        ["lab"] => view! { <WorkbenchPage /> }.into_any(),
+        ["embed"] => view! { <EmbeddedPage /> }.into_any(),
+        ["progress"] => view! { <ProgressPage /> }.into_any(),
+        ["schedule"] => view! { <SchedulePage /> }.into_any(),
+        ["labs"] => view! { <LabsPage /> }.into_any(),
+        ["labs", lab] => view! { <LabPage lab=lab.to_owned() /> }.into_any(),
+        _ => view! { <NotFoundPage /> }.into_any(),
+    }
+}
+
+/// Makes every chunk depend on the whole lesson page. Nothing is downloaded: the futures never run.
+///
+/// The splitter writes one file for each combination of chunks that share code. The lesson page
+/// would otherwise be spread over up to 16 files, which compress worse than one.
+fn keep_lesson_in_one_file() {
+    drop(black_box([
+        load!(panels, lesson_page => fn(&str) -> AnyView).boxed_local(),
+        load!(simulator, lesson_page => fn(&str) -> AnyView).boxed_local(),
+        load!(room, lesson_page => fn(&str) -> AnyView).boxed_local(),
+        load!(tools, lesson_page => fn(&str) -> AnyView).boxed_local(),
+    ]));
 }
 
 /// Makes the experiments in a static article interactive.
 #[component]
 pub(crate) fn ArticleExperiments() -> impl IntoView {
-    provide_context(MakeLab(simulated::lab));
     if let Some(article) = document().get_element_by_id("main") {
         experiment::mount_in(&article);
     }

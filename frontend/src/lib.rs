@@ -7,9 +7,8 @@
 //! connects to a lab, `client::watch` holds its reactive state, and `session` adds a lesson's
 //! state. `browser` wraps browser APIs. `pages` and `components` render.
 //!
-//! Pages ship in two wasm bundles: [`mount_first`] starts the small home bundle, and [`mount`]
-//! starts the full app. Code specific to one bundle is injected through props or context, so that
-//! the linker can drop it from the other.
+//! `app` chooses the page, and `chunks` loads its code on demand. `player` is the part that the
+//! command-line package runs in Node.
 #![allow(
     unreachable_pub,
     reason = "the component macro makes a public struct of properties for every component"
@@ -20,11 +19,11 @@
 mod app;
 mod arrival;
 mod browser;
+mod chunks;
 mod client;
 mod components;
 mod diagram;
 mod explain;
-mod hand_over;
 mod inspector;
 mod kinds;
 mod narration;
@@ -45,28 +44,14 @@ mod wording;
 use leptos::mount::{mount_to, mount_to_body};
 use wasm_bindgen::JsCast as _;
 
-pub use player::play;
-
-/// Mounts the full app, which renders the page for the current URL.
+/// Renders the page for the current URL. Does nothing in Node.
 pub fn mount() {
     log_panics();
-    match app_root() {
-        Some(root) => mount_to(root, app::App).forget(),
+    let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
+    match document.get_element_by_id("app") {
+        Some(root) => mount_to(root.unchecked_into(), app::App).forget(),
         None => mount_to_body(app::ArticleExperiments),
     }
-}
-
-/// Mounts only the home page.
-pub fn mount_first() {
-    log_panics();
-    if let Some(root) = app_root() {
-        hand_over::keep(mount_to(root, pages::home::HomePage));
-    }
-}
-
-/// The element that views render into. Static pages have none.
-fn app_root() -> Option<web_sys::HtmlElement> {
-    web_sys::window()?.document()?.get_element_by_id("app")?.dyn_into().ok()
 }
 
 fn log_panics() {

@@ -1,18 +1,45 @@
-//! A lesson's script on a deployment, without a page: for whoever has deployed a copy with Node.
+//! The functions that the command-line package calls from Node.
 //!
-//! Invariant: it goes the page's own way to the server, so that what it finds out holds for pages.
+//! Invariant: scripts run through the browser's own client, so their results hold for the site.
 
 use std::rc::Rc;
 
+use futures_util::future::LocalBoxFuture;
 use lessons::runner::Runner;
 use lessons::script;
+use protocol::trace::TraceEvent;
+use protocol::trial;
+use wasm_bindgen::prelude::*;
 
+use crate::chunks::load;
 use crate::client::api;
 use crate::client::live::LabDriver;
 
-/// Plays a script in a lab of its own. What was not as it should be, a line for each; an error if it
-/// could not be played to its end.
-pub async fn play(text: &str, variant: &str) -> Result<Vec<String>, String> {
+/// One line per failed expectation, or the error that stopped the script.
+type Played = Result<Vec<String>, String>;
+
+/// Plays one variant of a script in a new lab, and returns one line per failed expectation.
+#[wasm_bindgen]
+pub async fn play(script: String, variant: String) -> Result<Vec<String>, JsError> {
+    type Run = for<'a> fn(&'a str, &'a str) -> LocalBoxFuture<'a, Played>;
+    let run = load!(tools, |script, variant| Box::pin(run(script, variant)) => Run).await?;
+    run(&script, &variant).await.map_err(|error| JsError::new(&error))
+}
+
+/// Returns the verdict on a trial's log. Both are JSON.
+#[wasm_bindgen]
+pub async fn judge(log: String) -> Result<String, JsError> {
+    load!(tools, verdict => fn(&str) -> Result<String, JsError>).await?(&log)
+}
+
+fn verdict(log: &str) -> Result<String, JsError> {
+    let events: Vec<TraceEvent> = serde_json::from_str(log)?;
+    let verdict =
+        trial::judge(&events).ok_or_else(|| JsError::new("the log has no finished trial"))?;
+    Ok(serde_json::to_string(&verdict)?)
+}
+
+async fn run(text: &str, variant: &str) -> Played {
     let script = script::parse(text).map_err(|error| error.to_string())?;
     let made = api::create_lab(script.preset(variant)).await.map_err(|error| error.to_string())?;
     let driver = Rc::new(LabDriver::live(made.lab.clone(), made.now_ms));

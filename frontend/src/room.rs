@@ -10,6 +10,7 @@ pub(crate) mod context;
 pub(crate) mod csv;
 pub(crate) mod endpoint;
 pub(crate) mod invitation;
+pub(crate) mod lesson_hooks;
 pub(crate) mod menu;
 pub(crate) mod notices;
 pub(crate) mod plan_file;

@@ -38,7 +38,7 @@ impl Searching {
             let worker = worker.clone();
             move |event: MessageEvent| {
                 let text = event.data().as_string().unwrap_or_default();
-                match serde_json::from_str(&text) {
+                match protocol::json::from_str(&text) {
                     Ok(ExplainedReport { report: Report::Ready, .. }) => {
                         let _ = worker.post_message(&JsValue::from_str(&asked));
                     }

@@ -20,7 +20,7 @@ mkdirSync(folder, { recursive: true });
 cpSync(dist, join(folder, "page"), { recursive: true });
 const { modules } = modulesOf(build);
 for (const { path } of modules) cpSync(join(build, path), join(folder, "worker", path));
-for (const name of ["player.js", "player.wasm"]) cpSync(join(programs, name), join(folder, "player", name));
+cpSync(programs, join(folder, "player"), { recursive: true, filter: (path) => !/(searcher\.\w+|app\.js)$/.test(path) });
 cpSync(import.meta.dirname, folder, { recursive: true, filter: (path) => path !== import.meta.filename });
 for (const name of ["LICENSE", "LICENSE-APACHE", "LICENSE-MIT"]) cpSync(join(root, name), join(folder, name));
 // Skips local secrets and build output, in case a project was run in place.

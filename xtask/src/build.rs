@@ -5,6 +5,7 @@
 mod assets;
 mod bundles;
 pub(crate) mod checker;
+mod chunks;
 pub(crate) mod examples;
 mod fonts;
 pub(crate) mod publish;

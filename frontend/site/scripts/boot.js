@@ -1,12 +1,16 @@
-// Starts the page's wasm. esbuild bundles this with what wasm-bindgen wrote, so
-// the page has one script and no inline one (which the page's policy forbids).
+// Starts the wasm. esbuild bundles this with wasm-bindgen's output, because the Content Security
+// Policy forbids inline scripts.
 import init from "./app.js";
+import { prefetch } from "./fetch_chunk.js";
 import { replaceBy } from "./shell.js";
 
-// The app's `main` runs inside: it mounts the page.
+// Runs the app's `main`, which mounts the page.
 await replaceBy(() => init({ module_or_path: "/app.wasm" }));
 
-// Behind everything else: from then on all pages open without a network.
-if (!navigator.connection?.saveData) {
-  setTimeout(() => navigator.serviceWorker?.register("/offline.js").catch(() => {}), 4000);
+/** Downloads what the reader will need next, then everything else for offline use. */
+async function downloadAhead() {
+  await prefetch(location.pathname === "/" ? "/lesson.chunk /app.css" : "/panels.chunk");
+  await navigator.serviceWorker?.register("/offline.js").catch(() => {});
 }
+// The delay leaves the network to the page's own requests.
+if (!navigator.connection?.saveData) setTimeout(downloadAhead, 4000);

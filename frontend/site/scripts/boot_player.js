@@ -1,11 +1,11 @@
 // Plays lessons' scripts against a deployment from Node, with the page's own program: what it
 // asks of a window, Node has as well. The judge of a trial is in the same program.
 import { readFileSync } from "node:fs";
-import { initSync, judge, play } from "./player.js";
+import { initSync, judge, play } from "./app.js";
 
 let isReady = false;
 function prepare() {
-  if (!isReady) initSync({ module: readFileSync(new URL("player.wasm", import.meta.url)) });
+  if (!isReady) initSync({ module: readFileSync(new URL("app.wasm", import.meta.url)) });
   isReady = true;
 }
 
@@ -17,12 +17,12 @@ export function judgeOf(log) {
 
 /** Returns a function that plays one variant of a script at this URL, adding `extraHeaders` to each request. */
 export function playerOf(address, extraHeaders = {}) {
+  prepare();
   const fetchAnything = globalThis.fetch;
   globalThis.Window = Object;
   globalThis.fetch = (path, init) => {
     const headers = { ...Object.fromEntries(new Headers(init?.headers)), ...extraHeaders };
     return fetchAnything(new URL(path, address), { ...init, headers });
   };
-  prepare();
   return play;
 }

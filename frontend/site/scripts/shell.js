@@ -15,7 +15,7 @@ function isDrawn() {
 
 /** Whether the program has less to read than the text: the file that it is drawn from did not come. */
 function isWorse() {
-  const complaint = document.querySelector("#shell ~ main.lone, #shell ~ main .notice.inline[role=alert]");
+  const complaint = document.querySelector("#shell ~ main.lone, #shell ~ [role=alert], #shell ~ main .notice.inline[role=alert]");
   return complaint !== null && page === "lesson";
 }
 
@@ -83,7 +83,7 @@ export async function replaceBy(start) {
     shell?.setAttribute("data-state", typeof WebAssembly === "object" ? "failed" : "unable");
     throw error;
   }
-  // The first page's program may have brought the whole one: then there is no text any more.
+  // A static page has no shell.
   if (!shell?.isConnected) return;
   while (!isDrawn()) await change();
   if (page === "lesson") keepTextAvailable();

@@ -5,10 +5,10 @@ use lessons::catalogue::{Entry, FIRST_LESSON, Part};
 
 use crate::navigation::{Outline, SECTIONS};
 
-/// Decides which bundle a page loads and how the bundle replaces the prerendered text.
+/// Decides what a page loads, and how the app replaces the prerendered text.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// Has its own smaller bundle, styles and fonts. Only its opening scenario is interactive.
+    /// Has its own smaller stylesheet. Only its opening scenario is interactive.
     Home,
     Lesson,
     /// An interactive page with little text.
@@ -20,12 +20,8 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    fn bundle(self) -> &'static str {
+    fn stylesheet(self) -> &'static str {
         if self == Self::Home { "home" } else { "app" }
-    }
-
-    fn font_suffix(self) -> &'static str {
-        if self == Self::Home { "-first" } else { "" }
     }
 }
 
@@ -69,6 +65,17 @@ impl Page {
         Self { preload: Some(url.to_owned()), ..self }
     }
 
+    /// The wasm chunks that the page needs at startup. See `frontend/src/chunks.rs`.
+    fn chunks(&self) -> &'static [&'static str] {
+        match (self.kind, self.path.as_str()) {
+            (Kind::Home | Kind::Static, _) => &[],
+            (Kind::Lesson, _) => &["lesson"],
+            (_, "room") => &["room"],
+            (_, "lab" | "embed") => &["tools", "simulator"],
+            _ => &["tools"],
+        }
+    }
+
     fn is_lesson(&self, entry: &Entry) -> bool {
         self.path.strip_prefix("lessons/") == Some(entry.slug.as_str())
     }
@@ -96,12 +103,12 @@ mod tests {
     }
 
     #[test]
-    fn a_page_loads_only_its_own_bundle() {
+    fn a_page_loads_only_what_it_needs() {
         let loads = |kind| {
-            ["/home.wasm", "-first.woff2", "/app.wasm"].map(|name| render(kind).contains(name))
+            ["/app.wasm", "/home.css", "/lesson.chunk"].map(|name| render(kind).contains(name))
         };
         assert_eq!(loads(Kind::Home), [true, true, false]);
-        assert_eq!(loads(Kind::Lesson), [false, false, true]);
+        assert_eq!(loads(Kind::Lesson), [true, false, true]);
         assert_eq!(loads(Kind::Static), [false, false, false]);
     }
 }

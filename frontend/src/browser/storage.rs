@@ -219,7 +219,7 @@ fn get_for_lesson<T: DeserializeOwned>(what: &str, slug: &str) -> Option<T> {
 
 fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
     let text = storage()?.get_item(&format!("{PREFIX}{key}")).ok().flatten()?;
-    serde_json::from_str(&text).ok()
+    protocol::json::from_str(&text).ok()
 }
 
 fn set<T: Serialize>(key: &str, value: &T) {

@@ -151,7 +151,9 @@ pub(crate) async fn events_between(
         let limit = PAGE_LIMIT.min(last_seq - after);
         let query = format!("after={after}&limit={limit}&changes=1");
         let path = format!("/api/labs/{lab}/events?{query}");
-        let page: EventsPage = json(call("GET", &path, None, None).await?).await?;
+        let body = text(&call("GET", &path, None, None).await?).await?;
+        // Parsed like the socket's frames, so that events are compiled for one deserializer.
+        let page: EventsPage = serde_json::from_str(&body).map_err(malformed)?;
         let is_last = !page.more || page.next_after <= after || page.next_after >= last_seq;
         after = page.next_after;
         events.extend(page.events);
@@ -237,7 +239,7 @@ pub(crate) async fn control(
     Ok((json(response).await?, seq))
 }
 
-/// Like [`control`], but only for rules, which keeps the other commands out of the home bundle.
+/// Like [`control`], but only for rules, which keeps the other commands out of the main wasm file.
 pub(crate) async fn set_rules(
     lab: &str,
     to: &NodeId,
@@ -278,7 +280,7 @@ pub(crate) async fn bytes(path: &str) -> Result<Vec<u8>, ApiError> {
 
 /// `GET` of a static JSON file.
 pub(crate) async fn json_file<T: DeserializeOwned>(path: &str) -> Result<T, ApiError> {
-    serde_json::from_str(&file(path).await?).map_err(malformed)
+    protocol::json::from_str(&file(path).await?).map_err(malformed)
 }
 
 async fn call(
@@ -363,7 +365,7 @@ fn numeric_header(response: &Response, header: &str) -> Option<u64> {
 }
 
 async fn json<T: DeserializeOwned>(response: Response) -> Result<T, ApiError> {
-    serde_json::from_str(&text(&response).await?).map_err(malformed)
+    protocol::json::from_str(&text(&response).await?).map_err(malformed)
 }
 
 async fn text(response: &Response) -> Result<String, ApiError> {

@@ -148,7 +148,7 @@ impl Driver for LabDriver {
     async fn set_rules(&self, to: &NodeId, update: RulesUpdate) -> Result<(), DriverError> {
         match self {
             Self::Live(server) => server.set_rules(to, &update).await,
-            // Bypasses `Self::control` to keep the other commands out of the home bundle.
+            // Bypasses `Self::control` to keep the other commands out of the main wasm file.
             Self::InPage(lab) => {
                 let set = lab.work(|simulator| simulator.control(to, &Control::Rules(update)));
                 set.map(drop).map_err(DriverError)

@@ -1,6 +1,4 @@
 //! Adapts the protocol's simulator for use in the browser.
-//!
-//! The home bundle omits this module, and loads the app bundle when it needs the simulator.
 
 use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};

@@ -18,7 +18,7 @@ use lessons::driver::Driver as _;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
-use crate::client::live::{LabDriver, MakeLab};
+use crate::client::live::LabDriver;
 use crate::client::socket::{ConnectionState, Socket};
 use crate::notify::Notify;
 use crate::playback::{Playback, Scene};
@@ -91,8 +91,6 @@ pub(crate) struct Watch {
     /// Scales how long each event is shown. Lessons use 1; lower is faster.
     pub(crate) pace: RwSignal<f64>,
     engine: StoredValue<Engine, LocalStorage>,
-    /// The simulator factory. `None` in the home bundle.
-    make_lab: Option<MakeLab>,
 }
 
 /// The non-reactive state that drives the log and the cursor.
@@ -129,7 +127,6 @@ impl Watch {
             lab_error: RwSignal::new(None),
             pace: RwSignal::new(1.0),
             engine: StoredValue::new_local(Engine::default()),
-            make_lab: use_context::<MakeLab>(),
         }
     }
 

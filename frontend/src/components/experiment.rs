@@ -15,6 +15,7 @@ use web_sys::{Element, HtmlElement};
 
 use super::counted::{Counted, by_step};
 use super::with_code::with_code;
+use crate::chunks::lazy_view;
 use crate::playback::Playback;
 use crate::session::{LabError, Mode, Session};
 
@@ -37,10 +38,12 @@ pub(crate) fn mount_in(text: &Element) {
 /// In place of the table that the text came with.
 fn begin_in(place: HtmlElement) {
     let json = Element::get_attribute(&place, ATTRIBUTE).unwrap_or_default();
-    let Ok(given) = serde_json::from_str::<Given>(&json) else { return };
+    let Ok(given) = protocol::json::from_str::<Given>(&json) else { return };
     place.set_inner_html("");
     // It goes when the text does.
-    let mounted = mount_to(place, move || view! { <Experiment given=given /> });
+    let mounted = mount_to(place, move || {
+        lazy_view!(simulator, |given: Given| view! { <Experiment given /> })
+    });
     StoredValue::new_local(mounted);
 }
 

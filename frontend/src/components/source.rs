@@ -28,9 +28,6 @@ pub fn Source(
     /// The line that decided; `None` when the event was not decided by a rule.
     #[prop(into)]
     decided_by: Signal<Option<DecidedBy>>,
-    /// Whether it can be seen now.
-    #[prop(into)]
-    is_shown: Signal<bool>,
 ) -> impl IntoView {
     let url = Memo::new(move |_| decided_by.get().map(|decided_by| source_url(&decided_by.file)));
     let file = RwSignal::new(None);
@@ -47,7 +44,7 @@ pub fn Source(
     Effect::new(move |_| {
         decided_by.track();
         file.track();
-        if let (true, Some(panel)) = (is_shown.get(), panel.get()) {
+        if let Some(panel) = panel.get() {
             scroll::after_paint(move || scroll::to_middle(&panel, ".lit"));
         }
     });

@@ -10,6 +10,7 @@ use super::copy_button::CopyButton;
 use super::icon::Icon;
 use super::keys::Dialog;
 use crate::browser::storage;
+use crate::chunks::lazy_view;
 use crate::client::watch::Watch;
 use crate::narration;
 use crate::playback::Playback;
@@ -48,7 +49,9 @@ pub(crate) fn Share(
         </button>
         <Dialog title="Share and export" open=open>
             <Show when=move || open.get()>
-                <TakeAlong watch=watch title=title scene=scene />
+                {lazy_view!(panels, |watch: Watch, title: Signal<String>, scene: Option<Signal<Shown>>| {
+                    view! { <TakeAlong watch title scene /> }
+                })}
             </Show>
         </Dialog>
     }

@@ -49,7 +49,11 @@ pub(super) fn parse(operation: Operation, text: &str) -> Result<Request, String>
             "The body must be a JSON object: put its fields between `{` and `}`.".to_owned()
         );
     };
-    let read = |fields| operation.deserialize(Value::Object(fields)).map_err(|e| e.to_string());
+    let read = |fields| {
+        operation
+            .deserialize(protocol::json::Reader(&Value::Object(fields)))
+            .map_err(|e| e.to_string())
+    };
     let request = read(fields.clone()).map_err(|error| {
         // serde does not name the field with an invalid value, so try each field alone.
         let is_cause = |(name, value): &(&String, &Value)| {

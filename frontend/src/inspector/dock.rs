@@ -3,17 +3,20 @@
 use leptos::html::Aside;
 use leptos::prelude::*;
 use protocol::ids::NodeId;
+use protocol::trace::DecidedBy;
 use wasm_bindgen::JsCast as _;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 
 use super::element_ids::DETAILS_ID;
 use super::objects::Objects;
 use super::request_list::Requests;
 use super::saved;
-use super::state::Inspector;
+use super::state::LazyInspector;
 use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::screen::watch_size;
 use crate::browser::scroll;
+use crate::chunks::{lazy_view, load};
 use crate::client::watch::Watch;
 use crate::components::icon::Icon;
 use crate::components::lanes::Lanes;
@@ -75,12 +78,16 @@ pub(crate) fn Dock(
     object: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
     let Watch { playback, cursor, .. } = watch;
-    let inspector = Inspector::new(watch, on_seek);
+    let inspector = LazyInspector::new(watch, on_seek);
     saved::keep_across_reloads(watch);
     let on_open = Callback::new(move |id: String| {
-        inspector.select_message(&id);
         pane.set("requests");
-        scroll::after_paint(|| focus_in_place(DETAILS_ID));
+        spawn_local(async move {
+            // The Requests tab reports a failed download.
+            if let Ok(open) = load!(panels, open_call => fn(LazyInspector, &str)).await {
+                open(inspector, &id);
+            }
+        });
     });
     listen_to_arrows(on_open);
     // On a phone, a link or an arrow can open a tab that is off screen.
@@ -98,12 +105,26 @@ pub(crate) fn Dock(
     });
     let is_open = |id: &'static str| Memo::new(move |_| pane.get() == id);
     let [_, requests, objects, source, transcript] = PANES.map(|(id, _)| is_open(id));
+    let request_list = move || {
+        lazy_view!(panels, |inspector: LazyInspector| {
+            inspector.get().map(|inspector| view! { <Requests inspector /> })
+        })
+    };
+    let object_list = move || {
+        lazy_view!(panels, |inspector: LazyInspector,
+                            scene: Memo<Scene>,
+                            object: RwSignal<Option<NodeId>>| {
+            inspector.get().map(|inspector| view! { <Objects inspector scene selected=object /> })
+        })
+    };
+    let source_code = move || {
+        lazy_view!(panels, |decided_by: Memo<Option<DecidedBy>>| view! { <Source decided_by /> })
+    };
     let contents = [
         view! { <Lanes playback cursor on_seek on_open /> }.into_any(),
-        (move || requests.get().then(|| view! { <Requests inspector /> })).into_any(),
-        (move || objects.get().then(|| view! { <Objects inspector scene selected=object /> }))
-            .into_any(),
-        view! { <Source decided_by is_shown=source /> }.into_any(),
+        (move || requests.get().then(request_list)).into_any(),
+        (move || objects.get().then(object_list)).into_any(),
+        (move || source.get().then(source_code)).into_any(),
         view! { <Transcript playback cursor on_seek is_shown=transcript /> }.into_any(),
     ];
     let panels = PANES.into_iter().zip(contents).map(|((id, _), content)| {
@@ -158,8 +179,15 @@ pub(crate) fn Dock(
     }
 }
 
-/// Opens the call behind a clicked arrow. Event delegation keeps the diagram, which is also in the
-/// home bundle, independent of the inspector.
+fn open_call(inspector: LazyInspector, id: &str) {
+    if let Some(inspector) = inspector.get() {
+        inspector.select_message(id);
+        scroll::after_paint(|| focus_in_place(DETAILS_ID));
+    }
+}
+
+/// Opens the call behind a clicked arrow. Event delegation keeps the diagram, which is also on the
+/// home page, independent of the inspector.
 fn listen_to_arrows(on_open: Callback<String>) {
     let listener = window_event_listener(leptos::ev::click, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());

@@ -252,7 +252,7 @@ fn rule(decided_by: DecidedBy) -> AnyView {
     view! {
         <details on:toggle=move |_| is_open.update(|is_open| *is_open = !*is_open)>
             <summary>{with_code(&label)}</summary>
-            {move || is_open.get().then(|| view! { <Source decided_by is_shown=is_open /> })}
+            {move || is_open.get().then(|| view! { <Source decided_by /> })}
         </details>
     }
     .into_any()

@@ -36,7 +36,7 @@ fn save(watch: Watch) -> Option<()> {
 
 fn restore(watch: Watch) -> Option<()> {
     let saved = storage()?.get_item(KEY).ok()??;
-    let (lab, exchanges): (String, Vec<Exchange>) = serde_json::from_str(&saved).ok()?;
+    let (lab, exchanges): (String, Vec<Exchange>) = protocol::json::from_str(&saved).ok()?;
     let driver = watch.driver().filter(|_| watch.mode.get() == Mode::Live(lab))?;
     if driver.traffic().read().is_empty() {
         for exchange in exchanges {

@@ -42,7 +42,7 @@ pub(super) struct Inspector {
 }
 
 impl Inspector {
-    pub(super) fn new(watch: Watch, on_seek: Callback<usize>) -> Self {
+    fn new(watch: Watch, on_seek: Callback<usize>) -> Self {
         let access = Memo::new(move |_| match watch.mode.get() {
             Mode::Starting => Access::Starting,
             Mode::Live(lab) if lab.len() == READ_ONLY_ID_LENGTH => Access::ReadOnly,
@@ -65,10 +65,7 @@ impl Inspector {
         });
         let (selected, draft) = (RwSignal::new(None), RwSignal::new(None));
         // A new lab reuses the IDs of RPCs.
-        Effect::new(move |_| {
-            watch.mode.track();
-            selected.set(None);
-        });
+        Effect::watch(move || watch.mode.track(), move |(), _, _| selected.set(None), false);
         let is_in_room = use_context::<InRoom>().is_some();
         Self { watch, access, is_in_room, calls, rows, selected, draft, on_seek }
     }
@@ -84,5 +81,35 @@ impl Inspector {
             Access::Owner(lab) => text.replace(&lab, LAB_PLACEHOLDER),
             _ => text.to_owned(),
         }
+    }
+}
+
+/// Creates the inspector on first use, so that its code stays in the `panels` chunk.
+#[derive(Clone, Copy)]
+pub(super) struct LazyInspector {
+    watch: Watch,
+    on_seek: Callback<usize>,
+    /// Owns the inspector, which must outlive the tab that first uses it.
+    owner: StoredValue<Owner>,
+    created: StoredValue<Option<Inspector>>,
+}
+
+impl LazyInspector {
+    pub(super) fn new(watch: Watch, on_seek: Callback<usize>) -> Self {
+        Self {
+            watch,
+            on_seek,
+            owner: StoredValue::new(Owner::new()),
+            created: StoredValue::new(None),
+        }
+    }
+
+    /// Returns `None` once the dock has been removed.
+    pub(super) fn get(self) -> Option<Inspector> {
+        let owner = self.owner.try_get_value()?;
+        if self.created.get_value().is_none() {
+            self.created.set_value(Some(owner.with(|| Inspector::new(self.watch, self.on_seek))));
+        }
+        self.created.get_value()
     }
 }

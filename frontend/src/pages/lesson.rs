@@ -35,10 +35,8 @@ use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::components::transport::{Transport, move_about};
 use crate::pages::replace_address;
-use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
-use crate::room::menu::RoomMenu;
-use crate::room::notices::{RoomNotices, attendee_lab_notice};
+use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::{LabError, Session};
 
@@ -72,7 +70,7 @@ pub(crate) async fn load(slug: String) -> Result<Lesson, String> {
         other if other.is_gone() => "There is no lesson at this URL.".to_owned(),
         other => other.to_string(),
     })?;
-    serde_json::from_str(&text).map_err(|error| api::malformed(error).to_string())
+    protocol::json::from_str(&text).map_err(|error| api::malformed(error).to_string())
 }
 
 /// The step that a link asks for: `?rules=published&step=second`.
@@ -131,13 +129,14 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     let room = use_context::<InRoom>();
     let is_led = room.is_some_and(|room| room.role == Role::Attendee);
     match (room, take_asked_step()) {
-        (Some(room), _) => room.begin(session, &lesson, next::press_button),
+        (Some(room), _) => (room.hooks.begin)(room, session, &lesson, next::press_button),
         (None, Some((rules, step))) => session.start_at(&rules, &step),
         (None, None) => session.resume_or_start(),
     }
     session.heed_other_tabs();
     let is_presenter = room.filter(|room| room.role == Role::Presenter);
-    let goes_on = move || !is_presenter.is_some_and(|room| room.intercept_next(session));
+    let goes_on =
+        move || !is_presenter.is_some_and(|room| (room.hooks.intercept_next)(room, session));
     let ask_label = Signal::derive(move || match is_presenter {
         None => "Predict first",
         Some(room) if room.is_voting_open() => "Close voting",
@@ -171,7 +170,8 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     keys::listen(move |wish| match wish {
         // Somebody else goes on.
         wish if is_led && !matches!(wish, Wish::Present | Wish::Keys | Wish::Close) => {}
-        Wish::Back if is_presenter.is_some_and(|room| room.intercept_back(session)) => {}
+        Wish::Back
+            if is_presenter.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
         Wish::Next if !goes_on() => {}
         Wish::Next => next::press_key(session, narrow),
         Wish::Chapter(nth) if next::mark_option(session, &asked, nth) => {}
@@ -217,7 +217,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
             data-role=room.map(|room| room.role.word())
         >
             <Toolbar crumb=crumb>
-                {room.map(|room| view! { <RoomMenu seat=room.seat /> })}
+                {room.map(|room| (room.hooks.menu)(room))}
                 {room
                     .filter(|room| room.role == Role::Solo)
                     .map(|room| {
@@ -263,13 +263,13 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                 <Details session=session scene=scene newest=newest pane=pane tray=tray />
             </main>
             <div class="lesson-notices">
-                {room.map(|room| view! { <RoomNotices seat=room.seat /> })}
+                {room.map(|room| (room.hooks.notices)(room))}
                 <DivergenceNotice session is_attendee=is_led />
                 {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
                 {is_led.then(|| attendee_lab_notice(session.link))}
             </div>
             {match room {
-                Some(room) if is_led => view! { <AttendeeBar room session /> }.into_any(),
+                Some(room) if is_led => (room.hooks.attendee_bar)(room, session),
                 _ => {
                     view! {
                         <Transport session=session chapters=chapters tray=tray on_next=on_next ask_label=ask_label />

@@ -96,7 +96,7 @@ fn read(text: &str) -> Result<BTreeMap<String, ExportedProgress>, String> {
         );
     }
     let lessons: BTreeMap<String, ExportedProgress> =
-        serde_json::from_value(file.lessons).map_err(|_| none())?;
+        protocol::json::from_value(&file.lessons).map_err(|_| none())?;
     let is_name = |slug: &String| {
         let is_letter = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         slug.len() <= 60 && slug.chars().all(is_letter)

@@ -25,6 +25,7 @@ use protocol::room::Said;
 use crate::arrival::arrival;
 use crate::browser::tab_title::set_title;
 use crate::room::context::{InRoom, Role};
+use crate::room::lesson_hooks::LESSON_HOOKS;
 use crate::room::seat::RoomConnection;
 use crate::room::storage::Identity;
 
@@ -98,8 +99,16 @@ fn Joined(seat: RoomConnection) -> impl IntoView {
         let current = own.map(|(stop, _)| stop).or(workshop.stop);
         let script_name =
             StoredValue::new(current.as_ref().and_then(|stop| stop.content.script_name()));
-        let room =
-            InRoom { seat, role, solo, visit, script_name, verdict: RwSignal::new(None), clients };
+        let room = InRoom {
+            seat,
+            role,
+            hooks: &LESSON_HOOKS,
+            solo,
+            visit,
+            script_name,
+            verdict: RwSignal::new(None),
+            clients,
+        };
         provide_context(room);
         clients.set(Vec::new());
         untrack(|| match current {

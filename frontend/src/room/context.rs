@@ -1,11 +1,14 @@
 //! The context through which a lesson page learns its room and its role.
 
 use leptos::prelude::*;
+use lessons::lesson::{Lesson, Prediction};
 use protocol::ids::{Label, Name};
 use protocol::room::Shown;
 use protocol::room::plan::Stop;
 
 use super::seat::RoomConnection;
+use crate::components::prediction::Grading;
+use crate::session::Session;
 
 /// A page's role in its room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -34,6 +37,7 @@ impl Role {
 pub(crate) struct InRoom {
     pub(crate) seat: RoomConnection,
     pub(crate) role: Role,
+    pub(crate) hooks: &'static LessonHooks,
     /// Where the presenter was when this attendee went solo.
     pub(crate) solo: RwSignal<Option<(Stop, Shown)>>,
     /// The room's visit when this page was mounted. The room ignores reports from an earlier one.
@@ -45,3 +49,18 @@ pub(crate) struct InRoom {
     /// The script's clients, which attendees can be assigned to control.
     pub(crate) clients: RwSignal<Vec<Label>>,
 }
+
+/// What a room adds to a lesson page. Calling through pointers keeps this code in the room's chunk.
+pub(crate) struct LessonHooks {
+    pub(crate) begin: fn(InRoom, Session, &Lesson, on_next: fn(Session)),
+    pub(crate) intercept_next: fn(InRoom, Session) -> bool,
+    pub(crate) intercept_back: fn(InRoom, Session) -> bool,
+    pub(crate) open_lesson: fn(InRoom, slug: &str),
+    pub(crate) menu: fn(InRoom) -> AnyView,
+    pub(crate) notices: fn(InRoom) -> AnyView,
+    pub(crate) attendee_bar: fn(InRoom, Session) -> AnyView,
+    pub(crate) vote: VoteView,
+    pub(crate) next_stop: fn(InRoom, id: &'static str) -> AnyView,
+}
+
+type VoteView = fn(InRoom, &Prediction, Memo<Option<Grading>>, narrow: RwSignal<bool>) -> AnyView;

@@ -67,7 +67,7 @@ impl RoomEndpoint {
                 self.seat.sync_ballots();
             }
             Told::Room(now) => {
-                if let Ok(SnapshotMessage { room }) = serde_json::from_str(text) {
+                if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {
                     workshop.set(room.workshop);
                 }
                 state.set(Some(*now));
@@ -124,9 +124,9 @@ impl Endpoint for RoomEndpoint {
 
     fn on_message(&self, text: &str) -> bool {
         // Forward compatibility: message types from newer releases are ignored.
-        if let Ok(told) = serde_json::from_str(text) {
+        if let Ok(told) = protocol::json::from_str(text) {
             self.on_told(told, text);
-        } else if let Ok(reply) = serde_json::from_str(text) {
+        } else if let Ok(reply) = protocol::json::from_str(text) {
             self.on_reply(reply);
         }
         true

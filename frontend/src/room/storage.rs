@@ -53,7 +53,7 @@ impl Scope {
     }
 
     pub(crate) fn load<T: DeserializeOwned>(self, name: &str) -> Option<T> {
-        serde_json::from_str(&self.get(name)?).ok()
+        protocol::json::from_str(&self.get(name)?).ok()
     }
 
     pub(crate) fn save(self, name: &str, value: &impl Serialize) {

@@ -37,7 +37,7 @@ pub(crate) fn read(text: &str) -> Result<Recording, String> {
             "This recording is from a later release. Open it on a newer deployment.".to_owned()
         );
     }
-    let events: Result<Vec<TraceEvent>, _> = serde_json::from_value(file.events);
+    let events: Result<Vec<TraceEvent>, _> = protocol::json::from_value(&file.events);
     let mut events = events.map_err(|error| format!("This recording is damaged: {error}."))?;
     if events.is_empty() || !events.iter().zip(1..).all(|(event, seq)| event.seq == seq) {
         return Err("This recording is incomplete: events are missing. Export it again.".to_owned());

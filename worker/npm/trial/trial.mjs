@@ -81,7 +81,7 @@ class Trial {
     await Promise.all(copies.map((copy) => this.#end(one, copy)));
     await this.task.settle?.(lab);
     const log = await lab.log();
-    const verdict = JSON.parse(judgeOf(JSON.stringify(log)));
+    const verdict = JSON.parse(await judgeOf(JSON.stringify(log)));
     if (one.id === "quiet") this.counts = copies[0].door.counts;
     const page = verdict.outcome === "held" ? "" : await lab.page();
     if (verdict.outcome === "held") await lab.forget();

@@ -6,20 +6,18 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 
 use crate::build::bundles::SCRIPTS;
-use crate::build::fonts;
+use crate::build::{chunks, fonts};
 use crate::fingerprint;
 use crate::progress;
 use crate::project::{Profile, Project};
 
 /// File name prefixes of the stylesheets that the home page needs.
-const HOME_SHEETS: &[&str] = &["10-", HOME_FONTS, "20-", "21-", "22-", "30-", "32-", "40-"];
-/// Only the home page uses this stylesheet.
-const HOME_FONTS: &str = "12-";
+const HOME_SHEETS: &[&str] = &["10-", "11-", "20-", "21-", "22-", "30-", "32-", "40-"];
 /// Replaced by inline styles, which saves a round trip before the first paint.
 const HOME_STYLES_LINK: &str = "<link rel=\"stylesheet\" href=\"/home.css\" />";
 const LIVE_RELOAD: &str = "<script type=\"module\" src=\"/reload.js\"></script>\n";
 
-/// Pairs of plain and hashed URLs.
+/// Replacements from plain to hashed URLs, applied in order.
 struct Manifest(Vec<(String, String)>);
 
 impl Manifest {
@@ -35,6 +33,25 @@ impl Manifest {
         self.0.push((format!("/{plain}"), format!("/{name}")));
         Ok(())
     }
+
+    /// Adds the chunks' files. `/NAME.chunk` expands to one preload link per file in a page, and to
+    /// a space-separated list in a script.
+    fn add_chunks(&mut self, dist: &Path, bundles: &Path) -> Result<()> {
+        let link = |url: &String| {
+            format!(
+                r#"<link rel="preload" href="{url}" as="fetch" type="application/wasm" crossorigin />"#
+            )
+        };
+        let files = chunks::files(bundles)?;
+        for chunk in chunks::NAMES {
+            let needed = files.iter().filter(|file| chunks::needs(chunk, file));
+            let urls: Vec<_> = needed.map(|file| format!("/{file}")).collect();
+            let placeholder = format!("/{chunk}.chunk");
+            self.0.push((link(&placeholder), urls.iter().map(link).collect()));
+            self.0.push((placeholder, urls.join(" ")));
+        }
+        files.iter().try_for_each(|file| self.add(dist, file, &fs::read(bundles.join(file))?))
+    }
 }
 
 /// Adds the assets and the service worker to `dist`, which already holds the generated pages.
@@ -44,15 +61,15 @@ pub(crate) fn write(
     bundles: &Path,
     dist: &Path,
 ) -> Result<()> {
-    let app_css = styles(project, profile, "app", |sheet| !sheet.starts_with(HOME_FONTS))?;
+    let app_css = styles(project, profile, "app", |_| true)?;
     let home_css = styles(project, profile, "home", |sheet| {
         HOME_SHEETS.iter().any(|prefix| sheet.starts_with(prefix))
     })?;
-    let mut manifest = Manifest(fonts::copy(project, dist, &[&app_css, &home_css])?);
+    let mut manifest = Manifest(fonts::copy(project, dist, &app_css)?);
     manifest.add(dist, "app.css", manifest.rewrite(&app_css).as_bytes())?;
     manifest.add(dist, "early.js", &fs::read(project.path(SCRIPTS).join("early.js"))?)?;
-    // The home bundle imports the app bundle, so it needs that hash first.
-    for bundle in ["searcher", "app", "home"] {
+    manifest.add_chunks(dist, bundles)?;
+    for bundle in ["searcher", "app"] {
         let wasm = format!("{bundle}.wasm");
         manifest.add(dist, &wasm, &fs::read(bundles.join(&wasm))?)?;
         let script = format!("{bundle}.js");

@@ -1,10 +1,9 @@
 //! Builds the wasm bundles with cargo, wasm-bindgen, wasm-opt and esbuild.
 //!
-//! There are four: the home page, the full app, the model checker's Web Worker (`searcher`), and
-//! the script runner that tests a deployment from Node (`player`).
+//! There are two: the app, and the model checker's Web Worker (`searcher`). `player.js` runs the
+//! app's wasm in Node, for the command-line package.
 //!
-//! Each produces `NAME.wasm` and `NAME.js` in `.fencepost/<profile>/page/`. `assets.rs` adds the
-//! content hashes.
+//! The output goes to `.fencepost/<profile>/page/`. `assets.rs` adds the content hashes.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +11,7 @@ use std::thread;
 
 use anyhow::{Context as _, Result};
 
-use crate::build::worker;
+use crate::build::{chunks, worker};
 use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
 use crate::progress;
@@ -24,6 +23,7 @@ pub(super) const SCRIPTS: &str = "frontend/site/scripts";
 
 const SOURCES: &[&str] = &[
     "frontend/Cargo.toml",
+    "frontend/build.rs",
     "frontend/src",
     "lessons",
     "worker/protocol",
@@ -31,18 +31,23 @@ const SOURCES: &[&str] = &[
     SCRIPTS,
 ];
 
-/// Each bundle's cargo binary, output name, boot script and platform.
-const BUNDLES: [(&str, &str, &str, &str); 4] = [
-    ("home", "home", "boot_home.js", "browser"),
-    ("frontend", "app", "boot.js", "browser"),
-    ("searcher", "searcher", "boot_searcher.js", "browser"),
-    ("player", "player", "boot_player.js", "node"),
+/// The esbuild options for each platform.
+const BROWSER: [&str; 2] = ["--platform=browser", "--alias:chunk-source=./fetch_chunk.js"];
+const NODE: [&str; 2] = ["--platform=node", "--alias:chunk-source=./read_chunk.js"];
+
+/// Each boot script, its output name and its platform.
+const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
+    ("boot.js", "app.js", BROWSER),
+    ("boot_searcher.js", "searcher.js", BROWSER),
+    ("boot_player.js", "player.js", NODE),
 ];
+/// The scripts that the boot scripts import.
+const IMPORTS: [&str; 3] = ["shell.js", "fetch_chunk.js", "read_chunk.js"];
 
 /// Compiles the bundles if their sources changed, and returns the output folder.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     let output = project.scratch(profile.name()).join("page");
-    let digest = Fingerprint::new(concat!(file!(), " 7"))
+    let digest = Fingerprint::new(concat!(file!(), " 8"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
         .text(profile.cargo())
@@ -54,53 +59,56 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
         return Ok(output);
     }
 
-    let compiled = run_cargo(project, profile, &label)?;
-    let wasm_bindgen = tools::WASM_BINDGEN.ensure(project)?;
-    fs::create_dir_all(&output).with_context(|| format!("cannot create {}", output.display()))?;
-    let finish = &|(binary, name, boot, platform): (&str, &str, &str, &str)| {
-        let label = format!("{label}: {name}");
-        let bound = project.scratch(profile.name()).join(format!("{name}-bindgen"));
-        install::remove(&bound)?;
-        let mut command = project.command(&wasm_bindgen);
-        command
-            // Function names are 40% of a development build, and static assets are limited to 25
-            // MiB each. Panics still report their location.
-            .args([
-                "--target",
-                "web",
-                "--no-typescript",
-                "--remove-name-section",
-                "--out-name",
-                name,
-            ])
-            .arg("--out-dir")
-            .arg(&bound)
-            .arg(compiled.join(format!("{binary}.wasm")));
-        progress::run(project, &format!("{label}: wasm-bindgen"), &mut command)?;
-
-        let bound_wasm = bound.join(format!("{name}_bg.wasm"));
-        let wasm = output.join(format!("{name}.wasm"));
-        match profile {
-            Profile::Dev => {
-                fs::copy(&bound_wasm, &wasm)?;
-            }
-            Profile::Release => optimize(project, &label, &bound_wasm, &wasm)?,
+    let compiled = thread::scope(|scope| {
+        if profile == Profile::Release {
+            // Installs while cargo compiles. `chunks::split` reports a failure.
+            scope.spawn(|| tools::WASM_SPLIT.ensure(project));
         }
-        let entry = bound.join("boot.js");
-        fs::copy(project.path(SCRIPTS).join(boot), &entry)?;
-        fs::copy(project.path(SCRIPTS).join("shell.js"), bound.join("shell.js"))?;
-        let platform = format!("--platform={platform}");
-        bundle(project, profile, &label, (&entry, &platform), &output.join(format!("{name}.js")))
-    };
-    // Run in parallel: each bundle occupies one core for up to 15 s.
-    thread::scope(|scope| {
-        BUNDLES
-            .map(|spec| scope.spawn(move || finish(spec)))
-            .into_iter()
-            .try_for_each(|one| one.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+        run_cargo(project, profile, &label)
     })?;
+    let staging = project.scratch(profile.name()).join("page-staging");
+    for folder in [&staging, &output] {
+        install::remove(folder)?;
+        fs::create_dir_all(folder)
+            .with_context(|| format!("cannot create {}", folder.display()))?;
+    }
+    let mut app = compiled.join("frontend.wasm");
+    if profile == Profile::Release {
+        chunks::split(project, &app, &staging)?;
+        app = staging.join("app.wasm");
+    }
+    let mut files: Vec<_> =
+        chunks::files(&staging)?.into_iter().map(|file| (file.clone(), file)).collect();
+    for (name, wasm) in [("app", app), ("searcher", compiled.join("searcher.wasm"))] {
+        bind(project, profile, name, &wasm, &staging)?;
+        files.push((format!("{name}_bg.wasm"), format!("{name}.wasm")));
+    }
+    for (from, to) in files {
+        match profile {
+            Profile::Dev => fs::rename(staging.join(from), output.join(to))?,
+            Profile::Release => optimize(project, &to, &staging.join(from), &output.join(&to))?,
+        }
+    }
+    bundle_scripts(project, profile, &staging, &output)?;
     stamp.write()?;
     Ok(output)
+}
+
+/// Runs wasm-bindgen, which writes `NAME.js` and `NAME_bg.wasm` to `folder`.
+fn bind(project: &Project, profile: Profile, name: &str, wasm: &Path, folder: &Path) -> Result<()> {
+    let mut command = project.command(tools::WASM_BINDGEN.ensure(project)?);
+    command
+        .args(["--target", "web", "--no-typescript", "--out-name", name])
+        // Function names are 40% of a development build, and static assets are limited to 25 MiB
+        // each. Panics still report their location.
+        .args(["--remove-name-section", "--no-demangle"])
+        // Chunks import the function table and the stack pointer.
+        .args((profile == Profile::Release).then_some("--keep-lld-exports"))
+        .arg("--out-dir")
+        .arg(folder)
+        .arg(wasm);
+    progress::run(project, &format!("{name}: wasm-bindgen"), &mut command)?;
+    Ok(())
 }
 
 /// Returns the folder that contains the compiled binaries.
@@ -115,33 +123,33 @@ fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf
 
 fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Result<()> {
     let mut command = project.command(project.node_bin("wasm-opt"));
-    // Higher levels compress worse and take twice as long: the home bundle measured 349 kB after
-    // Brotli with `-Os`, and 346 kB with `-O1`.
-    command.arg("-O1").arg(input).arg("-o").arg(output);
+    // Higher levels take longer and compress no better. Reordering gives the most used functions
+    // the shortest indexes.
+    command.args(["-O1", "--reorder-functions"]).arg(input).arg("-o").arg(output);
     progress::run(project, &format!("{label}: wasm-opt"), &mut command)?;
     Ok(())
 }
 
-/// Bundles the wasm-bindgen glue, its snippets and the boot script into one file.
-fn bundle(
+/// Bundles each boot script with the generated scripts in `staging`.
+fn bundle_scripts(
     project: &Project,
     profile: Profile,
-    label: &str,
-    (entry, platform): (&Path, &str),
+    staging: &Path,
     output: &Path,
 ) -> Result<()> {
-    let mut command = project.command(project.node_bin("esbuild"));
-    command
-        .arg(entry)
-        .arg(platform)
-        .args(["--bundle", "--format=esm", "--target=es2022"])
-        .args(["--log-level=warning", "--legal-comments=none"])
-        // The home bundle imports this at run time.
-        .arg("--external:/app.js")
-        .arg(format!("--outfile={}", output.display()));
-    if profile == Profile::Release {
-        command.arg("--minify");
+    for script in IMPORTS.into_iter().chain(ENTRIES.map(|(boot, ..)| boot)) {
+        fs::copy(project.path(SCRIPTS).join(script), staging.join(script))?;
     }
-    progress::run(project, &format!("{label}: bundle"), &mut command)?;
+    for (boot, name, platform) in ENTRIES {
+        let mut command = project.command(project.node_bin("esbuild"));
+        command
+            .current_dir(staging)
+            .args([boot, "--bundle", "--format=esm", "--target=es2022"])
+            .args(["--log-level=warning", "--legal-comments=none"])
+            .args(platform)
+            .args((profile == Profile::Release).then_some("--minify"))
+            .arg(format!("--outfile={}", output.join(name).display()));
+        progress::run(project, &format!("{name}: bundle"), &mut command)?;
+    }
     Ok(())
 }

@@ -15,7 +15,8 @@ const [min, max] = weights;
 for (const { from, to, text } of fonts) {
   const font = await subsetFont(readFileSync(from), text, {
     targetFormat: "woff2",
-    keepFeatures,
+    // Code is shown without ligatures, which are half of the monospace font.
+    keepFeatures: keepFeatures.filter((feature) => feature !== "calt" || !from.includes("-mono-")),
     variationAxes: { wght: { min, max } },
   });
   writeFileSync(to, font);

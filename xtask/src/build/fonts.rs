@@ -4,10 +4,9 @@
 //! because browsers would silently use a fallback.
 //!
 //! A subset has ASCII, every other character in the sources, and weights 400 to 700, which more
-//! than halves its size. A name ending in `-first` is a smaller subset for the home page, limited
-//! to its rule's `unicode-range`.
+//! than halves its size.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -23,8 +22,6 @@ const PACKAGES: &str = "node_modules/@fontsource-variable";
 const FAMILIES: &[&str] = &["inter", "source-serif-4", "jetbrains-mono"];
 const PREFIX: &str = "/fonts/";
 const SUFFIX: &str = ".woff2";
-/// The name suffix of a home page subset.
-const FIRST: &str = "-first";
 
 /// The folders that contain all text on the site.
 const TEXTS: &[&str] = &["docs", "frontend", "lessons", "worker/protocol/src"];
@@ -34,8 +31,8 @@ const WEIGHTS: [u32; 2] = [400, 700];
 /// Each font's plain and hashed URL.
 pub(crate) type Renames = Vec<(String, String)>;
 
-/// Copies the fonts referenced in `texts` to `dist/fonts/`, under hashed names.
-pub(crate) fn copy(project: &Project, dist: &Path, texts: &[&str]) -> Result<Renames> {
+/// Copies the fonts referenced in `css` to `dist/fonts/`, under hashed names.
+pub(crate) fn copy(project: &Project, dist: &Path, css: &str) -> Result<Renames> {
     let folder = dist.join("fonts");
     fs::create_dir_all(&folder)?;
     for family in FAMILIES {
@@ -43,14 +40,10 @@ pub(crate) fn copy(project: &Project, dist: &Path, texts: &[&str]) -> Result<Ren
         fs::copy(&license, folder.join(format!("{family}-LICENSE.txt")))
             .with_context(|| format!("cannot copy {}", license.display()))?;
     }
-    let mut characters = BTreeMap::new();
-    for name in texts.iter().flat_map(|text| names_in(text)) {
-        let cut = texts.iter().find_map(|text| unicode_range(text, &name));
-        characters.insert(name, cut);
-    }
-    let subsets = subsets(project, &characters)?;
+    let names = names_in(css);
+    let subsets = subsets(project, &names)?;
     let mut renames = Renames::new();
-    for name in characters.into_keys() {
+    for name in names {
         let bytes = fs::read(subsets.join(format!("{name}{SUFFIX}")))?;
         let hashed = format!("{name}-{}{SUFFIX}", fingerprint::of_bytes(&bytes));
         fs::write(folder.join(&hashed), &bytes)?;
@@ -60,22 +53,17 @@ pub(crate) fn copy(project: &Project, dist: &Path, texts: &[&str]) -> Result<Ren
 }
 
 /// Generates the subsets if their inputs changed, and returns their folder.
-fn subsets(project: &Project, names: &BTreeMap<String, Option<String>>) -> Result<PathBuf> {
-    let whole = characters(project)?;
+fn subsets(project: &Project, names: &BTreeSet<String>) -> Result<PathBuf> {
+    let text = characters(project)?;
     let mut fingerprint = Fingerprint::new(concat!(file!(), " 2"))
         .inputs(project, MANIFESTS)?
         .inputs(project, &["xtask/src/build/fonts.mjs"])?;
     let folder = project.scratch("fonts");
     let mut fonts = Vec::new();
-    for (name, cut) in names {
-        let text = match (name.strip_suffix(FIRST), cut) {
-            (None, _) => &whole,
-            (Some(_), Some(cut)) => cut,
-            (Some(_), None) => bail!("{name} has no `unicode-range` behind it in the styles"),
-        };
-        fingerprint = fingerprint.text(name).text(text);
+    for name in names {
+        fingerprint = fingerprint.text(name).text(&text);
         let to = folder.join(format!("{name}{SUFFIX}"));
-        let from = locate(project, name.trim_end_matches(FIRST))?;
+        let from = locate(project, name)?;
         fonts.push(json!({ "from": from, "to": to, "text": text }));
     }
     let stamp = Stamp::new(project, "fonts", fingerprint.finish());
@@ -125,21 +113,6 @@ fn locate(project: &Project, name: &str) -> Result<PathBuf> {
     )
 }
 
-/// The characters of the `unicode-range` that follows the font's name in the styles.
-fn unicode_range(css: &str, name: &str) -> Option<String> {
-    let (_, rest) = css.split_once(&format!("{PREFIX}{name}{SUFFIX}"))?;
-    let rule = rest.split('}').next()?;
-    let (_, ranges) = rule.split_once("unicode-range:")?;
-    let mut characters = String::new();
-    for range in ranges.split(';').next()?.split(',') {
-        let range = range.trim().trim_start_matches(['U', 'u', '+']);
-        let (from, to) = range.split_once('-').unwrap_or((range, range));
-        let number = |text| u32::from_str_radix(text, 16).ok();
-        characters.extend((number(from)?..=number(to)?).filter_map(char::from_u32));
-    }
-    Some(characters)
-}
-
 /// The `name` of every `/fonts/name.woff2` in a text.
 fn names_in(text: &str) -> BTreeSet<String> {
     text.match_indices(PREFIX)
@@ -162,25 +135,5 @@ mod tests {
                    src:url('/fonts/inter-latin-wght-normal.woff2'); url(/fonts/x.ttf) /fonts/";
         let names: Vec<String> = names_in(css).into_iter().collect();
         assert_eq!(names, ["inter-latin-wght-normal"]);
-    }
-
-    #[test]
-    fn a_character_of_the_first_page_has_one_font() {
-        let css = include_str!("../../../assets/styles/12-first-fonts.css");
-        for name in names_in(css) {
-            let Some(first) = name.strip_suffix(FIRST) else { continue };
-            let both = [first, &name].map(|name| unicode_range(css, name).expect("a range"));
-            let all: BTreeSet<char> = both.iter().flat_map(|range| range.chars()).collect();
-            assert_eq!(all.len(), both.concat().chars().count(), "{name}: twice");
-            assert!((' '..='~').all(|letter| all.contains(&letter)), "{name}: nowhere");
-        }
-    }
-
-    #[test]
-    fn a_range_is_the_one_of_its_own_rule() {
-        let css = "@font-face{src:url(/fonts/a.woff2)}\
-                   @font-face{src:url(/fonts/a-first.woff2);unicode-range:U+41-43,U+B7}";
-        assert_eq!(unicode_range(css, "a"), None);
-        assert_eq!(unicode_range(css, "a-first").as_deref(), Some("ABC·"));
     }
 }

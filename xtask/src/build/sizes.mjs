@@ -1,6 +1,6 @@
 // Prints compressed sizes as JSON: node sizes.mjs WORKER_BUILD DIST
 // Node has both compressors built in, so xtask needs no crate for them.
-import { readFileSync, readdirSync } from "node:fs";
+import { readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 
@@ -15,7 +15,7 @@ const modules = readdirSync(build).filter((name) => /\.(js|wasm)$/.test(name));
 const worker = modules.map((name) => gzipSync(readFileSync(join(build, name)), { level: 9 }).length);
 
 // What a visit to a page loads: the page, every file that it names, and the fonts of its
-// styles; of a font that is there twice, the one cut for the first page.
+// styles.
 function load(page) {
   const html = readFileSync(join(dist, page), "utf8");
   const named = [...html.matchAll(/<(?:link|script)\b[^>]* (?:href|src)="\/([^"]+)"/g)].map((found) => found[1]);
@@ -24,28 +24,30 @@ function load(page) {
   // The first page has its styles in itself.
   const sheet = named.find((name) => name.endsWith(".css")) ?? page;
   const fonts = [...readFileSync(join(dist, sheet), "utf8").matchAll(/\/(fonts\/[^")]+\.woff2)/g)].map((found) => found[1]);
-  const first = fonts.filter((name) => name.includes("-first-"));
-  return new Set([page, ...files, ...(first.length > 0 ? first : fonts)]);
+  return new Set([page, ...files, ...fonts]);
 }
 
+const sizes = new Map();
 function parts(files) {
   const parts = { html: 0, js: 0, css: 0, wasm: 0, json: 0, fonts: 0 };
   for (const file of files) {
+    const extension = file.split(".").pop();
     const bytes = readFileSync(join(dist, file));
     // Fonts are compressed already.
-    if (file.endsWith(".woff2")) parts.fonts += bytes.length;
-    else if (file.endsWith(".webmanifest")) parts.json += brotli(bytes);
-    else parts[file.split(".").pop()] += brotli(bytes);
+    if (!sizes.has(file)) sizes.set(file, extension === "woff2" ? bytes.length : brotli(bytes));
+    parts[{ woff2: "fonts", webmanifest: "json" }[extension] ?? extension] += sizes.get(file);
   }
   return parts;
 }
 
-const first = load("index.html");
+const total = (files) => sum(Object.values(parts(files)));
+const home = load("index.html");
 const lesson = load("lessons/the-paused-holder.html");
-const first_parts = parts(first);
 console.log(JSON.stringify({
   worker_gzip_bytes: sum(worker),
-  first_load_brotli_bytes: sum(Object.values(first_parts)),
-  first_lesson_brotli_bytes: sum(Object.values(parts([...lesson].filter((file) => !first.has(file))))),
-  parts: first_parts,
+  first_load_brotli_bytes: total(home),
+  lesson_brotli_bytes: total(lesson),
+  home_and_lesson_brotli_bytes: total(home.union(lesson)),
+  largest_file_bytes: Math.max(...readdirSync(dist, { recursive: true }).map((file) => statSync(join(dist, file)).size)),
+  parts: parts(home),
 }));

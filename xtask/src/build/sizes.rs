@@ -1,75 +1,74 @@
 //! Size budgets for the release build. Exceeding one fails `cargo xtask test`.
 //!
-//! The budgets catch accidents, such as an extra crate or a duplicate file, and may grow with the
-//! product: the Worker is under half the free plan's limit, and `/` renders before its wasm loads.
-//!
-//! The first load counts the home bundle, styles, fonts and the lesson index. The first lesson's
-//! files are prefetched, so their size is only reported.
+//! A page's size is what it downloads before it is interactive. If a page exceeds its budget, move
+//! code into a chunk (`frontend/src/chunks.rs`) before you raise the budget.
 
+use std::fs;
 use std::process::Stdio;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, ensure};
+use serde::Deserialize;
 use serde_json::Value;
 
+use crate::fingerprint::{Fingerprint, Stamp};
 use crate::progress;
 use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_400_000;
 const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 500_000;
+const LESSON_BROTLI_BYTES_MAX: u64 = 800_000;
+const HOME_AND_LESSON_BROTLI_BYTES_MAX: u64 = 820_000;
+/// A temporary deployment rejects any static asset above 5 MiB.
+const LARGEST_FILE_BYTES_MAX: u64 = 1_400_000;
 
+const SCRIPT: &str = "xtask/src/build/sizes.mjs";
+
+#[derive(Deserialize)]
 pub(crate) struct Sizes {
     pub(crate) worker_gzip_bytes: u64,
     pub(crate) first_load_brotli_bytes: u64,
-    /// The additional download for the first lesson.
-    first_lesson_brotli_bytes: u64,
+    lesson_brotli_bytes: u64,
+    home_and_lesson_brotli_bytes: u64,
+    largest_file_bytes: u64,
     /// The first load by type: html, js, css, wasm, json, fonts.
     pub(crate) parts: Value,
 }
 
-/// Measures the installed release build.
+/// Measures the installed release build. The result is cached, because Brotli is slow.
 pub(crate) fn measure(project: &Project) -> Result<Sizes> {
-    let output = project
-        .command("node")
-        .arg(project.path("xtask/src/build/sizes.mjs"))
-        .arg(project.worker_build(Profile::Release))
-        .arg(project.dist(Profile::Release))
-        .stderr(Stdio::inherit())
-        .output()
-        .context("could not run node")?;
-    if !output.status.success() {
-        bail!(
-            "the sizes cannot be measured; is there a release build? `cargo xtask build --release`"
-        );
+    let (worker, dist) = (project.worker_build(Profile::Release), project.dist(Profile::Release));
+    let inputs = Fingerprint::new(file!()).inputs(project, &[SCRIPT])?;
+    let stamp = Stamp::new(project, "sizes", inputs.folder(&worker)?.folder(&dist)?.finish());
+    let cache = project.scratch("sizes.json");
+    if !stamp.is_fresh(&cache) {
+        let mut command = project.command("node");
+        command.args([project.path(SCRIPT), worker, dist]).stderr(Stdio::inherit());
+        let output = command.output().context("could not run node")?;
+        ensure!(output.status.success(), "could not measure the build; see the output above");
+        fs::write(&cache, output.stdout)?;
+        stamp.write()?;
     }
-    let sizes: Value = serde_json::from_slice(&output.stdout)?;
-    let number =
-        |name: &str| sizes[name].as_u64().with_context(|| format!("sizes.mjs prints no {name}"));
-    Ok(Sizes {
-        worker_gzip_bytes: number("worker_gzip_bytes")?,
-        first_load_brotli_bytes: number("first_load_brotli_bytes")?,
-        first_lesson_brotli_bytes: number("first_lesson_brotli_bytes")?,
-        parts: sizes["parts"].clone(),
-    })
+    Ok(serde_json::from_slice(&fs::read(cache)?)?)
 }
 
 /// Prints the sizes, and fails if one exceeds its budget.
 pub(crate) fn report(project: &Project) -> Result<()> {
     let sizes = measure(project)?;
-    progress::line(&format!(
-        "  worker {} kB gzip (limit {}) · first load {} kB brotli (limit {}): {} · \
-         first lesson {} kB more",
-        sizes.worker_gzip_bytes / 1000,
-        WORKER_GZIP_BYTES_MAX / 1000,
-        sizes.first_load_brotli_bytes / 1000,
-        FIRST_LOAD_BROTLI_BYTES_MAX / 1000,
-        sizes.parts,
-        sizes.first_lesson_brotli_bytes / 1000
-    ));
-    if sizes.worker_gzip_bytes > WORKER_GZIP_BYTES_MAX {
-        bail!("the Worker exceeds its size budget");
+    let mut exceeded = Vec::new();
+    for (name, bytes, budget) in [
+        ("Worker (gzip)", sizes.worker_gzip_bytes, WORKER_GZIP_BYTES_MAX),
+        ("home page (Brotli)", sizes.first_load_brotli_bytes, FIRST_LOAD_BROTLI_BYTES_MAX),
+        ("lesson (Brotli)", sizes.lesson_brotli_bytes, LESSON_BROTLI_BYTES_MAX),
+        (
+            "both pages (Brotli)",
+            sizes.home_and_lesson_brotli_bytes,
+            HOME_AND_LESSON_BROTLI_BYTES_MAX,
+        ),
+        ("largest file", sizes.largest_file_bytes, LARGEST_FILE_BYTES_MAX),
+    ] {
+        progress::line(&format!("  {name:<20}{:>5} kB of {} kB", bytes / 1000, budget / 1000));
+        exceeded.extend((bytes > budget).then_some(name));
     }
-    if sizes.first_load_brotli_bytes > FIRST_LOAD_BROTLI_BYTES_MAX {
-        bail!("the first load of the page exceeds its size budget");
-    }
+    ensure!(exceeded.is_empty(), "over the size budget: {}", exceeded.join(", "));
     Ok(())
 }

@@ -40,6 +40,14 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
     ],
 };
 
+/// Splits the release wasm at the points that Leptos' `wasm_split` macro marks.
+pub(crate) const WASM_SPLIT: Tool = Tool {
+    name: "wasm_split_cli_support",
+    version: "0.2.4",
+    binary: "wasm-split-cli",
+    args: &["--locked", "--features=build-binary"],
+};
+
 impl Tool {
     /// Installs the tool if needed, and returns its path.
     pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {

@@ -1,8 +1,27 @@
 // Loads the wasm bundle when a reader first runs an article's experiment.
 
+import { prefetch } from "../fetch_chunk.js";
 import { find } from "./dom.js";
 
 const APP_BUNDLE = "/app.js";
+
+/**
+ * Resolves once nothing inside the element is loading.
+ * @param {Element} element
+ * @returns {Promise<void>}
+ */
+function rendered(element) {
+  return new Promise((resolve) => {
+    const check = () => {
+      if (element.querySelector("[aria-busy=true]")) return;
+      observer.disconnect();
+      resolve();
+    };
+    const observer = new MutationObserver(check);
+    observer.observe(element, { childList: true, subtree: true });
+    check();
+  });
+}
 
 export function enableExperiments() {
   for (const experiment of document.querySelectorAll(".article .experiment")) {
@@ -13,6 +32,7 @@ export function enableExperiments() {
       button.ariaDisabled = "true";
       status.textContent = "Loading the lab…";
       try {
+        await prefetch("/app.js /app.wasm /simulator.chunk");
         await import(APP_BUNDLE);
       } catch {
         status.textContent =
@@ -21,7 +41,8 @@ export function enableExperiments() {
             : "The lab needs WebAssembly, which is unavailable or disabled in this browser.";
         return;
       }
-      // The bundle has replaced the prerendered button with a working one.
+      await rendered(experiment);
+      // The prerendered button is now a working one, or Try again if the download failed.
       const run = find("button", HTMLButtonElement, experiment);
       if (document.activeElement === document.body) run.focus({ preventScroll: true });
       run.click();

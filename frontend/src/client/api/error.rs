@@ -93,7 +93,7 @@ pub(super) fn response_error(response: &Response, body: &str) -> ApiError {
     if status >= 500 && !kind.starts_with("application/problem+json") {
         return ApiError::Unreachable;
     }
-    let problem = serde_json::from_str(body).unwrap_or_default();
+    let problem = protocol::json::from_str(body).unwrap_or_default();
     classify_error(status, problem, clock::next_day_ms())
 }
 

@@ -35,7 +35,7 @@ const TIMER_MIN_MS: u64 = 15;
 const FAST_FORWARD_MAX_MS: u64 = 3 * 3_600_000;
 const FAST_FORWARD_MAX_TICKS: u32 = 5_000;
 
-/// The simulator's interface.
+/// The simulator's interface. Dynamic dispatch keeps the implementation in its own chunk.
 pub(crate) trait Simulator {
     /// Advances simulated time.
     fn advance_to(&mut self, now_ms: u64);
@@ -49,7 +49,7 @@ pub(crate) trait Simulator {
     fn control(&mut self, to: &NodeId, control: &Control) -> Result<ControlReply, String>;
     /// Appends client events and notes to the log.
     fn report(&mut self, events: Vec<TraceEvent>);
-    /// Serializes a response. It is a method so that the home bundle omits the serializers.
+    /// Serializes a response.
     fn capture(&self, answer: &Answer) -> Received;
     /// An object's alarm and memory.
     fn object_status(&self, node: &NodeId) -> ObjectStatus;
@@ -57,10 +57,8 @@ pub(crate) trait Simulator {
     fn log(&self) -> &[TraceEvent];
 }
 
-/// Creates an empty simulator from a start time and a preset. Provided as a Leptos context, which
-/// is absent in bundles without the simulator.
-#[derive(Clone, Copy)]
-pub(crate) struct MakeLab(pub(crate) fn(u64, Preset) -> Box<dyn Simulator>);
+/// Creates an empty simulator from a start time and a preset.
+pub(crate) type MakeLab = fn(u64, Preset) -> Box<dyn Simulator>;
 
 /// A simulator and the timer that drives it.
 pub(crate) struct InPageLab {
@@ -78,7 +76,7 @@ pub(crate) struct InPageLab {
 }
 
 impl InPageLab {
-    pub(super) fn new(MakeLab(make_lab): MakeLab, preset: Preset) -> Rc<Self> {
+    pub(super) fn new(make_lab: MakeLab, preset: Preset) -> Rc<Self> {
         let clock = Clock::local();
         let simulator = RefCell::new(make_lab(clock.now_ms(), preset));
         let log = EventLog::default();

@@ -8,10 +8,15 @@ use protocol::trace::TraceEvent;
 
 use super::{Heading, LabError, Mode, Watch};
 use crate::browser::storage;
+use crate::chunks::load;
 use crate::client::api::{self, ApiError};
-use crate::client::live::LabDriver;
+use crate::client::live::{LabDriver, MakeLab};
+use crate::client::simulated;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
 use crate::playback::Playback;
+
+const SIMULATOR_FAILED: &str =
+    "The simulator failed to load. Check your connection, then rerun or reload the page.";
 
 impl Watch {
     /// Detaches from the lab, replaces the log, and returns the new generation.
@@ -50,42 +55,28 @@ impl Watch {
     }
 
     /// Creates a lab on the server, falling back to the simulator. Returns `None` if `generation`
-    /// has become stale or this bundle has no simulator.
+    /// has become stale or the simulator fails to load.
     pub(crate) async fn find_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
         let stays = self.engine.try_with_value(|engine| engine.stays_in_page)?;
-        if let (true, Some(make_lab)) = (stays, self.make_lab) {
-            return Some((Rc::new(LabDriver::in_page(make_lab, preset)), Mode::Simulated));
-        }
-        let (driver, mode) = match api::create_lab(preset).await {
-            Ok(created) => {
-                let driver = LabDriver::live(created.lab.clone(), created.now_ms);
-                (driver, Mode::Live(created.lab))
+        let live = if stays { None } else { Some(api::create_lab(preset).await) };
+        let (driver, mode) = match live {
+            Some(Ok(created)) => {
+                (LabDriver::live(created.lab.clone(), created.now_ms), Mode::Live(created.lab))
             }
-            Err(error) => {
-                if self.is_current(generation)
-                    && let Some(notice) = fallback_notice(&error)
-                {
-                    self.lab_error.set(Some(notice));
+            _ => {
+                let make_lab = load!(simulator, simulated::lab => MakeLab).await;
+                let notice = match make_lab {
+                    Ok(_) => live.and_then(|live| fallback_notice(&live.err()?)),
+                    Err(_) => Some(LabError::Failed(SIMULATOR_FAILED.to_owned())),
+                };
+                if notice.is_some() && self.is_current(generation) {
+                    self.lab_error.set(notice);
                 }
-                match self.make_lab {
-                    Some(make_lab) => (LabDriver::in_page(make_lab, preset), Mode::Simulated),
-                    None => {
-                        self.hand_over().await;
-                        return None;
-                    }
-                }
+                (LabDriver::in_page(make_lab.ok()?, preset), Mode::Simulated)
             }
         };
         self.is_current(generation).then(|| (Rc::new(driver), mode))
-    }
-
-    /// Switches to the app bundle, which includes the simulator.
-    async fn hand_over(self) {
-        if crate::hand_over::to_app_bundle().await.is_err() {
-            let problem = "The server did not respond. Check your connection.";
-            self.lab_error.try_set(Some(LabError::Failed(problem.to_owned())));
-        }
     }
 
     /// Subscribes to the lab's past and future events.

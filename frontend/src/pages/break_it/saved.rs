@@ -43,7 +43,7 @@ impl Search {
 
     /// Restores the current entry's result, together with the settings that produced it.
     pub(super) fn restore(self) {
-        let saved = history::state().and_then(|text| serde_json::from_str::<Saved>(&text).ok());
+        let saved = history::state().and_then(|text| protocol::json::from_str::<Saved>(&text).ok());
         let Some(saved) = saved else { return };
         match saved.asked.plan {
             Plan::Transfer(transfer) => self.transfer.set(transfer),

@@ -10,6 +10,7 @@ use lessons::lesson::Lesson;
 use lessons::script;
 use protocol::trace::TraceKind;
 
+use crate::chunks::lazy_view;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::Dialog;
 use crate::components::stage::Stage;
@@ -26,9 +27,13 @@ pub(super) fn Compare(
     lesson: Arc<Lesson>,
     open: RwSignal<bool>,
 ) -> impl IntoView {
+    let content = move || {
+        let lesson = Arc::clone(&lesson);
+        lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| sides(session, lesson))
+    };
     view! {
         <Dialog title="Compare" open=open wide=true>
-            {move || open.get().then(|| sides(session, lesson.clone()))}
+            {move || open.get().then(&content)}
         </Dialog>
     }
 }

@@ -14,6 +14,7 @@ use lessons::runner::Runner;
 use lessons::sim_driver::{SimDriver, block_on};
 use wasm_bindgen_futures::spawn_local;
 
+use crate::chunks::lazy_view;
 use crate::client::watch::now::stage_clock;
 use crate::client::watch::{Mode, PRESET, Watch};
 use crate::components::stage::Stage;
@@ -66,7 +67,8 @@ fn in_page(length: Length, ms: u64, has_fence: bool) -> Result<Ending, String> {
 
 /// The slider, for a lesson that is about a length.
 pub(super) fn edge(slug: &str) -> Option<AnyView> {
-    Some(view! { <Edge length=length_of(slug)? /> }.into_any())
+    let length = length_of(slug)?;
+    Some(lazy_view!(simulator, |length: Length| view! { <Edge length /> }))
 }
 
 #[component]

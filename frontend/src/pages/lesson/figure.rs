@@ -8,6 +8,7 @@ use protocol::trace::DeliveryMode;
 
 pub(in crate::pages) use super::point::point;
 use super::{hold, is_between_steps};
+use crate::chunks::lazy_view;
 use crate::client::watch::now::stage_clock;
 use crate::components::fault_tray::FaultTray;
 use crate::components::icon::Icon;
@@ -97,10 +98,13 @@ pub(in crate::pages) fn Details(
     /// Whether the tray is open.
     tray: RwSignal<bool>,
 ) -> impl IntoView {
+    let fault_tray = move || {
+        lazy_view!(panels, |session: Session, newest: Memo<Scene>, tray: RwSignal<bool>| {
+            view! { <FaultTray session scene=newest open=tray /> }
+        })
+    };
     view! {
         <Dock watch=session.watch scene pane on_seek=move |n: usize| session.show_event(n) />
-        {move || {
-            tray.get().then(|| view! { <FaultTray session=session scene=newest open=tray /> })
-        }}
+        {move || tray.get().then(fault_tray)}
     }
 }

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use lessons::runner::delivery::Waiting;
 use protocol::ids::NodeId;
 
+use crate::chunks::lazy_view;
 use crate::components::stage::hold::{Hold, Thing};
 use crate::components::stage::menu::menus;
 use crate::components::{fault_tray, message_tray};
@@ -29,13 +30,17 @@ pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Wait
         session.perform_line(&text);
     });
     let acts = Callback::new(move |thing: Thing| match thing {
-        Thing::Node(node) => fault_tray::row(
-            node,
-            &fault_tray::scenario(session),
-            session.stays_in_page(),
-            newest,
-            act,
-        ),
+        Thing::Node(node) => {
+            lazy_view!(panels, |node: NodeId,
+                                session: Session,
+                                newest: Memo<Scene>,
+                                act: Callback<String>| {
+                move || {
+                    let scenario = fault_tray::scenario(session);
+                    fault_tray::row(node.clone(), &scenario, session.stays_in_page(), newest, act)
+                }
+            })
+        }
         Thing::Letter(letter) => {
             let found =
                 waiting.with_untracked(|all| all.iter().find(|one| one.message == letter).cloned());

@@ -11,7 +11,6 @@ use crate::components::prediction::{Grading, PredictionCard};
 use crate::pages::lesson::figure::PANES;
 use crate::pages::lesson::next;
 use crate::room::context::{InRoom, Role};
-use crate::room::vote::lesson_vote;
 use crate::session::Session;
 
 mod aftermath;
@@ -123,7 +122,7 @@ fn step_page(
     let prediction = untrack(|| session.question(step)).and_then(|id| {
         let prediction = prose.prediction(&id)?.clone();
         if let Some(room) = use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
-            return Some(lesson_vote(room, &prediction, outcome, narrow));
+            return Some((room.hooks.vote)(room, &prediction, outcome, narrow));
         }
         let chosen = Memo::new(move |_| session.answers.read().get(&id).copied());
         let node = NodeRef::<leptos::html::Div>::new();

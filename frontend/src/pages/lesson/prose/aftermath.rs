@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use lessons::answer::answer;
 use protocol::invariant::Violation;
 
+use crate::chunks::lazy_view;
 use crate::components::prediction::Grading;
 use crate::components::rejection_card::RejectionCard;
 use crate::components::with_code::with_code;
@@ -60,22 +61,20 @@ pub(super) fn Refusals(session: Session, step: usize, on_source: Callback<()>) -
     });
     view! {
         <For each=move || refused.get() key=|index| *index let:index>
-            {session
-                .playback
-                .with_untracked(|log| explain::rejection(log, index))
-                .map(|rejection| {
-                    view! {
-                        <RejectionCard
-                            rejection=rejection
-                            on_source=Callback::new(move |()| {
-                                session.show_event(index + 1);
-                                on_source.run(());
-                            })
-                        />
-                    }
-                })}
+            {lazy_view!(panels, |session: Session, index: usize, on_source: Callback<()>| {
+                rejection_card(session, index, on_source)
+            })}
         </For>
     }
+}
+
+fn rejection_card(session: Session, index: usize, on_source: Callback<()>) -> impl IntoView {
+    let rejection = session.playback.with_untracked(|log| explain::rejection(log, index));
+    let on_source = Callback::new(move |()| {
+        session.show_event(index + 1);
+        on_source.run(());
+    });
+    rejection.map(|rejection| view! { <RejectionCard rejection on_source /> })
 }
 
 #[component]

@@ -8,11 +8,12 @@ use lessons::case::Case;
 use lessons::catalogue::Entry;
 use lessons::citation::by_paper;
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::script;
+use lessons::script::{self, Script};
 use protocol::ids::{NodeId, ObjectKind};
 
 use crate::arrival::arrival;
 use crate::browser::storage::{self, Progress};
+use crate::chunks::lazy_view;
 use crate::client::api;
 use crate::components::case_link::citation;
 use crate::components::experiment;
@@ -23,7 +24,6 @@ use crate::pages::lesson::ladder::Ladder;
 use crate::pages::lesson::next::WAY_ON;
 use crate::pages::lesson::share::Share;
 use crate::room::context::{InRoom, Role};
-use crate::room::menu::next_stop;
 use crate::session::Session;
 use crate::session::open::Start;
 
@@ -130,13 +130,13 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
                 // What is counted are transfers, or operations of shards.
                 let is_shard = |node: &NodeId| node.object_kind() == Some(ObjectKind::Shard);
                 if script.cast.objects.iter().any(is_shard) {
-                    view! { <Ladder script=script /> }.into_any()
+                    lazy_view!(simulator, |script: Script| view! { <Ladder script /> })
                 } else {
-                    view! { <Share script=script /> }.into_any()
+                    lazy_view!(simulator, |script: Script| view! { <Share script /> })
                 }
             })}
             {match number {
-                _ if planned.is_some() => planned.map(|room| next_stop(room, WAY_ON)).into_any(),
+                _ if planned.is_some() => planned.map(|room| (room.hooks.next_stop)(room, WAY_ON)).into_any(),
                 0 if lesson.entry.slug.is_empty() => ().into_any(),
                 0 if !lesson.entry.is_numbered() => {
                     view! { <p><a id=WAY_ON href="/">"All lessons"</a></p> }.into_any()
@@ -213,17 +213,14 @@ fn NextLesson(number: u32) -> impl IntoView {
         let is_short_way =
             number == 0 || entries.iter().any(|entry| entry.number == number && entry.in_an_hour);
         let has_an_hour = is_on_short_way(&entries, &storage::all_progress(), number);
-        let ahead = entries.into_iter().filter(|entry| entry.number > number);
-        let mut ahead: Vec<Entry> = ahead.collect();
-        ahead.sort_by_key(|entry| entry.number);
-        let next = ahead.first().cloned();
-        // Whoever has an hour skips some, and ends with the question of what it is good for. So does
-        // the whole course.
-        let short = ahead.into_iter().find(|entry| entry.in_an_hour);
+        let ahead = entries.iter().filter(|entry| entry.number > number);
+        let next = ahead.clone().min_by_key(|entry| entry.number);
+        // Both the one-hour path and the full course end with the production recipes.
+        let short = ahead.filter(|entry| entry.in_an_hour).min_by_key(|entry| entry.number);
         let last = || (None, "Production recipes".to_owned());
         let lesson = |entry: &Entry| (Some(entry.slug.clone()), entry.heading());
-        let on_short_way = short.as_ref().map_or_else(last, lesson);
-        let on_long_way = next.as_ref().map_or_else(last, lesson);
+        let on_short_way = short.map_or_else(last, lesson);
+        let on_long_way = next.map_or_else(last, lesson);
         let is_fork = is_short_way && on_short_way != on_long_way;
         let eyebrow = if next.is_some() { "Next lesson" } else { "After the last lesson" };
         let way = |id: Option<&'static str>, eyebrow: &'static str, (slug, title)| {
@@ -235,7 +232,7 @@ fn NextLesson(number: u32) -> impl IntoView {
             let slug: Option<String> = slug;
             match (room, slug) {
                 (Some(room), Some(slug)) => view! {
-                    <button id=id type="button" on:click=move |_| room.seat.open_lesson(&slug)>
+                    <button id=id type="button" on:click=move |_| (room.hooks.open_lesson)(room, &slug)>
                         {words}
                     </button>
                 }

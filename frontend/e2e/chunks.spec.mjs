@@ -1,0 +1,91 @@
+// Code splitting: what each page downloads, and what happens when a download fails.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const options = { skip: process.env.FENCEPOST_PROFILE === "dev" && "a development build is not split" };
+const SLUG = "the-paused-holder";
+
+/** Turns off prefetching. */
+const saveData = (page) =>
+  page.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
+
+/** Fails the downloads of a chunk's own file. Returns a function that allows them again. */
+async function block(page, chunk) {
+  const pattern = `**/app-${chunk}-*.wasm`;
+  await page.route(pattern, (route) => route.abort());
+  return () => page.unroute(pattern);
+}
+
+test("a page downloads only the wasm that it preloads, which its size budget counts", options, () =>
+  browser.visit({}, async (page) => {
+    await saveData(page);
+    const [home, lesson, requested] = [new HomePage(page), new LessonPage(page), []];
+    page.on("request", (request) => request.url().endsWith(".wasm") && requested.push(request.url()));
+    const assertPreloaded = async (count) => {
+      const preloaded = await page
+        .locator("link[href$='.wasm']")
+        .evaluateAll((links) => links.map((link) => link.href));
+      assert.deepEqual(requested.splice(0).toSorted(), preloaded.toSorted());
+      assert.equal(preloaded.length, count);
+    };
+    await home.open();
+    await home.pauseA();
+    await page.locator("[data-testid=badge][data-state=live]").waitFor();
+    await assertPreloaded(1);
+    await lesson.open(SLUG);
+    await lesson.run();
+    await assertPreloaded(3);
+  }),
+);
+
+test("the home page prefetches the lesson's code", options, () =>
+  browser.visit({}, async (page) => {
+    const [response] = await Promise.all([page.waitForResponse(/\/app-lesson_/), page.goto("/")]);
+    assert.match(response.headers()["cache-control"], /immutable/);
+  }),
+);
+
+test("a lesson survives the failure of each chunk, and a retry recovers", options, () =>
+  browser.visit({ expectErrors: true }, async (page) => {
+    const lesson = new LessonPage(page);
+    const allowLesson = await block(page, "lesson");
+    const allowSimulator = await block(page, "simulator");
+    const allowPanels = await block(page, "panels");
+    await page.route("**/api/**", (route) => route.abort());
+    await page.goto(`/lessons/${SLUG}`);
+    await page.getByText("The lab failed to load").waitFor();
+    assert.match(await page.getByRole("heading", { level: 1 }).first().innerText(), /paused holder/);
+
+    await allowLesson();
+    await page.reload();
+    await page.getByText("The simulator failed to load").waitFor();
+    await allowSimulator();
+    await page.getByRole("button", { name: "Rerun up to here" }).click();
+    await lesson.ready();
+    assert.match(await lesson.badge.innerText(), /SIMULATED/);
+
+    await page.getByRole("tab", { name: "Objects" }).click();
+    await page.getByTestId("chunk-failed").waitFor();
+    await assertAccessible(page, "a failed chunk");
+    await lesson.run();
+    await allowPanels();
+    await page.getByRole("button", { name: "Try again" }).click();
+    await page.getByRole("tabpanel").getByText("ledger").first().waitFor();
+  }),
+);
+
+test("a page whose chunk failed loads on retry, even if the first response is a 404", options, () =>
+  browser.visit({ expectErrors: true }, async (page) => {
+    const allow = await block(page, "tools");
+    await page.goto("/progress");
+    await page.getByTestId("chunk-failed").waitFor();
+    await allow();
+    await page.route("**/app-tools-*.wasm", (route) => route.fulfill({ status: 404 }), { times: 1 });
+    await page.getByRole("button", { name: "Try again" }).click();
+    assert.match(await page.getByRole("heading", { level: 1 }).innerText(), /progress/i);
+  }),
+);

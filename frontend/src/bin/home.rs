@@ -1,5 +1,0 @@
-//! Mounts the first page, with no more than that needs.
-
-fn main() {
-    frontend::mount_first();
-}

@@ -1,0 +1,94 @@
+//! Code that downloads on demand.
+//!
+//! A release build splits the wasm at each use of [`load!`] and [`lazy_view!`]. Code that is only
+//! reachable through them moves out of the main file, into the chunk that they name:
+//!
+//! | Chunk | Contents |
+//! |---|---|
+//! | `lesson` | the lesson page |
+//! | `panels` | inspectors, fault controls, rejection cards, dialogs and exports |
+//! | `simulator` | the simulator, and the experiments in debriefs and articles |
+//! | `room` | workshop rooms |
+//! | `tools` | all other pages |
+//!
+//! A development build is one file, so loading always succeeds.
+
+use std::rc::Rc;
+
+use futures_util::future::LocalBoxFuture;
+use leptos::prelude::*;
+pub(crate) use leptos::wasm_split::SplitLoaderError as LoadError;
+use wasm_bindgen_futures::spawn_local;
+
+/// `load!(chunk, function => Type).await` downloads a chunk and returns a function in it. A failed
+/// download is not cached.
+macro_rules! load {
+    ($chunk:ident, $function:expr => $type:ty) => {{
+        type Function = $type;
+        #[cfg(split)]
+        #[leptos::wasm_split::wasm_split($chunk, fallible, wasm_split_path = leptos::wasm_split)]
+        fn entry() -> Result<Function, $crate::chunks::LoadError> {
+            Ok($function)
+        }
+        #[cfg(not(split))]
+        async fn entry() -> Result<Function, $crate::chunks::LoadError> {
+            Ok($function)
+        }
+        entry()
+    }};
+}
+
+/// `lazy_view!(chunk, |a: A, b: B| view)` renders a view once its chunk has loaded. The parameters
+/// name the local variables that the view uses.
+macro_rules! lazy_view {
+    ($chunk:ident, || $view:expr) => {
+        $crate::chunks::lazy_view!($chunk, | | $view)
+    };
+    ($chunk:ident, |$($name:ident: $type:ty),*| $view:expr) => {{
+        let captured = ($($name,)*);
+        $crate::chunks::when_loaded(std::rc::Rc::new(move || {
+            let captured = Clone::clone(&captured);
+            Box::pin(async move {
+                let render = $crate::chunks::load!(
+                    $chunk,
+                    |($($name,)*)| $view.into_any() => fn(($($type,)*)) -> AnyView
+                );
+                let render = render.await?;
+                Ok(Box::new(move || render(Clone::clone(&captured))) as $crate::chunks::Render)
+            })
+        }))
+    }};
+}
+
+pub(crate) use {lazy_view, load};
+
+pub(crate) type Render = Box<dyn Fn() -> AnyView>;
+type Loader = Rc<dyn Fn() -> LocalBoxFuture<'static, Result<Render, LoadError>>>;
+
+/// Shows a placeholder, then the view or an error with a retry button.
+pub(crate) fn when_loaded(loader: Loader) -> AnyView {
+    let (loader, state) = (StoredValue::new_local(loader), RwSignal::new_local(None));
+    let start = move || {
+        let loading = loader.get_value()();
+        spawn_local(async move {
+            state.try_set(Some(loading.await));
+        });
+    };
+    start();
+    let retry = move |_| {
+        state.set(None);
+        start();
+    };
+    let content = move || match &*state.read() {
+        None => view! { <p class="chunk-status" aria-busy="true">"Loading…"</p> }.into_any(),
+        Some(Ok(render)) => untrack(render),
+        Some(Err(_)) => view! {
+            <p class="chunk-status" role="alert" data-testid="chunk-failed">
+                "Part of this page failed to load. If trying again doesn't help, reload the page. "
+                <button class="button small" type="button" on:click=retry>"Try again"</button>
+            </p>
+        }
+        .into_any(),
+    };
+    content.into_any()
+}

@@ -1,0 +1,21 @@
+//! The room's implementation of [`LessonHooks`].
+
+use leptos::prelude::*;
+
+use super::attendee_bar::AttendeeBar;
+use super::context::{InRoom, LessonHooks};
+use super::menu::{RoomMenu, next_stop};
+use super::notices::RoomNotices;
+use super::vote::lesson_vote;
+
+pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
+    begin: InRoom::begin,
+    intercept_next: InRoom::intercept_next,
+    intercept_back: InRoom::intercept_back,
+    open_lesson: |room, slug| room.seat.open_lesson(slug),
+    menu: |room| view! { <RoomMenu seat=room.seat /> }.into_any(),
+    notices: |room| view! { <RoomNotices seat=room.seat /> }.into_any(),
+    attendee_bar: |room, session| view! { <AttendeeBar room session /> }.into_any(),
+    vote: lesson_vote,
+    next_stop,
+};
