@@ -24,7 +24,7 @@ pub struct TableSchema {
 }
 
 /// One stored value.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(untagged)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Cell {
@@ -34,6 +34,18 @@ pub enum Cell {
     Integer(i64),
     /// Text.
     Text(String),
+}
+
+/// The derive would try each variant in turn, and allocate an error for each miss.
+impl<'de> Deserialize<'de> for Cell {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let cell = match serde_json::Value::deserialize(deserializer)? {
+            serde_json::Value::Null => Some(Self::Null),
+            serde_json::Value::String(text) => Some(Self::Text(text)),
+            other => other.as_i64().map(Self::Integer),
+        };
+        cell.ok_or_else(|| serde::de::Error::custom("a cell must be null, an integer or a string"))
+    }
 }
 
 impl Cell {
