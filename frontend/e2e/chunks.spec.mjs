@@ -74,7 +74,7 @@ test("a lesson survives the failure of each chunk, and a retry recovers", option
     await lesson.run();
     await allowPanels();
     await page.getByRole("button", { name: "Try again" }).click();
-    await page.getByRole("tabpanel").getByText("ledger").first().waitFor();
+    await page.getByRole("tabpanel").getByRole("table").first().waitFor();
   }),
 );
 
