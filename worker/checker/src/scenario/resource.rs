@@ -11,11 +11,12 @@ pub(crate) fn all() -> Vec<Scenario> {
 }
 
 fn handover() -> Scenario {
+    let writes = vec![write(1, "a1", "x", "red"), Wait(10 * SECOND), write(1, "a2", "x", "green")];
     let successor = claim(2, vec![read("x"), Wait(30 * SECOND), write(2, "b1", "x", "blue")]);
     Scenario {
         title: "a new holder claims, reads and writes",
         clients: vec![
-            ("Client A", vec![claim(1, vec![Wait(SECOND), write(1, "a1", "x", "red")])]),
+            ("Client A", vec![claim(1, writes)]),
             ("Client B", vec![Wait(5 * SECOND), successor]),
         ],
         audit: vec![read("x")],
