@@ -56,7 +56,7 @@ export const VARIANTS = {
     ],
   ],
   "duplicate-write": [
-    ["token as write ID", "Availability", before("const { sql }", "writeId = String(token);")],
+    ["token as write ID", "Fencing", before("const { sql }", "writeId = String(token);")],
     [
       "ID in a second commit",
       "Idempotency",
