@@ -14,12 +14,12 @@ use crate::fingerprint::{Fingerprint, Stamp};
 use crate::progress;
 use crate::project::{Profile, Project};
 
-const WORKER_GZIP_BYTES_MAX: u64 = 1_400_000;
-const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 500_000;
-const LESSON_BROTLI_BYTES_MAX: u64 = 800_000;
-const HOME_AND_LESSON_BROTLI_BYTES_MAX: u64 = 820_000;
+const WORKER_GZIP_BYTES_MAX: u64 = 1_060_000;
+const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 445_000;
+const LESSON_BROTLI_BYTES_MAX: u64 = 785_000;
+const HOME_AND_LESSON_BROTLI_BYTES_MAX: u64 = 800_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
-const LARGEST_FILE_BYTES_MAX: u64 = 1_400_000;
+const LARGEST_FILE_BYTES_MAX: u64 = 1_350_000;
 
 const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 
