@@ -50,7 +50,7 @@ pub(crate) struct Options {
     #[arg(value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
     n_rounds: usize,
     /// Seconds per target in each round
-    #[arg(long = "seconds", value_name = "N", default_value_t = 2)]
+    #[arg(long = "seconds", value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     seconds_per_turn: u64,
     /// Measure only this group, without sizes and the model checker
