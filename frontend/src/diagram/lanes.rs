@@ -50,7 +50,8 @@ pub fn rows(n_lanes: usize, order: &[usize], height: f64) -> (Vec<f64>, f64) {
 /// Lays out what is in view.
 pub fn picture(log: &Playback, scale: &Scale, view: View, cursor: usize) -> Picture {
     let tracks = log.tracks();
-    let (rows, height) = rows(tracks.lanes.len(), &visible::lanes(tracks, scale, view), view.height);
+    let (rows, height) =
+        rows(tracks.lanes.len(), &visible::lanes(tracks, scale, view), view.height);
     let (from_x, to_x) = (view.from_x - 40.0, view.from_x + view.width + 40.0);
     let (low, high) = scale.in_view(from_x, to_x);
     let mut picture = Picture { height, ..Picture::default() };

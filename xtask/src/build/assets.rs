@@ -39,7 +39,7 @@ impl Manifest {
     fn add_chunks(&mut self, dist: &Path, bundles: &Path) -> Result<()> {
         let link = |url: &String| {
             format!(
-                r#"<link rel="preload" href="{url}" as="fetch" type="application/wasm" crossorigin />"#
+                r#"<link rel="preload" href="{url}" as="fetch" fetchpriority="low" crossorigin />"#
             )
         };
         let files = chunks::files(bundles)?;
