@@ -7,6 +7,9 @@ const COMPRESSIBLE = /^(text\/|application\/(wasm|json|javascript))/;
 /** @type {Map<string, Promise<ArrayBuffer>>} Compressed files by ETag, so the site's size bounds the cache. */
 const cache = new Map();
 
+/** @type {Map<string, Headers>} The headers of immutable files, by path. They save a call to the site. */
+const immutable = new Map();
+
 export default {
   /**
    * @param {Request & { cf?: { clientAcceptEncoding?: string } }} request
@@ -18,13 +21,16 @@ export default {
     if (request.method !== "GET" || !prefersGzip) return SITE.fetch(request);
 
     // The site still decides every status and header, including redirects and 304s.
-    const head = await SITE.fetch(request, { method: "HEAD" });
+    const { pathname } = new URL(request.url);
+    const known = !request.headers.has("if-none-match") && immutable.get(pathname);
+    const head = known ? { status: 200, headers: known } : await SITE.fetch(request, { method: "HEAD" });
     if (head.status === 304) return head;
     const headers = new Headers(head.headers);
     const etag = headers.get("etag");
     if (head.status !== 200 || !etag || !COMPRESSIBLE.test(headers.get("content-type") ?? ""))
       return SITE.fetch(request);
 
+    if (!known && headers.get("cache-control")?.includes("immutable")) immutable.set(pathname, new Headers(headers));
     if (!cache.has(etag)) {
       const compressed = SITE.fetch(request.url).then(compress);
       cache.set(etag, compressed);
