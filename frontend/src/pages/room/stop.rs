@@ -102,7 +102,7 @@ pub(super) fn closing(room: InRoom) -> AnyView {
     };
     let body = view! {
         <h1 class="serif">"The workshop has ended"</h1>
-        <p class="slide-text">"Before you leave, select Download notes on your device."</p>
+        <p class="slide-text">"If you voted, select Download notes on your device before you leave."</p>
         {takeaway}
     };
     frame(room, "slide", body.into_any())
