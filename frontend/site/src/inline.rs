@@ -3,6 +3,13 @@
 use askama::Template;
 use askama::filters::HtmlSafe;
 
+/// Turns a heading or label into an anchor.
+pub(crate) fn anchor(text: &str) -> String {
+    let mut anchor = text.to_lowercase().replace(' ', "-");
+    anchor.retain(|c| c.is_alphanumeric() || matches!(c, '-' | '_'));
+    anchor
+}
+
 /// Text in which backticks mark code.
 #[derive(Template)]
 #[template(

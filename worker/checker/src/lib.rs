@@ -11,6 +11,7 @@ mod call;
 mod contract;
 mod fault;
 mod linearizability;
+mod monitor;
 mod runtime;
 mod scenario;
 mod scheduler;

@@ -4,7 +4,7 @@
 //! is still running or was interrupted by a crash, may take effect at any later time, or never.
 
 use crate::call::{Request, Response};
-use crate::contract::{Check, Monitor, Violation};
+use crate::monitor::{Check, Monitor, Violation};
 use crate::time::Millis;
 
 /// When a call could have taken effect.

@@ -7,14 +7,15 @@ mod object;
 use std::collections::BTreeMap;
 
 use crate::call::Response;
-use crate::contract::{Contract, Monitor, Violation};
+use crate::contract::Contract;
 use crate::fault::{ClientCall, Fault, FaultKind, Schedule};
-use crate::runtime::{Command, Handle, Runtime};
+use crate::monitor::{Monitor, Violation};
+use crate::runtime::{Command, Handle, IDLE_TASKS, IDLE_WINDOW, Runtime};
 use crate::scenario::{Faults, Scenario};
 use crate::scheduler::clients::Client;
 use crate::scheduler::network::{Call, Caller, Outage};
 use crate::scheduler::object::Object;
-use crate::time::{MINUTE, Millis, SECOND, seconds};
+use crate::time::{IDLE_TASKS, IDLE_WINDOW, MINUTE, Millis, SECOND, seconds};
 use crate::trace::{Event, Kind};
 
 /// Longer than a lease and its grace period, but within `blockConcurrencyWhile`'s 30 s limit.
@@ -24,12 +25,6 @@ const DELAY: Millis = 20 * SECOND;
 const DEADLINE: Millis = 120 * MINUTE;
 const EARLY_DEADLINE: Millis = 10 * MINUTE;
 const EARLY_DEADLINE_ALARMS: u32 = 20;
-
-/// How many leftover timers and alarms run after the work is done. They could still undo it.
-const IDLE_TASKS: u32 = 4;
-const IDLE_WINDOW: Millis = 2 * MINUTE;
-/// The longest gap between the end of the work and the audit.
-pub(crate) const MAX_IDLE: Millis = IDLE_TASKS as Millis * IDLE_WINDOW;
 
 /// Why a run ended early.
 pub(crate) enum Stop {

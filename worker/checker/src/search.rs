@@ -1,7 +1,8 @@
 //! Tries every single fault in each scenario, then the directed pairs of faults.
 
-use crate::contract::{Contract, Violation};
+use crate::contract::Contract;
 use crate::fault::Schedule;
+use crate::monitor::Violation;
 use crate::runtime::{Report, Runtime};
 use crate::scenario::Faults;
 use crate::scheduler::{Run, Runner, Stop};

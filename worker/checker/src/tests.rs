@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::call::{Request, Response};
-use crate::contract::{Contract, Monitor};
+use crate::contract::Contract;
+use crate::monitor::Monitor;
 use crate::runtime::{Command, Coroutine, Input, Output, Report, Turn};
 use crate::search::search;
 use crate::time::Millis;

@@ -123,8 +123,7 @@ fn block_text(events: &[Event<'_>]) -> String {
 
 /// Lowercases the text, drops punctuation, and adds a number if the anchor is taken.
 fn unique_anchor(text: &str, earlier: &[Heading]) -> String {
-    let mut base = text.to_lowercase().replace(' ', "-");
-    base.retain(|c| c.is_alphanumeric() || matches!(c, '-' | '_'));
+    let base = crate::inline::anchor(text);
     let mut anchor = base.clone();
     let mut count = 0;
     while earlier.iter().any(|heading| heading.id == anchor) {

@@ -5,6 +5,7 @@ use askama::Template as _;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
 
 use super::listing::Listing;
+use crate::inline::anchor;
 
 /// Renders `markdown` with highlighted code. `url_of` gives the page of a linked file.
 pub(super) fn render(markdown: &str, url_of: &dyn Fn(&str) -> Option<String>) -> Result<String> {
@@ -38,13 +39,6 @@ pub(super) fn render(markdown: &str, url_of: &dyn Fn(&str) -> Option<String>) ->
     html::push_html(&mut rendered, events.into_iter());
     // Wide tables scroll horizontally, so they must be focusable.
     Ok(rendered.replace("<table>", "<table tabindex=\"0\">"))
-}
-
-/// Turns a heading or label into an anchor.
-pub(super) fn anchor(text: &str) -> String {
-    let mut anchor = text.to_lowercase().replace(' ', "-");
-    anchor.retain(|c| c.is_alphanumeric() || matches!(c, '-' | '_'));
-    anchor
 }
 
 /// Consumes the rest of a heading or code block, and returns its text.

@@ -1,6 +1,6 @@
 //! Finds the safeguards in a source file: comments of the form `// Label: failure it prevents`.
 
-use super::prose::anchor;
+use crate::inline::anchor;
 
 pub(super) struct Safeguard {
     pub(super) label: String,

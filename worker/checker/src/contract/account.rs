@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::call::{Request, Response};
-use crate::contract::{Check, integer, succeeded, violated};
+use crate::contract::{integer, succeeded};
 use crate::linearizability::{Model, Window};
+use crate::monitor::{Check, violated};
 
 #[derive(Clone, Default, PartialEq)]
 pub(super) struct Account {

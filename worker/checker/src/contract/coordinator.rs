@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::json;
 
 use crate::call::{Request, Response};
-use crate::contract::{Check, Monitor, Violation, succeeded, violated};
+use crate::contract::succeeded;
+use crate::monitor::{Check, Monitor, Violation, violated};
 use crate::scenario::coordinator::{Leg, TXN_ID};
 use crate::time::Millis;
 

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::call::{Request, Response};
-use crate::contract::{Check, integer, succeeded, violated};
+use crate::contract::{integer, succeeded};
 use crate::linearizability::{Model, Window};
+use crate::monitor::{Check, violated};
 use crate::scenario::lease::CLOCK_STEP;
 use crate::time::{Millis, SECOND, seconds};
 

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::scenario::Step::{Call, Wait};
 use crate::scenario::{Faults, Invocation, LATE_RETRY, Scenario, call};
-use crate::scheduler::MAX_IDLE;
+use crate::time::MAX_IDLE;
 
 pub(crate) const TXN_ID: &str = "rent";
 

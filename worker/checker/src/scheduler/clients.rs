@@ -1,7 +1,7 @@
 //! Runs the clients' steps, and retries their calls with backoff.
 
 use crate::call::Response;
-use crate::contract::Violation;
+use crate::monitor::Violation;
 use crate::scenario::{Invocation, Step};
 use crate::scheduler::network::Caller;
 use crate::scheduler::{Scheduler, Task};
