@@ -69,20 +69,15 @@ async function fillLab(origin, workload) {
   return `${origin}/labs/${lab}`;
 }
 
-/**
- * The size of the page's wasm memory. It never shrinks, so this is also its peak.
- * @param {import("playwright-core").Page} page
- * @returns {Promise<number>}
- */
-async function wasmBytes(page) {
-  const session = await page.context().newCDPSession(page);
-  const { result: prototype } = await session.send("Runtime.evaluate", { expression: "WebAssembly.Memory.prototype" });
-  const { objects } = await session.send("Runtime.queryObjects", { prototypeObjectId: String(prototype.objectId) });
-  const { result } = await session.send("Runtime.callFunctionOn", {
-    objectId: objects.objectId,
-    functionDeclaration: "function () { return this.reduce((sum, memory) => sum + memory.buffer.byteLength, 0); }",
-  });
-  return result.value;
+/** Runs in the page, and exposes its wasm memory. That never shrinks, so its size is also its peak. */
+function exposeWasmMemory() {
+  const { instantiateStreaming } = WebAssembly;
+  WebAssembly.instantiateStreaming = async (source, imports) => {
+    const result = await instantiateStreaming(source, imports);
+    const { memory } = result.instance.exports;
+    if (memory) Object.assign(globalThis, { wasmMemory: memory });
+    return result;
+  };
 }
 
 /**
@@ -98,6 +93,7 @@ async function visit(url) {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: "block" });
     let requests = 0;
     page.on("request", (request) => (requests += Number(request.url().includes("/events?"))));
+    await page.addInitScript(exposeWasmMemory);
     await page.goto(url, { waitUntil: "commit" });
     await page.waitForFunction(
       (last) => Number(document.querySelector(".lab-transport input")?.getAttribute("max")) >= last,
@@ -117,7 +113,7 @@ async function visit(url) {
       "time, ms": ms,
       "tab CPU time, ms": tab.cpuTime * 1000,
       "tab peak RSS, MiB": peakKiB / 1024,
-      "wasm heap, MiB": (await wasmBytes(page)) / 2 ** 20,
+      "wasm heap, MiB": Number(await page.evaluate("wasmMemory.buffer.byteLength")) / 2 ** 20,
     };
   } finally {
     await browser.close();
@@ -143,6 +139,7 @@ const labs = await Promise.all(
   })),
 );
 for (let round = 0; round < Number(values.visits); round += 1) {
+  console.error(`Visit ${round + 1} of ${values.visits}`);
   for (const lab of labs) lab.visits.push(await visit(lab.url));
 }
 for (const { url, visits } of labs) {
