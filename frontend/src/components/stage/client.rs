@@ -122,6 +122,15 @@ fn card(scene: &Scene, client: &Client, now_ms: f64, width: f64, note_room: f64)
     Card { name: client.node.name().to_owned(), chips, state, memory, is_paused, is_wrong, note }
 }
 
+/// The CSS class and text of a name. A long name gets a smaller font before it is truncated.
+fn fit_name(name: &str, width: f64) -> (&'static str, String) {
+    if measure::sans(name, 20.0) <= width {
+        ("name", name.to_owned())
+    } else {
+        ("name long", measure::fit(name, 14.0, width))
+    }
+}
+
 fn draw(card: Card, frame: Frame, is_narrow: bool) -> impl IntoView {
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let left = -half_w + 12.0;
@@ -143,8 +152,7 @@ fn draw(card: Card, frame: Frame, is_narrow: bool) -> impl IntoView {
             }
         })
         .collect();
-    let name_room = chip_right - left;
-    let name = measure::fit(&card.name, 20.0, name_room.max(16.0));
+    let (name_class, name) = fit_name(&card.name, (chip_right - left).max(16.0));
     // Narrow, messages come and go at the left.
     let (note_x, anchor) = if is_narrow { (half_w - 2.0, "end") } else { (0.0, "middle") };
     let memory_y = -half_h + if card.state.is_empty() { 50.0 } else { 68.0 };
@@ -155,7 +163,7 @@ fn draw(card: Card, frame: Frame, is_narrow: bool) -> impl IntoView {
             {card.is_paused.then(|| view! {
                 <rect class="veil" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" fill="url(#hatch)" />
             })}
-            <text class="name" x=left y=-half_h + 29.0>{name}</text>
+            <text class=name_class x=left y=-half_h + 29.0>{name}</text>
             {chips}
             <text class="state" x=left y=-half_h + 50.0>{card.state}</text>
             {card.memory.map(|memory| view! {
@@ -165,5 +173,17 @@ fn draw(card: Card, frame: Frame, is_narrow: bool) -> impl IntoView {
                 <text class=class x=note_x y=half_h + 16.0 text-anchor=anchor>{note}</text>
             })}
         </g>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_shrinks_before_it_is_truncated() {
+        assert_eq!(fit_name("A", 74.0), ("name", "A".to_owned()));
+        assert_eq!(fit_name("program", 74.0), ("name long", "program".to_owned()));
+        assert!(fit_name("payments-worker-7", 74.0).1.ends_with('…'));
     }
 }
