@@ -15,7 +15,7 @@ use crate::scenario::{Faults, Scenario};
 use crate::scheduler::clients::Client;
 use crate::scheduler::network::{Call, Caller, Outage};
 use crate::scheduler::object::Object;
-use crate::time::{IDLE_TASKS, IDLE_WINDOW, IDLE_TASKS, IDLE_WINDOW, MINUTE, Millis, SECOND, seconds};
+use crate::time::{IDLE_TASKS, IDLE_WINDOW, MINUTE, Millis, SECOND, seconds};
 use crate::trace::{Event, Kind};
 
 /// Longer than a lease and its grace period, but within `blockConcurrencyWhile`'s 30 s limit.
