@@ -27,7 +27,7 @@ export class LeaseAuthority extends program.LeaseAuthority {
     const sql = Object.getPrototypeOf(ctx.storage.sql);
     sql.whole ??= sql.exec;
     sql.exec = function (statement, ...values) {
-      if (cutsOff && statement.startsWith("INSERT")) {
+      if (cutsOff && /^(INSERT|UPDATE)/.test(statement)) {
         cutsOff = false;
         ctx.abort("cut off for the test");
       }

@@ -35,7 +35,7 @@ export class LeaseAuthority extends program.LeaseAuthority {
     const sql = Object.getPrototypeOf(ctx.storage.sql);
     sql.untroubled ??= sql.exec;
     sql.exec = function (statement, ...values) {
-      if (trouble.writes && statement.startsWith("INSERT")) throw thrown(trouble.writes);
+      if (trouble.writes && /^(INSERT|UPDATE)/.test(statement)) throw thrown(trouble.writes);
       return this.untroubled(statement, ...values);
     };
     super(ctx, env);

@@ -9,7 +9,7 @@ import { after, before, test } from "node:test";
 import { placesOf, start } from "../server.mjs";
 import { assertProblem, call, Lab } from "./support.mjs";
 
-/** Wraps the Worker. POST /fail sets the error that every INSERT throws. */
+/** Wraps the Worker. POST /fail sets the error that every write throws. */
 const WRAPPER = `
 import Worker, * as program from "./worker.mjs";
 export * from "./worker.mjs";
@@ -21,7 +21,7 @@ export class Lab extends program.Lab {
     const sql = Object.getPrototypeOf(ctx.storage.sql);
     sql.original ??= sql.exec;
     sql.exec = function (statement, ...values) {
-      if (failure && statement.startsWith("INSERT")) throw new Error(failure);
+      if (failure && /^(INSERT|UPDATE)/.test(statement)) throw new Error(failure);
       return this.original(statement, ...values);
     };
     super(ctx, env);
