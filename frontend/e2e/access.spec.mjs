@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HomePage, LessonPage, assertAccessible, browserForTests, chunksLoaded } from "./pages.mjs";
 
 const browser = browserForTests();
 for (const colorScheme of ["light", "dark"]) {
@@ -128,6 +128,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     assert.equal(await isWide(), false);
     for (const tab of ["Objects", "Source", "Transcript", "Timeline"]) {
       await page.getByRole("tab", { name: tab }).click();
+      await chunksLoaded(page);
       assert.equal(await isWide(), false, tab);
     }
     const box = await lesson.next.boundingBox();

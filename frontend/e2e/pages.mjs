@@ -18,8 +18,14 @@ export const baseURL = process.env.FENCEPOST_URL ?? URL_DEFAULT;
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
+/** Waits until no part of the page is downloading its code. */
+export function chunksLoaded(page) {
+  return page.waitForFunction(() => !document.querySelector(".chunk-status[aria-busy]"));
+}
+
 /** Fails with every violation that axe finds on the page as it is now. */
 export async function assertAccessible(page, what) {
+  await chunksLoaded(page);
   // The page's policy forbids foreign scripts, so it is evaluated, not added.
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axeSource);
   // Every rule still runs. `resultTypes` only skips building selectors for the elements that pass.
@@ -274,12 +280,14 @@ export class LessonPage {
   /** What the tables say. */
   async tables() {
     await this.page.getByRole("tab", { name: "Objects" }).click();
+    await chunksLoaded(this.page);
     return this.page.getByRole("tabpanel", { name: "Objects" }).innerText();
   }
 
   /** The sentences of the transcript. */
   async transcript() {
     await this.page.getByRole("tab", { name: "Transcript" }).click();
+    await chunksLoaded(this.page);
     return this.page.getByRole("tabpanel", { name: "Transcript" }).getByRole("listitem").allInnerTexts();
   }
 
