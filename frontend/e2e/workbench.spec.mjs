@@ -242,11 +242,27 @@ test("a scenario is simulated until the user runs it live, and can be model chec
     await page.getByRole("button", { name: /: violated$/ }).first().waitFor();
   }));
 
+test("Share reports an error only if the link cannot be created", () =>
+  browser.visit({}, async (page) => {
+    await new LessonPage(page).open("the-paused-holder");
+    await page.evaluate(() => {
+      globalThis.CompressionStream = function () {
+        return new TransformStream({ transform: () => new Promise((_, reject) => (globalThis.fail = reject)) });
+      };
+    });
+    await page.getByTestId("share").click();
+    await page.waitForFunction(() => "fail" in globalThis);
+    assert.equal(await page.getByTestId("link-text").inputValue(), "");
+    await page.evaluate(() => globalThis.fail(new Error("compression failed")));
+    await page.getByRole("alert").getByText("This browser can't create links").waitFor();
+  }));
+
 test("a lesson ends in the workbench, with its scene and its step", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("somebody-elses-store");
     await page.getByTestId("share").click();
+    await page.waitForFunction(() => document.querySelector("[data-testid=link-text]")?.value);
     assert.match(await page.getByTestId("link-text").inputValue(), /\/lab#step=0/);
     await page.keyboard.press("Escape");
     const bench = new Workbench(page);

@@ -71,10 +71,13 @@ pub(crate) fn TakeAlong(
     scene: Option<Signal<Shown>>,
 ) -> impl IntoView {
     let fragment = RwSignal::new(None::<String>);
+    let has_failed = RwSignal::new(false);
     Effect::new(move |_| {
         let Some(Shown { script, variant, step }) = scene.map(|scene| scene.get()) else { return };
         spawn_local(async move {
-            fragment.try_set(link::fragment(&script, &variant, step).await);
+            let encoded = link::fragment(&script, &variant, step).await;
+            has_failed.try_set(encoded.is_none());
+            fragment.try_set(encoded);
         });
     });
     let said = RwSignal::new("");
@@ -133,7 +136,11 @@ pub(crate) fn TakeAlong(
     };
     view! {
         <section class="take-along" aria-label="Share and export" data-testid="take-along">
-            {scene.map(|_| view! { <Links fragment title /> })}
+            {scene.map(|_| view! {
+                <Show when=move || has_failed.get() fallback=move || view! { <Links fragment title /> }>
+                    <p class="small" role="alert">"This browser can't create links. Export the script instead."</p>
+                </Show>
+            })}
             <h2>"Export"</h2>
             <ul class="files">
                 {has_scene
@@ -250,11 +257,7 @@ fn Copied(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
         let field: web_sys::HtmlInputElement = event_target(&event);
         field.select();
     };
-    let shown = move || {
-        text.get().unwrap_or_else(|| {
-            "This browser can't create links. Export the script instead.".to_owned()
-        })
-    };
+    let text = Signal::derive(move || text.get().unwrap_or_default());
     view! {
         <div class="copied-line">
             <input
@@ -263,10 +266,11 @@ fn Copied(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
                 class="mono"
                 aria-label=name
                 data-testid=format!("{name}-text")
-                prop:value=shown
+                placeholder="Creating the link…"
+                prop:value=move || text.get()
                 on:focus=select
             />
-            <CopyButton text=Signal::derive(move || text.get().unwrap_or_default()) />
+            <CopyButton text />
         </div>
     }
 }
