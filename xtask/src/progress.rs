@@ -18,8 +18,8 @@ use anyhow::{Context as _, Result, bail};
 use crate::process::{self, Group};
 use crate::project::Project;
 
-/// The timeout for each step.
-const LIMIT: Duration = Duration::from_secs(30 * 60);
+/// The timeout for each step. A background step can spend most of a test run waiting for the CPU.
+const LIMIT: Duration = Duration::from_hours(1);
 const FIRST_AFTER: Duration = Duration::from_secs(1);
 const REPORT_INTERVAL: Duration = Duration::from_secs(20);
 /// How much of a failed step's output is printed.
@@ -93,7 +93,7 @@ pub(crate) fn attempt(project: &Project, label: &str, command: &mut Command) -> 
     line(&format!("  {mark} {label}  {}", seconds(started_at.elapsed())));
     let mut output = String::from_utf8_lossy(&fs::read(&log)?).into_owned();
     if status.is_none() {
-        output.push_str("\nended by xtask: it took longer than 30 minutes\n");
+        output.push_str("\nended by xtask: it took longer than an hour\n");
     }
     Ok(Outcome { success, output, log })
 }
