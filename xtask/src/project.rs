@@ -130,6 +130,14 @@ impl Project {
         command
     }
 
+    /// The environment for compiling wasm.
+    ///
+    /// Incremental compilation slows down the first build, and only pays off after an edit. It
+    /// starts with the second build, or with `--watch`.
+    pub(crate) fn wasm_env(&self, profile: Profile) -> Option<(&'static str, &'static str)> {
+        (!self.is_watched && !self.dist(profile).exists()).then_some(("CARGO_INCREMENTAL", "0"))
+    }
+
     pub(crate) fn cargo(&self) -> Command {
         self.cargo_at(Priority::Normal)
     }

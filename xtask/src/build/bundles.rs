@@ -116,7 +116,7 @@ fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf
     const TARGET: &str = "wasm32-unknown-unknown";
     let mut command = project.cargo();
     command.args(["build", "--target", TARGET, "--profile", profile.cargo()]);
-    command.args(worker::WASM_PACKAGES);
+    command.args(worker::WASM_PACKAGES).envs(project.wasm_env(profile));
     progress::run(project, &format!("{label}: cargo build"), &mut command)?;
     Ok(project.target()?.join(TARGET).join(profile.cargo()))
 }

@@ -83,6 +83,7 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
 pub(super) fn worker_build(project: &Project, profile: Profile, output: &Path) -> Result<Command> {
     let mut command = project.command(tools::WORKER_BUILD.ensure(project)?);
     command
+        .envs(project.wasm_env(profile))
         .env("WASM_BINDGEN_BIN", tools::WASM_BINDGEN.ensure(project)?)
         .env("WASM_OPT_BIN", project.node_bin("wasm-opt"))
         .env("ESBUILD_BIN", project.node_bin("esbuild"))
