@@ -40,8 +40,11 @@ pub(crate) fn split_tag<'de, D: Deserializer<'de>>(
     tag: &'static str,
 ) -> Result<(String, Value), D::Error> {
     let mut fields = Map::deserialize(deserializer)?;
-    let name = fields.remove(tag).ok_or_else(|| D::Error::missing_field(tag))?;
-    Ok((from_value(&name).map_err(D::Error::custom)?, Value::Object(fields)))
+    match fields.remove(tag).ok_or_else(|| D::Error::missing_field(tag))? {
+        Value::String(name) => Ok((name, Value::Object(fields))),
+        // The same text as serde's derive, which the Worker's validation messages rely on.
+        other => Err(D::Error::custom(Reader(&other).mismatch(&"variant identifier"))),
+    }
 }
 
 /// Derives `Deserialize` for an internally tagged enum, using [`Reader`] for its fields.

@@ -14,7 +14,7 @@ use serde_json::{Error, Number, Result, Value, map};
 pub struct Reader<'a>(pub &'a Value);
 
 impl<'a> Reader<'a> {
-    fn mismatch(self, expected: &dyn Expected) -> Error {
+    pub(super) fn mismatch(self, expected: &dyn Expected) -> Error {
         let found = match self.0 {
             Value::Null => Unexpected::Unit,
             Value::Bool(value) => Unexpected::Bool(*value),

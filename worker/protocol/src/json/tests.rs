@@ -63,7 +63,7 @@ fn a_tagged_enum_accepts_any_field_order_and_unknown_fields() {
 fn a_tagged_enum_names_what_is_wrong() {
     for (text, expected) in [
         ("{}", "missing field `kind`"),
-        (r#"{"kind":true}"#, "expected a string"),
+        (r#"{"kind":true}"#, "expected variant identifier"),
         (r#"{"kind":"new"}"#, "unknown variant `new`"),
         (r#"{"kind":"client_resumed"}"#, "missing field `paused_ms`"),
         (r#"{"kind":"client_resumed","paused_ms":"5"}"#, "expected u64"),
