@@ -37,6 +37,12 @@ export async function assertAccessible(page, what) {
   assert.deepEqual(found, [], what);
 }
 
+/** A page's URL and visible text, for a failed test's output. */
+async function describePage(page) {
+  const text = await page.locator("body").innerText({ timeout: 5_000 }).catch(() => "(no response)");
+  return `${page.url()}: ${text.replace(/\s+/g, " ").slice(0, 3_000)}`;
+}
+
 /**
  * A browser for the tests of one file. Each `visit` gets a new context.
  *
@@ -90,6 +96,11 @@ export function browserForTests({ full = false, optimizeWasm = false } = {}) {
         });
         await visit(page, context);
         if (!expectErrors) assert.deepEqual(errors, [], "the console has no errors");
+      } catch (error) {
+        // A timeout does not say which page stalled, or that its wasm panicked.
+        for (const page of context.pages()) console.error(await describePage(page));
+        console.error("Console errors:", errors);
+        throw error;
       } finally {
         await context.close();
       }
