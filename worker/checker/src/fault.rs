@@ -30,7 +30,7 @@ impl FaultKind {
             (self, second),
             (Self::Crash | Self::RaceAlarm, Self::Lose | Self::CrashBeforeSend)
                 | (Self::CrashBeforeSend, Self::Outage)
-                | (Self::Lose, Self::Crash)
+                | (Self::Lose, Self::Crash | Self::Lose)
         )
     }
 }

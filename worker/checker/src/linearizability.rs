@@ -64,8 +64,12 @@ impl<M: Model> Monitor for Linearizable<M> {
         if horizon == 1 {
             return self.operations.remove(0).apply(&mut self.base);
         }
-        let mut search =
-            Search { operations: &self.operations, visited: Vec::new(), closest: None };
+        let mut search = Search {
+            operations: &self.operations,
+            latest: call,
+            visited: Vec::new(),
+            closest: None,
+        };
         if search.finds_order(self.base.clone(), (0..horizon).collect()) {
             return Ok(());
         }
@@ -89,9 +93,12 @@ impl Operation {
 /// A depth-first search with memoization.
 struct Search<'a, M> {
     operations: &'a [Operation],
+    /// The call that has just completed. The history was linearizable without its response.
+    latest: usize,
     visited: Vec<(Vec<usize>, M)>,
-    /// The violation in the order that left the fewest responses unexplained, with that number.
-    closest: Option<(usize, Violation)>,
+    /// The violation in the order that left the fewest responses unexplained, with its rank. Ties
+    /// go to the latest call.
+    closest: Option<((usize, bool), Violation)>,
 }
 
 impl<M: Model> Search<'_, M> {
@@ -106,8 +113,9 @@ impl<M: Model> Search<'_, M> {
         for &index in remaining.iter().filter(|&&index| index < horizon) {
             let mut next = model.clone();
             if let Err(violation) = self.operations[index].apply(&mut next) {
-                if self.closest.as_ref().is_none_or(|(fewest, _)| unexplained < *fewest) {
-                    self.closest = Some((unexplained, violation));
+                let rank = (unexplained, self.operations[index].call != self.latest);
+                if self.closest.as_ref().is_none_or(|(best, _)| rank < *best) {
+                    self.closest = Some((rank, violation));
                 }
                 continue;
             }

@@ -47,6 +47,9 @@ pub(crate) enum Faults {
 pub(crate) enum Step {
     Call(Invocation),
     Wait(Millis),
+    /// Waits this long, then twice as long, and so on for weeks. Ends early if the Durable Object's
+    /// periodic alarm would use up the schedule's turns.
+    WaitForWeeks(Millis),
     SetClockBack(Millis),
 }
 

@@ -55,6 +55,18 @@ fn overlapping_calls_can_take_effect_in_either_order() {
 }
 
 #[test]
+fn a_stale_write_is_blamed_rather_than_the_read_that_it_overlaps() {
+    let mut history = History::of("FencedResource");
+    history.claim(1, "claimed").unwrap();
+    let write = json!({ "token": 1, "writeId": "w", "key": "k", "value": "red" });
+    let slow = history.invoke("write", write);
+    history.claim(2, "claimed").unwrap();
+    history.call("read", json!({ "key": "k" }), json!({ "value": null, "version": 0 })).unwrap();
+    let applied = Response::Returned(json!({ "outcome": "applied", "version": 1 }));
+    assert_eq!(history.complete(slow, &applied), Err("Fencing"));
+}
+
+#[test]
 fn an_interrupted_call_can_take_effect_late_but_cannot_be_undone() {
     let mut history = History::of("FencedResource");
     // Many retries, so that an exponential search would not finish.

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::scenario::Step::{self, Call, Wait};
+use crate::scenario::Step::{self, Call, Wait, WaitForWeeks};
 use crate::scenario::{Faults, Invocation, LATE_RETRY, Scenario, call};
 use crate::time::SECOND;
 
@@ -38,23 +38,22 @@ fn many_holds() -> Scenario {
     let innermost = vec![
         extra("fee"),
         transact("gift", 9, Vec::new(), "abort"),
-        Wait(LATE_RETRY),
+        WaitForWeeks(LATE_RETRY),
         extra("tip"),
         Call(read()),
     ];
     let holds = (1..=12).fold(innermost, |inner, n| {
         vec![transact(&format!("t{n}"), -250, inner, if n % 3 == 0 { "abort" } else { "commit" })]
     });
+    // Retention counts from the decision, however old the `prepare` is.
+    let late = vec![Wait(LATE_RETRY), Call(prepare("t3", -250)), Call(prepare("t1", -250))];
     let repeats = [("old", "commit"), ("void", "abort")].map(|(id, decision)| {
         let repeat = transact(id, -5, Vec::new(), decision);
         // The second `prepare` is a late duplicate, so its vote must not change the decision.
         vec![repeat, Wait(LATE_RETRY), Call(prepare(id, -5))]
     });
-    let steps = [holds, repeats.concat()].concat();
-    Scenario {
-        faults: Faults::None,
-        ..scenario("many holds last for 89 minutes", 3000, vec![steps])
-    }
+    let steps = [holds, late, repeats.concat()].concat();
+    Scenario { faults: Faults::None, ..scenario("many holds last for weeks", 3000, vec![steps]) }
 }
 
 fn overlapping() -> Scenario {

@@ -32,6 +32,7 @@ pub(crate) fn all() -> Vec<Scenario> {
         abandoned("one of three participants votes no", UNFUNDED),
         concurrent("two clients run the same transaction", FUNDED),
         concurrent("a participant votes no, then yes", FUNDED_LATE),
+        Scenario { faults: Faults::Pairs, ..abandoned("funds arrive after an abort", FUNDED_LATE) },
         Scenario {
             faults: Faults::OutageOf("Account bob"),
             audit: vec![Wait(LATE_RETRY - MAX_IDLE), Call(run(SPLIT))],

@@ -51,7 +51,7 @@ fn many_grants() -> Scenario {
     Scenario {
         title: "leases of many lengths expire and are renewed",
         faults: Faults::None,
-        clients: vec![("Client A", rounds.collect())],
+        clients: vec![("Operator", rounds.collect())],
         audit: vec![eager, Wait(MINUTE + 13 * SECOND), probe("D", "d1")],
         ..Scenario::default()
     }

@@ -34,7 +34,7 @@ fn varied_tokens() -> Scenario {
         vec![claim(token, [current, successors, stale].concat())]
     });
     Scenario {
-        title: "tokens of many sizes write equal values",
+        title: "clients write equal values with small and large tokens",
         faults: Faults::None,
         clients: vec![("Client A", holders)],
         audit: vec![read("x"), read("y"), read("z"), read("unused")],

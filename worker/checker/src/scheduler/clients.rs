@@ -10,6 +10,10 @@ use crate::time::{MINUTE, Millis};
 const FIRST_BACKOFF: Millis = 100;
 const MAX_BACKOFF: Millis = 5 * MINUTE;
 
+// [`Step::WaitForWeeks`] stops doubling at either limit.
+const LONGEST_WAIT: Millis = 30 * 24 * 60 * MINUTE;
+const WAIT_TURNS: usize = 1000;
+
 pub(super) struct Client {
     pub(super) name: &'static str,
     /// A stack: the next step is last.
@@ -36,6 +40,11 @@ impl Scheduler<'_> {
             match client.steps.pop() {
                 None => return,
                 Some(Step::Wait(delay)) => return self.enqueue(delay, Task::ClientStep(index)),
+                Some(Step::WaitForWeeks(delay)) => {
+                    if delay < LONGEST_WAIT && self.run.turns < WAIT_TURNS {
+                        client.steps.extend([Step::WaitForWeeks(2 * delay), Step::Wait(delay)]);
+                    }
+                }
                 Some(Step::SetClockBack(amount)) => self.set_clock_back(amount),
                 Some(Step::Call(invocation)) => {
                     let call = (client.name, invocation.request.clone());

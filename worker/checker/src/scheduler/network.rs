@@ -72,7 +72,7 @@ impl Scheduler<'_> {
 
     pub(super) fn send_response(&mut self, call: usize, response: Response) {
         let Call { from, to, request, .. } = self.calls[call].clone();
-        let text = format!("{to} {response} for {from}'s `{}`.", request.method);
+        let text = format!("{to} {response} from {from}'s `{}` call.", request.method);
         let message = self.log_message(&to, &from, Kind::Response, &response.label(), text);
         self.enqueue(LATENCY, Task::Response { call, message, response });
     }
