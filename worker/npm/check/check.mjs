@@ -50,9 +50,9 @@ class Check {
     const entry = join(this.folder, ENTRY);
     const reporter = new Reporter();
     rmSync(this.scheduleFile, { force: true });
-    const code = await bundle(entry, className);
+    const program = await bundle(entry, className);
     console.log(`Checking ${entry} (${title})`);
-    const verdict = await search(code, (update) => reporter.update(update), signal);
+    const verdict = await search(program, (update) => reporter.update(update), signal);
     const outcome = reporter.finish(verdict);
     if (verdict.type === "failed") await this.#show({ schedule: 1, exercise: name, title, ...verdict.failure });
     if (verdict.type === "survived") this.viewer?.show(null);

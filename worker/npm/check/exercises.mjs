@@ -45,7 +45,7 @@ export function projectFiles({ name, title, class: className }) {
   const readme = `# ${title}
 
 ${read(`${name}/task.md`)}
-Edit \`${ENTRY}\`, then run Fencepost's \`check\` command on this folder. For types in your editor, run \`npm install\`. If you get stuck, read [the hints](HINTS.md). The solution is at \`/exercises/${name}\` on any Fencepost server.
+Edit \`${ENTRY}\`, then run \`fencepost check FOLDER\`, starting \`fencepost\` the same way as when you created this folder. For types in your editor, run \`npm install\`. If you get stuck, read [the hints](HINTS.md). For the solution, run \`fencepost serve\` and open <http://127.0.0.1:8787/exercises/${name}>.
 
 ## Contract
 

@@ -29,8 +29,12 @@ function excerpt(events) {
     if (isPrompt || tables || kind === "violation") return [];
     return [{ seq: index + 1, sentence: `${(at / 1000).toFixed(2).padStart(7)} s  ${printable(text)}` }];
   });
-  const omitted = lines.splice(MAX_LINES / 2, lines.length - MAX_LINES).length;
-  return { proof: lines, advice: omitted > 0 ? "Only the start and end of the schedule are shown here." : "" };
+  const omitted = lines.splice(MAX_LINES / 2, lines.length - MAX_LINES);
+  if (omitted.length > 0) {
+    lines[MAX_LINES / 2 - 1].sentence +=
+      `\n  … events ${omitted[0].seq} to ${omitted.at(-1)?.seq} are in the schedule file`;
+  }
+  return lines;
 }
 
 export class Reporter {
@@ -71,7 +75,8 @@ export class Reporter {
         ? {
             outcome: "broke",
             sentence: `Invariant violated: ${verdict.failure.invariant}\n${printable(verdict.failure.violation)}`,
-            ...excerpt(verdict.failure.events),
+            proof: excerpt(verdict.failure.events),
+            advice: "",
           }
         : { outcome: "proved_nothing", sentence: printable(verdict.reason), proof: [], advice: "" },
     );

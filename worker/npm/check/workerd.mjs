@@ -9,6 +9,7 @@ import { watchRuntimes } from "../serve/watchdog.mjs";
 import { CHECKER } from "./paths.mjs";
 import { createStorageFolder } from "./storage.mjs";
 
+/** @import { Program } from "./bundle.mjs" */
 /** @import { Report, Update, Verdict } from "./messages.js" */
 
 const RUNTIME = join(import.meta.dirname, "runtime");
@@ -46,9 +47,10 @@ function start(code, storage) {
 
 /**
  * @param {Miniflare} runtime
+ * @param {Program} program
  * @param {AbortSignal} signal
  */
-async function nextReports(runtime, signal) {
+async function nextReports(runtime, { locate }, signal) {
   const hung = new AbortController();
   // Counts ticks rather than elapsed time, so that suspending the process doesn't look like a hang.
   let seconds = 0;
@@ -57,7 +59,10 @@ async function nextReports(runtime, signal) {
     const response = await runtime.dispatchFetch("http://localhost/", {
       signal: AbortSignal.any([signal, hung.signal]),
     });
-    return /** @type {Report[]} */ (await response.json());
+    const reports = JSON.parse(await response.text(), (_, value) =>
+      typeof value === "string" ? locate(value) : value,
+    );
+    return /** @type {Report[]} */ (reports);
   } catch (cause) {
     signal.throwIfAborted();
     const message = hung.signal.aborted
@@ -72,20 +77,20 @@ async function nextReports(runtime, signal) {
 /**
  * Throws if there is no verdict. Either way, the runtime has stopped when this settles.
  *
- * @param {string} code from `bundle`
+ * @param {Program} program
  * @param {(update: Update) => void} onUpdate
  * @returns {Promise<Verdict>}
  */
-export async function search(code, onUpdate, signal = new AbortController().signal) {
+export async function search(program, onUpdate, signal = new AbortController().signal) {
   const storage = createStorageFolder();
-  const runtime = start(code, storage);
+  const runtime = start(program.code, storage);
   const removeStorage = () => rmSync(storage, { recursive: true, force: true, maxRetries: 5 });
   // Runs after Miniflare's exit handler, which kills the runtime.
   process.on("exit", removeStorage);
   try {
     await runtime.ready;
     for (;;) {
-      for (const report of await nextReports(runtime, signal)) {
+      for (const report of await nextReports(runtime, program, signal)) {
         switch (report.type) {
           case "invalid":
             throw new Error(report.reason);

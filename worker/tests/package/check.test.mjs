@@ -104,6 +104,15 @@ test("check reports bad input without a verdict, and exercise never overwrites",
   }
 });
 
+test("an exception names its file and line", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  const source = withAcquire("this.typo.get()");
+  learner.save(source);
+  const line = source.split("\n").findIndex((code) => code.includes("typo")) + 1;
+  const { stdout } = await learner.run("check work", { code: 1 });
+  assert.match(stdout, new RegExp(`TypeError: .* \\(index\\.ts:${line}\\)`));
+});
+
 test("a violation that does not recur is inconclusive", LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
   learner.save(withAcquire("if (!globalThis.hasRun) return (globalThis.hasRun = true)"));

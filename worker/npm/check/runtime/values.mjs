@@ -32,5 +32,8 @@ export function describe(value) {
   } catch {
     text = "(a value that JSON cannot represent)";
   }
-  return (text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text).toWellFormed();
+  // `bundle.mjs` maps this position back to the learner's source.
+  const position = value instanceof Error && /learner\.js:\d+:\d+/.exec(String(value.stack));
+  const short = (text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text).toWellFormed();
+  return position ? `${short} (${position[0]})` : short;
 }
