@@ -49,6 +49,8 @@ async function look(page, place) {
 /** Both halves of a lesson, on the machines in the page. */
 async function play(page, slug) {
   await page.route("**/api/**", (route) => route.abort());
+  // A long step can take over 30 s while several pages share the CPU.
+  page.setDefaultTimeout(120_000);
   const lesson = new LessonPage(page);
   await lesson.open(slug);
   const found = [];
