@@ -94,7 +94,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
                 </p>
                 <p class="soft">
                     "No sign-up is needed. A lab is deleted after a day without use. For an \
-                     example of every request, see the " <a href="/api/openapi.json">"OpenAPI description"</a> "."
+                     example of every request, see the " <a href="/docs/http-api">"HTTP API reference"</a> "."
                 </p>
                 <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
                 <today::UsedToday />

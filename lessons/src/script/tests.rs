@@ -129,7 +129,7 @@ fn a_mistake_is_reported_with_its_line_and_what_to_do() {
     let head = "variant v \"V\"\nclients A\nlease orders\nresource ledger\n\
         account alice bob\ntransaction t1\nacceptor north south west\n";
     let cases = [
-        ("A aquire orders ttl=1s", "a client cannot \"aquire\": use acquire, await"),
+        ("A aquire orders ttl=1s", "\"aquire\" is not a client action: use acquire, await"),
         ("A acquire orders", "specify the lease's TTL: ttl=2s"),
         ("A acquire orders ttl=1", "use 800ms, 2s, 10min or 1h"),
         ("A acquire orders ttl=5ms", "use a whole number from 100 to 3600000"),

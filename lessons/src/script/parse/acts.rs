@@ -14,7 +14,7 @@ use crate::script::words::Words;
 use crate::script::{Act, Cast, Under, parse_duration};
 
 const ACTS: &str = "acquire, await, renew, release, force-release, check, elect, redlock, claim, read, \
-     write, apply, seal, open, run, recover, resolve or forget; or through a gateway";
+     write, apply, seal, open, run, recover, resolve, forget or through";
 
 pub(super) fn parse_act(cast: &Cast, words: &mut Words<'_>) -> Parsed<Act> {
     let verb = words.next(&format!("a client action: {ACTS}"))?;
@@ -161,7 +161,7 @@ fn parse_shard_act(cast: &Cast, verb: &str, shard: Name, words: &mut Words<'_>) 
 fn parse_ask(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Act> {
     let mut known = Operation::ALL.iter().filter(|one| one.as_str() == verb);
     let Some(first) = known.next() else {
-        return Err(words.error(format!("a client cannot {verb:?}: use {ACTS}")));
+        return Err(words.error(format!("{verb:?} is not a client action: use {ACTS}")));
     };
     let object = object(cast, words)?;
     let operation = object.object_kind().and_then(|kind| Operation::find(kind, verb));
