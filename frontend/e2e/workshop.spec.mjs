@@ -65,7 +65,11 @@ async function buildPlan(page) {
   await page.getByRole("textbox", { name: "Title", exact: true }).fill("Invoices");
   await button(page, "Save stop").click();
   await button(page, "Add question").click();
+  await button(page, "Save stop").click();
+  const error = page.locator("#stop-form").getByRole("alert").filter({ hasText: /./ });
+  await error.waitFor();
   await fillQuestion(page, QUESTION);
+  await error.waitFor({ state: "detached" });
   await inView(button(page, "Save stop"));
   await assertAccessible(page, "the question form");
   await button(page, "Save stop").click();
@@ -167,6 +171,36 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
     const asked = `1,"","","'=1+1, <b>""safe""</b>?"`;
     assert.deepEqual([first, second, rest], [`${asked},1,closed,"Yes",no,1`, `${asked},2,closed,"No",yes,1`, []]);
     assert.match(third, /^2,"the-paused-holder",.*,1,open,"It stores \$95.*",yes,1$/);
+  }));
+
+test("Change lesson works in Present mode, the remote names the reveal, and a late vote's notice clears", () =>
+  browser.visit(PROJECTOR, async (page, context) => {
+    const url = await createRoom(page);
+    await page.getByRole("button", { name: /^20 minutes/ }).click();
+    await sees(page, "Each press of Next continues the plan");
+    await page.keyboard.press("p");
+    await choose(page, "Change lesson");
+    await page.getByRole("button", { name: /The paused holder/ }).click();
+    const lesson = new LessonPage(page);
+    await lesson.ready();
+    for (let step = 1; step <= 3; step += 1) await lesson.run();
+    await lesson.ask();
+    const remote = await context.newPage();
+    await remote.goto(`${url}/lead`);
+    await browser.visit({ ...PHONE, expectErrors: true }, async (phone, network) => {
+      await phone.goto(url);
+      await sees(phone, "Voting is open");
+      await network.setOffline(true);
+      await sees(phone, "Not connected");
+      await vote(phone, /It stores \$95/);
+      await button(remote, "Close voting").click();
+      await button(remote, "Show the answer").waitFor();
+      await network.setOffline(false);
+      await sees(phone, "arrived too late");
+      await choose(remote, "Show the join screen");
+      await sees(phone, "You have joined");
+      assert.equal(await phone.getByTestId("room-notice").count(), 0);
+    });
   }));
 
 test("more tabs neither lock the presenter out nor vote twice, and the key leaves the screen", () =>

@@ -68,6 +68,10 @@ impl RoomEndpoint {
             }
             Told::Room(now) => {
                 if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {
+                    // A rejection, such as a late vote, is about the stop that the room has left.
+                    if room.workshop.visit != workshop.read_untracked().visit {
+                        refusal.set(None);
+                    }
                     workshop.set(room.workshop);
                 }
                 state.set(Some(*now));

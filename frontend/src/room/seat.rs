@@ -34,6 +34,7 @@ pub(crate) enum CloseReason {
 pub(crate) enum Panel {
     Menu,
     Plan,
+    Lessons,
     Question,
     Sandbox,
     Notes,

@@ -7,6 +7,7 @@ use protocol::room::plan::{Choices, Content, Stop};
 
 use super::course::with_course;
 use super::credentials::PRESENT;
+use super::lobby::lesson_list;
 use super::notes::Notes;
 use super::plan_editor::{Editor, plan_editor};
 use super::results::{download_on_arrival, export_button};
@@ -34,6 +35,7 @@ pub(super) fn Dialogs(
     let body = move |panel| match panel {
         Panel::Menu => menu(seat, clients),
         Panel::Plan => with_course(move |course| plan_editor(Editor::new(seat, course))),
+        Panel::Lessons => with_course(move |course| lesson_list(seat, course)),
         Panel::Question => aside(seat, Content::Question(Choices::default()), "Ask now"),
         Panel::Sandbox => aside(seat, Content::Scenario(String::new()), "Show now"),
         Panel::Notes => {
@@ -44,6 +46,7 @@ pub(super) fn Dialogs(
     let dialogs = [
         (Panel::Menu, "Room"),
         (Panel::Plan, "Plan"),
+        (Panel::Lessons, "Change lesson"),
         (Panel::Question, "Ask a question"),
         (Panel::Sandbox, "Show the sandbox"),
         (Panel::Notes, "Your workshop notes"),
@@ -115,7 +118,8 @@ fn menu(seat: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
             <div class="room-actions">
                 {open("Ask a question", Panel::Question)}
                 {open("Show the sandbox", Panel::Sandbox)}
-                {go("Change lesson", Target::Lobby)}
+                {open("Change lesson", Panel::Lessons)}
+                {go("Show the join screen", Target::Lobby)}
                 {go("End workshop", Target::End)}
             </div>
             <Volunteers seat clients />
@@ -159,7 +163,7 @@ fn private_links(seat: RoomConnection, key: &str) -> AnyView {
         <h2 class="eyebrow room-heading">"Presenter link and phone remote"</h2>
         <p class="soft">"The link presents from any browser, and the QR code opens a remote. Anyone who has either can control the room."</p>
         <div class="room-actions">
-            <CopyButton text=presenter />
+            <span>"Presenter link " <CopyButton text=presenter /></span>
             <button class="button" type="button" on:click=move |_| is_visible.update(|is_visible| *is_visible = !*is_visible)>
                 {move || if is_visible.get() { "Hide private QR code" } else { "Show private QR code" }}
             </button>

@@ -120,7 +120,7 @@ impl Remote {
         };
         let answers = answers.into_iter().map(|Answer { index, html, .. }| view! {
             <li>
-                <span>{(correct == Some(index)).then(|| view! { <mark>"Correct: "</mark> })} <span inner_html=html></span></span>
+                <span>{(correct == Some(index)).then(|| view! { <mark>"Correct:"</mark> " " })} <span inner_html=html></span></span>
                 <b>{poll.split.as_ref().and_then(|split| split.get(index).copied())}</b>
             </li>
         });
@@ -165,7 +165,10 @@ impl Remote {
         });
         let press = move |press| move |_| seat.send(&Said::Press(press));
         let is_unreachable = move || !seat.is_connected() || seat.is_presenter_away();
-        let advance = Memo::new(move |_| Advance::of(seat));
+        // In a lesson, running the step reveals the answer.
+        let runs_step = move || can_revote(seat) && self.script.read().is_some();
+        let advance =
+            Memo::new(move |_| if runs_step() { Advance::Reveal } else { Advance::of(seat) });
         let cannot_advance = move || is_unreachable() || advance.get() == Advance::Nothing;
         let fenced = move || {
             let n = seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part};
 
-use super::course::with_course;
+use super::course::{Course, with_course};
 use super::frame::frame;
 use super::plan_editor::{BuiltInPlans, Editor};
 use super::schedule::summary;
@@ -37,7 +37,7 @@ fn choices(seat: RoomConnection) -> AnyView {
         view! {
             {is_host.then(|| plan_choice(Editor::new(seat, course)))}
             <h2 class="serif room-heading">"Choose a lesson"</h2>
-            {course.with_value(|course| Part::ALL.map(|part| lesson_choice(seat, part, course)))}
+            {lesson_list(seat, course)}
         }
         .into_any()
     });
@@ -76,12 +76,21 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
     .into_any()
 }
 
+/// A button for each lesson, grouped by part.
+pub(super) fn lesson_list(seat: RoomConnection, course: Course) -> AnyView {
+    course.with_value(|course| Part::ALL.map(|part| lesson_choice(seat, part, course))).into_any()
+}
+
 fn lesson_choice(seat: RoomConnection, part: Part, course: &[Entry]) -> AnyView {
     let lessons = part.lessons(course).map(|entry| {
         let slug = entry.slug.clone();
+        let open = move |_| {
+            seat.open_lesson(&slug);
+            seat.panel.set(None);
+        };
         view! {
             <li>
-                <button class="link-button" type="button" on:click=move |_| seat.open_lesson(&slug)>{entry.heading()}</button>
+                <button class="link-button" type="button" on:click=open>{entry.heading()}</button>
                 <span class="soft">{format!(" {} min", entry.minutes)}</span>
             </li>
         }

@@ -54,7 +54,7 @@ pub(super) fn Schedule(seat: RoomConnection) -> impl IntoView {
         Some(view! {
             <section class="schedule" aria-label="Workshop plan" data-testid="schedule">
                 <p class="eyebrow">
-                    {format!("Minute {minute} of {} · stop {} until minute {until_minute}", minutes(&plan), index + 1)}
+                    {format!("Minute {minute} of {} · stop {} should end at minute {until_minute}", minutes(&plan), index + 1)}
                 </p>
                 {(n_late > 0).then(|| view! { <p role="status"><b>{n_late} " min behind" {advice}</b></p> })}
                 <p class="slide-text">{here.notes.clone()}</p>

@@ -49,6 +49,7 @@ pub(super) fn StopForm(
     Effect::new(move |_| Scope::Tab.save(DRAFT, &(&initial, stop.get())));
     Effect::new(|_| focus("stop-form"));
     let problem = RwSignal::new(None);
+    Effect::watch(move || stop.track(), move |(), _, _| problem.set(None), false);
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         problem.set(finish(stop.get_untracked()).map(|stop| on_submit.run(stop)).err());
