@@ -1,10 +1,10 @@
-// A Worker for the local runtime that compresses each static asset once. See compression.mjs.
+// A Worker for the local runtime that caches static assets, compressing each one once. See compression.mjs.
 //
 // It uses gzip because Miniflare converts a response to the first encoding that the browser lists, which is gzip.
 
 const COMPRESSIBLE = /^(text\/|application\/(wasm|json|javascript))/;
 
-/** @type {Map<string, Promise<ArrayBuffer>>} Compressed files by ETag, so the site's size bounds the cache. */
+/** @type {Map<string, Promise<ArrayBuffer>>} Response bodies by ETag, so the site's size bounds the cache. */
 const cache = new Map();
 
 /** @type {Map<string, Headers>} The headers of immutable files, by path. They save a call to the site. */
@@ -27,25 +27,31 @@ export default {
     if (head.status === 304) return head;
     const headers = new Headers(head.headers);
     const etag = headers.get("etag");
-    if (head.status !== 200 || !etag || !COMPRESSIBLE.test(headers.get("content-type") ?? ""))
-      return SITE.fetch(request);
+    const isCompressible = COMPRESSIBLE.test(headers.get("content-type") ?? "");
+    const isImmutable = headers.get("cache-control")?.includes("immutable");
+    if (head.status !== 200 || !etag || !(isCompressible || isImmutable)) return SITE.fetch(request);
 
-    if (!known && headers.get("cache-control")?.includes("immutable")) immutable.set(pathname, new Headers(headers));
+    if (!known && isImmutable) immutable.set(pathname, new Headers(headers));
     if (!cache.has(etag)) {
-      const compressed = SITE.fetch(request.url).then(compress);
-      cache.set(etag, compressed);
+      const body = SITE.fetch(request.url).then((response) => read(response, isCompressible));
+      cache.set(etag, body);
       // Other requests wait for this result, so finish even if this client disconnects.
-      context.waitUntil(compressed.catch(() => cache.delete(etag)));
+      context.waitUntil(body.catch(() => cache.delete(etag)));
     }
-    headers.set("content-encoding", "gzip");
-    headers.append("vary", "accept-encoding");
+    if (isCompressible) {
+      headers.set("content-encoding", "gzip");
+      headers.append("vary", "accept-encoding");
+    }
     const init = { headers, encodeBody: "manual" };
     return new Response(await cache.get(etag), init);
   },
 };
 
-/** @param {Response} response */
-function compress({ status, body }) {
+/**
+ * @param {Response} response
+ * @param {boolean} compress
+ */
+function read({ status, body }, compress) {
   if (status !== 200 || !body) throw new Error(`Reading an asset returned HTTP ${status}`);
-  return new Response(body.pipeThrough(new CompressionStream("gzip"))).arrayBuffer();
+  return new Response(compress ? body.pipeThrough(new CompressionStream("gzip")) : body).arrayBuffer();
 }

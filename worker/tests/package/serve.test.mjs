@@ -87,6 +87,12 @@ test("assets come from the cache of compressed files, with their usual headers",
     }
   }
   assert.equal((await fetch(`${url}/${wasm}`, { headers: { "if-none-match": plain.get("etag") } })).status, 304);
+  const font = readdirSync(join(PACKAGE, "page/fonts")).find((name) => name.endsWith(".woff2"));
+  for (const visit of ["first", "cached"]) {
+    const response = await fetch(`${url}/fonts/${font}`);
+    assert.equal(response.headers.get("content-encoding"), null, visit);
+    assert.ok(readFileSync(join(PACKAGE, "page/fonts", font)).equals(await response.bytes()), visit);
+  }
   assert.equal((await fetch(`${url}/missing.wasm`)).status, 404);
   assert.equal((await fetch(`${url}/index.html`, { redirect: "manual" })).status, 307);
 });
