@@ -4,7 +4,8 @@
 //   node room.mjs OURS RIVAL SEATS...      prints a line of JSON for each size
 //
 // Each attendee also watches the presenter's lab. Progress goes to standard error.
-import { get } from "node:http";
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
 import WebSocket from "ws";
 
 const [ours, rival, ...sizes] = process.argv.slice(2);
@@ -74,12 +75,11 @@ async function filesOf(path) {
   return [path, ...new Set(named)];
 }
 
-/** Downloads compressed files without decoding them, which would delay this process's timestamps. */
-async function download(files) {
-  const headers = { "accept-encoding": "gzip, deflate" };
-  for (const file of files) {
-    await new Promise((done, failed) => get(ours + file, { headers }, (body) => body.on("end", done).resume()).on("error", failed));
-  }
+const downloader = new Worker(new URL("download.mjs", import.meta.url));
+
+function download(files, attendees) {
+  downloader.postMessage({ urls: files.map((file) => ours + file), attendees });
+  return once(downloader, "message");
 }
 
 async function room(n) {
@@ -93,7 +93,7 @@ async function room(n) {
     await heardBy([socket], (text) => text.startsWith('{"room"'));
     return socket;
   };
-  await download(files);
+  await download(files, 1);
   const driver = await sit({ key });
   const { all, joinedMs } = await join(n, async () => {
     return { seat: await sit({}), lab: await socketTo(`${ours}/api/labs/${view}/socket?after=0&changes=1`) };
@@ -114,7 +114,7 @@ async function room(n) {
   }
   const loading = [];
   let isLoading = true;
-  const downloads = Promise.all(Array.from({ length: 40 }, () => download(files))).finally(() => (isLoading = false));
+  const downloads = download(files, 40).finally(() => (isLoading = false));
   for (let step = 1; isLoading && step < ROUNDS; step += 1) loading.push(...(await showStep(step)));
   await downloads;
   for (const socket of [driver, ...seats, ...labs]) socket.terminate();
