@@ -33,7 +33,7 @@ use crate::project::{Profile, Project};
 const N_CLIENTS: usize = 8;
 
 /// Untimed load, so that the runtime compiles the hot code first.
-const WARM_UP: Duration = Duration::from_secs(3);
+const WARM_UP: Duration = Duration::from_secs(2);
 /// The same for a target that warms up before every turn.
 const WARM_UP_AFTER_RESTART: Duration = Duration::from_secs(1);
 
