@@ -138,7 +138,7 @@ test("whoever leads from a phone gets through both halves and on to the next les
     await drive();
     const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
     await sit(`${address}/lead#${key}`, async (leader) => {
-      const next = leader.getByRole("button", { name: /^(Next|Close voting)$/ });
+      const next = leader.getByRole("button", { name: /^(Next|Close voting|Show the answer)$/ });
       const title = () => page.locator(".prose h1").innerText();
       for (const wanted of ["With a fence", "Before the first write: claims"]) {
         for (let presses = 0; presses < 40 && (await title()) !== wanted; presses += 1) {
