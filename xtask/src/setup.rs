@@ -121,7 +121,9 @@ fn missing_disk_space(project: &Project) -> Option<String> {
         return None;
     }
     let disk = statvfs(&project.path("")).ok()?;
-    let free_gb = disk.blocks_available() * disk.fragment_size() / 1_000_000_000;
+    #[allow(clippy::useless_conversion, reason = "the block count is a u32 on macOS")]
+    let free_gb =
+        u64::from(disk.blocks_available()) * u64::from(disk.fragment_size()) / 1_000_000_000;
     (free_gb < FIRST_BUILD_GB).then(|| {
         format!(
             "{free_gb} GB are free where this clone is, and the first build needs \
