@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 
 const packaged = new URL("package.json", import.meta.url);
 // `cargo xtask remove` runs the CLI from the source tree, because it needs no build.
-const manifest = existsSync(packaged) ? packaged : new URL("../../package.json", import.meta.url);
+const manifest = existsSync(packaged) ? packaged : new URL("../package.json", import.meta.url);
 
 /** @type {{ version: string, commit?: string | null, engines: { node: string } }} */
 export const about = JSON.parse(readFileSync(manifest, "utf8"));

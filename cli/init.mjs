@@ -9,7 +9,7 @@ import { readFiles, scaffold } from "./scaffold.mjs";
 
 const PACKAGED = join(import.meta.dirname, "examples");
 // `cargo xtask init` runs the CLI from the source tree, because it needs no build.
-const EXAMPLES = existsSync(PACKAGED) ? PACKAGED : join(import.meta.dirname, "../../lessons/examples");
+const EXAMPLES = existsSync(PACKAGED) ? PACKAGED : join(import.meta.dirname, "../lessons/examples");
 
 const LANGUAGES = {
   rust: {

@@ -28,9 +28,9 @@ import { finished } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
-import { refuse } from "./npm/refuse.mjs";
-import { withCompressedAssets } from "./npm/serve/compression.mjs";
-import { FolderInUse, lockFolder } from "./npm/serve/lock.mjs";
+import { refuse } from "../cli/refuse.mjs";
+import { withCompressedAssets } from "../cli/serve/compression.mjs";
+import { FolderInUse, lockFolder } from "../cli/serve/lock.mjs";
 
 const here = fileURLToPath(import.meta.url);
 const root = resolve(dirname(here), "..");

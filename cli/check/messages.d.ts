@@ -1,4 +1,4 @@
-// The messages between the checker and its driver. `worker/checker/src/runtime.rs` documents them.
+// The messages between the checker and its driver. `cli/checker/src/runtime.rs` documents them.
 
 export type Request = { method: string; argument: unknown };
 export type Response = { returned: unknown } | { threw: string };

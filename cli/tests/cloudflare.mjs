@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 
-import { start } from "../server.mjs";
+import { start } from "../../worker/server.mjs";
 
 const ACCOUNT = { id: "ours", name: "Ours" };
 

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { after, test } from "node:test";
 
-import { TASKS } from "../npm/trial/cases.mjs";
-import { npxCommand, quote } from "../npm/trial/replay.mjs";
+import { TASKS } from "../trial/cases.mjs";
+import { npxCommand, quote } from "../trial/replay.mjs";
 import { launch, mockServer } from "./trial/mock.mjs";
 
 const LIMIT = { timeout: 60_000 };
@@ -17,7 +17,7 @@ const cwd = mkdtempSync(join(tmpdir(), "fencepost-cli-"));
 const cli = join(cwd, "the package");
 after(() => rmSync(cwd, { recursive: true, force: true }));
 
-cpSync(join(root, "worker/npm"), cli, { recursive: true });
+cpSync(join(root, "cli"), cli, { recursive: true });
 for (const name of ["package.json", "node_modules"]) symlinkSync(join(root, name), join(cli, name));
 mkdirSync(join(cli, "player"));
 // The stub fails the case with random faults, and passes all others.

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
 
-import { Door } from "../npm/trial/door.mjs";
-import { FAULTS } from "../npm/trial/faults.mjs";
-import { Lab } from "../npm/trial/lab.mjs";
-import { Watchdog } from "../npm/trial/watchdog.mjs";
+import { Door } from "../trial/door.mjs";
+import { FAULTS } from "../trial/faults.mjs";
+import { Lab } from "../trial/lab.mjs";
+import { Watchdog } from "../trial/watchdog.mjs";
 import { mockServer } from "./trial/mock.mjs";
 
 const LIMIT = { timeout: 60_000 };

@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { settings } from "../npm/trial/cases.mjs";
+import { settings } from "../trial/cases.mjs";
 import { launch, mockServer } from "./trial/mock.mjs";
 
 for (const [extension, interpreter] of Object.entries({ mjs: process.execPath, py: "python3", sh: "sh" })) {
@@ -21,7 +21,7 @@ for (const [extension, interpreter] of Object.entries({ mjs: process.execPath, p
         return status !== 200 && response.writeHead(status).end("the reason");
       });
       const env = { ...settings(3), LAB: url, NAME: "a", SECONDS: "60" };
-      const file = join(import.meta.dirname, "../npm/trial/starters", name);
+      const file = join(import.meta.dirname, "../trial/starters", name);
       assert.deepEqual(await launch(t, [interpreter, file], { env }).result, {
         code: 1,
         output: "HTTP 404: the reason\n",

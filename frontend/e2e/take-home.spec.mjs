@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { startViewer } from "../../worker/npm/check/viewer.mjs";
+import { startViewer } from "../../cli/check/viewer.mjs";
 import { placesOf } from "../../worker/server.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 

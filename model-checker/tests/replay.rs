@@ -3,7 +3,7 @@
 
 #[path = "replay/cause.rs"]
 mod cause;
-#[path = "../../protocol/tests/simulation/draw.rs"]
+#[path = "../../worker/protocol/tests/simulation/draw.rs"]
 mod draw;
 #[path = "replay/lease.rs"]
 mod lease;

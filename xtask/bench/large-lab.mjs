@@ -1,6 +1,6 @@
 // Measures the time and memory needed to open a lab whose log is full (20,000 events).
 //
-//   node frontend/e2e/large-lab.mjs [--workload transfers|writes] [--visits N] URL...
+//   node xtask/bench/large-lab.mjs [--workload transfers|writes] [--visits N] URL...
 //
 // Each URL is a server without an hourly limit, on which the script fills a new lab, or the page of
 // an existing lab. Visits alternate between the URLs, each in a new browser. Ratios are relative to
@@ -128,7 +128,7 @@ const { values, positionals } = parseArgs({
   options: { workload: { type: "string", default: "transfers" }, visits: { type: "string", default: "3" } },
 });
 if (positionals.length === 0 || !Object.hasOwn(WORKLOADS, values.workload) || !(Number(values.visits) >= 1)) {
-  console.error("Usage: node frontend/e2e/large-lab.mjs [--workload transfers|writes] [--visits N] URL...");
+  console.error("Usage: node xtask/bench/large-lab.mjs [--workload transfers|writes] [--visits N] URL...");
   process.exit(2);
 }
 

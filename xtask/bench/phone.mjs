@@ -1,4 +1,4 @@
-// Measures how long a slow phone waits for a page: node frontend/e2e/phone.mjs [FOLDER...]
+// Measures how long a slow phone waits for a page: node xtask/bench/phone.mjs [FOLDER...]
 //
 // Each folder is a release build's `dist`; visits alternate between them. The CPU is throttled 4x and
 // the network to 1.6 Mbit/s with 150 ms of latency. The cache is cold and files use Brotli level 5.

@@ -6,7 +6,7 @@ import path from "node:path";
 import { build } from "esbuild";
 import { Miniflare, convertV4MiniflareOptions } from "miniflare";
 
-import { withCompressedAssets } from "../../worker/npm/serve/compression.mjs";
+import { withCompressedAssets } from "../../cli/serve/compression.mjs";
 import { modulesOf, readConfig } from "../../worker/server.mjs";
 
 const [workerFolder, scratchFolder, dist = null] = process.argv.slice(2).map((folder) => path.resolve(folder));

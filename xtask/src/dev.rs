@@ -22,8 +22,16 @@ use crate::setup;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
 
-const WATCHED: &[&str] =
-    &["frontend", "lessons", "worker", "assets", "docs", "Cargo.toml", "Cargo.lock"];
+const WATCHED: &[&str] = &[
+    "frontend",
+    "lessons",
+    "model-checker",
+    "worker",
+    "assets",
+    "docs",
+    "Cargo.toml",
+    "Cargo.lock",
+];
 
 pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -> Result<()> {
     if watch && profile == Profile::Release {

@@ -267,13 +267,15 @@ fn dry_run(context: &Context<'_>) -> Result<Report> {
     report += context.check("wrangler deploy --dry-run of the package", &mut command)?;
     package::pack(context.project, &folder)?;
     let Context { project, profile, filter, .. } = *context;
-    let tests = NodeTests { project, profile, folder: "worker/tests/package", ending: ".test.mjs" };
+    let tests = NodeTests { project, profile, folder: "cli/tests", ending: ".test.mjs" };
+    report += tests.run("CLI tests", filter, |_| ())?;
+    let tests = NodeTests { folder: "cli/tests/package", ..tests };
     let packaged = tests.run("package tests", filter, |_| ())?;
     report += packaged.retried(|failure| tests.run_alone(failure, |_| ()).unwrap_or(false));
     // `cargo xtask deploy` always uses the release build. It runs last, because it assembles the
     // package again.
     if profile == Profile::Release {
-        let tests = NodeTests { folder: "worker/tests/checkout", ..tests };
+        let tests = NodeTests { folder: "cli/tests/checkout", ..tests };
         report += tests.run("deploy from the checkout", filter, |command| {
             command.env("XTASK", context.xtask);
         })?;

@@ -15,7 +15,7 @@ const SLICE_MS = 200;
 const UPDATES = ["progress", "case_passed", "shrinking"];
 
 /**
- * @typedef {object} Checker see `worker/checker/src/wasm.rs`
+ * @typedef {object} Checker see `cli/checker/src/wasm.rs`
  * @property {WebAssembly.Memory} memory
  * @property {(length: number) => number} checker_buffer
  * @property {() => void} checker_start

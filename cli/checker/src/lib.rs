@@ -1,6 +1,6 @@
 //! Searches for a schedule of faults that makes a learner's Durable Object violate its contract.
 //!
-//! The crate is deterministic and does no I/O. It issues commands, and `worker/npm/check/runtime`
+//! The crate is deterministic and does no I/O. It issues commands, and `cli/check/runtime`
 //! carries them out on workerd. Suspended JavaScript cannot be copied, so the search is stateless:
 //! it replays every schedule from empty storage.
 //!

@@ -1,4 +1,4 @@
-//! The interface to workerd. `worker/npm/check/messages.d.ts` has the same types.
+//! The interface to workerd. `cli/check/messages.d.ts` has the same types.
 //!
 //! The search is a coroutine: it suspends at each [`Command`], and resumes with the result.
 

@@ -1,4 +1,4 @@
-//! Tests of the monitors and the search. `worker/tests/exercises` runs real classes on workerd.
+//! Tests of the monitors and the search. `cli/tests/exercises` runs real classes on workerd.
 
 use serde_json::{Value, json};
 

@@ -1,15 +1,15 @@
 // Judges every known program, or those whose names match a regular expression. Too slow for CI.
 //
-// Usage: node worker/tests/exercises/all.mjs [PATTERN]
+// Usage: node cli/tests/exercises/all.mjs [PATTERN]
 
 import { globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 
-import { bundle } from "../../npm/check/bundle.mjs";
-import { exercises } from "../../npm/check/exercises.mjs";
-import { EXAMPLE, EXERCISES } from "../../npm/check/paths.mjs";
-import { search } from "../../npm/check/workerd.mjs";
+import { bundle } from "../../check/bundle.mjs";
+import { exercises } from "../../check/exercises.mjs";
+import { EXAMPLE, EXERCISES } from "../../check/paths.mjs";
+import { search } from "../../check/workerd.mjs";
 import { edited, VARIANTS } from "./variants.mjs";
 
 const scratch = mkdtempSync(join(tmpdir(), "fencepost-variants-"));

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { EXERCISES } from "../../npm/check/paths.mjs";
+import { EXERCISES } from "../../check/paths.mjs";
 
 /** Returns an exercise's solution with each `[from, to]` replaced once. */
 export function edited(exercise, ...edits) {

@@ -10,7 +10,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { exercises } from "../../npm/check/exercises.mjs";
+import { exercises } from "../../check/exercises.mjs";
 import { edited } from "../exercises/variants.mjs";
 import { Computer, LIMIT, PACKAGE } from "./support.mjs";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { Cloudflare } from "../cloudflare.mjs";
-import stored from "../stored/format-8/lab.json" with { type: "json" };
+import stored from "../../../worker/tests/stored/format-8/lab.json" with { type: "json" };
 // The Worker that the `deploy` command of that release left in the mock account.
 import released from "./deployed-e3e6d91.json" with { type: "json" };
 import { CODE, Computer, LIMIT, MANIFEST, ROOT, createLab, request } from "./support.mjs";
@@ -134,7 +134,7 @@ test(
       hostname: "old.example.test",
       service: "fencepost",
     });
-    cpSync(join(import.meta.dirname, "../stored/format-8"), cloudflare.storage("fencepost"), { recursive: true });
+    cpSync(join(import.meta.dirname, "../../../worker/tests/stored/format-8"), cloudflare.storage("fencepost"), { recursive: true });
 
     const { stdout } = await computer.run("deploy");
     assert.match(stdout, /Upgrading deployment "fencepost"\. Existing labs are kept[^]*Smoke test passed/);
@@ -198,7 +198,7 @@ test("deploy and remove leave an unrelated Worker or database alone", LIMIT, asy
   assert.deepEqual(cloudflare.writes, []);
 
   // This is how `cargo xtask remove` runs the CLI.
-  const checkout = new Computer(t, cloudflare.env, [process.execPath, join(ROOT, "worker/npm/fencepost.mjs")]);
+  const checkout = new Computer(t, cloudflare.env, [process.execPath, join(ROOT, "cli/fencepost.mjs")]);
   for (const name of ["one", "two", "fencepost"]) {
     assert.ok(cloudflare.databases.has("fencepost"));
     await checkout.run(`remove --name ${name}`);

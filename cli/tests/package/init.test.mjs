@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { readFiles } from "../../npm/scaffold.mjs";
+import { readFiles } from "../../scaffold.mjs";
 import { Computer, LIMIT, ROOT } from "./support.mjs";
 
 test("init writes each project with its own token and the tool versions that CI tests", LIMIT, async (t) => {

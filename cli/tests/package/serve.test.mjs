@@ -5,7 +5,7 @@ import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { start } from "../../server.mjs";
+import { start } from "../../../worker/server.mjs";
 import { CODE, Computer, LIMIT, MANIFEST, PACKAGE, createLab, request, stop } from "./support.mjs";
 
 test("serve applies its flags, reports one version everywhere, and rejects bad input", LIMIT, async (t) => {

@@ -1,6 +1,6 @@
 //! `/schedule`: shows a failing schedule from `fencepost check`.
 //!
-//! The schedule comes from a file or, with `?live`, from `worker/npm/check/viewer.mjs`. It has its
+//! The schedule comes from a file or, with `?live`, from `cli/check/viewer.mjs`. It has its
 //! own format instead of a lab's typed events, because learners choose their own tables.
 
 mod format;

@@ -58,7 +58,7 @@ const FILES: &[(&str, &str)] = &[
 
 macro_rules! starter {
     ($name:literal) => {
-        ($name, include_str!(concat!("../../../worker/npm/trial/starters/", $name)))
+        ($name, include_str!(concat!("../../../cli/trial/starters/", $name)))
     };
 }
 

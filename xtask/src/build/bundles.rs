@@ -27,7 +27,7 @@ const SOURCES: &[&str] = &[
     "frontend/src",
     "lessons",
     "worker/protocol",
-    "worker/search",
+    "model-checker",
     SCRIPTS,
 ];
 

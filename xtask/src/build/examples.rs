@@ -19,7 +19,7 @@ pub(crate) fn compile(project: &Project, profile: Profile, language: &str) -> Re
     let folder = project.scratch("examples").join(language);
     install::remove(&folder)?;
     let mut init = project.command("node");
-    init.arg(project.path("worker/npm/fencepost.mjs")).args(["init", language]).arg(&folder);
+    init.arg(project.path("cli/fencepost.mjs")).args(["init", language]).arg(&folder);
     progress::run(project, &format!("{language} example: init"), &mut init)?;
 
     let mut build = match language {

@@ -9,10 +9,10 @@ import { basename, join, resolve } from "node:path";
 
 import { experimental_readRawConfig as readRawConfig } from "wrangler";
 
-import { modulesOf, readConfig } from "../server.mjs";
+import { modulesOf, readConfig } from "../../../worker/server.mjs";
 
 const [build, dist, programs, folder] = process.argv.slice(2).map((path) => resolve(path));
-const root = resolve(import.meta.dirname, "../..");
+const root = resolve(import.meta.dirname, "../../..");
 const { version, license, engines, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 rmSync(folder, { recursive: true, force: true });
@@ -21,7 +21,9 @@ cpSync(dist, join(folder, "page"), { recursive: true });
 const { modules } = modulesOf(build);
 for (const { path } of modules) cpSync(join(build, path), join(folder, "worker", path));
 cpSync(programs, join(folder, "player"), { recursive: true, filter: (path) => !/(searcher\.\w+|app\.js)$/.test(path) });
-cpSync(import.meta.dirname, folder, { recursive: true, filter: (path) => path !== import.meta.filename });
+// The package gets the compiled checker, below, instead of its source.
+const unshipped = ["cli/checker", "cli/tests"].map((path) => join(root, path));
+cpSync(join(root, "cli"), folder, { recursive: true, filter: (path) => !unshipped.includes(path) });
 for (const name of ["LICENSE", "LICENSE-APACHE", "LICENSE-MIT"]) cpSync(join(root, name), join(folder, name));
 // Skips local secrets and build output, in case a project was run in place.
 const isSource = (path) => !/^(\..*|build|node_modules|target)$/.test(basename(path));

@@ -80,7 +80,7 @@ pub(crate) fn with_wrangler(project: &Project, args: &[String]) -> Result<()> {
 pub(crate) fn remove(project: &Project, name: &str, dry_run: bool) -> Result<()> {
     setup::ensure(project)?;
     let mut command = project.command("node");
-    command.args(["worker/npm/fencepost.mjs", "remove", &format!("--name={name}")]);
+    command.args(["cli/fencepost.mjs", "remove", &format!("--name={name}")]);
     run("the removal", command.args(dry_run.then_some("--dry-run")))
 }
 

@@ -34,7 +34,7 @@ pub(crate) fn run(project: &Project, name: &str, args: &[String]) -> Result<()> 
 /// Runs a command that needs no build.
 pub(crate) fn run_from_source(project: &Project, name: &str, args: &[String]) -> Result<()> {
     setup::ensure(project)?;
-    run_cli(project, &project.path("worker/npm"), name, args)
+    run_cli(project, &project.path("cli"), name, args)
 }
 
 fn run_cli(project: &Project, folder: &Path, name: &str, args: &[String]) -> Result<()> {
@@ -51,7 +51,7 @@ pub(crate) fn assemble(project: &Project, profile: Profile) -> Result<PathBuf> {
     build::checker::compile(project)?;
     let folder = project.scratch("package");
     let mut command = project.command("node");
-    command.arg(project.path("worker/npm/assemble.mjs")).args([
+    command.arg(project.path("xtask/src/release/assemble.mjs")).args([
         project.worker_build(profile),
         project.dist(profile),
         project.scratch(profile.name()).join("page"),

@@ -23,7 +23,7 @@ const CRATES: &[&str] = &[
     "lessons",
     "worker",
     "worker/protocol",
-    "worker/search",
+    "model-checker",
     "xtask",
 ];
 
