@@ -9,16 +9,16 @@ use leptos::prelude::*;
 
 use crate::chunks::{lazy_view, load};
 use crate::components::experiment;
-use crate::pages::break_it::BreakPage;
-use crate::pages::embedded::EmbeddedPage;
+use crate::pages::embed::EmbeddedPage;
 use crate::pages::home::HomePage;
 use crate::pages::labs::{LabPage, LabsPage};
 use crate::pages::lesson::LessonPage;
+use crate::pages::model_checker::BreakPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::progress::ProgressPage;
 use crate::pages::room::{LeadPage, NotesPage, RoomPage, RoomsPage};
+use crate::pages::sandbox::WorkbenchPage;
 use crate::pages::schedule::SchedulePage;
-use crate::pages::workbench::WorkbenchPage;
 
 #[component]
 pub(crate) fn App() -> impl IntoView {

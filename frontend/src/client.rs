@@ -3,6 +3,7 @@
 pub(crate) mod transport;
 pub(crate) mod api;
 mod lab_polling;
+pub(crate) mod lesson;
 pub(crate) mod live;
 pub(crate) mod polling;
 pub(crate) mod reconnect;
@@ -10,5 +11,5 @@ pub(crate) mod room_polling;
 pub(crate) mod simulated;
 pub(crate) mod socket;
 pub(crate) mod traffic;
-pub(crate) mod watch;
+pub(crate) mod lab_view;
 mod websocket;

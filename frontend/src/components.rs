@@ -2,12 +2,12 @@
 //! callback; none fetches (except `source`, which reads a static file) or knows a route.
 
 pub mod invariant_strip;
-pub mod lanes;
+pub mod timeline;
 pub(crate) mod message_tray;
 pub mod money_line;
 pub mod rejection_card;
 pub mod source;
-pub mod stage;
+pub mod diagram;
 pub mod tables;
 pub mod transcript;
 
@@ -15,7 +15,7 @@ pub(crate) mod access;
 pub(crate) mod badge;
 pub(crate) mod case_link;
 pub(crate) mod copy_button;
-pub(crate) mod counted;
+pub(crate) mod measured_run;
 pub(crate) mod experiment;
 pub(crate) mod fault_tray;
 pub(crate) mod icon;
@@ -24,7 +24,7 @@ pub(crate) mod notice;
 pub(crate) mod polling_notice;
 pub(crate) mod prediction;
 pub(crate) mod tabs;
-pub(crate) mod take_along;
+pub(crate) mod share_dialog;
 pub(crate) mod toolbar;
-pub(crate) mod transport;
-pub(crate) mod with_code;
+pub(crate) mod playback_bar;
+pub(crate) mod inline_code;

@@ -10,10 +10,10 @@ use protocol::rules::RuleValue;
 use protocol::trace::{DecidedBy, TraceEvent};
 
 use crate::kinds;
-use crate::kinds::meaning::Meaning;
 use crate::kinds::rerun::Rerun;
+use crate::kinds::rule_info::Meaning;
 use crate::narration;
-use crate::playback::refusal::refusal;
+use crate::playback::rejection::refusal;
 use crate::playback::{Object, Playback, Scene};
 use crate::wording::named;
 

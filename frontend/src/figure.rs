@@ -1,32 +1,34 @@
 //! A lesson's interactive diagram, its invariants, and the panels that go with them.
 
+mod actions;
+mod caption;
+
 use leptos::prelude::*;
 use lessons::runner::delivery;
 use lessons::script::Command;
 use protocol::invariant::{Invariant, Violation};
 use protocol::trace::DeliveryMode;
 
-pub(in crate::pages) use super::point::point;
-use super::{hold, is_between_steps};
 use crate::chunks::lazy_view;
-use crate::client::watch::now::stage_clock;
+use crate::client::lab_view::clock::stage_clock;
+use crate::components::diagram::Stage;
+use crate::components::diagram::objects;
+use crate::components::diagram::selection::Hold;
 use crate::components::fault_tray::FaultTray;
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::message_tray::MessageTray;
 use crate::components::money_line::MoneyLine;
-use crate::components::stage::Stage;
-use crate::components::stage::hold::Hold;
 use crate::inspector::dock::Dock;
-pub(in crate::pages) use crate::inspector::dock::{PANES, initial_pane};
-use crate::kinds;
+pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Scene;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
+pub(crate) use caption::point;
 
 /// The stage, with what can be done in it, and the invariants below it.
 #[component]
-pub(in crate::pages) fn Figure(
+pub(crate) fn Figure(
     session: Session,
     chapters: Memo<Vec<String>>,
     scene: Memo<Scene>,
@@ -35,7 +37,7 @@ pub(in crate::pages) fn Figure(
     let waiting = Memo::new(move |_| session.playback.with(|log| delivery::waiting(log.events())));
     // Whoever follows looks on.
     let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    let hold = if is_led { Hold::nothing() } else { hold::hold(session, newest, waiting) };
+    let hold = if is_led { Hold::nothing() } else { actions::hold(session, newest, waiting) };
     let point = Signal::derive(move || point(session));
     let act = Callback::new(move |text: String| session.perform_line(&text));
     let delivers = session
@@ -54,7 +56,7 @@ pub(in crate::pages) fn Figure(
     });
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
-            <Stage scene=scene now_ms=stage_clock(*session, scene) hold=hold point=point draw_object=kinds::draw />
+            <Stage scene=scene now_ms=stage_clock(*session, scene) hold=hold point=point draw_object=objects::draw />
             // Before a room, where the words of the step are not shown.
             <h2 class="presented serif">
                 {move || {
@@ -88,7 +90,7 @@ pub(in crate::pages) fn Figure(
 
 /// The tabbed panel below the diagram, and the fault tray.
 #[component]
-pub(in crate::pages) fn Details(
+pub(crate) fn Details(
     session: Session,
     scene: Memo<Scene>,
     /// The lab's latest state.
@@ -107,4 +109,10 @@ pub(in crate::pages) fn Details(
         <Dock watch=session.watch scene pane on_seek=move |n: usize| session.show_event(n) />
         {move || tray.get().then(fault_tray)}
     }
+}
+
+/// Before the first step and after the last there are words, and nothing to watch.
+pub(crate) fn is_between_steps(session: Session) -> bool {
+    let step = session.step.get();
+    step == 0 || step > session.n_steps()
 }

@@ -7,19 +7,16 @@
 //! The functions are plain ones, not those of a trait object, so that the program of the first
 //! page has no more of a kind than it calls.
 
-use leptos::prelude::*;
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::ObjectKind;
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use crate::diagram::frame::Frame;
 use crate::playback::{Object, Scene};
 
-use by_hand::ByHand;
-use context::Context;
 use fact::Fact;
-use meaning::Meaning;
+use menu_action::ByHand;
 use rerun::Rerun;
+use rule_info::Meaning;
 use scenario::Scenario;
 use verdict::Verdict;
 
@@ -32,11 +29,9 @@ pub(crate) mod server;
 pub(crate) mod shard;
 pub(crate) mod transaction;
 
-pub(crate) mod by_hand;
-mod card;
-pub(crate) mod context;
+pub(crate) mod menu_action;
 mod fact;
-pub(crate) mod meaning;
+pub(crate) mod rule_info;
 pub(crate) mod rerun;
 pub(crate) mod scenario;
 mod two_phase;
@@ -108,7 +103,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         let asked = operation.replace('_', " ");
         return Some((fact::fact("request", asked), fact::fact("storage lost", times(*n_losses))));
     }
-    ask!(object.kind, refusal::facts(object, event))
+    ask!(object.kind, rejection::facts(object, event))
 }
 
 /// What would have happened with a rule off; nothing when the event does not carry enough to ask
@@ -118,12 +113,12 @@ pub(crate) fn rerun(
     event: &TraceEvent,
     before: &Scene,
 ) -> Option<Vec<TraceKind>> {
-    ask!(rerun.object.kind, refusal::rerun(rerun, event, before))
+    ask!(rerun.object.kind, rejection::rerun(rerun, event, before))
 }
 
 /// What such an event would have led to, where its sentence does not say it.
 pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
-    ask!(object.kind, refusal::consequence(object, event))
+    ask!(object.kind, rejection::consequence(object, event))
 }
 
 /// The meaning of a rule in its present setting.
@@ -132,20 +127,10 @@ pub(crate) fn meaning(kind: ObjectKind, rule: &str, value: Option<&RuleValue>) -
         Some(RuleValue::Choice(word)) => word.as_str(),
         Some(RuleValue::Switch(_)) | None => "",
     };
-    ask!(kind, refusal::meaning(rule, setting)).unwrap_or(Meaning {
+    ask!(kind, rejection::meaning(rule, setting)).unwrap_or(Meaning {
         name: "a fixed rule",
         sentence: "This check is always on.",
         paper: "Leader paper §5",
         case: "–",
     })
-}
-
-/// Draws the object into its frame on the stage.
-pub(crate) fn draw(
-    node: NodeId,
-    kind: ObjectKind,
-    context: Context,
-    frame: Memo<Option<Frame>>,
-) -> AnyView {
-    ask!(kind, drawing::draw(node, context, frame))
 }

@@ -17,28 +17,28 @@
 #![recursion_limit = "256"]
 
 mod app;
-mod arrival;
+mod loading;
 mod browser;
 mod chunks;
 mod client;
 mod components;
-mod diagram;
+mod layout;
 mod explain;
+mod figure;
 mod inspector;
 mod kinds;
 mod narration;
 mod notify;
 mod pages;
 mod playback;
-mod player;
+mod node_api;
 mod room;
 #[cfg(test)]
 mod test_logs;
-mod searching;
 mod session;
 mod sharing;
 #[cfg(test)]
-mod stills;
+mod prerender;
 mod wording;
 
 use leptos::mount::{mount_to, mount_to_body};

@@ -12,12 +12,12 @@ use crate::wording::{capital, named, plain};
 
 mod call;
 mod client;
-mod condition;
-mod late;
+mod host_state;
+mod late_write;
 mod message;
 
-pub(crate) use condition::new_rules;
-pub(crate) use late::late;
+pub(crate) use host_state::new_rules;
+pub(crate) use late_write::late;
 
 /// The sentence for one event, as plain text.
 pub fn sentence(event: &TraceEvent) -> String {
@@ -40,7 +40,7 @@ pub fn marked(event: &TraceEvent) -> String {
 fn told(event: &TraceEvent) -> Option<String> {
     match &event.node {
         NodeId::Client(name) => client::sentence(name.as_str(), &event.kind)
-            .or_else(|| condition::sentence(&named(&event.node), &event.kind)),
+            .or_else(|| host_state::sentence(&named(&event.node), &event.kind)),
         NodeId::Object(kind, _) => {
             let here = named(&event.node);
             let sender = event.request.as_ref().and_then(sender_of);
@@ -48,7 +48,7 @@ fn told(event: &TraceEvent) -> Option<String> {
             kinds::sentence(*kind, &here, sender, &event.kind)
                 .or_else(|| call::sentence(&here, sender, &event.kind))
                 .or_else(|| message::sentence(&here, &event.kind))
-                .or_else(|| condition::sentence(&here, &event.kind))
+                .or_else(|| host_state::sentence(&here, &event.kind))
         }
         NodeId::Lab => lab_sentence(&event.kind),
     }
@@ -80,7 +80,7 @@ pub fn caption(event: &TraceEvent) -> Option<String> {
         NodeId::Object(kind, _) => kinds::caption(*kind, &event.kind)
             .or_else(|| call::caption(&event.kind))
             .or_else(|| message::caption(&event.kind))
-            .or_else(|| condition::caption(&event.kind)),
+            .or_else(|| host_state::caption(&event.kind)),
         NodeId::Lab => None,
     }
 }

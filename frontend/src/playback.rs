@@ -17,30 +17,30 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 mod call;
 mod client;
-mod condition;
+mod host_state;
 mod entry;
 mod fold;
-mod letter;
+mod rpc;
 mod lookup;
 pub mod message;
 pub mod money;
 mod object;
-mod point;
-pub mod refusal;
-pub mod scene;
+mod key_event;
+pub mod rejection;
+pub mod snapshot;
 mod status;
 pub mod tracks;
 
 pub use client::{Activity, Client};
-pub use condition::Condition;
+pub use host_state::Condition;
 pub use message::{Message, Phase};
 pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
-pub use scene::Scene;
+pub use snapshot::Scene;
 pub use status::Status;
 
 use entry::Entry;
-use refusal::refusal;
+use rejection::refusal;
 use tracks::Tracks;
 
 /// How many events lie between two checkpoints.

@@ -13,10 +13,10 @@ use leptos::prelude::*;
 use lessons::script;
 use protocol::trace::TraceEvent;
 
-use crate::client::watch::PRESET;
-use crate::components::stage::Stage;
-use crate::components::stage::observe::FirstSize;
-use crate::kinds;
+use crate::client::lab_view::PRESET;
+use crate::components::diagram::Stage;
+use crate::components::diagram::objects;
+use crate::components::diagram::observe::FirstSize;
 use crate::playback::Playback;
 use crate::session;
 use crate::test_logs::{label, play};
@@ -83,7 +83,7 @@ fn still(log: &Playback, n_events: usize) -> String {
             let scene = log.scene_at(n_events);
             let now_ms = Signal::stored(scene.at_ms as f64);
             let scene = Signal::stored(scene);
-            view! { <Stage scene now_ms draw_object=kinds::draw /> }.to_html()
+            view! { <Stage scene now_ms draw_object=objects::draw /> }.to_html()
         });
         format!("<div class=\"still {class}\">{}</div>\n", without_controls(&figure))
     };

@@ -1,11 +1,11 @@
 //! One run of a script in one lab: the ground state of a lesson's page.
 //!
-//! To the lab that is watched ([`crate::client::watch`]) it adds the script, the open step and the
+//! To the lab that is watched ([`crate::client::lab_view`]) it adds the script, the open step and the
 //! answers given. Everything that is drawn is derived from that.
 //!
 //! Invariant: nothing else writes these signals.
 
-mod by_hand;
+mod recording;
 pub(crate) mod divergence;
 pub(crate) mod open;
 mod run;
@@ -22,7 +22,7 @@ use lessons::script::{Cast, Predict, Script};
 use crate::browser::storage::{self, Place};
 use crate::playback::Playback;
 
-pub(crate) use crate::client::watch::{Heading, LabError, Mode, Watch};
+pub(crate) use crate::client::lab_view::{Heading, LabError, Mode, Watch};
 use divergence::{AnswerKey, Divergence};
 use run::Run;
 

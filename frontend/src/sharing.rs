@@ -7,5 +7,6 @@ pub(crate) mod deflate;
 pub(crate) mod file;
 pub(crate) mod link;
 pub(crate) mod mermaid;
-pub(crate) mod picture;
+pub(crate) mod image;
+pub(crate) mod opening;
 pub(crate) mod recording;

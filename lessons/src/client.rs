@@ -10,7 +10,7 @@
 //! numbering upwards.
 
 mod election;
-mod majority;
+mod quorum;
 mod restore;
 
 use std::collections::BTreeMap;
@@ -29,7 +29,7 @@ use crate::script::{MessageFault, Term};
 
 pub use election::Move;
 use election::Seen;
-pub use majority::Tally;
+pub use quorum::Tally;
 
 /// One client.
 #[derive(Clone, Debug)]

@@ -19,18 +19,18 @@
 //! Each step is noted in the log before its first command, so that a page
 //! that was reloaded knows how far it got ([`Runner::restore`]).
 
-pub mod by_hand;
+pub mod recording;
 mod checks;
 pub mod delivery;
 mod elector;
 mod flight;
 mod gateway;
 mod objects;
-mod pace;
+mod ttl_scaling;
 mod redlock;
 mod report;
 mod request;
-mod telling;
+mod logging;
 
 use std::collections::BTreeMap;
 use std::future::poll_fn;
@@ -52,11 +52,11 @@ use crate::script::{Act, Command, Line, ObjectAct, Script, Step};
 pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
 
-use by_hand::Kept;
 use delivery::Waiting;
 use flight::Flight;
-use pace::Pace;
+use recording::Kept;
 use request::Desk;
+use ttl_scaling::Pace;
 
 /// How long after its expiry a lease is taken to be over, in ms: the alarm may ring late.
 const EXPIRY_MARGIN_MS: u64 = 60;

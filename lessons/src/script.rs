@@ -22,14 +22,14 @@
 //! Invariant: what is printed parses to the same script ([`parse`] and `Display`), so a
 //! sandbox can save what it did. Comments are not kept.
 
-mod act;
-mod object_act;
+mod client_command;
+mod object_command;
 mod parse;
 mod print;
-mod reading;
+mod decode;
 mod reference;
 mod value;
-mod words;
+mod tokens;
 #[cfg(test)]
 mod tests;
 
@@ -40,10 +40,10 @@ use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
-pub use act::{Act, Under};
-pub use object_act::ObjectAct;
+pub use client_command::{Act, Under};
+pub use decode::decode;
+pub use object_command::ObjectAct;
 pub use parse::{parse, parse_command};
-pub use reading::decode;
 pub use reference::REFERENCE;
 pub use value::{Term, Value, duration_text, parse_duration};
 

@@ -10,10 +10,10 @@ use protocol::rules::Rules;
 
 use crate::explorer::fingerprint;
 use crate::lease::client::{Ask, Message};
-use crate::lease::contest::Contest;
-use crate::silence::Silence;
+use crate::lease::model::Contest;
+use crate::model::{Claims as _, World};
+use crate::nonblocking::Silence;
 use crate::transfer::{Transfer, Wire};
-use crate::world::{Claims as _, World};
 
 /// A model whose schedules can be rerun under different rules.
 pub(crate) trait Repairable: World + Copy {

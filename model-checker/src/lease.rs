@@ -3,9 +3,9 @@
 //! [`contest`] is what the page asks for, [`client`] what the clients do, [`system`] the state and
 //! its steps, [`schedule`] what was found, as a script for real objects.
 
-pub mod claim;
+pub mod property;
 pub mod client;
-pub mod contest;
+pub mod model;
 pub mod schedule;
 pub mod system;
 

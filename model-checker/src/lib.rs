@@ -13,20 +13,20 @@
 //! opposite, a state from which nothing goes on.
 
 mod cause;
-pub mod claim;
+pub mod property;
 pub mod explorer;
 pub mod lease;
 mod machine;
 pub mod names;
-mod part;
+mod hashed_arc;
 pub mod replay;
 pub mod report;
-pub mod silence;
+pub mod nonblocking;
 pub mod transfer;
-pub mod world;
+pub mod model;
 
-pub use claim::Claim;
 pub use explorer::{Explorer, Progress, Verdict};
+pub use model::{Claims, World};
+pub use property::Claim;
 pub use report::{Plan, Report};
 pub use transfer::{Action, Also, Ask, Bounds, Transfer};
-pub use world::{Claims, World};

@@ -5,7 +5,7 @@
 
 use core::fmt;
 
-use crate::world::Claims;
+use crate::model::Claims;
 
 /// One thing that must hold, or must be possible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

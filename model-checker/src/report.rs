@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 use crate::cause;
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
-use crate::lease::contest::Contest;
+use crate::lease::model::Contest;
+use crate::model::{Claims as _, World, always};
 use crate::names::stable_name;
+use crate::nonblocking::{self, Silence};
 use crate::replay::{Replay, Unplayable, capitalized};
-use crate::silence::{self, Silence};
 use crate::transfer::{self, Transfer};
-use crate::world::{Claims as _, World, always};
 
 /// A search is given up at so many states, which take some hundred megabytes.
 pub const STATES_MAX: usize = 1_000_000;
@@ -133,7 +133,7 @@ impl Replayed for Silence {
         claims: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
-        silence::schedule::replay(self, claims, schedule)
+        nonblocking::schedule::replay(self, claims, schedule)
     }
 }
 

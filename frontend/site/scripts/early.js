@@ -12,7 +12,7 @@ try {
 // The program's buttons to copy a statement have their room from the beginning, where they can work.
 if (navigator.clipboard) document.documentElement.dataset.clipboard = "";
 
-// The program looks at what has been pressed when it starts (frontend/src/pages/home/story.rs).
+// The program looks at what has been pressed when it starts (frontend/src/pages/home/scenario.rs).
 addEventListener("click", ({ target }) => {
   const button = target.closest?.("#shell .opening button");
   const act = button?.closest("[data-state=now]");

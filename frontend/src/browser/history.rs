@@ -13,24 +13,24 @@ thread_local! {
 }
 
 /// The state saved in the current history entry.
-pub(super) fn state() -> Option<String> {
+pub(crate) fn state() -> Option<String> {
     window().history().ok()?.state().ok()?.as_string()
 }
 
 /// Saves `state` in the current history entry.
-pub(super) fn save(state: &str) -> Option<()> {
+pub(crate) fn save(state: &str) -> Option<()> {
     SHOWN.set(Some(state.to_owned()));
     window().history().ok()?.replace_state(&state.into(), "").ok()
 }
 
 /// Adds a history entry. Call [`save`] first, so that Back recognizes the entry it returns to.
-pub(super) fn push(state: &str, url: Option<&str>) -> Option<()> {
+pub(crate) fn push(state: &str, url: Option<&str>) -> Option<()> {
     SHOWN.set(Some(state.to_owned()));
     window().history().ok()?.push_state_with_url(&state.into(), "", url).ok()
 }
 
 /// Makes Back and Forward work between the entries of this page.
-pub(super) fn reload_on_traversal() {
+pub(crate) fn reload_on_traversal() {
     SHOWN.set(state());
     let handle = window_event_listener_untyped("popstate", |_| {
         // Anchors such as the skip link create entries without state.
@@ -40,4 +40,17 @@ pub(super) fn reload_on_traversal() {
         }
     });
     on_cleanup(move || handle.remove());
+}
+
+/// Leaves for another page.
+pub(crate) fn go_to(path: &str) {
+    if let Some(window) = web_sys::window() {
+        let _ = window.location().set_href(path);
+    }
+}
+
+/// Puts another address into the bar, with no step back to the one before.
+pub(crate) fn replace_address(address: &str) -> Option<()> {
+    let history = web_sys::window()?.history().ok()?;
+    history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(address)).ok()
 }

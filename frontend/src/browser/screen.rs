@@ -51,3 +51,21 @@ impl<T: 'static> SendWrapper<T> {
 fn send_wrapper<T: 'static>(value: T) -> SendWrapper<T> {
     SendWrapper(StoredValue::new_local(value))
 }
+
+/// Whether the screen is too narrow for more than one column.
+pub(crate) fn narrow_screen() -> RwSignal<bool> {
+    let is_narrow = || {
+        let query = "(max-width: 60rem)";
+        let found = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
+        found.is_some_and(|query| query.matches())
+    };
+    let narrow = RwSignal::new(is_narrow());
+    let handle = window_event_listener(leptos::ev::resize, move |_| {
+        let now = is_narrow();
+        if narrow.get_untracked() != now {
+            narrow.set(now);
+        }
+    });
+    on_cleanup(move || handle.remove());
+    narrow
+}

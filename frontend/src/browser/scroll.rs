@@ -123,3 +123,13 @@ fn scroller_of(list: &Element) -> Option<Element> {
     }
     None
 }
+
+pub(crate) fn by_id(id: &str) -> Option<Element> {
+    web_sys::window()?.document()?.get_element_by_id(id)
+}
+
+pub(crate) fn scroll_up() {
+    if let Some(main) = by_id("main") {
+        main.set_scroll_top(0);
+    }
+}

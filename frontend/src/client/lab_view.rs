@@ -5,9 +5,9 @@
 //! Invariants: the log grows only by events from [`crate::client::live::log`], and only this module
 //! and its children move the cursor.
 
-pub(crate) mod now;
+pub(crate) mod clock;
 mod open;
-mod walk;
+mod play;
 
 use std::rc::Rc;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 //!
 //! Both backends serve the same calls in real time, so a lesson cannot tell them apart.
 
-mod in_page;
+mod in_browser;
 pub(crate) mod log;
 mod server;
 
@@ -20,7 +20,7 @@ use protocol::trace::TraceEvent;
 use crate::client::api::{self, ApiError, LabStatus};
 use crate::client::traffic::Traffic;
 
-pub(crate) use in_page::{InPageLab, MakeLab, Simulator};
+pub(crate) use in_browser::{InPageLab, MakeLab, Simulator};
 use log::EventLog;
 pub(crate) use server::ServerLab;
 

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
+use crate::client::lab_view::{Mode, Watch};
 use crate::client::polling::is_polling;
 use crate::client::socket::ConnectionState;
-use crate::client::watch::{Mode, Watch};
 
 /// LIVE, RECORDED or SIMULATED.
 #[component]

@@ -1,6 +1,6 @@
 //! The stage: actors, objects and messages as they stand at the cursor.
 //!
-//! A figure of SVG over the geometry of [`crate::diagram::stage`]. The half-way that the
+//! A figure of SVG over the geometry of [`crate::layout::diagram`]. The half-way that the
 //! event in the spotlight stands for is played once when the cursor goes one step
 //! forward; every other jump, and every jump for those who asked for less motion, is
 //! instant, with the spotlight as the mark of what changed.
@@ -9,25 +9,27 @@ use leptos::html::Figure;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
-use crate::components::with_code::with_code;
-use crate::diagram::motion::ARRIVED;
-use crate::diagram::stage as geometry;
+use crate::components::diagram::context::{Context, DrawObject};
+use crate::components::inline_code::with_code;
 use crate::kinds;
-use crate::kinds::context::{Context, DrawObject};
+use crate::layout::diagram as geometry;
+use crate::layout::motion::ARRIVED;
 use crate::narration;
 use crate::playback::Scene;
 use crate::wording::{plain, role};
 
 mod client;
-pub(crate) mod hold;
-mod letters;
-mod machine;
+pub(crate) mod context;
+pub(crate) mod objects;
+pub(crate) mod selection;
+mod held_messages;
+mod shared_host;
 pub(crate) mod menu;
 mod messages;
 pub(crate) mod observe;
 mod verdict;
 
-use hold::{Hold, Picture, Thing};
+use selection::{Hold, Picture, Thing};
 
 /// The stage: actors, objects and messages as they stand at the cursor.
 #[component]
@@ -96,7 +98,7 @@ pub fn Stage(
                 }
             >
                 <Marks />
-                <machine::Machines context=nodes_context />
+                <shared_host::Machines context=nodes_context />
                 <messages::PastMessages shown />
                 <messages::LiveWays shown progress />
                 <For each=move || nodes.get() key=|node| node.clone() let:node>
@@ -192,7 +194,7 @@ fn Node(
     };
     let on_key = {
         let take = take.clone();
-        move |event: leptos::ev::KeyboardEvent| hold::on_key(&event, &take)
+        move |event: leptos::ev::KeyboardEvent| selection::on_key(&event, &take)
     };
     let inner = match &node {
         NodeId::Client(_) => {

@@ -13,8 +13,8 @@ use protocol::trace::TraceKind;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
-use super::counted::{Counted, by_step};
-use super::with_code::with_code;
+use super::inline_code::with_code;
+use super::measured_run::{Counted, by_step};
 use crate::chunks::lazy_view;
 use crate::playback::Playback;
 use crate::session::{LabError, Mode, Session};

@@ -10,7 +10,7 @@ use protocol::transaction::message::Message;
 use super::icon::Icon;
 use crate::browser::scroll;
 use crate::kinds;
-use crate::kinds::by_hand::ByHand;
+use crate::kinds::menu_action::ByHand;
 use crate::kinds::scenario::Scenario;
 use crate::playback::{Client, Object, Scene};
 use crate::session::{Mode, Session};

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use protocol::invariant::Invariant;
 
-use crate::components::with_code::with_code;
+use crate::components::inline_code::with_code;
 use crate::playback::{Playback, Status};
 
 /// One chip of the strip.

@@ -4,11 +4,11 @@ use leptos::prelude::*;
 
 use super::access::access_code_button;
 use super::icon::Icon;
+use super::inline_code::with_code;
 use super::polling_notice::PollingNotice;
-use super::with_code::with_code;
 use crate::browser::storage;
+use crate::client::lab_view::{LabError, Mode, Watch};
 use crate::client::socket::ConnectionState;
-use crate::client::watch::{LabError, Mode, Watch};
 
 /// The banners of a lab: the connection, and trouble with what is done in it.
 #[component]

@@ -6,9 +6,9 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
+use super::diagram::selection;
 use super::icon::Icon;
 use super::keys::Wish;
-use super::stage::hold;
 use crate::narration;
 use crate::playback::Playback;
 use crate::session::Session;
@@ -166,7 +166,7 @@ pub(crate) fn move_about(session: Session, wish: Wish) {
         Wish::First => session.show_step(0),
         Wish::Last => session.show_newest(),
         Wish::Chapter(nth) => session.show_step(nth),
-        Wish::Picture => hold::focus_first(),
+        Wish::Picture => selection::focus_first(),
         _ => {}
     }
 }

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 
 use crate::components::case_link::CaseLink;
-use crate::components::with_code::with_code;
+use crate::components::inline_code::with_code;
 use crate::explain::Rejection;
 use crate::wording::capital;
 

@@ -11,11 +11,11 @@ use super::icon::Icon;
 use super::keys::Dialog;
 use crate::browser::storage;
 use crate::chunks::lazy_view;
-use crate::client::watch::Watch;
+use crate::client::lab_view::Watch;
 use crate::narration;
 use crate::playback::Playback;
 use crate::sharing::link::LENGTH_SAFE;
-use crate::sharing::{file, link, mermaid, picture, recording};
+use crate::sharing::{file, image, link, mermaid, recording};
 
 /// A scene as it is shown.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -90,7 +90,7 @@ pub(crate) fn TakeAlong(
         "The image could not be exported. Make sure that the diagram is visible, then try again.";
     let on_svg = Callback::new(move |()| {
         let fragment = fragment.read_untracked();
-        match picture::svg(&title.get_untracked(), fragment.as_deref()) {
+        match image::svg(&title.get_untracked(), fragment.as_deref()) {
             Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
             None => said.set(no_picture),
         }
@@ -98,7 +98,7 @@ pub(crate) fn TakeAlong(
     let on_png = Callback::new(move |()| {
         spawn_local(async move {
             let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
-            match picture::png(&title, fragment.as_deref()).await {
+            match image::png(&title, fragment.as_deref()).await {
                 Some(bytes) => save("png", "image/png", &bytes),
                 None => said.set(no_picture),
             }

@@ -13,9 +13,9 @@ use protocol::trace::DecidedBy;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 
-use crate::arrival::await_into;
 use crate::browser::scroll;
 use crate::explain::excerpt::{Excerpt, excerpt};
+use crate::loading::await_into;
 
 thread_local! {
     /// Files fetched so far; they do not change while the page lives.

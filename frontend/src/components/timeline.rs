@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 
 use crate::browser::screen::watch_size;
-use crate::diagram::lanes::{self as geometry, Axis, Picture, Scale, View};
+use crate::layout::timeline::{self as geometry, Axis, Picture, Scale, View};
 use crate::narration;
 use crate::playback::Playback;
 use crate::wording::{names_itself, role, title};

@@ -6,8 +6,8 @@ use leptos::html::Ol;
 use leptos::prelude::*;
 
 use crate::browser::scroll;
-use crate::components::with_code::with_code;
-use crate::diagram::lanes::{Dot, dot};
+use crate::components::inline_code::with_code;
+use crate::layout::timeline::{Dot, dot};
 use crate::narration;
 use crate::playback::Playback;
 use crate::wording::title;

@@ -6,8 +6,8 @@ use lessons::runner::delivery::Waiting;
 use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
-use crate::components::stage::hold::{Hold, Thing};
-use crate::components::stage::menu::menus;
+use crate::components::diagram::menu::menus;
+use crate::components::diagram::selection::{Hold, Thing};
 use crate::components::{fault_tray, message_tray};
 use crate::playback::Scene;
 use crate::session::Session;

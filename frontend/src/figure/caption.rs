@@ -7,7 +7,7 @@ use crate::narration;
 use crate::session::{Session, divergence};
 
 /// Nothing while events are shown one after the other: each has its own sentence.
-pub(in crate::pages) fn point(session: Session) -> Option<String> {
+pub(crate) fn point(session: Session) -> Option<String> {
     let step = session.step.get();
     if session.waits_for_hand(step) {
         return Some(

@@ -7,7 +7,7 @@ use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, sender_of};
 
 use super::logged;
 use crate::playback::Playback;
-use crate::playback::refusal::refusal;
+use crate::playback::rejection::refusal;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CallKind {

@@ -17,11 +17,11 @@ use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::screen::watch_size;
 use crate::browser::scroll;
 use crate::chunks::{lazy_view, load};
-use crate::client::watch::Watch;
+use crate::client::lab_view::Watch;
 use crate::components::icon::Icon;
-use crate::components::lanes::Lanes;
 use crate::components::source::Source;
 use crate::components::tabs::{Tab, Tabs};
+use crate::components::timeline::Lanes;
 use crate::components::transcript::Transcript;
 use crate::playback::Scene;
 

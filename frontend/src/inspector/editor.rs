@@ -13,7 +13,7 @@ use super::known_request::KnownRequest;
 use super::state::Inspector;
 use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
-use crate::components::with_code::with_code;
+use crate::components::inline_code::with_code;
 
 /// The client that sends edited requests. The original client may be paused, and a response to it
 /// would change what it believes.

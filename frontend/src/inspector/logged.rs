@@ -3,7 +3,7 @@
 use protocol::trace::{GrantedBy, TraceKind};
 use serde_json::{Value, json};
 
-use crate::playback::refusal::refusal;
+use crate::playback::rejection::refusal;
 
 /// The operation that caused the event, and the request fields that the event records.
 pub(super) fn request(kind: &TraceKind) -> Option<(&str, Value)> {

@@ -17,8 +17,8 @@ use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
 use crate::client::traffic::Received;
 use crate::components::icon::Icon;
+use crate::components::inline_code::with_code;
 use crate::components::source::Source;
-use crate::components::with_code::with_code;
 use crate::narration;
 use crate::wording::{named, title};
 

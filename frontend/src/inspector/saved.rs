@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use web_sys::Storage;
 
+use crate::client::lab_view::{Mode, Watch};
 use crate::client::traffic::{Exchange, Received};
-use crate::client::watch::{Mode, Watch};
 
 const KEY: &str = "fencepost.requests";
 const SAVED_MAX: usize = 500;

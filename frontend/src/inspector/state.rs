@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 use super::calls::Calls;
 use super::rows::{Row, rows};
-use crate::client::watch::{Mode, Watch};
+use crate::client::lab_view::{Mode, Watch};
 use crate::room::context::InRoom;
 
 pub(super) const LAB_PLACEHOLDER: &str = "{lab}";

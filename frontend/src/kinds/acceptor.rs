@@ -4,14 +4,13 @@ use protocol::trace::TraceKind;
 use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::message::{Vote, Votes};
 
-use super::by_hand::ByHand;
+use super::menu_action::ByHand;
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::capital;
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// `alice yes, bob no`
 fn vote_words(votes: &Votes) -> String {

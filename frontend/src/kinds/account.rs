@@ -5,15 +5,14 @@ use protocol::object::Request;
 use protocol::trace::TraceKind;
 use protocol::transaction::account::Account;
 
-use super::by_hand::{ByHand, button};
+use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_words;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{capital, dollars, signed_dollars, span};
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// What happened at an account, as a sentence; `here` is the account in the middle of one.
 pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {

@@ -3,14 +3,13 @@
 use protocol::apiserver::ApiServer;
 use protocol::trace::TraceKind;
 
-use super::by_hand::{ByHand, button};
+use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{span, who, whose};
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// What happened to one of its leases, as a sentence.
 pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {

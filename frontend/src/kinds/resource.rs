@@ -4,17 +4,16 @@ use protocol::fence::Guard;
 use protocol::ids::FencingToken;
 use protocol::trace::TraceKind;
 
-use super::by_hand::{ByHand, button};
+use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{who, whose};
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// What there is to say without any values.
-const NOTHING_STORED: &str = "nothing stored yet";
+pub(crate) const NOTHING_STORED: &str = "nothing stored yet";
 
 /// What happened at a resource, as a sentence; `here` is the resource in the middle of one.
 pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {

@@ -32,7 +32,7 @@ mod tests {
     use protocol::ids::ObjectKind::{self, Account, Transaction};
 
     use super::*;
-    use crate::kinds::{self, by_hand::ByHand};
+    use crate::kinds::{self, menu_action::ByHand};
 
     const SCRIPT: &str = r#"variant small "Small"
 variant large "Large"

@@ -3,14 +3,13 @@
 use protocol::server::LockServer;
 use protocol::trace::TraceKind;
 
-use super::by_hand::{ByHand, button};
+use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{capital, span, whose};
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// What happened at a lock server, as a sentence; `here` is the server in the middle of one.
 pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {

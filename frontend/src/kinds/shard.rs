@@ -2,14 +2,13 @@
 
 use protocol::trace::TraceKind;
 
-use super::by_hand::{ByHand, button};
+use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capital, whose};
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// What happened at a shard, as a sentence; `here` is the shard in the middle of one.
 pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {

@@ -6,15 +6,14 @@ use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::message::Vote;
 
-use super::by_hand::{ByHand, button};
+use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_words;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capital, signed_dollars};
 
-pub(crate) mod drawing;
-pub(super) mod refusal;
+pub(super) mod rejection;
 
 /// What happened at a coordinator, as a sentence; `here` is the transaction in the middle of one.
 pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {

@@ -2,7 +2,7 @@
 
 use protocol::transaction::message::Answer;
 
-use super::meaning::Meaning;
+use super::rule_info::Meaning;
 
 /// What an account answers to a decision.
 pub(super) fn answer_words(answer: Answer) -> &'static str {

@@ -9,10 +9,10 @@ use protocol::ids::ObjectKind;
 
 use super::fence::FENCE_GAP;
 use super::frame::{Frame, Point};
-use super::layout::{Layout, Placed, ZOOM_MIN, client_nodes, nodes_of};
+use super::placement::{Layout, Placed, ZOOM_MIN, client_nodes, nodes_of};
 use crate::playback::Scene;
 
-mod majority;
+mod quorum;
 mod transfer;
 
 /// Below this width the parts stand one below the other.
@@ -29,7 +29,7 @@ const ROW: f64 = 100.0;
 
 /// Leases, and those of whom a majority counts, have places of their own.
 fn is_store(kind: ObjectKind) -> bool {
-    !matches!(kind, ObjectKind::Lease) && !majority::is_one(kind)
+    !matches!(kind, ObjectKind::Lease) && !quorum::is_one(kind)
 }
 
 /// The least width and height of the drawing with its parts side by side: each further
@@ -87,23 +87,23 @@ impl Lines {
 /// Places everything into so many pixels of the screen; nothing is ever cut off.
 pub fn layout(scene: &Scene, screen_width: f64, screen_height: f64) -> Layout {
     if let Some(columns) = transfer::Columns::of(scene) {
-        let head = majority::height(scene, screen_width);
-        return majority::above(scene, columns.layout(screen_width, screen_height - head));
+        let head = quorum::height(scene, screen_width);
+        return quorum::above(scene, columns.layout(screen_width, screen_height - head));
     }
     let (wide_w, wide_h) = wide_min(scene);
-    let head = |width: f64| majority::height(scene, width);
+    let head = |width: f64| quorum::height(scene, width);
     let wide_h = wide_h + head(wide_w);
     let as_wide = (screen_width / wide_w).min(screen_height / wide_h);
     let as_narrow = (screen_height / (narrow_min(scene) + head(screen_width))).min(1.0);
     if screen_width < wide_w && as_narrow >= as_wide.min(1.0) {
         let zoom = as_narrow.max(ZOOM_MIN);
         let (width, height) = (screen_width / zoom, screen_height / zoom);
-        return majority::above(scene, narrow(scene, width, height - head(width), zoom));
+        return quorum::above(scene, narrow(scene, width, height - head(width), zoom));
     }
     let roomy = (screen_width / 760.0).min(screen_height / wide_h.max(430.0)).clamp(1.0, 1.6);
     let zoom = roomy.min(as_wide).max(ZOOM_MIN);
     let (width, height) = (screen_width / zoom, screen_height / zoom);
-    majority::above(scene, wide(scene, width, height - head(width), zoom))
+    quorum::above(scene, wide(scene, width, height - head(width), zoom))
 }
 
 /// A card has a third line where there is something to read, or an outcome to be told. It has it

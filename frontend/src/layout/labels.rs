@@ -3,9 +3,9 @@
 use protocol::ids::ObjectKind;
 
 use super::frame::{Frame, Point};
-use super::layout::{Layout, Placed};
 use super::measure;
 use super::motion::Drawn;
+use super::placement::{Layout, Placed};
 
 /// Size of the words.
 pub const SIZE: f64 = 11.5;

@@ -49,7 +49,7 @@ fn protocol_label(operation: &str, summary: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagram::{labels, motion, stage};
+    use crate::layout::{diagram, labels, motion};
     use crate::test_logs::all_lessons;
 
     #[test]
@@ -87,7 +87,7 @@ mod tests {
                     message.request = SENTENCE.to_owned();
                     message.reply = Some(SENTENCE.to_owned());
                 }
-                let layout = stage::layout(&scene, 728.0, 500.0);
+                let layout = diagram::layout(&scene, 728.0, 500.0);
                 let drawn = motion::messages(&scene, &layout);
                 for label in labels::place(&drawn, &layout, &[]).into_iter().flatten() {
                     if !label.text.starts_with(SENTENCE) {

@@ -10,8 +10,8 @@ use super::curve::Curve;
 use super::detour::{self, Door};
 use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
-use super::layout::{Layout, Placed, ring_radius};
 use super::message_label;
+use super::placement::{Layout, Placed, ring_radius};
 use crate::playback::{Fence, Message, Phase, Resource, Scene, State};
 use crate::wording::span;
 

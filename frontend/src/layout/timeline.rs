@@ -5,7 +5,7 @@
 mod bars;
 mod dots;
 mod labels;
-mod placed;
+mod shapes;
 mod scale;
 mod visible;
 
@@ -14,10 +14,10 @@ use crate::playback::Playback;
 use crate::playback::tracks::{At, Edge, Fate, Tracks};
 
 pub use dots::dot;
-pub use placed::{
+pub use scale::{Axis, Cut, Scale};
+pub use shapes::{
     BAR, Dot, LABEL, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, Tone, View,
 };
-pub use scale::{Axis, Cut, Scale};
 
 use bars::place_bars;
 use dots::{place_dots, ranked_captions};

@@ -5,19 +5,19 @@
 
 use leptos::prelude::*;
 
-use crate::arrival::arrival;
 use crate::browser::tab_title::set_title;
-use crate::client::watch::now::stage_clock;
+use crate::client::lab_view::clock::stage_clock;
+use crate::components::diagram::Stage;
+use crate::components::diagram::objects;
+use crate::components::diagram::selection::Hold;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, Wish};
-use crate::components::stage::Stage;
-use crate::components::stage::hold::Hold;
 use crate::components::transcript::LiveSentence;
-use crate::kinds;
-use crate::pages::lesson::figure::point;
-use crate::pages::workbench::opening::{self, Opening};
+use crate::figure::point;
+use crate::loading::arrival;
 use crate::session::Session;
 use crate::session::open::Start;
+use crate::sharing::opening::{self, Opening};
 
 /// `/embed`
 #[component]
@@ -69,7 +69,7 @@ fn Embedded(opening: Opening) -> impl IntoView {
     view! {
         <main id="main" class="embedded" tabindex="-1">
             <h1 class="sr-only">{heading}</h1>
-            <Stage scene=scene now_ms=stage_clock(*session, scene) hold=Hold::nothing() point=point draw_object=kinds::draw />
+            <Stage scene=scene now_ms=stage_clock(*session, scene) hold=Hold::nothing() point=point draw_object=objects::draw />
             <footer>
                 <button
                     class="button small"

@@ -1,13 +1,13 @@
 //! The home page's opening scenario. The rest of the page is static HTML.
 
-mod actors;
-mod scene;
-mod story;
+mod clients;
+mod demo;
+mod scenario;
 
 use leptos::prelude::*;
 
-use scene::Opening;
-use story::Story;
+use demo::Opening;
+use scenario::Story;
 
 /// `/`
 #[component]

@@ -5,8 +5,8 @@
 mod elector;
 mod faults;
 mod recording;
-mod round;
-mod today;
+mod quickstart;
+mod usage;
 mod verdicts;
 
 use std::rc::Rc;
@@ -16,26 +16,26 @@ use protocol::ids::NodeId;
 use protocol::mistake::Mistakes;
 use wasm_bindgen_futures::spawn_local;
 
+use crate::browser::history::{self, go_to};
 use crate::browser::tab_title::set_title;
 use crate::client::api;
+use crate::client::lab_view::clock::stage_clock;
+use crate::client::lab_view::{LabError, Mode, PRESET, Watch};
 use crate::client::live::LabDriver;
-use crate::client::watch::now::stage_clock;
-use crate::client::watch::{LabError, Mode, PRESET, Watch};
 use crate::components::access::error_alert;
 use crate::components::badge::Badge;
+use crate::components::diagram::Stage;
+use crate::components::diagram::objects;
+use crate::components::diagram::selection::{self, Hold, Thing};
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::{self, Wish};
 use crate::components::notice::Notices;
-use crate::components::stage::Stage;
-use crate::components::stage::hold::{self, Hold, Thing};
+use crate::components::share_dialog::Share;
 use crate::components::tabs::{Tab, Tabs};
-use crate::components::take_along::Share;
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::inspector::dock::{Dock, initial_pane};
-use crate::kinds;
-use crate::pages::{go_to, history};
 use crate::playback::{Playback, Scene};
 use crate::sharing::recording::Recording;
 
@@ -97,7 +97,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
                      example of every request, see the " <a href="/docs/http-api">"HTTP API reference"</a> "."
                 </p>
                 <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
-                <today::UsedToday />
+                <usage::UsedToday />
             </main>
         }
     };
@@ -179,7 +179,7 @@ fn Shown(
             Wish::Back | Wish::PreviousEvent => watch.jump(cursor.saturating_sub(1)),
             Wish::First => watch.jump(0),
             Wish::Last => watch.follow(),
-            Wish::Picture => hold::focus_first(),
+            Wish::Picture => selection::focus_first(),
             _ => {}
         }
     });
@@ -219,7 +219,7 @@ fn Shown(
                     }}
                 </section>
                 <section class="figure" id="stage" aria-label="Diagram">
-                    <Stage scene=stage now_ms=stage_clock(watch, stage) hold=hold draw_object=kinds::draw />
+                    <Stage scene=stage now_ms=stage_clock(watch, stage) hold=hold draw_object=objects::draw />
                     <InvariantStrip playback=watch.playback cursor=watch.cursor on_seek=seek />
                 </section>
                 <Dock watch scene pane on_seek=seek object />
@@ -274,7 +274,7 @@ fn own_panels(
             {others}
         </div>
         <div role="tabpanel" id="panel-round" aria-labelledby="tab-round" hidden=hidden("round")>
-            <round::Round lab=lab.clone() />
+            <quickstart::Round lab=lab.clone() />
         </div>
         <div role="tabpanel" id="panel-elector" aria-labelledby="tab-elector" hidden=hidden("elector")>
             <elector::Elector lab=lab />

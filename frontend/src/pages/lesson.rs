@@ -5,14 +5,9 @@
 mod compare;
 mod crash_points;
 mod divergence_notice;
-mod edge;
-pub(super) mod figure;
-mod hold;
 mod prose;
-mod ladder;
 pub(super) mod next;
-mod point;
-mod share;
+mod experiments;
 
 use std::sync::Arc;
 
@@ -22,19 +17,22 @@ use lessons::lesson::Lesson;
 use lessons::script;
 use web_sys::UrlSearchParams;
 
-use crate::arrival::arrival;
+use crate::browser::history::replace_address;
+use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
+use crate::browser::scroll::{by_id, scroll_up};
 use crate::browser::tab_title::set_title;
-use crate::client::api;
+use crate::client::lesson::load;
 use crate::components::badge::Badge;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
-use crate::components::take_along::{Share, Shown};
+use crate::components::playback_bar::{Transport, move_about};
+use crate::components::share_dialog::{Share, Shown};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
-use crate::components::transport::{Transport, move_about};
-use crate::pages::replace_address;
+use crate::figure::{self, Details, Figure, is_between_steps};
+use crate::loading::arrival;
 use crate::room::context::{InRoom, Role};
 use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};
@@ -42,7 +40,6 @@ use crate::session::{LabError, Session};
 
 use compare::Compare;
 use divergence_notice::DivergenceNotice;
-use figure::{Details, Figure};
 use prose::Prose;
 
 /// `/lessons/{slug}`
@@ -59,18 +56,6 @@ pub(crate) fn LessonPage(slug: String) -> impl IntoView {
         Some(Err(problem)) => missing(&problem),
         Some(Ok(lesson)) => view! { <Opened lesson=lesson slug=slug.clone() /> }.into_any(),
     }
-}
-
-pub(crate) async fn load(slug: String) -> Result<Lesson, String> {
-    let is_name = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    if !slug.chars().all(is_name) {
-        return Err("There is no lesson at this URL.".to_owned());
-    }
-    let text = api::file(&format!("/lessons/{slug}.json")).await.map_err(|error| match error {
-        other if other.is_gone() => "There is no lesson at this URL.".to_owned(),
-        other => other.to_string(),
-    })?;
-    protocol::json::from_str(&text).map_err(|error| api::malformed(error).to_string())
 }
 
 /// The step that a link asks for: `?rules=published&step=second`.
@@ -286,12 +271,6 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     .into_any()
 }
 
-/// Before the first step and after the last there are words, and nothing to watch.
-pub(super) fn is_between_steps(session: Session) -> bool {
-    let step = session.step.get();
-    step == 0 || step > session.n_steps()
-}
-
 /// On a phone a new step begins with its words if there is a question to read, or nothing to watch.
 /// Else the picture is in sight, and as many of the words as there is room for above it.
 fn begin_in_sight(session: Session, narrow: RwSignal<bool>) {
@@ -313,16 +292,6 @@ fn begin_in_sight(session: Session, narrow: RwSignal<bool>) {
     });
 }
 
-fn by_id(id: &str) -> Option<web_sys::Element> {
-    web_sys::window()?.document()?.get_element_by_id(id)
-}
-
-pub(super) fn scroll_up() {
-    if let Some(main) = by_id("main") {
-        main.set_scroll_top(0);
-    }
-}
-
 fn chapters(session: Session, lesson: &Lesson) -> Memo<Vec<String>> {
     let titles: Vec<(String, String)> =
         lesson.steps.iter().map(|step| (step.id.clone(), step.title.clone())).collect();
@@ -336,22 +305,4 @@ fn chapters(session: Session, lesson: &Lesson) -> Memo<Vec<String>> {
         };
         ids.iter().map(title).chain(["Key takeaways".to_owned()]).collect()
     })
-}
-
-/// Whether the screen is too narrow for more than one column.
-pub(super) fn narrow_screen() -> RwSignal<bool> {
-    let is_narrow = || {
-        let query = "(max-width: 60rem)";
-        let found = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
-        found.is_some_and(|query| query.matches())
-    };
-    let narrow = RwSignal::new(is_narrow());
-    let handle = window_event_listener(leptos::ev::resize, move |_| {
-        let now = is_narrow();
-        if narrow.get_untracked() != now {
-            narrow.set(now);
-        }
-    });
-    on_cleanup(move || handle.remove());
-    narrow
 }

@@ -2,29 +2,30 @@
 //!
 //! The plan is in the address, so that it can be linked; the search runs in a Web Worker.
 
-mod address;
-mod contest;
+mod query;
+mod lease_form;
 mod fields;
-mod found;
-pub(super) mod of_scene;
-mod plan;
+mod counterexample;
+pub(super) mod from_scenario;
+mod transfer_form;
 mod saved;
-mod silence;
+mod search_worker;
+mod nonblocking_form;
 
 use leptos::prelude::*;
 use search::explorer::Progress;
-use search::lease::contest::Contest;
+use search::lease::model::Contest;
+use search::nonblocking::Silence;
 use search::report::{Asked, ExplainedReport, Found, STATES_MAX};
-use search::silence::Silence;
 use search::{Plan, Report, Transfer};
 use serde::{Deserialize, Serialize};
 
 use crate::browser::clock::uptime_ms;
+use crate::browser::history;
 use crate::browser::tab_title::set_title;
 use crate::components::icon::Icon;
-use crate::pages::history;
 use crate::pages::lesson::Opened;
-use crate::searching::Searching;
+use crate::pages::model_checker::search_worker::Searching;
 use crate::wording::thousands;
 
 /// Where the search is.
@@ -52,9 +53,9 @@ enum Subject {
 
 impl Subject {
     fn from_address() -> Self {
-        if address::read(Some("lease")).is_some() {
+        if query::read(Some("lease")).is_some() {
             Self::Lease
-        } else if address::read(Some("silence")).is_some() {
+        } else if query::read(Some("silence")).is_some() {
             Self::Silence
         } else {
             Self::Transfer
@@ -148,9 +149,9 @@ impl Search {
 pub(crate) fn BreakPage() -> impl IntoView {
     let search = Search {
         subject: RwSignal::new(Subject::from_address()),
-        transfer: RwSignal::new(plan::from_address()),
-        contest: RwSignal::new(contest::from_address()),
-        silence: RwSignal::new(silence::from_address()),
+        transfer: RwSignal::new(transfer_form::from_address()),
+        contest: RwSignal::new(lease_form::from_address()),
+        silence: RwSignal::new(nonblocking_form::from_address()),
         promise: RwSignal::new(None),
         state: RwSignal::default(),
         is_replaying: RwSignal::new(false),
@@ -158,22 +159,25 @@ pub(crate) fn BreakPage() -> impl IntoView {
         took_ms: RwSignal::new(0.0),
         running: StoredValue::new_local(None),
     };
-    search.promise.set(address::promise(&untrack(|| search.plan()).promises()));
+    search.promise.set(query::promise(&untrack(|| search.plan()).promises()));
     search.restore();
     history::reload_on_traversal();
     // What was found with other rules says nothing about these.
     Effect::new(move |before: Option<(Plan, Option<&str>)>| {
         let now = (search.plan(), search.promise.get());
         if before.is_some_and(|before| before != now) {
-            super::replace_address(&url(&now.0, now.1));
+            history::replace_address(&url(&now.0, now.1));
             search.cancel();
         }
         now
     });
     let replay = move || match search.state.get() {
-        State::Broken { found, relevant_rules } => {
-            found::lesson(&search.plan(), search.promise.get(), &found, relevant_rules.as_deref())
-        }
+        State::Broken { found, relevant_rules } => counterexample::lesson(
+            &search.plan(),
+            search.promise.get(),
+            &found,
+            relevant_rules.as_deref(),
+        ),
         _ => None,
     };
     move || match search.is_replaying.get().then(|| untrack(replay)).flatten() {
@@ -186,11 +190,11 @@ pub(crate) fn BreakPage() -> impl IntoView {
 fn url(plan: &Plan, promise: Option<&str>) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     match plan {
-        Plan::Transfer(transfer) => plan::to_address(transfer, &query),
-        Plan::Lease(contest) => contest::to_address(contest, &query),
-        Plan::Silence(silence) => silence::to_address(silence, &query),
+        Plan::Transfer(transfer) => transfer_form::to_address(transfer, &query),
+        Plan::Lease(contest) => lease_form::to_address(contest, &query),
+        Plan::Silence(silence) => nonblocking_form::to_address(silence, &query),
     }
-    address::url(&query, promise)
+    query::url(&query, promise)
 }
 
 #[component]
@@ -238,12 +242,12 @@ fn Form(search: Search) -> impl IntoView {
             <form class="break-form" on:submit=on_submit>
                 {move || promise_field(search)}
                 {move || match search.subject.get() {
-                    Subject::Transfer => view! { <plan::PlanFields plan=search.transfer /> }.into_any(),
+                    Subject::Transfer => view! { <transfer_form::PlanFields plan=search.transfer /> }.into_any(),
                     Subject::Lease => {
-                        view! { <contest::ContestFields contest=search.contest /> }.into_any()
+                        view! { <lease_form::ContestFields contest=search.contest /> }.into_any()
                     }
                     Subject::Silence => {
-                        view! { <silence::SilenceFields silence=search.silence /> }.into_any()
+                        view! { <nonblocking_form::SilenceFields silence=search.silence /> }.into_any()
                     }
                 }}
                 <button
@@ -367,7 +371,7 @@ fn result(search: Search) -> AnyView {
         }
         .into_any(),
         State::Broken { found, relevant_rules } => {
-            found::card(search, found, relevant_rules.as_deref())
+            counterexample::card(search, found, relevant_rules.as_deref())
         }
         State::Failed(problem) => view! {
             <div class="notice inline" data-kind="red" role="alert">
@@ -383,7 +387,7 @@ fn result(search: Search) -> AnyView {
 /// The rules that are off, if none but such are that only help beside others.
 fn belts_off(search: Search) -> Option<String> {
     match untrack(|| search.plan()) {
-        Plan::Transfer(transfer) => plan::belts_off(&transfer),
+        Plan::Transfer(transfer) => transfer_form::belts_off(&transfer),
         Plan::Lease(_) | Plan::Silence(_) => None,
     }
 }

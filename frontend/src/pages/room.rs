@@ -22,8 +22,8 @@ mod stop_form;
 use leptos::prelude::*;
 use protocol::room::Said;
 
-use crate::arrival::arrival;
 use crate::browser::tab_title::set_title;
+use crate::loading::arrival;
 use crate::room::context::{InRoom, Role};
 use crate::room::lesson_hooks::LESSON_HOOKS;
 use crate::room::seat::RoomConnection;

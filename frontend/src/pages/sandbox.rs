@@ -5,11 +5,10 @@
 //! Invariant: what is opened plays in the page, and changes nothing of one's own. Real objects are
 //! used after a press, and not before.
 
-mod build;
+mod builder;
 mod editor;
-pub(super) mod opening;
 mod reference;
-mod turn;
+mod suggestions;
 
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
@@ -18,23 +17,24 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, File, MouseEvent};
 
-use crate::arrival::arrival;
 use crate::browser::focus::focus;
+use crate::browser::history::{self, replace_address};
+use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
+use crate::browser::scroll::scroll_up;
 use crate::browser::storage::{self, SavedScenario};
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeySheet, KeysButton, Wish};
 use crate::components::notice::Notices;
+use crate::components::playback_bar::{Transport, move_about};
+use crate::components::share_dialog::{Share, Shown, TakeAlong};
 use crate::components::tabs::{Tab, Tabs};
-use crate::components::take_along::{Share, Shown, TakeAlong};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
-use crate::components::transport::{Transport, move_about};
+use crate::figure::{Details, Figure, initial_pane};
+use crate::loading::arrival;
 use crate::pages::labs::RecordingPage;
-use crate::pages::lesson::figure::{Details, Figure, initial_pane};
-use crate::pages::lesson::{narrow_screen, scroll_up};
-use crate::pages::{history, replace_address};
 use crate::session::open::Start;
 use crate::session::steps::Press;
 use crate::session::{LabError, Session};
@@ -42,10 +42,10 @@ use crate::sharing::file::{self, Opened as OpenedFile};
 use crate::sharing::link;
 use crate::sharing::recording::Recording;
 
-use build::Build;
+use crate::sharing::opening::{self, Opening};
+use builder::Build;
 use editor::Editor;
-use opening::Opening;
-use turn::TURN;
+use suggestions::TURN;
 
 /// What stands beside the picture.
 const PARTS: [Tab; 3] =
@@ -92,7 +92,7 @@ fn unreadable(problem: String) -> AnyView {
             <h1 class="serif">"This scenario can't be opened"</h1>
             <p class="serif" role="alert" data-testid="unreadable">{problem}</p>
             // A link to the same page would only change what stands behind the `#`.
-            <button class="button primary large" type="button" on:click=|_| super::go_to("/lab?")>
+            <button class="button primary large" type="button" on:click=|_| history::go_to("/lab?")>
                 "Start a new scenario"
             </button>
         </main>

@@ -17,9 +17,9 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
+use crate::browser::history;
 use crate::client::api;
-use crate::components::with_code::with_code;
-use crate::pages::history;
+use crate::components::inline_code::with_code;
 use crate::sharing::file;
 use format::Schedule;
 

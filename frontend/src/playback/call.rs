@@ -10,7 +10,7 @@ use protocol::trace::{Asked, MessageId, TraceEvent, TraceKind, sender_of};
 
 use super::client::Belief;
 use super::message::{Message, Phase};
-use super::scene::Scene;
+use super::snapshot::Scene;
 
 impl Scene {
     /// The client that sent this, if it keeps no log.

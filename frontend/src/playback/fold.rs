@@ -7,8 +7,8 @@ use super::client::{Activity, Belief, Client, Majority, ReadValue};
 use super::entry::Entry;
 use super::message::{Message, Phase};
 use super::object::Object;
-use super::refusal::refusal;
-use super::scene::Scene;
+use super::rejection::refusal;
+use super::snapshot::Scene;
 
 impl Scene {
     /// Takes the next event.

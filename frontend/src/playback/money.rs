@@ -4,7 +4,7 @@ use protocol::trace::ObjectRecord;
 use protocol::transaction::Decision;
 
 use super::object::State;
-use super::scene::Scene;
+use super::snapshot::Scene;
 
 /// All money of a lab at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,8 +8,8 @@ use protocol::object::Addressed;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{ObjectRecord, TraceEvent};
 
-use super::condition::{Condition, RuleList};
 use super::entry::Entry;
+use super::host_state::{Condition, RuleList};
 
 mod acceptor;
 mod lease;

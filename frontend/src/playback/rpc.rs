@@ -6,8 +6,8 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::message::{Message, Phase};
-use super::refusal::refusal;
-use super::scene::Scene;
+use super::rejection::refusal;
+use super::snapshot::Scene;
 
 impl Scene {
     /// Finds the letters that are still inside an object that has crashed: they leave when it

@@ -5,7 +5,7 @@
 //! of its handling, a reply begins at the last. Messages between objects are [`letters`].
 
 mod elections;
-mod letters;
+mod rpcs;
 mod mark;
 mod retries;
 
@@ -14,15 +14,15 @@ use std::collections::{BTreeMap, VecDeque};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{MessageId, ObjectRecord, Remark, TraceEvent, TraceKind};
 
-use letters::Letters;
 pub use mark::{At, Bar, BarKind, Chapter, Edge, Fate};
 use retries::Retries;
+use rpcs::Letters;
 
 use super::client::Majority;
 use super::lookup::position;
 use super::object::State;
-use super::refusal::refusal;
-use super::scene::Scene;
+use super::rejection::refusal;
+use super::snapshot::Scene;
 
 fn is_majority(bar: &Bar) -> bool {
     matches!(bar.kind, BarKind::Majority { .. })

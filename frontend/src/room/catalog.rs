@@ -1,7 +1,7 @@
 //! The course material that a plan can refer to.
 
 use lessons::catalogue::Entry;
-use lessons::scene::SCENES;
+use lessons::scenarios::SCENES;
 use lessons::{former_names, script};
 use protocol::room::plan::{Content, Plan, Stop};
 

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
 
 use super::seat::RoomConnection;
-use crate::arrival::arrival;
 use crate::client::api;
+use crate::loading::arrival;
 
 /// The quiet zone that QR scanners need, in modules.
 const QUIET: i32 = 4;

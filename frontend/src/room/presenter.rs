@@ -10,7 +10,7 @@ use super::context::InRoom;
 use super::position::{resume, variant_name};
 use super::vote::can_revote;
 use crate::client::api;
-use crate::components::transport::BackFromStart;
+use crate::components::playback_bar::BackFromStart;
 use crate::playback::Client;
 use crate::session::open::Start;
 use crate::session::steps::{NO_GUESS, Press as NextPress};

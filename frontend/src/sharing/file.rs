@@ -6,7 +6,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, Event, File, HtmlElement, HtmlInputElement, Url};
 
 use super::recording::Recording;
-use super::{picture, recording};
+use super::{image, recording};
 use lessons::script;
 
 /// What a file has in it that the workbench can open.
@@ -73,7 +73,7 @@ pub(crate) async fn open(file: File) -> Result<Opened, String> {
 }
 
 fn read(bytes: &[u8]) -> Result<Opened, String> {
-    if let Some(found) = picture::scene_in(bytes) {
+    if let Some(found) = image::scene_in(bytes) {
         return found.map(Opened::Fragment);
     }
     let text = script::decode(bytes).map_err(|problem| {

@@ -1,28 +1,28 @@
 //! What the workbench begins with: a link, a lesson's scene, a file, or nothing.
 
-use lessons::scene::SCENES;
+use lessons::scenarios::SCENES;
 use lessons::script::{Script, parse};
 
-use crate::pages::lesson;
+use crate::client::lesson;
 use crate::sharing::link::{self, LinkTarget};
 
 /// A scene, and where to begin in it.
 #[derive(Clone, Debug, PartialEq)]
-pub(in crate::pages) struct Opening {
-    pub(in crate::pages) script: Script,
-    pub(in crate::pages) variant: String,
+pub(crate) struct Opening {
+    pub(crate) script: Script,
+    pub(crate) variant: String,
     /// So many steps have been played.
-    pub(in crate::pages) step: usize,
+    pub(crate) step: usize,
 }
 
 /// What the address of the page asks for.
-pub(in crate::pages) async fn of_address() -> Result<Opening, String> {
+pub(crate) async fn of_address() -> Result<Opening, String> {
     let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
     Opening::of_fragment(&fragment.unwrap_or_default()).await
 }
 
 impl Opening {
-    pub(super) async fn of_fragment(fragment: &str) -> Result<Self, String> {
+    pub(crate) async fn of_fragment(fragment: &str) -> Result<Self, String> {
         match link::read(fragment).await? {
             LinkTarget::Nothing => Self::of_text(SCENES[0]),
             LinkTarget::Scene { text, variant, step } => {
@@ -42,7 +42,7 @@ impl Opening {
     }
 
     /// A script as somebody has written it.
-    pub(super) fn of_text(text: &str) -> Result<Self, String> {
+    pub(crate) fn of_text(text: &str) -> Result<Self, String> {
         let script = parse(text).map_err(|error| format!("This script is invalid: {error}."))?;
         let variant = script.default_variant().to_owned();
         Ok(Self { script: without_questions(script), variant, step: 0 })
@@ -58,7 +58,7 @@ impl Opening {
 }
 
 /// The questions of a lesson stand in its prose, which is not here.
-pub(super) fn without_questions(mut script: Script) -> Script {
+pub(crate) fn without_questions(mut script: Script) -> Script {
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
 }

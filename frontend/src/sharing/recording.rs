@@ -64,7 +64,7 @@ mod tests {
     use proptest::test_runner::RngSeed;
 
     use super::*;
-    use crate::client::watch::PRESET;
+    use crate::client::lab_view::PRESET;
     use crate::playback::Playback;
     use crate::test_logs::lesson;
 

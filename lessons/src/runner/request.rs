@@ -13,7 +13,7 @@ use protocol::shard::{Apply, Op, Open, Seal};
 use protocol::transaction::account::ResolveHold;
 use protocol::transaction::coordinator::{ResolveLeg, Run};
 
-use super::pace::Pace;
+use super::ttl_scaling::Pace;
 use crate::client::Client;
 use crate::script::{Act, Cast, Term, Under, Value};
 

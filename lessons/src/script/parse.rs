@@ -3,32 +3,32 @@
 //! Invariant: every name that a script uses has been declared above, so that a slip of the
 //! pen is an error with a line number and not a new object.
 
-mod acts;
-mod objects;
+mod client_commands;
+mod object_commands;
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::trace::DeliveryMode;
 
-use super::reading;
-use super::words::Words;
+use super::decode;
+use super::tokens::Words;
 use super::{
     Cast, Command, Expectation, FieldExpected, Line, Machine, MessageFault, Only, Predict,
     ReplyExpected, Script, ScriptError, Step, Value, Variant, parse_duration,
 };
-use acts::parse_act;
-use objects::{parse_object_act, parse_offset};
+use client_commands::parse_act;
+use object_commands::{parse_object_act, parse_offset};
 
 type Parsed<T> = Result<T, ScriptError>;
 
 /// Reads a script. The first error is reported with its line.
 pub fn parse(text: &str) -> Parsed<Script> {
     let mut script = Script::default();
-    for (index, line) in reading::lines(text).enumerate() {
-        let line = reading::plain(line);
+    for (index, line) in decode::lines(text).enumerate() {
+        let line = decode::plain(line);
         // A line that is refused has left no trace.
         if let Err(problem) = parse_line(&mut script, &mut Words::new(index + 1, &line)?) {
-            let lowered = reading::lowered(&line, |word| is_name(&script.cast, word));
+            let lowered = decode::lowered(&line, |word| is_name(&script.cast, word));
             let again = Words::new(index + 1, &lowered)?;
             parse_line(&mut script, &mut { again }).map_err(|_| problem)?;
         }
@@ -44,9 +44,9 @@ pub fn parse_command(cast: &Cast, text: &str) -> Parsed<Command> {
         words.finish()?;
         Ok(command)
     };
-    let line = reading::plain(text);
+    let line = decode::plain(text);
     read(&line).or_else(|problem| {
-        read(&reading::lowered(&line, |word| is_name(cast, word))).map_err(|_| problem)
+        read(&decode::lowered(&line, |word| is_name(cast, word))).map_err(|_| problem)
     })
 }
 

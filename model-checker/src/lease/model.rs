@@ -4,10 +4,10 @@ use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 use serde::{Deserialize, Serialize};
 
-use super::claim::Claim;
 use super::client::Plan;
+use super::property::Claim;
 use super::system::{Action, Lab, System};
-use crate::world::World;
+use crate::model::World;
 
 /// What the two clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

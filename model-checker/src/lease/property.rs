@@ -3,7 +3,7 @@
 //!
 //! The bits tell about the last step only, so that they do not multiply the states.
 
-use crate::world::Claims;
+use crate::model::Claims;
 
 macro_rules! claims {
     ($($(#[$doc:meta])* $name:ident: $kind:ident $words:literal $meaning:literal,)+) => {

@@ -8,12 +8,12 @@ use protocol::lease::LeaseRecord;
 use protocol::rules::{RuleValue, Rules};
 
 use super::TICK_MS;
-use super::claim::Claim;
 use super::client::{Ask, Message};
-use super::contest::{Contest, Story};
+use super::model::{Contest, Story};
+use super::property::Claim;
 use super::system::{Action, START_MS, System};
+use crate::model::World as _;
 use crate::replay::{Replay, Unplayable, capitalized};
-use crate::world::World as _;
 
 /// The script that does this to real objects.
 ///

@@ -20,10 +20,10 @@ use protocol::machine::Machine;
 use protocol::trace::{GrantedBy, TraceKind};
 
 use super::TICK_MS;
-use super::claim::Claim;
 use super::client::{Ask, Client, Doing, Message, Plan};
+use super::property::Claim;
 use crate::machine::{Stepped, step};
-use crate::world::{Claims as _, World};
+use crate::model::{Claims as _, World};
 
 /// When it begins.
 pub(super) const START_MS: u64 = 1_000;

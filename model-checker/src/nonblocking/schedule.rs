@@ -6,9 +6,9 @@ use protocol::transaction::coordinator::Phase;
 
 use super::system::{Action, Fate, Fates, Letter, State};
 use super::{ACCOUNTS, Protocol, Silence, TRANSACTION};
-use crate::claim::Claim;
+use crate::model::World as _;
+use crate::property::Claim;
 use crate::replay::{Replay, Unplayable, capitalized};
-use crate::world::World as _;
 
 /// The script that does this to real objects.
 ///

@@ -11,9 +11,9 @@ use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput};
 use protocol::transaction::message::Message;
 
 use super::{ACCOUNTS, Protocol, Silence, TRANSACTION, Times, name};
-use crate::claim::Claim;
-use crate::part::Part;
-use crate::world::World;
+use crate::hashed_arc::Part;
+use crate::model::World;
+use crate::property::Claim;
 
 /// An account asks its coordinator when its alarm rings first, and goes on alone the next time.
 const RINGS: u8 = 2;

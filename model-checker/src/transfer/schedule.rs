@@ -6,7 +6,7 @@
 //! Invariant: a message is named by its place among those that wait, which is known by
 //! walking through the schedule once more; the search itself keeps no order of sending.
 
-use crate::claim::Claim;
+use crate::property::Claim;
 use crate::replay::{Replay, Unplayable, capitalized};
 use crate::transfer::system::{Bank, Standing};
 use crate::transfer::{ACCOUNTS, Action, Ask, TRANSACTIONS, Transfer, Wire, name};

@@ -4,10 +4,10 @@ use protocol::machine::Machine as _;
 use protocol::transaction::account::AccountInput;
 use protocol::transaction::coordinator::{Phase, TxnInput};
 
-use crate::claim::Claim;
+use crate::model::World;
+use crate::property::Claim;
 use crate::transfer::system::Bank;
 use crate::transfer::{self, Action, Also, Ask, Transfer, Wire, name};
-use crate::world::World;
 
 impl World for Transfer {
     type State = Bank;

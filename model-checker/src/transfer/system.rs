@@ -9,8 +9,8 @@ use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput, TxnLeg
 use protocol::transaction::message::Message;
 use protocol::transaction::{Decision, Leg, Legs, TwoPhaseRules};
 
-use crate::claim::Claim;
-use crate::part::Part;
+use crate::hashed_arc::Part;
+use crate::property::Claim;
 use crate::transfer::{
     ACCOUNTS, ACCOUNTS_MAX, Also, Bounds, TRANSACTIONS, Transfer, Wire, name, txn,
 };

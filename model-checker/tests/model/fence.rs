@@ -29,8 +29,8 @@ use crate::verdicts::{
     check_all_broken, check_broken, check_clean, published, repaired, repaired_without, verdict,
 };
 use protocol::fence::Guard;
-use search::lease::claim::Claim;
 use search::lease::client::Plan;
+use search::lease::property::Claim;
 use search::lease::system::Lab;
 
 /// Each writes both keys under one grant without waiting in between; the resource may

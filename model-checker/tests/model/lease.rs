@@ -25,8 +25,8 @@ use crate::checker::show;
 use crate::verdicts::{
     check_all_broken, check_broken, check_clean, published, repaired, repaired_without, verdict,
 };
-use search::lease::claim::Claim;
 use search::lease::client::Plan;
+use search::lease::property::Claim;
 use search::lease::system::Lab;
 
 /// Each renews once between reading and writing.

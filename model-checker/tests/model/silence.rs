@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use crate::checker::{explore, shortest, show};
 use search::Claim;
-use search::silence::{Protocol, Silence, Times};
+use search::nonblocking::{Protocol, Silence, Times};
 
 /// Nothing that is too late, and both may go on alone.
 fn three_phase(times: Times) -> Silence {

@@ -7,8 +7,8 @@ use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 
 use search::Claims as _;
-use search::lease::claim::Claim;
 use search::lease::client::Plan;
+use search::lease::property::Claim;
 use search::lease::system::Lab;
 
 use crate::checker::{explore, shortest, show};

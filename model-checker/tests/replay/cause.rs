@@ -4,9 +4,9 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
-use search::lease::contest::{Contest, Story};
+use search::lease::model::{Contest, Story};
+use search::nonblocking::{Protocol, Silence, Times};
 use search::report::{Found, Replayed, Report, STATES_MAX, advance, advance_explained, explorer};
-use search::silence::{Protocol, Silence, Times};
 use search::{Also, Bounds, Transfer};
 
 use crate::lease::contest;

@@ -7,7 +7,7 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 use search::Claims as _;
-use search::lease::contest::{Contest, Story, Times};
+use search::lease::model::{Contest, Story, Times};
 use search::lease::schedule::replay;
 use search::replay::Unplayable;
 use search::report::{Found, Report, advance, explorer};

@@ -3,8 +3,8 @@
 use crate::draw::Draw;
 use crate::playing::{must_play, play};
 use crate::schedules::{search, walk};
-use search::silence::schedule::replay;
-use search::silence::{Protocol, Silence, Times};
+use search::nonblocking::schedule::replay;
+use search::nonblocking::{Protocol, Silence, Times};
 
 const USUAL: Times =
     Times { crashes: 1, rings: 0, alone: 2, account_crashes: 0, losses: 0, disks: 0 };

@@ -5,14 +5,14 @@ use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use crate::ids::Label;
 
-mod asked;
+mod request_params;
 mod kind;
-pub(crate) mod program;
-mod words;
+pub(crate) mod client_lifecycle;
+mod legacy_text;
 
-pub use asked::Asked;
 pub use kind::TraceKind;
-pub use words::Remark;
+pub use legacy_text::Remark;
+pub use request_params::Asked;
 
 /// The ID of a request and its response, such as `A.1732999.3`.
 pub type MessageId = Label;

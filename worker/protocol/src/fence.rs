@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use crate::event::{DecidedBy, TraceKind, decided};
+use crate::idempotency::{Fingerprints, IDS_MAX, KnownIds};
 use crate::ids::{FencingToken, Label, Name, ObjectKind};
-use crate::known::{Fingerprints, IDS_MAX, KnownIds};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use outside::{Asked, Said, Statement};

@@ -12,8 +12,8 @@ use serde::Deserialize as _;
 use serde_json::Value as Json;
 
 use crate::control::{Crash, Fault, FaultAction};
+use crate::idempotency::Fingerprints;
 use crate::ids::{Label, MAX_SAFE_INTEGER, NodeId};
-use crate::known::Fingerprints;
 use crate::machine::{Effect, Effects, Machine};
 use crate::object::Addressed;
 use crate::trace::{

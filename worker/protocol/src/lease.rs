@@ -16,8 +16,8 @@
 //! `keep_token`.
 
 use crate::event::{DecidedBy, GrantedBy, TraceKind, decided};
+use crate::idempotency::{Fingerprints, IDS_MAX, KnownIds};
 use crate::ids::{FencingToken, Label, MAX_SAFE_INTEGER, ObjectKind, TimestampMs, WaitMs};
-use crate::known::{Fingerprints, IDS_MAX, KnownIds};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;

@@ -18,7 +18,7 @@ pub mod event;
 pub mod machine;
 pub mod rules;
 pub mod table;
-pub mod known;
+pub mod idempotency;
 mod loss;
 pub mod lease;
 pub mod fence;

@@ -18,8 +18,8 @@ use serde::de::DeserializeOwned;
 
 use crate::event::{DecidedBy, TraceKind};
 use crate::fence::outside::{Said, Statement};
+use crate::idempotency::Fingerprints;
 use crate::ids::{NodeId, ObjectKind};
-use crate::known::Fingerprints;
 use crate::rules::Rules;
 use crate::table::Tabled;
 use crate::transaction::message::Message;

@@ -7,7 +7,7 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value as Json, json};
 
-mod answers;
+mod responses;
 mod constraints;
 mod controls;
 mod endpoint;
@@ -51,7 +51,7 @@ pub fn document() -> Json {
         .with(|settings| settings.definitions_path = "/components/schemas".into());
     let mut api = Api { generator: settings.into_generator(), sections: Vec::new() };
     // These schemas are referenced only by name.
-    api.schema::<answers::Problem>();
+    api.schema::<responses::Problem>();
     api.schema::<crate::fence::Guard>();
     api.schema::<crate::fence::Store>();
     labs::labs(&mut api);

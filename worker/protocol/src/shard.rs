@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::KEYS_MAX;
+use crate::idempotency::{Fingerprints, IDS_MAX, KnownIds};
 use crate::ids::{Count, Label, ObjectKind, Value};
-use crate::known::{Fingerprints, IDS_MAX, KnownIds};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;

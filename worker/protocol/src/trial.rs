@@ -8,7 +8,7 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::event::program::{Task, Told};
+pub use crate::event::client_lifecycle::{Task, Told};
 use crate::trace::TraceEvent;
 
 mod calls;

@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::context::Context;
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::{Activity, Client, Scene};
 use crate::wording::{clock_off, span};
 

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
-use crate::diagram::frame::Frame;
-use crate::diagram::layout::Layout;
+use crate::layout::frame::Frame;
+use crate::layout::placement::Layout;
 use crate::playback::Scene;
 
 /// Draws an object into its frame. The page hands it in: the program of the first page has the

@@ -7,11 +7,11 @@
 use leptos::prelude::*;
 use protocol::trace::MessageId;
 
-use super::hold::{Hold, Picture, Thing, on_key};
 use super::messages::Shown;
+use super::selection::{Hold, Picture, Thing, on_key};
 use crate::browser::focus::{self, focus};
-use crate::components::transport::NEXT_BUTTON;
-use crate::diagram::frame::Frame;
+use crate::components::playback_bar::NEXT_BUTTON;
+use crate::layout::frame::Frame;
 
 /// So much further than its words the control of a letter reaches, for a finger.
 const REACH: f64 = 7.0;

@@ -9,12 +9,12 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
-use super::hold::{Hold, Menus, Picture, Thing};
-use super::letters;
+use super::held_messages;
+use super::selection::{Hold, Menus, Picture, Thing};
 use crate::browser::focus::focus;
 use crate::browser::scroll;
-use crate::diagram::frame::Frame;
-use crate::diagram::layout::Layout;
+use crate::layout::frame::Frame;
+use crate::layout::placement::Layout;
 
 /// Between a thing and its menu, in pixels of the screen.
 const GAP: f64 = 8.0;
@@ -23,7 +23,7 @@ const ROW: (f64, f64) = (232.0, 50.0);
 
 /// Menus with these controls for each thing.
 pub(crate) fn menus(acts: Callback<Thing, AnyView>) -> Menus {
-    Menus { acts, letters: letters::letters, open: opened }
+    Menus { acts, letters: held_messages::letters, open: opened }
 }
 
 fn opened(picture: Picture, hold: Hold, acts: Callback<Thing, AnyView>) -> AnyView {
@@ -47,7 +47,7 @@ fn opened(picture: Picture, hold: Hold, acts: Callback<Thing, AnyView>) -> AnyVi
             let thing = thing.clone();
             move || {
                 let Thing::Letter(letter) = &thing else { return None };
-                let frame = shown.with(|shown| letters::place(shown, letter))?;
+                let frame = shown.with(|shown| held_messages::place(shown, letter))?;
                 Some(layout.with(|layout| place(frame, layout)))
             }
         };

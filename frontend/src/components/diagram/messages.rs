@@ -6,13 +6,13 @@
 use leptos::prelude::*;
 use protocol::fence::Guard;
 
-use crate::diagram::frame::{Frame, Point};
-use crate::diagram::labels::{self, PlacedText};
-use crate::diagram::layout::{Layout, ring_radius};
-use crate::diagram::measure;
-use crate::diagram::motion::{self, Drawn};
-use crate::kinds::context::Context;
-use crate::kinds::lease::drawing::notes as notes_of;
+use super::objects::lease::notes as notes_of;
+use crate::components::diagram::context::Context;
+use crate::layout::frame::{Frame, Point};
+use crate::layout::labels::{self, PlacedText};
+use crate::layout::measure;
+use crate::layout::motion::{self, Drawn};
+use crate::layout::placement::{Layout, ring_radius};
 use crate::playback::{Scene, State};
 
 /// Every message that is drawn, with its words where they have found room.

@@ -7,8 +7,8 @@ use leptos::html::Figure;
 use leptos::prelude::*;
 
 use crate::browser::screen::{prefers_reduced_motion, watch_size};
-use crate::diagram::layout::Layout;
-use crate::diagram::motion;
+use crate::layout::motion;
+use crate::layout::placement::Layout;
 use crate::playback::Scene;
 
 /// The size that a figure has before it has been measured, in pixels.

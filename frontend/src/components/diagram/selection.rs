@@ -10,7 +10,7 @@ use protocol::trace::MessageId;
 
 use super::messages::Shown;
 use crate::browser::focus::focus;
-use crate::diagram::layout::Layout;
+use crate::layout::placement::Layout;
 use crate::playback::Scene;
 
 /// Something in the picture.

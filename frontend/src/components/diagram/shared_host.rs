@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use protocol::ids::NodeId;
 
-use crate::diagram::frame::{Frame, Point};
-use crate::diagram::layout::Layout;
-use crate::kinds::context::Context;
+use crate::components::diagram::context::Context;
+use crate::layout::frame::{Frame, Point};
+use crate::layout::placement::Layout;
 
 /// Between the frame and what runs on the machine; at its lower end there may be words as well.
 const PAD: f64 = 10.0;
@@ -60,7 +60,7 @@ pub(super) fn Machines(context: Context) -> impl IntoView {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagram::layout::Placed;
+    use crate::layout::placement::Placed;
 
     #[test]
     fn the_frame_is_around_those_who_are_there() {

@@ -3,12 +3,13 @@
 use leptos::prelude::*;
 use protocol::trace::TraceKind;
 
-use crate::diagram::frame::{Frame, Point};
-use crate::diagram::layout::{Layout, ring_radius};
-use crate::diagram::measure;
-use crate::kinds::context::Context;
+use super::objects::lease;
+use crate::components::diagram::context::Context;
+use crate::kinds;
 use crate::kinds::verdict::Verdict;
-use crate::kinds::{self, lease};
+use crate::layout::frame::{Frame, Point};
+use crate::layout::measure;
+use crate::layout::placement::{Layout, ring_radius};
 use crate::playback::{Scene, State};
 
 /// The words, and whether they are good or bad news.
@@ -51,7 +52,7 @@ fn words(scene: &Scene, layout: &Layout) -> Option<Words> {
     let y = match &object.state {
         // A ring has its name and its notes below it.
         State::Lease(lease) => {
-            let n_notes = lease::drawing::notes(object, lease).len();
+            let n_notes = lease::notes(object, lease).len();
             frame.middle.y + ring_radius(layout) + 45.0 + 15.0 * n_notes as f64
         }
         _ => frame.bottom() + 20.0,

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 
-use crate::diagram::lanes::{
+use crate::layout::measure;
+use crate::layout::timeline::{
     BAR, Cut, Dot, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, SMALL, Tone, View,
 };
-use crate::diagram::measure;
 use crate::playback::tracks::Fate;
 use crate::wording::span;
 use protocol::transaction::Decision;

@@ -6,8 +6,8 @@ use protocol::transaction::acceptor::{Acceptor, AcceptorInput};
 use protocol::transaction::message::Message;
 
 use crate::kinds::fact::{Fact, fact};
-use crate::kinds::meaning::Meaning;
 use crate::kinds::rerun::Rerun;
+use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Scene};
 
 /// What came, and what the acceptor knew.

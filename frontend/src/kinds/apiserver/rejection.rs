@@ -4,8 +4,8 @@ use protocol::apiserver::{ApiServer, ApiserverInput, LeaseSpec, PutLease};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::kinds::fact::{Fact, fact};
-use crate::kinds::meaning::Meaning;
 use crate::kinds::rerun::Rerun;
+use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Scene};
 
 /// What came, and what the server knew.

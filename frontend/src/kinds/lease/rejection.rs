@@ -5,8 +5,8 @@ use protocol::lease::{Acquire, LeaseAuthority, LeaseInput, Renew};
 use protocol::trace::{GrantedBy, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds::fact::{Fact, fact};
-use crate::kinds::meaning::Meaning;
 use crate::kinds::rerun::Rerun;
+use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Scene, State};
 use crate::wording::span;
 

@@ -4,8 +4,8 @@ use protocol::shard::{Apply, ShardCoordinator, ShardInput};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::kinds::fact::{Fact, fact};
-use crate::kinds::meaning::Meaning;
 use crate::kinds::rerun::Rerun;
+use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Scene, State};
 
 /// What came, and what the shard knew.

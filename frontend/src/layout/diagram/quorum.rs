@@ -4,7 +4,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::super::frame::{Frame, Point};
-use super::super::layout::{Layout, Placed, nodes_of};
+use super::super::placement::{Layout, Placed, nodes_of};
 use crate::playback::{Scene, State};
 
 /// Room above the rows, for the button that shows a step again.

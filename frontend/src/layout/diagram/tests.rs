@@ -4,8 +4,8 @@ use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::*;
-use crate::diagram::fence::fence_post;
-use crate::diagram::{labels, motion};
+use crate::layout::fence::fence_post;
+use crate::layout::{labels, motion};
 use crate::playback::{Playback, State};
 use crate::test_logs::{
     Rehearsal, acquire, add, all_lessons, claim, lesson, node, paused_holder, transfer, write,

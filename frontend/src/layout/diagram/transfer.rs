@@ -6,8 +6,8 @@
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::coordinator::Phase;
 
-use crate::diagram::frame::{Frame, Point};
-use crate::diagram::layout::{
+use crate::layout::frame::{Frame, Point};
+use crate::layout::placement::{
     Layout, Placed, RADIUS_NARROW, RADIUS_WIDE, ZOOM_MIN, client_nodes, nodes_of,
 };
 use crate::playback::{Scene, State};

@@ -4,8 +4,8 @@ use protocol::ids::ObjectKind;
 use protocol::transaction::Decision;
 
 use super::labels::Labels;
-use super::placed::{Look, Picture, PlacedBar, Tone, View};
 use super::scale::Scale;
+use super::shapes::{Look, Picture, PlacedBar, Tone, View};
 use crate::playback::tracks::{At, BarKind, Tracks};
 
 pub(super) fn place_bars(

@@ -2,11 +2,11 @@
 
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::placed::{Dot, Picture, PlacedDot, Tone};
 use super::scale::Scale;
+use super::shapes::{Dot, Picture, PlacedDot, Tone};
 use crate::narration;
 use crate::playback::Playback;
-use crate::playback::refusal::refusal;
+use crate::playback::rejection::refusal;
 
 pub(super) fn place_dots(
     picture: &mut Picture,

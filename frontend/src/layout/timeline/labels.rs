@@ -1,7 +1,7 @@
 //! Texts in the picture, placed so that no two cover each other.
 
-use super::placed::{BAR, LABEL, PlacedLabel, Tone, View};
-use crate::diagram::measure;
+use super::shapes::{BAR, LABEL, PlacedLabel, Tone, View};
+use crate::layout::measure;
 
 /// Texts placed so far, so that no two cover each other.
 #[derive(Default)]

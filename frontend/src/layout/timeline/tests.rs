@@ -3,8 +3,8 @@
 use protocol::control::{Clock, Control};
 use protocol::rules::Preset;
 
-use super::placed::LABEL;
 use super::scale::{GAP_MIN, TICK_HALF};
+use super::shapes::LABEL;
 use super::*;
 use crate::playback::tracks::{Bar, BarKind};
 use crate::test_logs::{Rehearsal, acquire, node, paused_holder, transfer, transfer_in_doubt};

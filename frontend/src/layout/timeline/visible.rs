@@ -5,8 +5,8 @@
 
 use protocol::ids::ObjectKind;
 
-use super::placed::View;
 use super::scale::Scale;
+use super::shapes::View;
 use crate::playback::tracks::{At, Fate, Tracks};
 
 /// Up to this many rows, all are shown, so that none moves during scrolling.
@@ -47,7 +47,7 @@ pub(super) fn lanes(tracks: &Tracks, scale: &Scale, view: View) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagram::lanes::{Axis, HIDDEN, picture};
+    use crate::layout::timeline::{Axis, HIDDEN, picture};
     use crate::test_logs::transfers;
 
     #[test]

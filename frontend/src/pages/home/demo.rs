@@ -6,19 +6,19 @@ use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::story::{Act, Ending, Story};
+use super::scenario::{Act, Ending, Story};
 use crate::browser::focus::{self, focus_in_place};
 use crate::browser::scroll;
-use crate::client::watch::now::stage_clock;
+use crate::client::lab_view::clock::stage_clock;
 use crate::components::badge::Badge;
+use crate::components::diagram::Stage;
+use crate::components::diagram::context::Context;
+use crate::components::diagram::objects::{lease, resource};
+use crate::components::diagram::selection::{Hold, Thing};
 use crate::components::icon::Icon;
 use crate::components::notice::Notices;
-use crate::components::stage::Stage;
-use crate::components::stage::hold::{Hold, Thing};
 use crate::components::transcript::LiveSentence;
-use crate::diagram::frame::Frame;
-use crate::kinds::context::Context;
-use crate::kinds::{lease, resource};
+use crate::layout::frame::Frame;
 use crate::wording::title;
 
 /// The button that begins the story anew.
@@ -109,8 +109,8 @@ fn draw_object(
     frame: Memo<Option<Frame>>,
 ) -> AnyView {
     match kind {
-        ObjectKind::Lease => lease::drawing::draw(node, context, frame),
-        ObjectKind::Resource => resource::drawing::draw(node, context, frame),
+        ObjectKind::Lease => lease::draw(node, context, frame),
+        ObjectKind::Resource => resource::draw(node, context, frame),
         _ => view! { <text class="title" text-anchor="middle">{title(&node)}</text> }.into_any(),
     }
 }

@@ -18,9 +18,9 @@ use protocol::object::Reply;
 use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
-use super::actors::{self, Actors, Deed, Who};
+use super::clients::{self, Actors, Deed, Who};
+use crate::client::lab_view::{Heading, LabError, PRESET, Watch};
 use crate::client::live::LabDriver;
-use crate::client::watch::{Heading, LabError, PRESET, Watch};
 use crate::playback::Playback;
 
 /// A's lease lasts this long, in ms.
@@ -184,7 +184,7 @@ impl Story {
         let Some(driver) = self.watch.driver() else { return };
         self.look_on();
         spawn_local(async move {
-            if let Err(error) = actors::set_fence(&*driver, on).await {
+            if let Err(error) = clients::set_fence(&*driver, on).await {
                 self.watch.lab_error.try_set(Some(LabError::Refused(error.0)));
             }
         });
@@ -217,7 +217,7 @@ impl Story {
 
 /// An empty log with both on the stage.
 fn log() -> Playback {
-    Playback::of_the_stage(PRESET).with_clients(&actors::names())
+    Playback::of_the_stage(PRESET).with_clients(&clients::names())
 }
 
 /// How it begins, as the machines once did it; the last event switches the fence on.
@@ -243,7 +243,7 @@ async fn open<D: Driver>(driver: &Rc<D>, fenced: bool) -> Result<Actors<D>, Driv
         actors.perform(who, deed).await?;
     }
     if fenced {
-        actors::set_fence(&**driver, true).await?;
+        clients::set_fence(&**driver, true).await?;
     }
     driver.log_after(0).await?;
     Ok(actors)
@@ -262,7 +262,7 @@ mod tests {
     use protocol::rules::Preset;
 
     use super::*;
-    use crate::pages::home::actors::tests::run;
+    use crate::pages::home::clients::tests::run;
 
     /// `UPDATE_GOLDEN=1 cargo test -p frontend` writes it anew; read the difference.
     #[test]

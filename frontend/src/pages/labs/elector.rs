@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::round::Copied;
+use super::quickstart::Copied;
 
 /// The commands, and what to look for.
 #[component]

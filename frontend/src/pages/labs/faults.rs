@@ -7,7 +7,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{CrashPoint, Storage};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::client::watch::{LabError, Watch};
+use crate::client::lab_view::{LabError, Watch};
 use crate::playback::Playback;
 use crate::wording::{capital, the};
 

@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 
 use crate::components::copy_button::CopyButton;
-use crate::components::with_code::with_code;
+use crate::components::inline_code::with_code;
 
 /// A program that gets it right; the Worker's tests run it under faults.
-const PROGRAM: &str = include_str!("round.mjs");
+const PROGRAM: &str = include_str!("quickstart.mjs");
 
 /// One call: its name, why it comes here, where it goes, its body, and what the answers mean.
 struct Call {
@@ -76,7 +76,7 @@ pub(super) fn Round(lab: String) -> impl IntoView {
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
     let lab = format!("{}/api/labs/{lab}", origin.unwrap_or_default());
     let calls = ROUND.iter().map(|call| one(&lab, call)).collect_view();
-    let start = format!("LAB={lab} NAME=host-1 node round.mjs");
+    let start = format!("LAB={lab} NAME=host-1 node quickstart.mjs");
     view! {
         <h1 class="serif">"Quickstart"</h1>
         <p>

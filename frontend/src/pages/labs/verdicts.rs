@@ -5,8 +5,8 @@ use protocol::mistake::{Mistake, Mistakes, Tally};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::trial::{self, Fact, Outcome, Verdict};
 
-use crate::client::watch::Watch;
-use crate::components::with_code::with_code;
+use crate::client::lab_view::Watch;
+use crate::components::inline_code::with_code;
 use crate::playback::Playback;
 
 /// How many events a lab takes.

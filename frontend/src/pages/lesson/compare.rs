@@ -11,11 +11,11 @@ use lessons::script;
 use protocol::trace::TraceKind;
 
 use crate::chunks::lazy_view;
+use crate::components::diagram::Stage;
+use crate::components::diagram::objects;
+use crate::components::inline_code::with_code;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::Dialog;
-use crate::components::stage::Stage;
-use crate::components::with_code::with_code;
-use crate::kinds;
 use crate::narration;
 use crate::session::Session;
 use crate::session::open::Start;
@@ -95,7 +95,7 @@ fn side(session: Session, title: String, parting: Memo<Option<String>>) -> AnyVi
     let now_ms = Signal::derive(move || whole.with(|scene| scene.at_ms as f64));
     view! {
         <section class="compare-side" aria-label=title>
-            <Stage scene=whole now_ms=now_ms draw_object=kinds::draw />
+            <Stage scene=whole now_ms=now_ms draw_object=objects::draw />
             <InvariantStrip playback=session.playback cursor=end on_seek=|_: usize| {} />
         </section>
     }

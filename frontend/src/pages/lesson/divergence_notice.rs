@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::components::icon::Icon;
-use crate::components::with_code::with_code;
+use crate::components::inline_code::with_code;
 use crate::session::divergence::Divergence;
 use crate::session::{LabError, Session};
 

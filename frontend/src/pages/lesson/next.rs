@@ -10,8 +10,8 @@ use web_sys::HtmlElement;
 
 use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::scroll;
+use crate::components::playback_bar::NEXT_BUTTON;
 use crate::components::prediction::option_id;
-use crate::components::transport::NEXT_BUTTON;
 use crate::session::Session;
 use crate::session::steps::Press;
 

@@ -8,20 +8,20 @@ use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
 use crate::components::prediction::{Grading, PredictionCard};
-use crate::pages::lesson::figure::PANES;
+use crate::figure::PANES;
 use crate::pages::lesson::next;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
-mod aftermath;
+mod step_result;
 mod debrief;
 mod introduction;
-mod stretched;
+mod ttl_notice;
 
-use aftermath::{Refusals, Violations, grading, has_run};
 use debrief::debrief;
 use introduction::introduction;
-use stretched::Stretched;
+use step_result::{Refusals, Violations, grading, has_run};
+use ttl_notice::Stretched;
 
 /// The column on the left.
 #[component]

@@ -9,9 +9,9 @@ use search::report::Found;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{Search, url};
+use crate::browser::history::go_to;
 use crate::components::icon::Icon;
-use crate::components::with_code::with_code;
-use crate::pages::go_to;
+use crate::components::inline_code::with_code;
 use crate::sharing::link;
 
 /// The schedule, and the way to the objects.

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
-use super::address::Limit;
+use super::query::Limit;
 
 /// Each choice has a word for the address, a label and what it stands for.
 pub(super) fn found<T: Copy>(known: &[(&str, &str, T)], word: Option<String>) -> Option<T> {

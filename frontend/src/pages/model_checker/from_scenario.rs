@@ -4,20 +4,20 @@ use lessons::script::{Command, ObjectAct, Script};
 use protocol::ids::ObjectKind;
 use protocol::rules::Rules;
 
-use super::{contest, plan};
+use super::{lease_form, transfer_form};
 
 /// The address of that search.
 pub(in crate::pages) fn address(script: &Script, variant: &str) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     if script.cast.of_kind(ObjectKind::Transaction).next().is_some() {
-        let mut asked = plan::usual();
+        let mut asked = transfer_form::usual();
         asked.rules = rules(script, variant, ObjectKind::Transaction, asked.rules);
-        plan::to_address(&asked, &query);
+        transfer_form::to_address(&asked, &query);
     } else {
-        let mut asked = contest::usual();
+        let mut asked = lease_form::usual();
         asked.lease = rules(script, variant, ObjectKind::Lease, asked.lease);
         asked.fence = rules(script, variant, ObjectKind::Resource, asked.fence);
-        contest::to_address(&asked, &query);
+        lease_form::to_address(&asked, &query);
     }
     format!("/break?{}", String::from(query.to_string()))
 }

@@ -5,10 +5,10 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::ids::ObjectKind;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules as _};
-use search::lease::contest::{Contest, Story, Times};
+use search::lease::model::{Contest, Story, Times};
 
-use super::address::{self, Limit};
 use super::fields::{choice, found, limit_fields, word_of};
+use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
 
@@ -92,10 +92,10 @@ fn published_and_slow() -> Contest {
 
 /// The search of the address; what it does not say, or says wrongly, is as usual.
 pub(super) fn from_address() -> Contest {
-    let Some(query) = address::read(Some("lease")) else { return usual() };
+    let Some(query) = query::read(Some("lease")) else { return usual() };
     let is_published = query.get("rules").as_deref() == Some("published");
     let mut contest = if is_published { published_and_slow() } else { usual() };
-    address::read_switches(&query, |rule, on| switch(&mut contest, rule, on));
+    query::read_switches(&query, |rule, on| switch(&mut contest, rule, on));
     if let Some(guard) = found(&GUARDS, query.get("guard")) {
         contest.fence.guard = guard;
     }
@@ -105,7 +105,7 @@ pub(super) fn from_address() -> Contest {
     if let Some(claims) = query.get("claims") {
         contest.claims = claims != "no";
     }
-    address::read_limits(&query, &FAULTS, &mut contest.times);
+    query::read_limits(&query, &FAULTS, &mut contest.times);
     contest
 }
 
@@ -136,7 +136,7 @@ pub(super) fn to_address(contest: &Contest, query: &web_sys::UrlSearchParams) {
     if contest.claims != base.claims {
         query.set("claims", if contest.claims { "yes" } else { "no" });
     }
-    address::write_limits(query, &FAULTS, (contest.times, base.times));
+    query::write_limits(query, &FAULTS, (contest.times, base.times));
 }
 
 fn switch(contest: &mut Contest, rule: &str, on: bool) {

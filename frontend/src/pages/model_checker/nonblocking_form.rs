@@ -3,10 +3,10 @@
 
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
-use search::silence::{Protocol, Silence, Times};
+use search::nonblocking::{Protocol, Silence, Times};
 
-use super::address::{self, Limit};
 use super::fields::{found, limit_fields, word_of};
+use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
 
@@ -43,10 +43,10 @@ const fn usual(protocol: Protocol) -> Silence {
 
 /// The search of the address; what it does not say, or says wrongly, is as usual.
 pub(super) fn from_address() -> Silence {
-    let Some(query) = address::read(Some("silence")) else { return usual(Protocol::ThreePhase) };
+    let Some(query) = query::read(Some("silence")) else { return usual(Protocol::ThreePhase) };
     let protocol = found(&PROTOCOLS, query.get("protocol")).unwrap_or(Protocol::ThreePhase);
     let mut silence = usual(protocol);
-    address::read_switches(&query, |rule, on| {
+    query::read_switches(&query, |rule, on| {
         if let Some((_, _, switch)) = RULES.iter().find(|(known, ..)| *known == rule) {
             *switch(&mut silence) = on;
         }
@@ -54,7 +54,7 @@ pub(super) fn from_address() -> Silence {
     if let Some(late) = query.get("late") {
         silence.is_timely = late == "no";
     }
-    address::read_limits(&query, &FAULTS, &mut silence.times);
+    query::read_limits(&query, &FAULTS, &mut silence.times);
     silence
 }
 
@@ -72,7 +72,7 @@ pub(super) fn to_address(silence: &Silence, query: &web_sys::UrlSearchParams) {
     if silence.is_timely != base.is_timely {
         query.set("late", if silence.is_timely { "no" } else { "yes" });
     }
-    address::write_limits(query, &FAULTS, (silence.times, base.times));
+    query::write_limits(query, &FAULTS, (silence.times, base.times));
 }
 
 /// The form.

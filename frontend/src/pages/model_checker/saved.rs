@@ -6,7 +6,7 @@ use search::report::Asked;
 use serde::{Deserialize, Serialize};
 
 use super::{Search, State};
-use crate::pages::history;
+use crate::browser::history;
 
 #[derive(Serialize, Deserialize)]
 struct Saved {

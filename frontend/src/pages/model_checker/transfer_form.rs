@@ -6,8 +6,8 @@ use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::TwoPhaseRules;
 use search::{Also, Bounds, Transfer};
 
-use super::address::{self, Limit};
 use super::fields::limit_fields;
+use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
 
@@ -67,15 +67,15 @@ fn published() -> TwoPhaseRules {
 /// The plan of the address; what it does not say, or says wrongly, is as usual.
 pub(super) fn from_address() -> Transfer {
     let mut plan = usual();
-    let Some(query) = address::read(None) else { return plan };
+    let Some(query) = query::read(None) else { return plan };
     if query.get("rules").as_deref() == Some("published") {
         plan.rules = TwoPhaseRules::published();
     }
-    address::read_switches(&query, |rule, on| {
+    query::read_switches(&query, |rule, on| {
         // An unknown rule is refused, and leaves the others as they are.
         let _ = plan.rules.set(rule, &RuleValue::Switch(on));
     });
-    address::read_limits(&query, &FAULTS, &mut plan.bounds);
+    query::read_limits(&query, &FAULTS, &mut plan.bounds);
     if query.get("accounts").as_deref() == Some("3") {
         plan.n_accounts = 3;
     }
@@ -101,7 +101,7 @@ pub(super) fn to_address(plan: &Transfer, query: &web_sys::UrlSearchParams) {
             query.set("off", &off.join(","));
         }
     }
-    address::write_limits(query, &FAULTS, (plan.bounds, usual.bounds));
+    query::write_limits(query, &FAULTS, (plan.bounds, usual.bounds));
     if plan.n_accounts != usual.n_accounts {
         query.set("accounts", &plan.n_accounts.to_string());
     }

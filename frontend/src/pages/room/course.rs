@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 
-use crate::arrival::arrival;
 use crate::client::api;
+use crate::loading::arrival;
 
 /// The list of lessons.
 pub(super) type Course = StoredValue<Vec<Entry>>;

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use crate::browser::history::replace_address;
 use crate::client::api;
-use crate::pages::replace_address;
 use crate::room::endpoint::WorkshopField;
 use crate::room::storage;
 

@@ -4,12 +4,12 @@ use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 use super::credentials::PRESENT;
-use crate::arrival::arrival;
 use crate::browser::focus::focus_in_place;
+use crate::browser::history::go_to;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
-use crate::pages::go_to;
+use crate::loading::arrival;
 use crate::room::storage::{self, HostedRoom};
 use crate::room::widgets::{alert, button};
 

@@ -7,9 +7,9 @@ use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 
 use super::results::lessons_of;
-use crate::arrival::arrival;
 use crate::browser::storage::{self, Vote};
 use crate::browser::tab_title::set_title;
+use crate::loading::arrival;
 use crate::room::ballots::saved_rounds;
 use crate::room::question::Question;
 use crate::room::widgets::button;

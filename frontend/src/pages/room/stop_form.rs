@@ -1,7 +1,7 @@
 //! The form for one stop. Its draft survives closing the dialog and reloading the page.
 
 use leptos::prelude::*;
-use lessons::scene::SCENES;
+use lessons::scenarios::SCENES;
 use lessons::script;
 use protocol::room::plan::{CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 

@@ -2,22 +2,22 @@
 
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
-use lessons::runner::by_hand::name_for_client;
-use lessons::scene::SCENES;
+use lessons::runner::recording::name_for_client;
+use lessons::scenarios::SCENES;
 use lessons::script::{Cast, Script, parse, parse_command};
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::{RuleValue, RulesUpdate};
 use web_sys::File;
 
-use super::opening::Opening;
-use super::turn::turn;
+use super::suggestions::turn;
 use super::{Bench, reference, title_of};
 use crate::browser::storage;
 use crate::components::icon::Icon;
-use crate::pages::break_it;
+use crate::pages::model_checker;
 use crate::playback::Scene;
 use crate::session::open::Start;
 use crate::sharing::file;
+use crate::sharing::opening::Opening;
 
 /// What can be added, in words, with the names that the first ones get.
 const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
@@ -296,11 +296,11 @@ fn Elsewhere(bench: Bench) -> impl IntoView {
         }
     };
     let search = move |_| {
-        let address = break_it::of_scene::address(
+        let address = model_checker::from_scenario::address(
             &bench.script.read_untracked(),
             &session.variant.get_untracked(),
         );
-        crate::pages::go_to(&address);
+        crate::browser::history::go_to(&address);
     };
     view! {
         <h2>"Runtime"</h2>

@@ -4,8 +4,8 @@ use leptos::html::Textarea;
 use leptos::prelude::*;
 use lessons::script::{ScriptError, parse};
 
-use super::opening::without_questions;
 use super::{Bench, reference};
+use crate::sharing::opening::without_questions;
 
 /// The panel.
 #[component]

@@ -7,7 +7,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
 use super::Bench;
-use crate::components::with_code::with_code;
+use crate::components::inline_code::with_code;
 use crate::playback::{Client, Playback, Scene};
 
 /// Where to find [`turn`].

@@ -6,10 +6,10 @@
 use protocol::trace::MessageId;
 
 use super::format::{Event, Kind, Schedule};
-use crate::diagram::lanes::{
+use crate::layout::measure;
+use crate::layout::timeline::{
     self, Dot, LABEL, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, SMALL, Tone,
 };
-use crate::diagram::measure;
 use crate::playback::tracks::Fate;
 use crate::wording::span;
 
@@ -30,7 +30,7 @@ impl Layout {
         let nodes = schedule.nodes();
         let lane_of = |name: &str| nodes.iter().position(|node| *node == name).unwrap_or(0);
         let order: Vec<_> = (0..nodes.len()).collect();
-        let (rows, height) = lanes::rows(nodes.len(), &order, f64::INFINITY);
+        let (rows, height) = timeline::rows(nodes.len(), &order, f64::INFINITY);
         let mut picture = Picture { rows, height, ..Picture::default() };
         let mut label_ends = vec![0.0; nodes.len()];
         let mut x = 0.0_f64;

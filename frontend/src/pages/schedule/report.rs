@@ -10,9 +10,9 @@ use super::layout::style;
 use super::storage::storage;
 use super::timeline::timeline;
 use crate::browser::scroll;
+use crate::components::inline_code::with_code;
 use crate::components::keys::{self, Wish};
-use crate::components::with_code::with_code;
-use crate::diagram::lanes::Tone;
+use crate::layout::timeline::Tone;
 
 pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
     let (violation, last) = (schedule.violation_index(), schedule.events.len() - 1);

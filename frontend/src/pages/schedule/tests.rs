@@ -3,8 +3,8 @@ use serde_json::{Value, json};
 use super::format::Schedule;
 use super::layout::Layout;
 use super::storage::{Change, diff};
-use crate::diagram::lanes::LABEL;
-use crate::diagram::measure;
+use crate::layout::measure;
+use crate::layout::timeline::LABEL;
 use crate::playback::tracks::Fate;
 
 /// A request is delivered twice. One response is lost, and the other is still in flight.

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use super::format::Schedule;
 use super::layout::Layout;
 use crate::browser::scroll::after_paint;
-use crate::components::lanes::drawing::draw;
+use crate::components::timeline::drawing::draw;
 
 /// Space kept visible to the right of the cursor for the selected event's label, in pixels.
 const LOOKAHEAD: f64 = 220.0;

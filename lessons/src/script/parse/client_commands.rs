@@ -10,7 +10,7 @@ use super::{
     Parsed, assignment, declared, declared_lease, find_object, label, object, object_of,
     optional_label, optional_number, value,
 };
-use crate::script::words::Words;
+use crate::script::tokens::Words;
 use crate::script::{Act, Cast, Under, parse_duration};
 
 const ACTS: &str = "acquire, await, renew, release, force-release, check, elect, redlock, claim, read, \

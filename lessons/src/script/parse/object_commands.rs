@@ -10,7 +10,7 @@ use protocol::trace::{CrashPoint, Storage};
 use protocol::transaction::message::Message;
 
 use super::{Parsed, declared_client, duration, find_object, label, optional_number};
-use crate::script::words::Words;
+use crate::script::tokens::Words;
 use crate::script::{Cast, ObjectAct, parse_duration};
 
 pub(super) fn parse_object_act(

@@ -6,7 +6,7 @@
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::program::Told;
+use super::client_lifecycle::Told;
 use super::{Asked, CrashPoint, DeliveryMode, GrantedBy, MessageId, Storage};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};

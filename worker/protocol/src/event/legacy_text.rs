@@ -6,7 +6,7 @@
 //! nowhere else.
 
 use super::TraceKind;
-use super::asked::Asked;
+use super::request_params::Asked;
 use crate::control::{Fault, FaultAction};
 use crate::ids::{FencingToken, Label, Value};
 use crate::shard::Op;

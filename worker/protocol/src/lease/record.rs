@@ -4,8 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::idempotency::Known;
 use crate::ids::{FencingToken, Label};
-use crate::known::Known;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use super::answers::{Tables, Waiting};
 use super::operations::Call;
+use super::responses::{Tables, Waiting};
 use super::{Api, Endpoint};
 use crate::control::{ControlReply, ControlWord, Delivery, FAULTS_MAX};
 

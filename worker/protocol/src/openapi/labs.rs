@@ -2,10 +2,10 @@
 
 use serde_json::{Value as Json, json};
 
-use super::answers::{
+use super::polling::long_poll;
+use super::responses::{
     About, CreateLab, Created, EventsPage, Forgotten, Health, Opened, Recorded, Report, Today,
 };
-use super::polling::long_poll;
 use super::{Api, Endpoint};
 use crate::ids::MAX_SAFE_INTEGER;
 use crate::room::Snapshot;
@@ -129,7 +129,7 @@ pub(super) fn administration(api: &mut Api) {
              access code. Creates nothing.",
         )
         .secured_by(&["accessCode"])
-        .returns(200, api.schema::<super::answers::Admitted>()),
+        .returns(200, api.schema::<super::responses::Admitted>()),
         Endpoint::new(
             "GET /api/usage",
             "usage",

@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::answers::Inspected;
+use super::responses::Inspected;
 use super::{Api, Endpoint};
 use crate::ids::ObjectKind;
 use crate::object::Operation;

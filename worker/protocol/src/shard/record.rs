@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::MovedOperation;
+use crate::idempotency::Known;
 use crate::ids::Label;
-use crate::known::Known;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},

@@ -11,8 +11,8 @@ use crate::fence::outside::Memory;
 use crate::host::{
     self, Arrival, ControlRefused, Envelope, Host, HostRecord, Outgoing, Turn, Unavailable,
 };
+use crate::idempotency::Fingerprints;
 use crate::ids::NodeId;
-use crate::known::Fingerprints;
 use crate::machine::Machine;
 use crate::object::{Addressed, Request};
 use crate::rules::{Preset, Rules};

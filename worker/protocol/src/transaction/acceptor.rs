@@ -11,9 +11,9 @@ use strum::IntoStaticStr;
 
 use super::message::{Accepted, Message, Vote, Votes};
 use crate::event::{TraceKind, decided};
+use crate::idempotency::Shelf;
 use crate::ids::{Name, NodeId, ObjectKind};
 use crate::json::{DeserializeTagged, macro_rules_derive};
-use crate::known::Shelf;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
 

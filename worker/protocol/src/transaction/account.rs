@@ -16,8 +16,8 @@ use super::message::{Answer, Message, NoReason, Vote};
 use super::{Decision, Grant, Reason, Termination, TwoPhaseRules, pause_ms};
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::SCOPES_MAX;
+use crate::idempotency::Shelf;
 use crate::ids::{MAX_SAFE_INTEGER, Name, NodeId, ObjectKind, Value};
-use crate::known::Shelf;
 use crate::machine::{Effect, Effects, Machine};
 
 mod alone;

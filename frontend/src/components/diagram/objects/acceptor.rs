@@ -5,10 +5,10 @@ use protocol::ids::NodeId;
 use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::message::Vote;
 
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::card::{Face, PAD, draw_card};
-use crate::kinds::context::Context;
+use super::card::{Face, PAD, draw_card};
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::{Object, State};
 
 /// Draws it, anew whenever it changes.

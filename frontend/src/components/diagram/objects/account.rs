@@ -5,10 +5,10 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::account::{Account, AccountRecord};
 use protocol::transaction::coordinator::TxnCoordinator;
 
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::card::{Face, PAD, draw_card};
-use crate::kinds::context::Context;
+use super::card::{Face, PAD, draw_card};
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::{Object, Scene};
 use crate::wording::dollars;
 

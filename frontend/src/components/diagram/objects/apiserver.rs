@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use protocol::apiserver::{ApiServer, Lease};
 use protocol::ids::NodeId;
 
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::card::{Face, PAD, draw_card};
-use crate::kinds::context::Context;
+use super::card::{Face, PAD, draw_card};
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::Object;
 
 /// What a lease takes of the height.

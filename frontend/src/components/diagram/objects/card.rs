@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::context::Context;
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::Object;
 use crate::wording::{capital, role, title};
 

@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use protocol::control::FaultAction;
 use protocol::ids::NodeId;
 
-use crate::diagram::frame::Frame;
-use crate::diagram::layout::ring_radius;
-use crate::diagram::measure;
-use crate::kinds::context::Context;
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
+use crate::layout::placement::ring_radius;
 use crate::playback::{Lease, Object, State};
 use crate::wording::{clock_off, span, title};
 

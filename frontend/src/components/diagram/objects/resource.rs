@@ -4,11 +4,11 @@ use leptos::prelude::*;
 use protocol::fence::Store;
 use protocol::ids::NodeId;
 
-use super::NOTHING_STORED;
-use crate::diagram::fence::{FencePost, fence_post};
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::context::Context;
+use crate::components::diagram::context::Context;
+use crate::kinds::resource::NOTHING_STORED;
+use crate::layout::fence::{FencePost, fence_post};
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::{Fence, Resource, State};
 use crate::wording::title;
 

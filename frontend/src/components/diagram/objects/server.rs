@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use protocol::ids::NodeId;
 use protocol::server::LockServer;
 
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::card::{Face, PAD, draw_card};
-use crate::kinds::context::Context;
+use super::card::{Face, PAD, draw_card};
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::Object;
 use crate::wording::{clock_off, span};
 

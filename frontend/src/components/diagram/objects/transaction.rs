@@ -6,10 +6,10 @@ use protocol::transaction::Decision;
 use protocol::transaction::coordinator::{Phase, TxnLeg, TxnRecord};
 use protocol::transaction::message::Vote;
 
-use crate::diagram::frame::Frame;
-use crate::diagram::measure;
-use crate::kinds::card::{Face, PAD, draw_card};
-use crate::kinds::context::Context;
+use super::card::{Face, PAD, draw_card};
+use crate::components::diagram::context::Context;
+use crate::layout::frame::Frame;
+use crate::layout::measure;
 use crate::playback::{Condition, Object, State, Transaction};
 use crate::wording::signed_dollars;
 

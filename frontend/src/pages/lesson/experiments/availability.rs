@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
-use crate::components::counted::{Counted, by_step};
+use crate::components::measured_run::{Counted, by_step};
 use crate::playback::Playback;
 
 /// The slider's step and its end, in tenths of a per cent.
@@ -27,7 +27,7 @@ struct Case {
 
 /// The button, the cases as they come in, and what they add up to.
 #[component]
-pub(super) fn Share(
+pub(in crate::pages::lesson) fn Share(
     /// Its steps are the cases.
     script: Script,
 ) -> impl IntoView {
@@ -157,7 +157,7 @@ mod tests {
 
     #[test]
     fn the_eight_cases_add_up_to_the_estimate_with_the_coordinator() {
-        let text = include_str!("../../../../lessons/measures/blast-radius.txt");
+        let text = include_str!("../../../../../lessons/measures/blast-radius.txt");
         let script = parse(text).expect("a script");
         let cases = cases(&script.steps, &play(script.clone(), ""));
         let all: f64 = cases.iter().map(|case| weight(case, 0.1)).sum();

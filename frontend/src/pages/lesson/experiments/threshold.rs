@@ -15,10 +15,10 @@ use lessons::sim_driver::{SimDriver, block_on};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::chunks::lazy_view;
-use crate::client::watch::now::stage_clock;
-use crate::client::watch::{Mode, PRESET, Watch};
-use crate::components::stage::Stage;
-use crate::kinds;
+use crate::client::lab_view::clock::stage_clock;
+use crate::client::lab_view::{Mode, PRESET, Watch};
+use crate::components::diagram::Stage;
+use crate::components::diagram::objects;
 use crate::session;
 use crate::wording::span;
 
@@ -66,7 +66,7 @@ fn in_page(length: Length, ms: u64, has_fence: bool) -> Result<Ending, String> {
 }
 
 /// The slider, for a lesson that is about a length.
-pub(super) fn edge(slug: &str) -> Option<AnyView> {
+pub(in crate::pages::lesson) fn edge(slug: &str) -> Option<AnyView> {
     let length = length_of(slug)?;
     Some(lazy_view!(simulator, |length: Length| view! { <Edge length /> }))
 }
@@ -167,7 +167,7 @@ fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> im
                             _ => "Running on Durable Objects, in a separate lab.",
                         }}
                     </p>
-                    <Stage scene=scene now_ms=stage_clock(watch, scene) draw_object=kinds::draw />
+                    <Stage scene=scene now_ms=stage_clock(watch, scene) draw_object=objects::draw />
                 </div>
             }
         })

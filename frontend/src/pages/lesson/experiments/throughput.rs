@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
-use crate::components::counted::{Counted, by_step};
+use crate::components::measured_run::{Counted, by_step};
 use crate::playback::Playback;
 
 /// What so many keys did.
@@ -37,7 +37,7 @@ impl Rung {
 
 /// The button, and the bars as they come in.
 #[component]
-pub(super) fn Ladder(
+pub(in crate::pages::lesson) fn Ladder(
     /// Its steps are the rungs.
     script: Script,
 ) -> impl IntoView {
@@ -126,7 +126,7 @@ mod tests {
 
     #[test]
     fn twice_the_keys_do_twice_as_much() {
-        let text = include_str!("../../../../lessons/measures/one-hot-key.txt");
+        let text = include_str!("../../../../../lessons/measures/one-hot-key.txt");
         let script = parse(text).expect("a script");
         let rungs = rungs(&script.steps, &play(script.clone(), ""));
         let rates: Vec<_> = rungs.iter().map(|rung| rung.rate().expect("a whole rung")).collect();

@@ -5,9 +5,9 @@ use lessons::answer::answer;
 use protocol::invariant::Violation;
 
 use crate::chunks::lazy_view;
+use crate::components::inline_code::with_code;
 use crate::components::prediction::Grading;
 use crate::components::rejection_card::RejectionCard;
-use crate::components::with_code::with_code;
 use crate::explain;
 use crate::session::Session;
 
@@ -54,7 +54,7 @@ pub(super) fn Refusals(session: Session, step: usize, on_source: Callback<()>) -
         session.playback.with(|log| {
             let is_refusal = |index: &usize| {
                 log.event(*index)
-                    .is_some_and(|event| crate::playback::refusal::refusal(&event.kind).is_some())
+                    .is_some_and(|event| crate::playback::rejection::refusal(&event.kind).is_some())
             };
             (start..end).filter(is_refusal).collect::<Vec<_>>()
         })

@@ -121,7 +121,7 @@ async fn perform<D: Driver + 'static>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pages::lesson::edge::in_page;
+    use crate::pages::lesson::experiments::threshold::in_page;
 
     /// The shortest length at which B's work is lost, or would be if there were no fence.
     fn edge(length: Length, has_fence: bool) -> u64 {
