@@ -9,15 +9,15 @@ use leptos::prelude::*;
 
 use crate::chunks::{lazy_view, load};
 use crate::components::experiment;
-use crate::pages::embed::EmbeddedPage;
+use crate::pages::embed::EmbedPage;
 use crate::pages::home::HomePage;
 use crate::pages::labs::{LabPage, LabsPage};
 use crate::pages::lesson::LessonPage;
-use crate::pages::model_checker::BreakPage;
+use crate::pages::model_checker::ModelCheckerPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::progress::ProgressPage;
 use crate::pages::room::{LeadPage, NotesPage, RoomPage, RoomsPage};
-use crate::pages::sandbox::WorkbenchPage;
+use crate::pages::sandbox::SandboxPage;
 use crate::pages::schedule::SchedulePage;
 
 #[component]
@@ -55,9 +55,9 @@ fn room_page(path: &str) -> AnyView {
 
 fn tool_page(path: &str) -> AnyView {
     match segments(path)[..] {
-        ["break"] => view! { <BreakPage /> }.into_any(),
-        ["lab"] => view! { <WorkbenchPage /> }.into_any(),
-        ["embed"] => view! { <EmbeddedPage /> }.into_any(),
+        ["break"] => view! { <ModelCheckerPage /> }.into_any(),
+        ["lab"] => view! { <SandboxPage /> }.into_any(),
+        ["embed"] => view! { <EmbedPage /> }.into_any(),
         ["progress"] => view! { <ProgressPage /> }.into_any(),
         ["schedule"] => view! { <SchedulePage /> }.into_any(),
         ["labs"] => view! { <LabsPage /> }.into_any(),

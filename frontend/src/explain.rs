@@ -14,7 +14,7 @@ use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
 use crate::narration;
 use crate::playback::rejection::refusal;
-use crate::playback::{Object, Playback, Scene};
+use crate::playback::{Object, Playback, Snapshot};
 use crate::wording::named;
 
 pub mod excerpt;
@@ -57,7 +57,7 @@ pub struct Without {
 pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
     let event = log.shared_event(index)?;
     let outcome = refusal(&event.kind)?;
-    let before = log.scene_at(index);
+    let before = log.snapshot_at(index);
     let object = before.object(&event.node)?;
     let (presented, known) = kinds::facts(object, &event.kind)?;
     let rule = event.decided_by.as_ref().map_or(String::new(), |by| by.rule.clone());
@@ -101,7 +101,7 @@ fn title(node: &NodeId, outcome: &str) -> String {
     }
 }
 
-fn without(event: &TraceEvent, before: &Scene, object: &Object, rule: &str) -> Option<Without> {
+fn without(event: &TraceEvent, before: &Snapshot, object: &Object, rule: &str) -> Option<Without> {
     // What cannot be switched off cannot be run without.
     let off = match object.condition.rule(rule)? {
         RuleValue::Choice(_) => RuleValue::Choice("none".to_owned()),

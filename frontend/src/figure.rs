@@ -10,10 +10,10 @@ use protocol::invariant::{Invariant, Violation};
 use protocol::trace::DeliveryMode;
 
 use crate::chunks::lazy_view;
-use crate::client::lab_view::clock::stage_clock;
-use crate::components::diagram::Stage;
+use crate::client::lab_view::clock::diagram_clock;
+use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
-use crate::components::diagram::selection::Hold;
+use crate::components::diagram::selection::Selection;
 use crate::components::fault_tray::FaultTray;
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
@@ -21,7 +21,7 @@ use crate::components::message_tray::MessageTray;
 use crate::components::money_line::MoneyLine;
 use crate::inspector::dock::Dock;
 pub(crate) use crate::inspector::dock::{PANES, initial_pane};
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 pub(crate) use caption::point;
@@ -31,13 +31,13 @@ pub(crate) use caption::point;
 pub(crate) fn Figure(
     session: Session,
     chapters: Memo<Vec<String>>,
-    scene: Memo<Scene>,
-    newest: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
+    newest: Memo<Snapshot>,
 ) -> impl IntoView {
     let waiting = Memo::new(move |_| session.playback.with(|log| delivery::waiting(log.events())));
     // Whoever follows looks on.
     let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    let hold = if is_led { Hold::nothing() } else { actions::hold(session, newest, waiting) };
+    let hold = if is_led { Selection::nothing() } else { actions::hold(session, newest, waiting) };
     let point = Signal::derive(move || point(session));
     let act = Callback::new(move |text: String| session.perform_line(&text));
     let delivers = session
@@ -56,7 +56,7 @@ pub(crate) fn Figure(
     });
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
-            <Stage scene=scene now_ms=stage_clock(*session, scene) hold=hold point=point draw_object=objects::draw />
+            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) hold=hold point=point draw_object=objects::draw />
             // Before a room, where the words of the step are not shown.
             <h2 class="presented serif">
                 {move || {
@@ -78,7 +78,7 @@ pub(crate) fn Figure(
                 <span>"Replay step"</span>
             </button>
             {(!is_led).then(|| view! { <MessageTray all=waiting keeps_place=delivers act=act /> })}
-            <MoneyLine scene=scene is_lost=is_lost />
+            <MoneyLine snapshot=snapshot is_lost=is_lost />
             <InvariantStrip
                 playback=session.playback
                 cursor=session.cursor
@@ -92,21 +92,21 @@ pub(crate) fn Figure(
 #[component]
 pub(crate) fn Details(
     session: Session,
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     /// The lab's latest state.
-    newest: Memo<Scene>,
+    newest: Memo<Snapshot>,
     /// The ID of the open tab.
     pane: RwSignal<&'static str>,
     /// Whether the tray is open.
     tray: RwSignal<bool>,
 ) -> impl IntoView {
     let fault_tray = move || {
-        lazy_view!(panels, |session: Session, newest: Memo<Scene>, tray: RwSignal<bool>| {
-            view! { <FaultTray session scene=newest open=tray /> }
+        lazy_view!(panels, |session: Session, newest: Memo<Snapshot>, tray: RwSignal<bool>| {
+            view! { <FaultTray session snapshot=newest open=tray /> }
         })
     };
     view! {
-        <Dock watch=session.watch scene pane on_seek=move |n: usize| session.show_event(n) />
+        <Dock lab_view=session.lab_view snapshot pane on_seek=move |n: usize| session.show_event(n) />
         {move || tray.get().then(fault_tray)}
     }
 }

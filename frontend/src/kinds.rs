@@ -11,7 +11,7 @@ use protocol::ids::ObjectKind;
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use crate::playback::{Object, Scene};
+use crate::playback::{Object, Snapshot};
 
 use fact::Fact;
 use menu_action::ByHand;
@@ -111,7 +111,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
-    before: &Scene,
+    before: &Snapshot,
 ) -> Option<Vec<TraceKind>> {
     ask!(rerun.object.kind, rejection::rerun(rerun, event, before))
 }

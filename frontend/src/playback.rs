@@ -36,7 +36,7 @@ pub use host_state::Condition;
 pub use message::{Message, Phase};
 pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
-pub use snapshot::Scene;
+pub use snapshot::Snapshot;
 pub use status::Status;
 
 use entry::Entry;
@@ -52,8 +52,8 @@ type Observe = fn(&mut Playback, &TraceEvent);
 #[derive(Clone, Debug)]
 pub struct Playback {
     entries: Vec<Entry>,
-    checkpoints: Vec<Scene>,
-    latest: Scene,
+    checkpoints: Vec<Snapshot>,
+    latest: Snapshot,
     tracks: Tracks,
     /// Writes the tracks and checks the promises; nothing on a page that shows neither, and does
     /// not load that code.
@@ -76,7 +76,7 @@ impl Playback {
 
     /// The same for a page that shows the stage, and neither lanes nor promises.
     pub fn of_the_stage(preset: Preset) -> Self {
-        let empty = Scene::new(preset);
+        let empty = Snapshot::new(preset);
         Self {
             entries: Vec::new(),
             checkpoints: vec![empty.clone()],
@@ -135,11 +135,13 @@ impl Playback {
 
     /// Somebody or something more takes part, and is on the stage as if it always had been.
     pub fn declare(&mut self, node: &NodeId) {
-        for scene in self.checkpoints.iter_mut().chain([&mut self.latest]) {
+        for snapshot in self.checkpoints.iter_mut().chain([&mut self.latest]) {
             match node {
-                NodeId::Client(_) if scene.client(node).is_none() => scene.add_client(node.clone()),
+                NodeId::Client(_) if snapshot.client(node).is_none() => {
+                    snapshot.add_client(node.clone())
+                }
                 NodeId::Client(_) | NodeId::Lab => {}
-                NodeId::Object(..) => scene.add_object(node),
+                NodeId::Object(..) => snapshot.add_object(node),
             }
         }
     }
@@ -203,25 +205,25 @@ impl Playback {
     }
 
     /// How things stand after the first `cursor` events.
-    pub fn scene_at(&self, cursor: usize) -> Scene {
+    pub fn snapshot_at(&self, cursor: usize) -> Snapshot {
         let cursor = cursor.min(self.entries.len());
-        let mut scene = self.fold_to(cursor);
-        let seq = scene.spotlight.as_ref().map(|event| event.seq);
+        let mut snapshot = self.fold_to(cursor);
+        let seq = snapshot.spotlight.as_ref().map(|event| event.seq);
         let broken = self.violations().iter().filter(|broken| Some(broken.seq) == seq);
-        scene.broken = broken.map(|broken| broken.sentence.clone()).collect();
-        scene
+        snapshot.broken = broken.map(|broken| broken.sentence.clone()).collect();
+        snapshot
     }
 
-    fn fold_to(&self, cursor: usize) -> Scene {
+    fn fold_to(&self, cursor: usize) -> Snapshot {
         if cursor == self.entries.len() {
             return self.latest.clone();
         }
         let nearest = (cursor / CHECKPOINT_EVERY).min(self.checkpoints.len() - 1);
-        let mut scene = self.checkpoints[nearest].clone();
+        let mut snapshot = self.checkpoints[nearest].clone();
         for entry in &self.entries[nearest * CHECKPOINT_EVERY..cursor] {
-            scene.apply(entry);
+            snapshot.apply(entry);
         }
-        scene
+        snapshot
     }
 
     /// What the lanes show.

@@ -14,7 +14,7 @@ use lessons::script;
 use protocol::trace::TraceEvent;
 
 use crate::client::lab_view::PRESET;
-use crate::components::diagram::Stage;
+use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
 use crate::components::diagram::observe::FirstSize;
 use crate::playback::Playback;
@@ -80,10 +80,10 @@ fn still(log: &Playback, n_events: usize) -> String {
     let draw = |(class, size): (&str, FirstSize)| {
         let figure = Owner::new().with(|| {
             provide_context(size);
-            let scene = log.scene_at(n_events);
-            let now_ms = Signal::stored(scene.at_ms as f64);
-            let scene = Signal::stored(scene);
-            view! { <Stage scene now_ms draw_object=objects::draw /> }.to_html()
+            let snapshot = log.snapshot_at(n_events);
+            let now_ms = Signal::stored(snapshot.at_ms as f64);
+            let snapshot = Signal::stored(snapshot);
+            view! { <Diagram snapshot now_ms draw_object=objects::draw /> }.to_html()
         });
         format!("<div class=\"still {class}\">{}</div>\n", without_controls(&figure))
     };

@@ -22,7 +22,7 @@ use lessons::script::{Cast, Predict, Script};
 use crate::browser::storage::{self, Place};
 use crate::playback::Playback;
 
-pub(crate) use crate::client::lab_view::{Heading, LabError, Mode, Watch};
+pub(crate) use crate::client::lab_view::{Heading, LabError, LabView, Mode};
 use divergence::{AnswerKey, Divergence};
 use run::Run;
 
@@ -30,7 +30,7 @@ use run::Run;
 #[derive(Clone, Copy)]
 pub(crate) struct Session {
     /// The lab.
-    pub(crate) watch: Watch,
+    pub(crate) lab_view: LabView,
     /// A step of the script is under way.
     pub(crate) stepping: RwSignal<bool>,
     /// The reader asked for the next step before there was a lab.
@@ -59,16 +59,16 @@ pub(crate) struct Session {
 }
 
 impl Deref for Session {
-    type Target = Watch;
+    type Target = LabView;
 
-    fn deref(&self) -> &Watch {
-        &self.watch
+    fn deref(&self) -> &LabView {
+        &self.lab_view
     }
 }
 
-impl From<Session> for Watch {
+impl From<Session> for LabView {
     fn from(session: Session) -> Self {
-        session.watch
+        session.lab_view
     }
 }
 
@@ -94,7 +94,7 @@ struct Engine {
 impl Session {
     /// A run of this script; `slug` is where its place is kept, empty for nowhere.
     pub(crate) fn new(slug: &str, script: Script) -> Self {
-        let watch = Watch::new(log(&script, script.default_variant()));
+        let lab_view = LabView::new(log(&script, script.default_variant()));
         let variant = RwSignal::new(script.default_variant().to_owned());
         let script = Rc::new(script);
         let engine = Engine { slug: slug.to_owned(), script, ..Engine::default() };
@@ -103,14 +103,14 @@ impl Session {
         let n_run = Memo::new(move |_| {
             rewritten.track();
             let ids = engine.with_value(|engine| step_ids(&engine.script, &variant.read()));
-            watch.playback.with(|log| steps_in(log, &ids).len())
+            lab_view.playback.with(|log| steps_in(log, &ids).len())
         });
         let divergence = Memo::new(move |_| {
             let ids = engine.with_value(|engine| step_ids(&engine.script, &variant.read()));
-            watch.playback.with(|log| divergence::find(log.events(), &steps_in(log, &ids)))
+            lab_view.playback.with(|log| divergence::find(log.events(), &steps_in(log, &ids)))
         });
         let session = Self {
-            watch,
+            lab_view,
             stepping: RwSignal::new(false),
             pressed: RwSignal::new(false),
             step: RwSignal::new(0),
@@ -125,7 +125,7 @@ impl Session {
             rewritten,
             engine,
         };
-        watch.on_arrival(move || session.arrived());
+        lab_view.on_arrival(move || session.arrived());
         session
     }
 

@@ -147,10 +147,10 @@ pub(crate) fn scenes() -> Vec<SavedScenario> {
 }
 
 /// Saves a scenario, replacing any with the same id.
-pub(crate) fn save_scenario(scene: SavedScenario) {
+pub(crate) fn save_scenario(scenario: SavedScenario) {
     let mut all = scenes();
-    all.retain(|one| one.id != scene.id);
-    all.insert(0, scene);
+    all.retain(|one| one.id != scenario.id);
+    all.insert(0, scenario);
     all.truncate(SCENES_MAX);
     set("scenes", &all);
 }

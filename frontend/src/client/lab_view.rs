@@ -21,7 +21,7 @@ use protocol::trace::TraceEvent;
 use crate::client::live::LabDriver;
 use crate::client::socket::{ConnectionState, Socket};
 use crate::notify::Notify;
-use crate::playback::{Playback, Scene};
+use crate::playback::{Playback, Snapshot};
 
 /// The initial rules for new objects.
 pub(crate) const PRESET: Preset = Preset::Repaired;
@@ -77,7 +77,7 @@ pub(crate) enum LabError {
 
 /// A cheap, copyable handle to a lab's reactive state.
 #[derive(Clone, Copy)]
-pub(crate) struct Watch {
+pub(crate) struct LabView {
     /// The log.
     pub(crate) playback: RwSignal<Playback>,
     /// The number of events shown.
@@ -115,7 +115,7 @@ impl Drop for Engine {
     }
 }
 
-impl Watch {
+impl LabView {
     /// Creates a handle with no lab attached.
     pub(crate) fn new(log: Playback) -> Self {
         Self {
@@ -160,8 +160,8 @@ impl Watch {
     }
 
     /// The lab's state at the cursor.
-    pub(crate) fn scene(self) -> Memo<Scene> {
-        Memo::new(move |_| self.playback.with(|log| log.scene_at(self.cursor.get())))
+    pub(crate) fn snapshot(self) -> Memo<Snapshot> {
+        Memo::new(move |_| self.playback.with(|log| log.snapshot_at(self.cursor.get())))
     }
 
     /// The Unix time by the lab's clock. Untracked.

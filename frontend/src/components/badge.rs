@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::client::lab_view::{Mode, Watch};
+use crate::client::lab_view::{LabView, Mode};
 use crate::client::polling::is_polling;
 use crate::client::socket::ConnectionState;
 
@@ -11,9 +11,9 @@ use crate::client::socket::ConnectionState;
 pub(crate) fn Badge(
     /// The lab.
     #[prop(into)]
-    watch: Watch,
+    lab_view: LabView,
 ) -> impl IntoView {
-    let state = move || match (watch.mode.get(), watch.is_replay(), watch.link.get()) {
+    let state = move || match (lab_view.mode.get(), lab_view.is_replay(), lab_view.link.get()) {
         (Mode::Starting, ..) => ("starting", "…"),
         (Mode::Recorded, ..) | (_, true, _) => ("recorded", "RECORDED"),
         (Mode::Simulated, ..) => ("simulated", "SIMULATED"),
@@ -23,7 +23,7 @@ pub(crate) fn Badge(
         (Mode::Live(_), _, ConnectionState::Connecting) => ("starting", "CONNECTING"),
         (Mode::Live(_), _, ConnectionState::Open) => ("live", "LIVE"),
     };
-    let place = move || match watch.mode.get() {
+    let place = move || match lab_view.mode.get() {
         Mode::Starting => view! { <span>"setting up a lab"</span> }.into_any(),
         Mode::Recorded => view! { <span>"until you interact"</span> }.into_any(),
         Mode::Simulated => view! { <span>"in your browser"</span> }.into_any(),
@@ -34,7 +34,7 @@ pub(crate) fn Badge(
         }
     };
     let title = move || match state().0 {
-        _ if watch.mode.get() == Mode::Recorded => {
+        _ if lab_view.mode.get() == Mode::Recorded => {
             "This is a recording. The first button starts a live run on Durable Objects."
         }
         "live" if is_polling().get() => "Events arrive by HTTP polling, up to five seconds late.",

@@ -15,7 +15,7 @@ use crate::kinds;
 use crate::layout::diagram as geometry;
 use crate::layout::motion::ARRIVED;
 use crate::narration;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 use crate::wording::{plain, role};
 
 mod client;
@@ -29,21 +29,21 @@ mod messages;
 pub(crate) mod observe;
 mod verdict;
 
-use selection::{Hold, Picture, Thing};
+use selection::{Picture, Selection, Target};
 
 /// The stage: actors, objects and messages as they stand at the cursor.
 #[component]
-pub fn Stage(
+pub fn Diagram(
     /// How things stand.
     #[prop(into)]
-    scene: Signal<Scene>,
+    snapshot: Signal<Snapshot>,
     /// The time that rings and spans are counted by: live the real clock, else the
     /// scene's own.
     #[prop(into)]
     now_ms: Signal<f64>,
     /// What the reader can take hold of; nothing for a picture that is only looked at.
     #[prop(optional)]
-    hold: Option<Hold>,
+    hold: Option<Selection>,
     /// What the sentence below it says instead of what has happened last.
     #[prop(optional, into)]
     point: Signal<Option<String>>,
@@ -54,31 +54,32 @@ pub fn Stage(
     let size = observe::size_of(figure);
     let layout = Memo::new(move |_| {
         let (width, height) = size.get();
-        scene.with(|scene| geometry::layout(scene, width, height))
+        snapshot.with(|snapshot| geometry::layout(snapshot, width, height))
     });
-    let spotlit = Memo::new(move |_| scene.with(Scene::spotlit_nodes));
-    let context = Context { scene, layout, now_ms, spotlit };
-    let progress = observe::progress(scene, layout);
+    let spotlit = Memo::new(move |_| snapshot.with(Snapshot::spotlit_nodes));
+    let context = Context { snapshot, layout, now_ms, spotlit };
+    let progress = observe::progress(snapshot, layout);
     let has_arrived = Memo::new(move |_| progress.get() >= ARRIVED);
     // Nothing changes before the message that changes it has arrived.
-    let nodes_context = Context { scene: observe::arrived(scene, has_arrived).into(), ..context };
+    let nodes_context =
+        Context { snapshot: observe::arrived(snapshot, has_arrived).into(), ..context };
     let nodes = Memo::new(move |_| {
         layout.with(|layout| {
             layout.nodes.iter().map(|placed| placed.node.clone()).collect::<Vec<_>>()
         })
     });
     let shown = messages::shown(context);
-    let picture = Picture { scene, layout, shown };
+    let picture = Picture { snapshot, layout, shown };
     let menus = hold.and_then(|hold| Some((hold, hold.menus?)));
     let caption = Memo::new(move |_| {
         point.get().unwrap_or_else(|| {
-            scene.with(|scene| {
-                let event = scene.spotlight.as_ref();
+            snapshot.with(|snapshot| {
+                let event = snapshot.spotlight.as_ref();
                 event.map_or(String::new(), |event| narration::marked(event))
             })
         })
     });
-    let broken = Memo::new(move |_| scene.with(|scene| scene.broken.last().cloned()));
+    let broken = Memo::new(move |_| snapshot.with(|snapshot| snapshot.broken.last().cloned()));
     let view_box =
         move || layout.with(|layout| format!("0 0 {:.1} {:.1}", layout.width, layout.height));
     let pixels =
@@ -154,10 +155,10 @@ fn Marks() -> impl IntoView {
 fn Node(
     node: NodeId,
     context: Context,
-    hold: Option<Hold>,
+    hold: Option<Selection>,
     draw_object: DrawObject,
 ) -> impl IntoView {
-    let Context { layout, spotlit, scene, .. } = context;
+    let Context { layout, spotlit, snapshot, .. } = context;
     let frame = {
         let node = node.clone();
         Memo::new(move |_| layout.with(|layout| layout.frame(&node)))
@@ -173,9 +174,9 @@ fn Node(
     };
     let name = {
         let node = node.clone();
-        move || scene.with(|scene| accessible_name(scene, &node))
+        move || snapshot.with(|snapshot| accessible_name(snapshot, &node))
     };
-    let thing = Thing::Node(node.clone());
+    let thing = Target::Node(node.clone());
     let id = hold.map(|_| thing.control_id());
     // What nothing can be done to is part of the picture, and nothing to press.
     let offers = {
@@ -233,12 +234,12 @@ fn Node(
 }
 
 /// What a screen reader says of a node.
-fn accessible_name(scene: &Scene, node: &NodeId) -> String {
+fn accessible_name(snapshot: &Snapshot, node: &NodeId) -> String {
     use crate::playback::Activity;
-    if let Some(client) = scene.client(node) {
+    if let Some(client) = snapshot.client(node) {
         let mut words = vec![format!("client {}", node.name())];
         for belief in &client.beliefs {
-            let is_true = scene.is_true(node, belief, scene.at_ms);
+            let is_true = snapshot.is_true(node, belief, snapshot.at_ms);
             let is_elected = belief.lease.object_kind() == Some(ObjectKind::Apiserver);
             let how = match (is_true, is_elected) {
                 (true, true) => "leads",
@@ -249,7 +250,7 @@ fn accessible_name(scene: &Scene, node: &NodeId) -> String {
             words.push(format!("{how} {} with token {}", belief.lease.name(), belief.token));
         }
         if let Some(majority) = &client.majority {
-            let is_true = scene.has_majority(majority, scene.at_ms);
+            let is_true = snapshot.has_majority(majority, snapshot.at_ms);
             let how = if is_true { "holds" } else { "wrongly believes it holds" };
             words.push(format!(
                 "{how} the lock on {} of {} servers",
@@ -266,10 +267,10 @@ fn accessible_name(scene: &Scene, node: &NodeId) -> String {
         return words.join(", ");
     }
     let title = format!("{} {}", node.object_kind().map_or("", role), node.name());
-    let Some(object) = scene.object(node) else { return title };
+    let Some(object) = snapshot.object(node) else { return title };
     let state = match object.condition.is_down() {
         true => "down".to_owned(),
-        false => kinds::state(object, scene.at_ms),
+        false => kinds::state(object, snapshot.at_ms),
     };
     format!("{title}: {state}")
 }

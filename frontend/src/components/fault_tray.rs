@@ -12,7 +12,7 @@ use crate::browser::scroll;
 use crate::kinds;
 use crate::kinds::menu_action::ByHand;
 use crate::kinds::scenario::Scenario;
-use crate::playback::{Client, Object, Scene};
+use crate::playback::{Client, Object, Snapshot};
 use crate::session::{Mode, Session};
 use crate::wording::{self, span};
 
@@ -22,7 +22,7 @@ pub(crate) fn FaultTray(
     /// The run.
     session: Session,
     /// How things stand now.
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     /// Whether it is open.
     open: RwSignal<bool>,
 ) -> impl IntoView {
@@ -76,7 +76,7 @@ pub(crate) fn FaultTray(
                 </button>
             </header>
             <div class="tray-body">
-                {move || rows(&scenario.read(), session.stays_in_page(), scene, act)}
+                {move || rows(&scenario.read(), session.stays_in_page(), snapshot, act)}
             </div>
         </section>
     }
@@ -91,7 +91,7 @@ pub(crate) fn scenario(session: Session) -> Scenario {
 fn rows(
     scenario: &Scenario,
     skips_time: bool,
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     act: Callback<String>,
 ) -> impl IntoView + use<> {
     let has_messages =
@@ -103,7 +103,7 @@ fn rows(
         .cloned()
         .map(NodeId::Client)
         .chain(scenario.cast.objects.clone());
-    let rows = nodes.map(|node| row(node, scenario, skips_time, scene, act)).collect_view();
+    let rows = nodes.map(|node| row(node, scenario, skips_time, snapshot, act)).collect_view();
     (has_messages.then(|| delivery_row(act)), rows)
 }
 
@@ -197,26 +197,27 @@ pub(crate) fn row(
     scenario: &Scenario,
     // Here a lease of an hour runs out without an hour's wait.
     skips_time: bool,
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     act: Callback<String>,
 ) -> AnyView {
     match node {
-        NodeId::Client(_) => client_row(node, scenario, scene, act),
-        NodeId::Object(..) | NodeId::Lab => object_row(node, scenario, skips_time, scene, act),
+        NodeId::Client(_) => client_row(node, scenario, snapshot, act),
+        NodeId::Object(..) | NodeId::Lab => object_row(node, scenario, skips_time, snapshot, act),
     }
 }
 
 fn client_row(
     node: NodeId,
     scenario: &Scenario,
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     act: Callback<String>,
 ) -> AnyView {
     let name = node.name().to_owned();
     let title = name.clone();
     let testid = format!("pause-{name}");
-    let is_paused =
-        Memo::new(move |_| scene.with(|scene| scene.client(&node).is_some_and(Client::is_paused)));
+    let is_paused = Memo::new(move |_| {
+        snapshot.with(|snapshot| snapshot.client(&node).is_some_and(Client::is_paused))
+    });
     // Each writes something else, so that one sees whose value stands.
     let nth = scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
     let value = RwSignal::new((50 + 10 * nth).to_string());
@@ -312,7 +313,7 @@ fn object_row(
     node: NodeId,
     scenario: &Scenario,
     skips_time: bool,
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     act: Callback<String>,
 ) -> AnyView {
     let name = node.name().to_owned();
@@ -321,9 +322,9 @@ fn object_row(
     let stays = RwSignal::new(false);
     let place = node.clone();
     let condition = Memo::new(move |_| {
-        scene
-            .with(|scene| {
-                scene.object(&node).map(|object| &object.condition).map(|one| {
+        snapshot
+            .with(|snapshot| {
+                snapshot.object(&node).map(|object| &object.condition).map(|one| {
                     (
                         one.is_down(),
                         one.will_crash,
@@ -401,7 +402,7 @@ fn object_row(
             let node = place.clone();
             let is_set = |one: &Object| one.condition.is_set_to("guard", guard);
             choice(act, label.to_owned(), word(&format!("rules @ guard={guard}")), move || {
-                Some(scene.with(|scene| scene.object(&node).is_some_and(is_set)))
+                Some(snapshot.with(|snapshot| snapshot.object(&node).is_some_and(is_set)))
             })
         });
         groups.push(group("fencing", guards.into()));
@@ -413,8 +414,8 @@ fn object_row(
     let presets = presets.map(|(preset, label, command)| {
         let node = place.clone();
         choice(act, label.to_owned(), word(command), move || {
-            Some(scene.with(|scene| {
-                scene.object(&node).is_some_and(|object| uses_preset(object, preset))
+            Some(snapshot.with(|snapshot| {
+                snapshot.object(&node).is_some_and(|object| uses_preset(object, preset))
             }))
         })
     });

@@ -7,7 +7,7 @@ use super::icon::Icon;
 
 /// What a key asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wish {
+pub(crate) enum KeyAction {
     Next,
     Back,
     NextEvent,
@@ -44,7 +44,7 @@ const SHEET: [(&[&str], &str); 12] = [
 const SCROLL_SLACK: i32 = 4;
 
 /// The wish behind a key, unless the key is meant for the control that has the focus.
-pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<Wish> {
+pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     if event.ctrl_key() || event.meta_key() || event.alt_key() || event.default_prevented() {
         return None;
     }
@@ -58,7 +58,7 @@ pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<Wish> {
     }
     let key = event.key();
     if key == "Escape" {
-        return Some(Wish::Close);
+        return Some(KeyAction::Close);
     }
     let name = target.as_ref().map(|element| element.tag_name().to_lowercase());
     let name = name.as_deref().unwrap_or("");
@@ -81,30 +81,30 @@ pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<Wish> {
     let is_control = matches!(name, "button" | "a" | "summary" | "input");
     let is_radio = name == "input" && kind.as_deref() == Some("radio");
     Some(match key.as_str() {
-        "ArrowRight" if event.shift_key() => Wish::NextEvent,
-        "ArrowLeft" if event.shift_key() => Wish::PreviousEvent,
-        "ArrowRight" if !is_radio => Wish::Next,
-        "ArrowLeft" if !is_radio => Wish::Back,
-        "PageDown" if is_at_end => Wish::Next,
-        "PageUp" if !scrolls => Wish::Back,
-        " " if !is_control => Wish::Play,
-        "." => Wish::Play,
-        "Home" if !scrolls => Wish::First,
-        "End" if !scrolls => Wish::Last,
-        "a" | "A" => Wish::Picture,
-        "c" | "C" => Wish::Compare,
-        "b" | "B" => Wish::Break,
-        "p" | "P" => Wish::Present,
-        "?" => Wish::Keys,
-        digit => Wish::Chapter(digit.parse().ok().filter(|n| (1..=9).contains(n))?),
+        "ArrowRight" if event.shift_key() => KeyAction::NextEvent,
+        "ArrowLeft" if event.shift_key() => KeyAction::PreviousEvent,
+        "ArrowRight" if !is_radio => KeyAction::Next,
+        "ArrowLeft" if !is_radio => KeyAction::Back,
+        "PageDown" if is_at_end => KeyAction::Next,
+        "PageUp" if !scrolls => KeyAction::Back,
+        " " if !is_control => KeyAction::Play,
+        "." => KeyAction::Play,
+        "Home" if !scrolls => KeyAction::First,
+        "End" if !scrolls => KeyAction::Last,
+        "a" | "A" => KeyAction::Picture,
+        "c" | "C" => KeyAction::Compare,
+        "b" | "B" => KeyAction::Break,
+        "p" | "P" => KeyAction::Present,
+        "?" => KeyAction::Keys,
+        digit => KeyAction::Chapter(digit.parse().ok().filter(|n| (1..=9).contains(n))?),
     })
 }
 
 /// Listens as long as the page is there.
-pub(crate) fn listen(on_wish: impl Fn(Wish) + 'static) {
+pub(crate) fn listen(on_wish: impl Fn(KeyAction) + 'static) {
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
         if let Some(wish) = wish(&event) {
-            if wish != Wish::Close {
+            if wish != KeyAction::Close {
                 event.prevent_default();
             }
             on_wish(wish);

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::playback::{Money, Scene};
+use crate::playback::{Money, Snapshot};
 use crate::wording::{dollars, signed_dollars};
 
 /// One line below the stage of a lab with accounts; nothing in other labs.
@@ -10,12 +10,12 @@ use crate::wording::{dollars, signed_dollars};
 pub fn MoneyLine(
     /// How things stand at the cursor.
     #[prop(into)]
-    scene: Signal<Scene>,
+    snapshot: Signal<Snapshot>,
     /// Some of it is gone for good, whoever is still in doubt about something else.
     #[prop(into)]
     is_lost: Signal<bool>,
 ) -> impl IntoView {
-    let money = Memo::new(move |_| scene.with(Scene::money));
+    let money = Memo::new(move |_| snapshot.with(Snapshot::money));
     move || {
         let is_lost = is_lost.get();
         money

@@ -7,7 +7,7 @@ use super::icon::Icon;
 use super::inline_code::with_code;
 use super::polling_notice::PollingNotice;
 use crate::browser::storage;
-use crate::client::lab_view::{LabError, Mode, Watch};
+use crate::client::lab_view::{LabError, LabView, Mode};
 use crate::client::socket::ConnectionState;
 
 /// The banners of a lab: the connection, and trouble with what is done in it.
@@ -15,20 +15,20 @@ use crate::client::socket::ConnectionState;
 pub(crate) fn Notices(
     /// The lab.
     #[prop(into)]
-    watch: Watch,
+    lab_view: LabView,
     /// Begin again in a fresh lab with so many steps; with nothing, up to where it stopped.
     #[prop(into)]
     on_again: Callback<Option<usize>>,
 ) -> impl IntoView {
     let is_lost = move || {
-        matches!(watch.mode.get(), Mode::Live(_)) && watch.link.get() == ConnectionState::Lost
+        matches!(lab_view.mode.get(), Mode::Live(_)) && lab_view.link.get() == ConnectionState::Lost
     };
     // A socket that comes back within a moment is not worth a word.
     let shown = RwSignal::new(false);
     Effect::new(move |_| {
         if is_lost() {
             let later = move || {
-                let still = watch.link.try_get_untracked() == Some(ConnectionState::Lost);
+                let still = lab_view.link.try_get_untracked() == Some(ConnectionState::Lost);
                 shown.try_set(still);
             };
             gloo_timers::callback::Timeout::new(900, later).forget();
@@ -38,20 +38,20 @@ pub(crate) fn Notices(
     });
     view! {
         <div class="notices">
-            {move || if shown.get() { connection_lost(watch) } else { PollingNotice().into_any() }}
-            {move || watch.lab_error.get().map(|lab_error| error_notice(watch, on_again, lab_error))}
+            {move || if shown.get() { connection_lost(lab_view) } else { PollingNotice().into_any() }}
+            {move || lab_view.lab_error.get().map(|lab_error| error_notice(lab_view, on_again, lab_error))}
         </div>
     }
 }
 
-fn connection_lost(watch: Watch) -> AnyView {
+fn connection_lost(lab_view: LabView) -> AnyView {
     view! {
         <div class="notice" data-kind="amber" role="alert" data-testid="connection-lost">
             <p>
                 <b>"Connection lost."</b>
                 " Your run so far is saved in the lab. Reconnecting…"
             </p>
-            <button class="button small" type="button" on:click=move |_| watch.retry_now()>
+            <button class="button small" type="button" on:click=move |_| lab_view.retry_now()>
                 "Retry now"
             </button>
         </div>
@@ -59,7 +59,11 @@ fn connection_lost(watch: Watch) -> AnyView {
     .into_any()
 }
 
-fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabError) -> AnyView {
+fn error_notice(
+    lab_view: LabView,
+    on_again: Callback<Option<usize>>,
+    lab_error: LabError,
+) -> AnyView {
     // Somebody has to decide which tab goes on.
     let needs_decision = lab_error == LabError::Elsewhere;
     let needs_code = lab_error == LabError::AccessRequired;
@@ -67,7 +71,7 @@ fn error_notice(watch: Watch, on_again: Callback<Option<usize>>, lab_error: LabE
         if needs_code {
             storage::dismiss_access_notice();
         }
-        watch.lab_error.set(None);
+        lab_view.lab_error.set(None);
     };
     let (kind, head, text, button) = match lab_error {
         LabError::Expired => (

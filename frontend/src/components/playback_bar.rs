@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast as _;
 
 use super::diagram::selection;
 use super::icon::Icon;
-use super::keys::Wish;
+use super::keys::KeyAction;
 use crate::narration;
 use crate::playback::Playback;
 use crate::session::Session;
@@ -26,7 +26,7 @@ pub(crate) struct BackFromStart(pub(crate) Callback<()>);
 
 /// The bar.
 #[component]
-pub(crate) fn Transport(
+pub(crate) fn PlaybackBar(
     /// The run.
     session: Session,
     /// What the chapters are called, from the first step to the debrief.
@@ -156,17 +156,17 @@ pub(crate) fn Transport(
 }
 
 /// What a key asks for that the bar offers as well.
-pub(crate) fn move_about(session: Session, wish: Wish) {
+pub(crate) fn move_about(session: Session, wish: KeyAction) {
     let cursor = session.cursor.get_untracked();
     match wish {
-        Wish::Back => session.back(),
-        Wish::NextEvent => session.show_event(cursor + 1),
-        Wish::PreviousEvent => session.show_event(cursor.saturating_sub(1)),
-        Wish::Play => session.toggle_playing(),
-        Wish::First => session.show_step(0),
-        Wish::Last => session.show_newest(),
-        Wish::Chapter(nth) => session.show_step(nth),
-        Wish::Picture => selection::focus_first(),
+        KeyAction::Back => session.back(),
+        KeyAction::NextEvent => session.show_event(cursor + 1),
+        KeyAction::PreviousEvent => session.show_event(cursor.saturating_sub(1)),
+        KeyAction::Play => session.toggle_playing(),
+        KeyAction::First => session.show_step(0),
+        KeyAction::Last => session.show_newest(),
+        KeyAction::Chapter(nth) => session.show_step(nth),
+        KeyAction::Picture => selection::focus_first(),
         _ => {}
     }
 }

@@ -11,7 +11,7 @@ use super::icon::Icon;
 use super::keys::Dialog;
 use crate::browser::storage;
 use crate::chunks::lazy_view;
-use crate::client::lab_view::Watch;
+use crate::client::lab_view::LabView;
 use crate::narration;
 use crate::playback::Playback;
 use crate::sharing::link::LENGTH_SAFE;
@@ -33,13 +33,13 @@ pub(crate) struct Shown {
 pub(crate) fn Share(
     /// The lab.
     #[prop(into)]
-    watch: Watch,
+    lab_view: LabView,
     /// What it shows, in a few words.
     #[prop(into)]
     title: Signal<String>,
     /// As in [`TakeAlong`].
     #[prop(optional_no_strip)]
-    scene: Option<Signal<Shown>>,
+    scenario: Option<Signal<Shown>>,
 ) -> impl IntoView {
     let open = RwSignal::new(false);
     view! {
@@ -49,8 +49,8 @@ pub(crate) fn Share(
         </button>
         <Dialog title="Share and export" open=open>
             <Show when=move || open.get()>
-                {lazy_view!(panels, |watch: Watch, title: Signal<String>, scene: Option<Signal<Shown>>| {
-                    view! { <TakeAlong watch title scene /> }
+                {lazy_view!(panels, |lab_view: LabView, title: Signal<String>, scenario: Option<Signal<Shown>>| {
+                    view! { <TakeAlong lab_view title scenario /> }
                 })}
             </Show>
         </Dialog>
@@ -62,18 +62,20 @@ pub(crate) fn Share(
 pub(crate) fn TakeAlong(
     /// The lab.
     #[prop(into)]
-    watch: Watch,
+    lab_view: LabView,
     /// What it shows, in a few words.
     #[prop(into)]
     title: Signal<String>,
     /// The scene; nothing where a program of somebody's own acts, which no script has.
     #[prop(optional_no_strip)]
-    scene: Option<Signal<Shown>>,
+    scenario: Option<Signal<Shown>>,
 ) -> impl IntoView {
     let fragment = RwSignal::new(None::<String>);
     let has_failed = RwSignal::new(false);
     Effect::new(move |_| {
-        let Some(Shown { script, variant, step }) = scene.map(|scene| scene.get()) else { return };
+        let Some(Shown { script, variant, step }) = scenario.map(|scenario| scenario.get()) else {
+            return;
+        };
         spawn_local(async move {
             let encoded = link::fragment(&script, &variant, step).await;
             has_failed.try_set(encoded.is_none());
@@ -106,7 +108,7 @@ pub(crate) fn TakeAlong(
     });
     let of_log = move |ending: &'static str, kind, write: fn(&str, &Playback) -> String| {
         Callback::new(move |()| {
-            let text = watch.playback.with_untracked(|log| write(&title.get_untracked(), log));
+            let text = lab_view.playback.with_untracked(|log| write(&title.get_untracked(), log));
             save(ending, kind, text.as_bytes());
         })
     };
@@ -114,8 +116,8 @@ pub(crate) fn TakeAlong(
     let on_transcript = of_log("transcript.txt", "text/plain;charset=utf-8", transcript);
     let on_mermaid = of_log("mmd", "text/plain;charset=utf-8", sequence);
     let on_script = Callback::new(move |()| {
-        if let Some(scene) = scene {
-            let text = scene.with_untracked(|scene| scene.script.to_string());
+        if let Some(scenario) = scenario {
+            let text = scenario.with_untracked(|scenario| scenario.script.to_string());
             save("txt", "text/plain;charset=utf-8", text.as_bytes());
         }
     });
@@ -129,14 +131,14 @@ pub(crate) fn TakeAlong(
             </li>
         }
     };
-    let has_scene = scene.is_some();
+    let has_scene = scenario.is_some();
     let picture = match has_scene {
         true => "The diagram, and the timeline if open. Can be imported into the sandbox.",
         false => "The diagram, and the timeline if open.",
     };
     view! {
         <section class="take-along" aria-label="Share and export" data-testid="take-along">
-            {scene.map(|_| view! {
+            {scenario.map(|_| view! {
                 <Show when=move || has_failed.get() fallback=move || view! { <Links fragment title /> }>
                     <p class="small" role="alert">"This browser can't create links. Export the script instead."</p>
                 </Show>

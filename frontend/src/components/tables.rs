@@ -10,7 +10,7 @@ use protocol::ids::NodeId;
 use protocol::table::{Cell, Rows, TableSchema};
 use protocol::trace::ObjectRecord;
 
-use crate::playback::{Object, Scene};
+use crate::playback::{Object, Snapshot};
 
 /// One table, ready to be shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,11 +23,11 @@ struct Shown {
 
 /// An object's tables. Cells that the last event changed are marked.
 #[component]
-pub fn Tables(scene: Memo<Scene>, node: NodeId) -> impl IntoView {
+pub fn Tables(snapshot: Memo<Snapshot>, node: NodeId) -> impl IntoView {
     let place = node.to_string();
     let tables = Memo::new(move |_| {
-        let scene = scene.read();
-        scene.object(&node).map(|object| tables_of(&scene, object)).unwrap_or_default()
+        let snapshot = snapshot.read();
+        snapshot.object(&node).map(|object| tables_of(&snapshot, object)).unwrap_or_default()
     });
     move || {
         let tables = tables.get();
@@ -38,9 +38,9 @@ pub fn Tables(scene: Memo<Scene>, node: NodeId) -> impl IntoView {
     }
 }
 
-fn tables_of(scene: &Scene, object: &Object) -> Vec<Shown> {
+fn tables_of(snapshot: &Snapshot, object: &Object) -> Vec<Shown> {
     let condition = &object.condition;
-    let is_new = condition.record.is_some() && condition.record_at + 1 == scene.cursor;
+    let is_new = condition.record.is_some() && condition.record_at + 1 == snapshot.cursor;
     let before = condition.previous_record.as_deref().map(ObjectRecord::tables);
     let tables = condition.record.as_deref().map(ObjectRecord::tables).unwrap_or_default();
     let shown = tables.into_iter().enumerate().filter_map(|(nth, (schema, rows))| {

@@ -23,7 +23,7 @@ const ZOOM_MAX: f64 = 16.0;
 
 /// The space-time diagram of the whole log.
 #[component]
-pub fn Lanes(
+pub fn Timeline(
     /// The log.
     #[prop(into)]
     playback: Signal<Playback>,

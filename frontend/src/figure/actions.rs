@@ -7,20 +7,24 @@ use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::menu::menus;
-use crate::components::diagram::selection::{Hold, Thing};
+use crate::components::diagram::selection::{Selection, Target};
 use crate::components::{fault_tray, message_tray};
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 use crate::session::Session;
 
 /// Everything that the script knows by name can be acted on, and each letter that waits now.
-pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Waiting>>) -> Hold {
-    let taken = RwSignal::new(None::<Thing>);
-    let offers = Callback::new(move |thing: Thing| {
+pub(super) fn hold(
+    session: Session,
+    newest: Memo<Snapshot>,
+    waiting: Memo<Vec<Waiting>>,
+) -> Selection {
+    let taken = RwSignal::new(None::<Target>);
+    let offers = Callback::new(move |thing: Target| {
         session.rewritten.track();
         match thing {
-            Thing::Node(NodeId::Client(name)) => session.cast().clients.contains(&name),
-            Thing::Node(node) => session.cast().objects.contains(&node),
-            Thing::Letter(letter) => {
+            Target::Node(NodeId::Client(name)) => session.cast().clients.contains(&name),
+            Target::Node(node) => session.cast().objects.contains(&node),
+            Target::Letter(letter) => {
                 waiting.with(|all| all.iter().any(|one| one.message == letter))
             }
         }
@@ -29,11 +33,11 @@ pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Wait
         taken.set(None);
         session.perform_line(&text);
     });
-    let acts = Callback::new(move |thing: Thing| match thing {
-        Thing::Node(node) => {
+    let acts = Callback::new(move |thing: Target| match thing {
+        Target::Node(node) => {
             lazy_view!(panels, |node: NodeId,
                                 session: Session,
-                                newest: Memo<Scene>,
+                                newest: Memo<Snapshot>,
                                 act: Callback<String>| {
                 move || {
                     let scenario = fault_tray::scenario(session);
@@ -41,7 +45,7 @@ pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Wait
                 }
             })
         }
-        Thing::Letter(letter) => {
+        Target::Letter(letter) => {
             let found =
                 waiting.with_untracked(|all| all.iter().find(|one| one.message == letter).cloned());
             found.map(|one| message_tray::acts(&one, waiting, act)).into_any()
@@ -52,5 +56,5 @@ pub(super) fn hold(session: Session, newest: Memo<Scene>, waiting: Memo<Vec<Wait
         session.step.track();
         taken.set(None);
     });
-    Hold { taken, offers, menus: Some(menus(acts)) }
+    Selection { taken, offers, menus: Some(menus(acts)) }
 }

@@ -17,13 +17,13 @@ use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::screen::watch_size;
 use crate::browser::scroll;
 use crate::chunks::{lazy_view, load};
-use crate::client::lab_view::Watch;
+use crate::client::lab_view::LabView;
 use crate::components::icon::Icon;
 use crate::components::source::Source;
 use crate::components::tabs::{Tab, Tabs};
-use crate::components::timeline::Lanes;
+use crate::components::timeline::Timeline;
 use crate::components::transcript::Transcript;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 /// Lessons link to the tabs by these IDs.
 pub(crate) const PANES: [Tab; 5] = [
@@ -65,9 +65,9 @@ pub(crate) fn initial_pane() -> RwSignal<&'static str> {
 
 #[component]
 pub(crate) fn Dock(
-    watch: Watch,
+    lab_view: LabView,
     /// The lab's state at the cursor.
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     /// The ID of the open tab.
     pane: RwSignal<&'static str>,
     /// Moves the cursor.
@@ -77,9 +77,9 @@ pub(crate) fn Dock(
     #[prop(optional)]
     object: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
-    let Watch { playback, cursor, .. } = watch;
-    let inspector = LazyInspector::new(watch, on_seek);
-    saved::keep_across_reloads(watch);
+    let LabView { playback, cursor, .. } = lab_view;
+    let inspector = LazyInspector::new(lab_view, on_seek);
+    saved::keep_across_reloads(lab_view);
     let on_open = Callback::new(move |id: String| {
         pane.set("requests");
         spawn_local(async move {
@@ -112,16 +112,18 @@ pub(crate) fn Dock(
     };
     let object_list = move || {
         lazy_view!(panels, |inspector: LazyInspector,
-                            scene: Memo<Scene>,
+                            snapshot: Memo<Snapshot>,
                             object: RwSignal<Option<NodeId>>| {
-            inspector.get().map(|inspector| view! { <Objects inspector scene selected=object /> })
+            inspector
+                .get()
+                .map(|inspector| view! { <Objects inspector snapshot selected=object /> })
         })
     };
     let source_code = move || {
         lazy_view!(panels, |decided_by: Memo<Option<DecidedBy>>| view! { <Source decided_by /> })
     };
     let contents = [
-        view! { <Lanes playback cursor on_seek on_open /> }.into_any(),
+        view! { <Timeline playback cursor on_seek on_open /> }.into_any(),
         (move || requests.get().then(request_list)).into_any(),
         (move || objects.get().then(object_list)).into_any(),
         (move || source.get().then(source_code)).into_any(),

@@ -80,8 +80,8 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
 
 /// Sends the request and opens the new call.
 fn send(inspector: Inspector, to: NodeId, request: Request) {
-    let watch = inspector.watch;
-    let Some(driver) = watch.driver() else { return };
+    let lab_view = inspector.lab_view;
+    let Some(driver) = lab_view.driver() else { return };
     let id = format!("{SENDER}.{}.{}", driver.now_ms(), inspector.rows.read_untracked().len());
     let envelope = Envelope {
         request: Label::try_from(id.as_str()).ok(),
@@ -93,13 +93,13 @@ fn send(inspector: Inspector, to: NodeId, request: Request) {
     spawn_local(async move {
         // The capture records a failure, and the call's details show it.
         let _ = driver.send(&to, &envelope, &request).await;
-        watch.catch_up().await;
+        lab_view.catch_up().await;
     });
-    if untrack(|| watch.is_replay()) {
-        inspector.on_seek.run(watch.playback.read_untracked().len());
+    if untrack(|| lab_view.is_replay()) {
+        inspector.on_seek.run(lab_view.playback.read_untracked().len());
     }
-    watch.leave_rest();
-    watch.follow();
+    lab_view.leave_rest();
+    lab_view.follow();
     inspector.selected.set(Some(id));
     inspector.draft.set(None);
     after_paint(|| focus(DETAILS_ID));

@@ -15,7 +15,7 @@ use crate::browser::clock::time_of_day;
 use crate::client::api::{self, ObjectStatus};
 use crate::client::live::LabDriver;
 use crate::components::tables::Tables;
-use crate::playback::{Condition, Scene};
+use crate::playback::{Condition, Snapshot};
 use crate::wording::title;
 
 /// Each displayed object costs requests, so the rest must be selected by name.
@@ -29,14 +29,15 @@ type Status = Option<Result<ObjectStatus, String>>;
 #[component]
 pub(super) fn Objects(
     inspector: Inspector,
-    scene: Memo<Scene>,
+    snapshot: Memo<Snapshot>,
     /// Shows only this object, if set.
     selected: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
-    let latest = Memo::new(move |_| inspector.watch.playback.with(|log| log.scene_at(log.len())));
+    let latest =
+        Memo::new(move |_| inspector.lab_view.playback.with(|log| log.snapshot_at(log.len())));
     let all = Memo::new(move |_| {
-        let scene = scene.read();
-        let mut objects: Vec<_> = scene.objects.iter().collect();
+        let snapshot = snapshot.read();
+        let mut objects: Vec<_> = snapshot.objects.iter().collect();
         // Coordinators come before their participants, and objects without rows come last.
         objects.sort_by_key(|object| {
             (object.condition.record.is_none(), object.kind != ObjectKind::Transaction)
@@ -71,18 +72,23 @@ pub(super) fn Objects(
             <p>{hint}</p>
         </div>
         <For each=shown key=NodeId::clone let:node>
-            {object(inspector, node, scene, latest)}
+            {object(inspector, node, snapshot, latest)}
         </For>
     }
 }
 
-fn object(inspector: Inspector, node: NodeId, scene: Memo<Scene>, latest: Memo<Scene>) -> AnyView {
+fn object(
+    inspector: Inspector,
+    node: NodeId,
+    snapshot: Memo<Snapshot>,
+    latest: Memo<Snapshot>,
+) -> AnyView {
     let Some(kind) = node.object_kind() else { return ().into_any() };
-    let condition_in = |scene: Memo<Scene>| {
+    let condition_in = |snapshot: Memo<Snapshot>| {
         let node = node.clone();
-        Memo::new(move |_| Some(scene.read().object(&node)?.condition.clone()))
+        Memo::new(move |_| Some(snapshot.read().object(&node)?.condition.clone()))
     };
-    let (shown, latest) = (condition_in(scene), condition_in(latest));
+    let (shown, latest) = (condition_in(snapshot), condition_in(latest));
     let last_event = Memo::new(move |_| latest.read().as_ref().map_or(0, |now| now.changed_at));
     let (status, retry) = read_status(inspector, node.clone(), last_event);
     let field = move |format: &dyn Fn(&ObjectStatus) -> String| {
@@ -147,7 +153,7 @@ fn object(inspector: Inspector, node: NodeId, scene: Memo<Scene>, latest: Memo<S
             <div class="object-storage">
                 <h4>"SQLite storage " <span>"survives a crash"</span></h4>
                 <dl><dt>"Next alarm"</dt><dd>{alarm}</dd></dl>
-                <Tables scene node />
+                <Tables snapshot node />
             </div>
             <div class="object-memory">
                 <h4>"Memory " <span>"lost in a crash"</span></h4>
@@ -164,15 +170,15 @@ fn read_status(
     node: NodeId,
     last_event: Memo<usize>,
 ) -> (RwSignal<Status>, Trigger) {
-    let (watch, status, retry) = (inspector.watch, RwSignal::new(None), Trigger::new());
+    let (lab_view, status, retry) = (inspector.lab_view, RwSignal::new(None), Trigger::new());
     let (is_stale, is_throttled) = (RwSignal::new(false), RwSignal::new(false));
     Effect::new(move |_| {
-        watch.mode.track();
+        lab_view.mode.track();
         status.set(None);
     });
     Effect::new(move |_| {
         retry.track();
-        watch.mode.track();
+        lab_view.mode.track();
         is_stale.set(last_event.get() > 0);
     });
     // A background tab must not spend the deployment's quota.
@@ -186,11 +192,11 @@ fn read_status(
             return;
         }
         is_stale.set(false);
-        if let Some(LabDriver::InPage(lab)) = watch.driver().as_deref() {
+        if let Some(LabDriver::InPage(lab)) = lab_view.driver().as_deref() {
             status.set(Some(Ok(lab.object_status(&node))));
         } else if let Access::Owner(lab) = inspector.access.get_untracked() {
             is_throttled.set(true);
-            let (node, generation) = (node.clone(), watch.generation());
+            let (node, generation) = (node.clone(), lab_view.generation());
             spawn_local(async move {
                 let mut result = api::object_status(&lab, &node).await;
                 // An object logs its crash just before it aborts, so this read can race the abort.
@@ -198,7 +204,7 @@ fn read_status(
                     TimeoutFuture::new(READ_INTERVAL_MS).await;
                     result = api::object_status(&lab, &node).await;
                 }
-                if watch.is_current(generation) {
+                if lab_view.is_current(generation) {
                     status.try_set(Some(result.map_err(|error| error.to_string())));
                 }
                 TimeoutFuture::new(READ_INTERVAL_MS).await;

@@ -24,7 +24,7 @@ use crate::wording::{named, title};
 
 #[component]
 pub(super) fn RequestDetails(inspector: Inspector, call_key: String) -> impl IntoView {
-    let (key, playback) = (StoredValue::new(call_key), inspector.watch.playback);
+    let (key, playback) = (StoredValue::new(call_key), inspector.lab_view.playback);
     let row = Memo::new(move |_| {
         let key = key.get_value();
         inspector.rows.with(|rows| rows.iter().find(|row| row.call.key == key).cloned())
@@ -113,7 +113,7 @@ fn copy_as_curl(command: String) -> AnyView {
 }
 
 fn sections(inspector: Inspector, row: &Row, request: Option<&KnownRequest>) -> AnyView {
-    let log = inspector.watch.playback.read_untracked();
+    let log = inspector.lab_view.playback.read_untracked();
     let events = || row.call.events.iter().filter_map(|index| Some((*index, log.event(*index)?)));
     let mut rules: Vec<_> = events().filter_map(|(_, event)| event.decided_by.clone()).collect();
     rules.dedup();

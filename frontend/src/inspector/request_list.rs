@@ -132,7 +132,7 @@ fn list_row(
     let is = move |test: fn(&Row) -> bool| move || row.read().as_ref().is_some_and(test);
     let is_future = move || {
         let first = row.read().as_ref().and_then(|row| row.call.events.first().copied());
-        first.is_some_and(|first| first >= inspector.watch.cursor.get())
+        first.is_some_and(|first| first >= inspector.lab_view.cursor.get())
     };
     let is_rpc = untrack(is(|row| row.call.kind == CallKind::Rpc));
     let is_selected = move || inspector.selected.get() == Some(key.get_value());

@@ -3,25 +3,25 @@
 use leptos::prelude::*;
 use web_sys::Storage;
 
-use crate::client::lab_view::{Mode, Watch};
+use crate::client::lab_view::{LabView, Mode};
 use crate::client::traffic::{Exchange, Received};
 
 const KEY: &str = "fencepost.requests";
 const SAVED_MAX: usize = 500;
 
-pub(super) fn keep_across_reloads(watch: Watch) {
+pub(super) fn keep_across_reloads(lab_view: LabView) {
     Effect::new(move |_| {
-        watch.mode.track();
-        untrack(|| restore(watch));
+        lab_view.mode.track();
+        untrack(|| restore(lab_view));
     });
     let listener = window_event_listener(leptos::ev::pagehide, move |_| {
-        untrack(|| save(watch));
+        untrack(|| save(lab_view));
     });
     on_cleanup(move || listener.remove());
 }
 
-fn save(watch: Watch) -> Option<()> {
-    let (Mode::Live(lab), driver) = (watch.mode.get(), watch.driver()?) else { return None };
+fn save(lab_view: LabView) -> Option<()> {
+    let (Mode::Live(lab), driver) = (lab_view.mode.get(), lab_view.driver()?) else { return None };
     let all = driver.traffic().read();
     let mut latest = all[all.len().saturating_sub(SAVED_MAX)..].to_vec();
     // Leaving the page aborts its open requests.
@@ -34,10 +34,10 @@ fn save(watch: Watch) -> Option<()> {
     storage()?.set_item(KEY, &serde_json::to_string(&(lab, latest)).ok()?).ok()
 }
 
-fn restore(watch: Watch) -> Option<()> {
+fn restore(lab_view: LabView) -> Option<()> {
     let saved = storage()?.get_item(KEY).ok()??;
     let (lab, exchanges): (String, Vec<Exchange>) = protocol::json::from_str(&saved).ok()?;
-    let driver = watch.driver().filter(|_| watch.mode.get() == Mode::Live(lab))?;
+    let driver = lab_view.driver().filter(|_| lab_view.mode.get() == Mode::Live(lab))?;
     if driver.traffic().read().is_empty() {
         for exchange in exchanges {
             driver.traffic().push(exchange);

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 use super::calls::Calls;
 use super::rows::{Row, rows};
-use crate::client::lab_view::{Mode, Watch};
+use crate::client::lab_view::{LabView, Mode};
 use crate::room::context::InRoom;
 
 pub(super) const LAB_PLACEHOLDER: &str = "{lab}";
@@ -28,7 +28,7 @@ pub(super) enum Access {
 
 #[derive(Clone, Copy)]
 pub(super) struct Inspector {
-    pub(super) watch: Watch,
+    pub(super) lab_view: LabView,
     pub(super) access: Memo<Access>,
     pub(super) is_in_room: bool,
     /// The lab's generation and its calls.
@@ -42,8 +42,8 @@ pub(super) struct Inspector {
 }
 
 impl Inspector {
-    fn new(watch: Watch, on_seek: Callback<usize>) -> Self {
-        let access = Memo::new(move |_| match watch.mode.get() {
+    fn new(lab_view: LabView, on_seek: Callback<usize>) -> Self {
+        let access = Memo::new(move |_| match lab_view.mode.get() {
             Mode::Starting => Access::Starting,
             Mode::Live(lab) if lab.len() == READ_ONLY_ID_LENGTH => Access::ReadOnly,
             Mode::Live(lab) => Access::Owner(lab),
@@ -51,23 +51,23 @@ impl Inspector {
             Mode::Recorded => Access::Recording,
         });
         let calls = Memo::new_owning(move |previous: Option<(u32, Calls)>| {
-            let previous = previous.filter(|(generation, _)| watch.is_current(*generation));
+            let previous = previous.filter(|(generation, _)| lab_view.is_current(*generation));
             let (_, mut calls) = previous.unwrap_or_default();
-            calls.update(&watch.playback.read());
-            ((watch.generation(), calls), true)
+            calls.update(&lab_view.playback.read());
+            ((lab_view.generation(), calls), true)
         });
         let rows = Memo::new(move |_| {
-            let is_live = matches!(watch.mode.get(), Mode::Live(_));
-            calls.with(|(_, calls)| match watch.driver() {
+            let is_live = matches!(lab_view.mode.get(), Mode::Live(_));
+            calls.with(|(_, calls)| match lab_view.driver() {
                 Some(driver) => rows(calls, &driver.traffic().read(), is_live),
                 None => rows(calls, &[], is_live),
             })
         });
         let (selected, draft) = (RwSignal::new(None), RwSignal::new(None));
         // A new lab reuses the IDs of RPCs.
-        Effect::watch(move || watch.mode.track(), move |(), _, _| selected.set(None), false);
+        Effect::watch(move || lab_view.mode.track(), move |(), _, _| selected.set(None), false);
         let is_in_room = use_context::<InRoom>().is_some();
-        Self { watch, access, is_in_room, calls, rows, selected, draft, on_seek }
+        Self { lab_view, access, is_in_room, calls, rows, selected, draft, on_seek }
     }
 
     /// Selects the call that a request or response ID belongs to.
@@ -87,7 +87,7 @@ impl Inspector {
 /// Creates the inspector on first use, so that its code stays in the `panels` chunk.
 #[derive(Clone, Copy)]
 pub(super) struct LazyInspector {
-    watch: Watch,
+    lab_view: LabView,
     on_seek: Callback<usize>,
     /// Owns the inspector, which must outlive the tab that first uses it.
     owner: StoredValue<Owner>,
@@ -95,9 +95,9 @@ pub(super) struct LazyInspector {
 }
 
 impl LazyInspector {
-    pub(super) fn new(watch: Watch, on_seek: Callback<usize>) -> Self {
+    pub(super) fn new(lab_view: LabView, on_seek: Callback<usize>) -> Self {
         Self {
-            watch,
+            lab_view,
             on_seek,
             owner: StoredValue::new(Owner::new()),
             created: StoredValue::new(None),
@@ -108,7 +108,8 @@ impl LazyInspector {
     pub(super) fn get(self) -> Option<Inspector> {
         let owner = self.owner.try_get_value()?;
         if self.created.get_value().is_none() {
-            self.created.set_value(Some(owner.with(|| Inspector::new(self.watch, self.on_seek))));
+            self.created
+                .set_value(Some(owner.with(|| Inspector::new(self.lab_view, self.on_seek))));
         }
         self.created.get_value()
     }

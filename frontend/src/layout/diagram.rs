@@ -10,7 +10,7 @@ use protocol::ids::ObjectKind;
 use super::fence::FENCE_GAP;
 use super::frame::{Frame, Point};
 use super::placement::{Layout, Placed, ZOOM_MIN, client_nodes, nodes_of};
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 mod quorum;
 mod transfer;
@@ -34,10 +34,10 @@ fn is_store(kind: ObjectKind) -> bool {
 
 /// The least width and height of the drawing with its parts side by side: each further
 /// lease needs its own room.
-fn wide_min(scene: &Scene) -> (f64, f64) {
-    let n_leases = scene.leases().count();
-    let n_stores = nodes_of(scene, is_store).len();
-    let lines = Lines::of(scene.clients.len(), CLIENTS_BELOW);
+fn wide_min(snapshot: &Snapshot) -> (f64, f64) {
+    let n_leases = snapshot.leases().count();
+    let n_stores = nodes_of(snapshot, is_store).len();
+    let lines = Lines::of(snapshot.clients.len(), CLIENTS_BELOW);
     let clients = lines.length() * 112.0 + 24.0;
     let store_room = if n_stores > 2 { 158.0 } else { 190.0 };
     let stores = n_stores as f64 * store_room + if n_leases > 0 { 96.0 } else { 24.0 };
@@ -47,12 +47,12 @@ fn wide_min(scene: &Scene) -> (f64, f64) {
 }
 
 /// The least height of the drawing with its parts one below the other.
-fn narrow_min(scene: &Scene) -> f64 {
-    let n_leases = scene.leases().count();
-    let n_stores = nodes_of(scene, is_store).len();
+fn narrow_min(snapshot: &Snapshot) -> f64 {
+    let n_leases = snapshot.leases().count();
+    let n_stores = nodes_of(snapshot, is_store).len();
     let leases = if n_leases > 0 { 168.0 } else { 16.0 };
-    let n_rows = Lines::of(scene.clients.len(), CLIENTS_BESIDE).n;
-    let clients = if scene.clients.is_empty() { 0.0 } else { 160.0 + (n_rows - 1) as f64 * ROW };
+    let n_rows = Lines::of(snapshot.clients.len(), CLIENTS_BESIDE).n;
+    let clients = if snapshot.clients.is_empty() { 0.0 } else { 160.0 + (n_rows - 1) as f64 * ROW };
     leases + clients + n_stores as f64 * 168.0
 }
 
@@ -85,42 +85,42 @@ impl Lines {
 }
 
 /// Places everything into so many pixels of the screen; nothing is ever cut off.
-pub fn layout(scene: &Scene, screen_width: f64, screen_height: f64) -> Layout {
-    if let Some(columns) = transfer::Columns::of(scene) {
-        let head = quorum::height(scene, screen_width);
-        return quorum::above(scene, columns.layout(screen_width, screen_height - head));
+pub fn layout(snapshot: &Snapshot, screen_width: f64, screen_height: f64) -> Layout {
+    if let Some(columns) = transfer::Columns::of(snapshot) {
+        let head = quorum::height(snapshot, screen_width);
+        return quorum::above(snapshot, columns.layout(screen_width, screen_height - head));
     }
-    let (wide_w, wide_h) = wide_min(scene);
-    let head = |width: f64| quorum::height(scene, width);
+    let (wide_w, wide_h) = wide_min(snapshot);
+    let head = |width: f64| quorum::height(snapshot, width);
     let wide_h = wide_h + head(wide_w);
     let as_wide = (screen_width / wide_w).min(screen_height / wide_h);
-    let as_narrow = (screen_height / (narrow_min(scene) + head(screen_width))).min(1.0);
+    let as_narrow = (screen_height / (narrow_min(snapshot) + head(screen_width))).min(1.0);
     if screen_width < wide_w && as_narrow >= as_wide.min(1.0) {
         let zoom = as_narrow.max(ZOOM_MIN);
         let (width, height) = (screen_width / zoom, screen_height / zoom);
-        return quorum::above(scene, narrow(scene, width, height - head(width), zoom));
+        return quorum::above(snapshot, narrow(snapshot, width, height - head(width), zoom));
     }
     let roomy = (screen_width / 760.0).min(screen_height / wide_h.max(430.0)).clamp(1.0, 1.6);
     let zoom = roomy.min(as_wide).max(ZOOM_MIN);
     let (width, height) = (screen_width / zoom, screen_height / zoom);
-    quorum::above(scene, wide(scene, width, height - head(width), zoom))
+    quorum::above(snapshot, wide(snapshot, width, height - head(width), zoom))
 }
 
 /// A card has a third line where there is something to read, or an outcome to be told. It has it
 /// from the beginning, so that no card grows between two steps.
-fn client_height(scene: &Scene) -> f64 {
-    let has_memory = !nodes_of(scene, is_store).is_empty()
-        || scene.clients.iter().any(|client| !client.reads.is_empty() || client.told.is_some());
+fn client_height(snapshot: &Snapshot) -> f64 {
+    let has_memory = !nodes_of(snapshot, is_store).is_empty()
+        || snapshot.clients.iter().any(|client| !client.reads.is_empty() || client.told.is_some());
     if has_memory { 82.0 } else { 66.0 }
 }
 
-fn wide(scene: &Scene, width: f64, height: f64, zoom: f64) -> Layout {
+fn wide(snapshot: &Snapshot, width: f64, height: f64, zoom: f64) -> Layout {
     let mut nodes = Vec::new();
     let margin = if width > 900.0 { (width - 860.0) / 2.0 } else { 26.0 };
-    let clients = client_nodes(scene);
-    let leases = nodes_of(scene, |kind| kind == ObjectKind::Lease);
-    let stores = nodes_of(scene, is_store);
-    let (client_w, client_h) = (136.0, client_height(scene));
+    let clients = client_nodes(snapshot);
+    let leases = nodes_of(snapshot, |kind| kind == ObjectKind::Lease);
+    let stores = nodes_of(snapshot, is_store);
+    let (client_w, client_h) = (136.0, client_height(snapshot));
     let top = 30.0;
     let lines = Lines::of(clients.len(), CLIENTS_BELOW);
     let pitch = ((height - top - 30.0) / lines.length().max(1.0)).clamp(100.0, 184.0);
@@ -161,12 +161,12 @@ fn wide(scene: &Scene, width: f64, height: f64, zoom: f64) -> Layout {
     Layout { is_narrow: false, width, height, zoom, nodes }
 }
 
-fn narrow(scene: &Scene, width: f64, height: f64, zoom: f64) -> Layout {
+fn narrow(snapshot: &Snapshot, width: f64, height: f64, zoom: f64) -> Layout {
     let mut nodes = Vec::new();
-    let leases = nodes_of(scene, |kind| kind == ObjectKind::Lease);
-    let stores = nodes_of(scene, is_store);
-    let clients = client_nodes(scene);
-    let spare = (height - narrow_min(scene)).clamp(0.0, 120.0) / 3.0;
+    let leases = nodes_of(snapshot, |kind| kind == ObjectKind::Lease);
+    let stores = nodes_of(snapshot, is_store);
+    let clients = client_nodes(snapshot);
+    let spare = (height - narrow_min(snapshot)).clamp(0.0, 120.0) / 3.0;
     let mut y = 0.0;
     if !leases.is_empty() {
         let n = leases.len() as f64;
@@ -186,7 +186,7 @@ fn narrow(scene: &Scene, width: f64, height: f64, zoom: f64) -> Layout {
         for (nth, node) in clients.into_iter().enumerate() {
             let (row, place) = (nth / lines.n_in_one, nth % lines.n_in_one);
             let middle = Point::new(first + pitch * place as f64, y + 50.0 + ROW * row as f64);
-            let frame = Frame { middle, width: client_w, height: client_height(scene) };
+            let frame = Frame { middle, width: client_w, height: client_height(snapshot) };
             nodes.push(Placed { node, frame });
         }
         y += 160.0 + ROW * (lines.n - 1) as f64 + spare;

@@ -78,8 +78,8 @@ mod tests {
         for (name, log) in all_lessons() {
             // A finished message stays in the scene for more events than this step skips.
             for cursor in (0..=log.len()).rev().step_by(5) {
-                let mut scene = log.scene_at(cursor);
-                for message in &mut scene.messages {
+                let mut snapshot = log.snapshot_at(cursor);
+                for message in &mut snapshot.messages {
                     if message.is_letter() {
                         let label = &fallbacks(message, false)[0];
                         assert!(message.request.starts_with(label), "{name}: {label}, {message:?}");
@@ -87,8 +87,8 @@ mod tests {
                     message.request = SENTENCE.to_owned();
                     message.reply = Some(SENTENCE.to_owned());
                 }
-                let layout = diagram::layout(&scene, 728.0, 500.0);
-                let drawn = motion::messages(&scene, &layout);
+                let layout = diagram::layout(&snapshot, 728.0, 500.0);
+                let drawn = motion::messages(&snapshot, &layout);
                 for label in labels::place(&drawn, &layout, &[]).into_iter().flatten() {
                     if !label.text.starts_with(SENTENCE) {
                         assert!(!SENTENCE.starts_with(&label.text), "{name}: {label:?}");

@@ -12,7 +12,7 @@ use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
 use super::message_label;
 use super::placement::{Layout, Placed, ring_radius};
-use crate::playback::{Fence, Message, Phase, Resource, Scene, State};
+use crate::playback::{Fence, Message, Phase, Resource, Snapshot, State};
 use crate::wording::span;
 
 /// How far along its way a request on its way is drawn.
@@ -84,18 +84,18 @@ fn ease(t: f64) -> f64 {
 }
 
 /// Every message of the scene as it is drawn, the spotlit one last.
-pub fn messages(scene: &Scene, layout: &Layout) -> Vec<Drawn> {
-    let spotlit = scene.spotlight.as_ref().and_then(|event| event.request.as_ref());
+pub fn messages(snapshot: &Snapshot, layout: &Layout) -> Vec<Drawn> {
+    let spotlit = snapshot.spotlight.as_ref().and_then(|event| event.request.as_ref());
     let mut drawn: Vec<Drawn> = Vec::new();
-    let n_over = scene.messages.iter().filter(|message| message.is_over()).count();
+    let n_over = snapshot.messages.iter().filter(|message| message.is_over()).count();
     let mut n_to_skip = n_over.saturating_sub(PAST_SHOWN);
-    for message in &scene.messages {
+    for message in &snapshot.messages {
         let is_spotlit = spotlit == Some(&message.id);
         if message.is_over() && !is_spotlit && n_to_skip > 0 {
             n_to_skip -= 1;
             continue;
         }
-        let Some(one) = draw(scene, layout, message, is_spotlit) else { continue };
+        let Some(one) = draw(snapshot, layout, message, is_spotlit) else { continue };
         let rank = |one: &Drawn| (one.is_spotlit, !one.is_past);
         let place = drawn.iter().rposition(|other| rank(other) <= rank(&one));
         drawn.insert(place.map_or(0, |before| before + 1), one);
@@ -103,11 +103,16 @@ pub fn messages(scene: &Scene, layout: &Layout) -> Vec<Drawn> {
     drawn
 }
 
-fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> Option<Drawn> {
-    let is_now = is_spotlit && message.changed_at + 1 == scene.cursor;
-    let is_first = message.sent_at + 1 == scene.cursor;
+fn draw(
+    snapshot: &Snapshot,
+    layout: &Layout,
+    message: &Message,
+    is_spotlit: bool,
+) -> Option<Drawn> {
+    let is_now = is_spotlit && message.changed_at + 1 == snapshot.cursor;
+    let is_first = message.sent_at + 1 == snapshot.cursor;
     let is_held = message.phase == Phase::Held;
-    let sender = scene.object(&message.from);
+    let sender = snapshot.object(&message.from);
     if message.phase == Phase::Requesting && sender.is_some_and(|one| !one.unsent.is_empty()) {
         // It is inside its sender, whose card tells.
         return None;
@@ -118,7 +123,7 @@ fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> 
             (false, if is_first { 0.0 } else { UNDER_WAY }, UNDER_WAY, false)
         }
         Phase::Handled | Phase::Refused(_) => {
-            let arrives = is_now && is_arrival(scene, message);
+            let arrives = is_now && is_arrival(snapshot, message);
             // Nobody stops to look at a letter that has only been sent: it makes its way at once.
             let from_t = if message.is_letter() { 0.0 } else { UNDER_WAY };
             (false, if arrives { from_t } else { 1.0 }, 1.0, false)
@@ -143,7 +148,7 @@ fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> 
     };
     Some(Drawn {
         id: message.id.clone(),
-        curve: way(scene, layout, message, is_reply)?,
+        curve: way(snapshot, layout, message, is_reply)?,
         is_reply: is_reply || message.is_answer,
         from_t,
         to_t,
@@ -158,9 +163,9 @@ fn draw(scene: &Scene, layout: &Layout, message: &Message, is_spotlit: bool) -> 
 }
 
 /// Whether the event in the spotlight is the first of the handling.
-fn is_arrival(scene: &Scene, message: &Message) -> bool {
-    let event = scene.spotlight.as_ref();
-    event.is_some_and(|event| event.node == message.to) && scene.is_arrival_of(message)
+fn is_arrival(snapshot: &Snapshot, message: &Message) -> bool {
+    let event = snapshot.spotlight.as_ref();
+    event.is_some_and(|event| event.node == message.to) && snapshot.is_arrival_of(message)
 }
 
 /// The way of a letter from one box to another; to and fro keep to their own side.
@@ -189,14 +194,14 @@ fn between(from: Frame, to: Frame) -> Curve {
 }
 
 /// The way between a client and an object; requests and replies keep to their own side.
-fn way(scene: &Scene, layout: &Layout, message: &Message, is_reply: bool) -> Option<Curve> {
+fn way(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool) -> Option<Curve> {
     let client = layout.frame(&message.from)?;
     let frame = layout.frame(&message.to)?;
     if message.is_letter() {
         let usual = between(client, frame);
         return Some(past_others(layout, usual, client, frame, &Door::of_card(frame)));
     }
-    let object = scene.object(&message.to)?;
+    let object = snapshot.object(&message.to)?;
     let side = if is_reply { 9.0 } else { -9.0 };
     let curve = match (message.to.object_kind()?, layout.is_narrow) {
         (ObjectKind::Lease, narrow) => to_ring(client, frame, ring_radius(layout), narrow, side),

@@ -3,7 +3,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::frame::Frame;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 /// The drawing is never smaller than this share: before it has been measured it has no size.
 pub(super) const ZOOM_MIN: f64 = 0.4;
@@ -48,12 +48,12 @@ pub fn ring_radius(layout: &Layout) -> f64 {
 }
 
 /// The clients, in their order.
-pub(super) fn client_nodes(scene: &Scene) -> Vec<NodeId> {
-    scene.clients.iter().map(|client| client.node.clone()).collect()
+pub(super) fn client_nodes(snapshot: &Snapshot) -> Vec<NodeId> {
+    snapshot.clients.iter().map(|client| client.node.clone()).collect()
 }
 
 /// The objects of these kinds, in their order.
-pub(super) fn nodes_of(scene: &Scene, wanted: impl Fn(ObjectKind) -> bool) -> Vec<NodeId> {
-    let nodes = scene.objects.iter().map(|object| &object.node);
+pub(super) fn nodes_of(snapshot: &Snapshot, wanted: impl Fn(ObjectKind) -> bool) -> Vec<NodeId> {
+    let nodes = snapshot.objects.iter().map(|object| &object.node);
     nodes.filter(|node| node.object_kind().is_some_and(&wanted)).cloned().collect()
 }

@@ -6,12 +6,12 @@
 use leptos::prelude::*;
 
 use crate::browser::tab_title::set_title;
-use crate::client::lab_view::clock::stage_clock;
-use crate::components::diagram::Stage;
+use crate::client::lab_view::clock::diagram_clock;
+use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
-use crate::components::diagram::selection::Hold;
+use crate::components::diagram::selection::Selection;
 use crate::components::icon::Icon;
-use crate::components::keys::{self, Wish};
+use crate::components::keys::{self, KeyAction};
 use crate::components::transcript::LiveSentence;
 use crate::figure::point;
 use crate::loading::arrival;
@@ -21,7 +21,7 @@ use crate::sharing::opening::{self, Opening};
 
 /// `/embed`
 #[component]
-pub(crate) fn EmbeddedPage() -> impl IntoView {
+pub(crate) fn EmbedPage() -> impl IntoView {
     let opened = arrival(opening::of_address());
     move || match opened.get() {
         None => view! { <main id="main" class="embedded" aria-busy="true"></main> }.into_any(),
@@ -44,7 +44,7 @@ fn Embedded(opening: Opening) -> impl IntoView {
     let session = Session::new("", script);
     session.stay_in_page(true);
     session.start(Start { variant: Some(variant), up_to: step, and_on: false });
-    let scene = session.scene();
+    let snapshot = session.snapshot();
     let n_steps = steps.len();
     let is_last = move || session.step.get() >= n_steps;
     let on = move || {
@@ -53,8 +53,8 @@ fn Embedded(opening: Opening) -> impl IntoView {
         }
     };
     keys::listen(move |wish| match wish {
-        Wish::Next => on(),
-        Wish::Back => session.back(),
+        KeyAction::Next => on(),
+        KeyAction::Back => session.back(),
         _ => {}
     });
     let place = move || match session.step.get() {
@@ -69,7 +69,7 @@ fn Embedded(opening: Opening) -> impl IntoView {
     view! {
         <main id="main" class="embedded" tabindex="-1">
             <h1 class="sr-only">{heading}</h1>
-            <Stage scene=scene now_ms=stage_clock(*session, scene) hold=Hold::nothing() point=point draw_object=objects::draw />
+            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) hold=Selection::nothing() point=point draw_object=objects::draw />
             <footer>
                 <button
                     class="button small"

@@ -19,24 +19,24 @@ use wasm_bindgen_futures::spawn_local;
 use crate::browser::history::{self, go_to};
 use crate::browser::tab_title::set_title;
 use crate::client::api;
-use crate::client::lab_view::clock::stage_clock;
-use crate::client::lab_view::{LabError, Mode, PRESET, Watch};
+use crate::client::lab_view::clock::diagram_clock;
+use crate::client::lab_view::{LabError, LabView, Mode, PRESET};
 use crate::client::live::LabDriver;
 use crate::components::access::error_alert;
 use crate::components::badge::Badge;
-use crate::components::diagram::Stage;
+use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
-use crate::components::diagram::selection::{self, Hold, Thing};
+use crate::components::diagram::selection::{self, Selection, Target};
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
-use crate::components::keys::{self, Wish};
+use crate::components::keys::{self, KeyAction};
 use crate::components::notice::Notices;
 use crate::components::share_dialog::Share;
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::inspector::dock::{Dock, initial_pane};
-use crate::playback::{Playback, Scene};
+use crate::playback::{Playback, Snapshot};
 use crate::sharing::recording::Recording;
 
 /// How much faster than in a lesson a program's events are shown: it does not wait for a reader.
@@ -113,11 +113,11 @@ pub(super) fn RecordingPage(recording: Recording) -> impl IntoView {
     // Back returns to the page that opened the file.
     history::save("import");
     history::push("recording", None);
-    let watch = Watch::new(Playback::new(PRESET));
-    watch.pace.set(PACE);
-    watch.show_recording(recording.events);
-    watch.skip();
-    view! { <Shown watch=watch lab=None view_name=RwSignal::default() title=recording.title /> }
+    let lab_view = LabView::new(Playback::new(PRESET));
+    lab_view.pace.set(PACE);
+    lab_view.show_recording(recording.events);
+    lab_view.skip();
+    view! { <Shown lab_view=lab_view lab=None view_name=RwSignal::default() title=recording.title /> }
 }
 
 /// The name for those who look on is longer than the one that permits to act.
@@ -135,17 +135,17 @@ const PARTS: [Tab; 4] = [
 #[component]
 pub(crate) fn LabPage(lab: String) -> impl IntoView {
     set_title("Your lab");
-    let watch = Watch::new(Playback::new(PRESET));
-    watch.pace.set(PACE);
+    let lab_view = LabView::new(Playback::new(PRESET));
+    lab_view.pace.set(PACE);
     let view_name = RwSignal::new(String::new());
-    spawn_local(open(watch, lab.clone(), view_name));
-    view! { <Shown watch=watch lab=Some(lab) view_name=view_name /> }
+    spawn_local(open(lab_view, lab.clone(), view_name));
+    view! { <Shown lab_view=lab_view lab=Some(lab) view_name=view_name /> }
 }
 
 /// What happens in a lab, or has happened in one that is gone.
 #[component]
 fn Shown(
-    watch: Watch,
+    lab_view: LabView,
     lab: Option<String>,
     view_name: RwSignal<String>,
     /// What a recording shows.
@@ -154,36 +154,36 @@ fn Shown(
 ) -> impl IntoView {
     let own_lab = lab.clone().filter(|lab| lab.len() != VIEW_LENGTH);
     let is_live = lab.is_some();
-    let scene = watch.scene();
+    let snapshot = lab_view.snapshot();
     let pane = initial_pane();
-    let taken = RwSignal::new(None::<Thing>);
-    let offers = |thing: Thing| matches!(thing, Thing::Node(NodeId::Object(..)));
-    let hold = Hold { taken, offers: Callback::new(offers), menus: None };
+    let taken = RwSignal::new(None::<Target>);
+    let offers = |thing: Target| matches!(thing, Target::Node(NodeId::Object(..)));
+    let hold = Selection { taken, offers: Callback::new(offers), menus: None };
     // Clicking an object opens it in the Objects tab.
     let object = RwSignal::new(None);
     Effect::new(move |_| {
-        if let Some(Thing::Node(node)) = taken.get() {
+        if let Some(Target::Node(node)) = taken.get() {
             object.set(Some(node));
             pane.set("tables");
             taken.set(None);
         }
     });
-    let part = initial_tab(watch);
-    let mistakes = mistakes_of(watch);
-    let seek = move |n: usize| watch.jump(n);
+    let part = initial_tab(lab_view);
+    let mistakes = mistakes_of(lab_view);
+    let seek = move |n: usize| lab_view.jump(n);
     let on_again = Callback::new(|_: Option<usize>| go_to("/labs"));
     keys::listen(move |wish| {
-        let cursor = watch.cursor.get_untracked();
+        let cursor = lab_view.cursor.get_untracked();
         match wish {
-            Wish::Next | Wish::NextEvent => watch.jump(cursor + 1),
-            Wish::Back | Wish::PreviousEvent => watch.jump(cursor.saturating_sub(1)),
-            Wish::First => watch.jump(0),
-            Wish::Last => watch.follow(),
-            Wish::Picture => selection::focus_first(),
+            KeyAction::Next | KeyAction::NextEvent => lab_view.jump(cursor + 1),
+            KeyAction::Back | KeyAction::PreviousEvent => lab_view.jump(cursor.saturating_sub(1)),
+            KeyAction::First => lab_view.jump(0),
+            KeyAction::Last => lab_view.follow(),
+            KeyAction::Picture => selection::focus_first(),
             _ => {}
         }
     });
-    let stage = Memo::new(move |_| scene.with(Scene::latest));
+    let stage = Memo::new(move |_| snapshot.with(Snapshot::latest));
     let crumb = view! {
         <p class="crumb">
             <a href="/labs">"Connect your client"</a>
@@ -201,15 +201,15 @@ fn Shown(
     view! {
         <div class="lesson-page lab-page">
             <Toolbar crumb=crumb>
-                {is_live.then(|| view! { <Badge watch=watch /> })}
-                <Share watch=watch title=Signal::stored("Client activity".to_owned()) />
+                {is_live.then(|| view! { <Badge lab_view=lab_view /> })}
+                <Share lab_view=lab_view title=Signal::stored("Client activity".to_owned()) />
             </Toolbar>
             <main id="main" class="lesson" tabindex="-1">
                 <section class="prose" aria-label="Your client" tabindex="0">
                     {match own_lab {
-                        Some(lab) => own_panels((watch, mistakes), lab, part, view_name).into_any(),
+                        Some(lab) => own_panels((lab_view, mistakes), lab, part, view_name).into_any(),
                         None => view! {
-                            <verdicts::Verdicts watch=watch mistakes=mistakes looks_on=true title=title.clone() />
+                            <verdicts::Verdicts lab_view=lab_view mistakes=mistakes looks_on=true title=title.clone() />
                             {is_live.then(|| view! {
                                 <p class="soft">"This view is read-only. Sending requests or injecting faults \
                                  requires the lab's own URL."</p>
@@ -219,28 +219,28 @@ fn Shown(
                     }}
                 </section>
                 <section class="figure" id="stage" aria-label="Diagram">
-                    <Stage scene=stage now_ms=stage_clock(watch, stage) hold=hold draw_object=objects::draw />
-                    <InvariantStrip playback=watch.playback cursor=watch.cursor on_seek=seek />
+                    <Diagram snapshot=stage now_ms=diagram_clock(lab_view, stage) hold=hold draw_object=objects::draw />
+                    <InvariantStrip playback=lab_view.playback cursor=lab_view.cursor on_seek=seek />
                 </section>
-                <Dock watch scene pane on_seek=seek object />
+                <Dock lab_view snapshot pane on_seek=seek object />
             </main>
-            <Notices watch=watch on_again=on_again />
-            <Scrubber watch=watch />
-            <LiveSentence playback=watch.playback cursor=watch.cursor />
+            <Notices lab_view=lab_view on_again=on_again />
+            <Scrubber lab_view=lab_view />
+            <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
     }
 }
 
 /// Opens on the results, or on the quickstart if the lab turns out to be empty. Later events don't
 /// switch tabs, because the user may still be copying commands.
-fn initial_tab(watch: Watch) -> RwSignal<&'static str> {
+fn initial_tab(lab_view: LabView) -> RwSignal<&'static str> {
     let tab = RwSignal::new("verdicts");
-    let is_loaded = Memo::new(move |_| watch.playback.with(Playback::len) > 0);
+    let is_loaded = Memo::new(move |_| lab_view.playback.with(Playback::len) > 0);
     Effect::new(move |_| {
-        let is_empty = |log: &Playback| log.scene_at(log.len()).objects.is_empty();
+        let is_empty = |log: &Playback| log.snapshot_at(log.len()).objects.is_empty();
         if is_loaded.get()
             && tab.get_untracked() == "verdicts"
-            && watch.playback.with_untracked(is_empty)
+            && lab_view.playback.with_untracked(is_empty)
         {
             tab.set("round");
         }
@@ -250,7 +250,7 @@ fn initial_tab(watch: Watch) -> RwSignal<&'static str> {
 
 /// What only whoever has made the lab can do.
 fn own_panels(
-    (watch, mistakes): (Watch, RwSignal<Mistakes>),
+    (lab_view, mistakes): (LabView, RwSignal<Mistakes>),
     lab: String,
     part: RwSignal<&'static str>,
     view_name: RwSignal<String>,
@@ -270,7 +270,7 @@ fn own_panels(
     view! {
         <Tabs label="Your client" tabs=&PARTS selected=part />
         <div role="tabpanel" id="panel-verdicts" aria-labelledby="tab-verdicts" hidden=hidden("verdicts")>
-            <verdicts::Verdicts watch=watch mistakes=mistakes looks_on=false />
+            <verdicts::Verdicts lab_view=lab_view mistakes=mistakes looks_on=false />
             {others}
         </div>
         <div role="tabpanel" id="panel-round" aria-labelledby="tab-round" hidden=hidden("round")>
@@ -280,26 +280,26 @@ fn own_panels(
             <elector::Elector lab=lab />
         </div>
         <div role="tabpanel" id="panel-faults" aria-labelledby="tab-faults" hidden=hidden("faults")>
-            <faults::Faults watch=watch />
+            <faults::Faults lab_view=lab_view />
         </div>
     }
 }
 
 /// Shows everything that has happened, and then what happens.
-async fn open(watch: Watch, lab: String, view_name: RwSignal<String>) {
+async fn open(lab_view: LabView, lab: String, view_name: RwSignal<String>) {
     match LabDriver::reach(&lab).await {
         Ok((driver, status)) => {
             view_name.set(status.view);
-            watch.attach(Rc::new(driver), Mode::Live(lab));
-            watch.skip();
+            lab_view.attach(Rc::new(driver), Mode::Live(lab));
+            lab_view.skip();
             let index = asked_event()
-                .and_then(|seq| watch.playback.with_untracked(|log| log.index_of_seq(seq)));
+                .and_then(|seq| lab_view.playback.with_untracked(|log| log.index_of_seq(seq)));
             if let Some(index) = index {
-                watch.jump(index + 1);
+                lab_view.jump(index + 1);
             }
         }
-        Err(error) if error.is_gone() => watch.lab_error.set(Some(LabError::Expired)),
-        Err(error) => watch.lab_error.set(Some(LabError::Failed(error.to_string()))),
+        Err(error) if error.is_gone() => lab_view.lab_error.set(Some(LabError::Expired)),
+        Err(error) => lab_view.lab_error.set(Some(LabError::Failed(error.to_string()))),
     }
 }
 
@@ -309,11 +309,11 @@ fn asked_event() -> Option<u64> {
 }
 
 /// What the program got wrong, found as its events come in.
-fn mistakes_of(watch: Watch) -> RwSignal<Mistakes> {
+fn mistakes_of(lab_view: LabView) -> RwSignal<Mistakes> {
     let mistakes = RwSignal::new(Mistakes::default());
     Effect::new(move |n_seen: Option<usize>| {
         let n_seen = n_seen.unwrap_or(0);
-        watch.playback.with(|log| {
+        lab_view.playback.with(|log| {
             if log.len() > n_seen {
                 mistakes.update(|mistakes| {
                     (n_seen..log.len())
@@ -329,33 +329,33 @@ fn mistakes_of(watch: Watch) -> RwSignal<Mistakes> {
 
 /// The bar at the bottom: one event back or on, anywhere, and what happens now.
 #[component]
-fn Scrubber(watch: Watch) -> impl IntoView {
-    let n_events = move || watch.playback.with(Playback::len);
+fn Scrubber(lab_view: LabView) -> impl IntoView {
+    let n_events = move || lab_view.playback.with(Playback::len);
     let on_input = move |event: leptos::ev::Event| {
         if let Ok(n) = event_target_value(&event).parse() {
-            watch.jump(n);
+            lab_view.jump(n);
         }
     };
     view! {
         <footer class="transport lab-transport" aria-label="Playback">
             <button class="icon-button" type="button" aria-label="Previous event"
-                on:click=move |_| watch.jump(watch.cursor.get_untracked().saturating_sub(1))>
+                on:click=move |_| lab_view.jump(lab_view.cursor.get_untracked().saturating_sub(1))>
                 <Icon name="back" />
             </button>
             <button class="icon-button" type="button" aria-label="Next event"
-                on:click=move |_| watch.jump(watch.cursor.get_untracked() + 1)>
+                on:click=move |_| lab_view.jump(lab_view.cursor.get_untracked() + 1)>
                 <Icon name="next" />
             </button>
             <input
                 type="range"
                 min="0"
                 max=n_events
-                prop:value=move || watch.cursor.get()
+                prop:value=move || lab_view.cursor.get()
                 aria-label="Event"
                 on:input=on_input
             />
-            <span class="mono">{move || format!("{} of {}", watch.cursor.get(), n_events())}</span>
-            <button class="button" type="button" data-testid="newest" on:click=move |_| watch.follow()>
+            <span class="mono">{move || format!("{} of {}", lab_view.cursor.get(), n_events())}</span>
+            <button class="button" type="button" data-testid="newest" on:click=move |_| lab_view.follow()>
                 "Latest"
             </button>
         </footer>

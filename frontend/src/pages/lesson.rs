@@ -25,9 +25,9 @@ use crate::browser::tab_title::set_title;
 use crate::client::lesson::load;
 use crate::components::badge::Badge;
 use crate::components::icon::Icon;
-use crate::components::keys::{self, KeySheet, KeysButton, Wish};
+use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::Notices;
-use crate::components::playback_bar::{Transport, move_about};
+use crate::components::playback_bar::{PlaybackBar, move_about};
 use crate::components::share_dialog::{Share, Shown};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
@@ -54,7 +54,7 @@ pub(crate) fn LessonPage(slug: String) -> impl IntoView {
     move || match lesson.get() {
         None => waiting(),
         Some(Err(problem)) => missing(&problem),
-        Some(Ok(lesson)) => view! { <Opened lesson=lesson slug=slug.clone() /> }.into_any(),
+        Some(Ok(lesson)) => view! { <LessonPlayer lesson=lesson slug=slug.clone() /> }.into_any(),
     }
 }
 
@@ -104,7 +104,7 @@ pub(crate) fn missing(problem: &str) -> AnyView {
 
 /// A lesson that has arrived; without a slug its place is not kept.
 #[component]
-pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
+pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     set_title(&lesson.entry.heading());
     let script = match script::parse(&lesson.script) {
         Ok(script) => script,
@@ -154,25 +154,26 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
     let asked = Arc::clone(&lesson);
     keys::listen(move |wish| match wish {
         // Somebody else goes on.
-        wish if is_led && !matches!(wish, Wish::Present | Wish::Keys | Wish::Close) => {}
-        Wish::Back
+        wish if is_led
+            && !matches!(wish, KeyAction::Present | KeyAction::Keys | KeyAction::Close) => {}
+        KeyAction::Back
             if is_presenter.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
-        Wish::Next if !goes_on() => {}
-        Wish::Next => next::press_key(session, narrow),
-        Wish::Chapter(nth) if next::mark_option(session, &asked, nth) => {}
-        Wish::Compare if can_compare => compare_open.update(|open| *open = !*open),
-        Wish::Break => tray.update(|open| *open = !*open),
-        Wish::Keys => keys_open.set(true),
-        Wish::Present => presents.update(|on| *on = !*on),
-        Wish::Close if tray.get_untracked() => tray.set(false),
-        Wish::Close => presents.set(false),
+        KeyAction::Next if !goes_on() => {}
+        KeyAction::Next => next::press_key(session, narrow),
+        KeyAction::Chapter(nth) if next::mark_option(session, &asked, nth) => {}
+        KeyAction::Compare if can_compare => compare_open.update(|open| *open = !*open),
+        KeyAction::Break => tray.update(|open| *open = !*open),
+        KeyAction::Keys => keys_open.set(true),
+        KeyAction::Present => presents.update(|on| *on = !*on),
+        KeyAction::Close if tray.get_untracked() => tray.set(false),
+        KeyAction::Close => presents.set(false),
         wish => move_about(session, wish),
     });
 
     begin_in_sight(session, narrow);
-    let scene = session.scene();
+    let snapshot = session.snapshot();
     // What can be done by hand is done to the lab as it is now, whatever is being looked at.
-    let newest = Memo::new(move |_| session.playback.with(|log| log.scene_at(log.len())));
+    let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let chapters = chapters(session, &lesson);
     let (way_up, above) = match lesson.entry.slug.is_empty() {
         true => ("/break", "Model checker"),
@@ -216,7 +217,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                             </button>
                         }
                     })}
-                <Badge watch=session />
+                <Badge lab_view=session />
                 {(can_compare && !is_led)
                     .then(|| {
                         view! {
@@ -233,7 +234,7 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                         }
                     })}
                 <PresentButton is_on=presents />
-                {room.is_none().then(|| view! { <Share watch=session title=heading scene=Some(shown.into()) /> })}
+                {room.is_none().then(|| view! { <Share lab_view=session title=heading scenario=Some(shown.into()) /> })}
                 <KeysButton open=keys_open />
             </Toolbar>
             <main
@@ -244,20 +245,20 @@ pub(crate) fn Opened(lesson: Lesson, slug: String) -> impl IntoView {
                 tabindex="-1"
             >
                 <Prose session=session lesson=lesson.clone() on_source=on_source pane=pane narrow=narrow />
-                <Figure session=session chapters=chapters scene=scene newest=newest />
-                <Details session=session scene=scene newest=newest pane=pane tray=tray />
+                <Figure session=session chapters=chapters snapshot=snapshot newest=newest />
+                <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
             <div class="lesson-notices">
                 {room.map(|room| (room.hooks.notices)(room))}
                 <DivergenceNotice session is_attendee=is_led />
-                {(!is_led).then(|| view! { <Notices watch=session on_again=on_again /> })}
+                {(!is_led).then(|| view! { <Notices lab_view=session on_again=on_again /> })}
                 {is_led.then(|| attendee_lab_notice(session.link))}
             </div>
             {match room {
                 Some(room) if is_led => (room.hooks.attendee_bar)(room, session),
                 _ => {
                     view! {
-                        <Transport session=session chapters=chapters tray=tray on_next=on_next ask_label=ask_label />
+                        <PlaybackBar session=session chapters=chapters tray=tray on_next=on_next ask_label=ask_label />
                     }
                         .into_any()
                 }

@@ -24,7 +24,7 @@ use crate::browser::clock::uptime_ms;
 use crate::browser::history;
 use crate::browser::tab_title::set_title;
 use crate::components::icon::Icon;
-use crate::pages::lesson::Opened;
+use crate::pages::lesson::LessonPlayer;
 use crate::pages::model_checker::search_worker::Searching;
 use crate::wording::thousands;
 
@@ -146,7 +146,7 @@ impl Search {
 
 /// `/break`
 #[component]
-pub(crate) fn BreakPage() -> impl IntoView {
+pub(crate) fn ModelCheckerPage() -> impl IntoView {
     let search = Search {
         subject: RwSignal::new(Subject::from_address()),
         transfer: RwSignal::new(transfer_form::from_address()),
@@ -181,7 +181,7 @@ pub(crate) fn BreakPage() -> impl IntoView {
         _ => None,
     };
     move || match search.is_replaying.get().then(|| untrack(replay)).flatten() {
-        Some(lesson) => view! { <Opened lesson=lesson slug=String::new() /> }.into_any(),
+        Some(lesson) => view! { <LessonPlayer lesson=lesson slug=String::new() /> }.into_any(),
         None => view! { <Form search=search /> }.into_any(),
     }
 }

@@ -25,9 +25,9 @@ use crate::browser::scroll::scroll_up;
 use crate::browser::storage::{self, SavedScenario};
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
-use crate::components::keys::{self, KeySheet, KeysButton, Wish};
+use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::Notices;
-use crate::components::playback_bar::{Transport, move_about};
+use crate::components::playback_bar::{PlaybackBar, move_about};
 use crate::components::share_dialog::{Share, Shown, TakeAlong};
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
@@ -53,7 +53,7 @@ const PARTS: [Tab; 3] =
 
 /// `/lab`
 #[component]
-pub(crate) fn WorkbenchPage() -> impl IntoView {
+pub(crate) fn SandboxPage() -> impl IntoView {
     set_title("Sandbox");
     // Somebody has put another link into the address.
     let handle = window_event_listener(leptos::ev::hashchange, |_| {
@@ -71,7 +71,7 @@ pub(crate) fn WorkbenchPage() -> impl IntoView {
         (None, None) => nothing_yet(),
         (None, Some(Err(problem))) => unreadable(problem),
         (None, Some(Ok(opening))) => {
-            view! { <Workbench opening=opening recording=recording /> }.into_any()
+            view! { <Sandbox opening=opening recording=recording /> }.into_any()
         }
     }
 }
@@ -162,7 +162,7 @@ impl Bench {
 }
 
 #[component]
-fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl IntoView {
+fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl IntoView {
     let Opening { script, variant, step } = opening;
     let (text, steps) = (script.to_string(), ids(&script));
     let own = storage::scenes().into_iter().find(|one| one.script == text).map(|one| one.id);
@@ -220,10 +220,10 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
         session.run_again(up_to.unwrap_or_else(before));
     });
     keys::listen(move |wish| match wish {
-        Wish::Next => on_next.run(()),
-        Wish::Break => tray.update(|open| *open = !*open),
-        Wish::Keys => keys_open.set(true),
-        Wish::Close => tray.set(false),
+        KeyAction::Next => on_next.run(()),
+        KeyAction::Break => tray.update(|open| *open = !*open),
+        KeyAction::Keys => keys_open.set(true),
+        KeyAction::Close => tray.set(false),
         wish => move_about(session, wish),
     });
     let on_file = Callback::new(move |file: File| open_file(bench, recording, file));
@@ -237,8 +237,8 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
     ];
     on_cleanup(move || opens_drops.into_iter().for_each(|one| one.remove()));
 
-    let scene = session.scene();
-    let newest = Memo::new(move |_| session.playback.with(|log| log.scene_at(log.len())));
+    let snapshot = session.snapshot();
+    let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let titles = Memo::new(move |_| {
         let (script, variant) = (script.read(), session.variant.get());
         let steps = script.steps_of(&variant).map(|step| step.title.clone());
@@ -250,8 +250,8 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
     view! {
         <div class="lesson-page lab-page workbench">
             <Toolbar crumb=crumb>
-                <Badge watch=session />
-                <Share watch=session title=title scene=Some(shown.into()) />
+                <Badge lab_view=session />
+                <Share lab_view=session title=title scenario=Some(shown.into()) />
                 <KeysButton open=keys_open />
             </Toolbar>
             <main
@@ -272,15 +272,15 @@ fn Workbench(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl I
                     <div role="tabpanel" id="panel-along" aria-labelledby="tab-along" hidden=move || hidden("along")>
                         // Its links are made anew with each step.
                         <Show when=move || !hidden("along")>
-                            <TakeAlong watch=session title=title scene=Some(shown.into()) />
+                            <TakeAlong lab_view=session title=title scenario=Some(shown.into()) />
                         </Show>
                     </div>
                 </section>
-                <Figure session=session chapters=titles scene=scene newest=newest />
-                <Details session=session scene=scene newest=newest pane=pane tray=tray />
+                <Figure session=session chapters=titles snapshot=snapshot newest=newest />
+                <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
-            <Notices watch=session on_again=on_again />
-            <Transport session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Your turn" />
+            <Notices lab_view=session on_again=on_again />
+            <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Your turn" />
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["C", "P"] />
         </div>

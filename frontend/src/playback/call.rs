@@ -10,9 +10,9 @@ use protocol::trace::{Asked, MessageId, TraceEvent, TraceKind, sender_of};
 
 use super::client::Belief;
 use super::message::{Message, Phase};
-use super::snapshot::Scene;
+use super::snapshot::Snapshot;
 
-impl Scene {
+impl Snapshot {
     /// The client that sent this, if it keeps no log.
     pub(super) fn silent_sender(&self, request: &MessageId) -> Option<NodeId> {
         let node = NodeId::Client(sender_of(request)?);

@@ -8,9 +8,9 @@ use super::entry::Entry;
 use super::message::{Message, Phase};
 use super::object::Object;
 use super::rejection::refusal;
-use super::snapshot::Scene;
+use super::snapshot::Snapshot;
 
-impl Scene {
+impl Snapshot {
     /// Takes the next event.
     pub(super) fn apply(&mut self, entry: &Entry) {
         let event = &entry.event;

@@ -4,7 +4,7 @@ use protocol::trace::ObjectRecord;
 use protocol::transaction::Decision;
 
 use super::object::State;
-use super::snapshot::Scene;
+use super::snapshot::Snapshot;
 
 /// All money of a lab at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ impl Money {
     }
 }
 
-impl Scene {
+impl Snapshot {
     /// All money of the lab; nothing before an account is opened.
     pub fn money(&self) -> Option<Money> {
         let mut accounts = Vec::new();

@@ -7,9 +7,9 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use super::message::{Message, Phase};
 use super::rejection::refusal;
-use super::snapshot::Scene;
+use super::snapshot::Snapshot;
 
-impl Scene {
+impl Snapshot {
     /// Finds the letters that are still inside an object that has crashed: they leave when it
     /// starts again.
     pub(super) fn find_unsent(&mut self) {

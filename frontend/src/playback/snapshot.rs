@@ -19,7 +19,7 @@ use super::object::{Lease, Object, State};
 
 /// How a lab stands.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Scene {
+pub struct Snapshot {
     /// How many events have happened.
     pub cursor: usize,
     /// The time of the last of them, which never runs backwards.
@@ -49,7 +49,7 @@ pub struct Scene {
 /// Of the transactions that are over, so many are worth a place.
 const OVER_SHOWN: usize = 3;
 
-impl Scene {
+impl Snapshot {
     /// What there is to see among many: of the transactions that are over, only the last ones.
     pub fn latest(&self) -> Self {
         let is_over = |object: &Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());

@@ -81,7 +81,7 @@ mod tests {
         for (name, log) in all_lessons() {
             for cursor in 0..=log.len() {
                 let is_in_doubt =
-                    log.scene_at(cursor).money().is_some_and(|money| money.is_in_doubt);
+                    log.snapshot_at(cursor).money().is_some_and(|money| money.is_in_doubt);
                 let status = log.status(Invariant::NobodyStuck, cursor);
                 assert_eq!(matches!(status, Blocked | Violated), is_in_doubt, "{name} at {cursor}");
             }

@@ -22,11 +22,11 @@ fn every_cursor_is_the_fold_from_the_start() {
     }
     let log = playback(&lab);
     assert!(log.len() > 4 * CHECKPOINT_EVERY);
-    let mut scene = Scene::new(Preset::Repaired);
+    let mut snapshot = Snapshot::new(Preset::Repaired);
     for cursor in 0..=log.len() {
-        assert_eq!(log.scene_at(cursor), scene, "at {cursor}");
+        assert_eq!(log.snapshot_at(cursor), snapshot, "at {cursor}");
         if let Some(entry) = log.entries.get(cursor) {
-            scene.apply(entry);
+            snapshot.apply(entry);
         }
     }
 }
@@ -34,7 +34,7 @@ fn every_cursor_is_the_fold_from_the_start() {
 #[test]
 fn scenes_share_unchanged_objects_and_the_records_of_events() {
     let (log, first) = (transfers(10), node("transaction/t0"));
-    let (early, late) = (log.scene_at(2 * CHECKPOINT_EVERY), log.scene_at(log.len()));
+    let (early, late) = (log.snapshot_at(2 * CHECKPOINT_EVERY), log.snapshot_at(log.len()));
     let object = late.object(&first).unwrap();
     assert!(std::ptr::eq(early.object(&first).unwrap(), object));
     let logged = log.event(object.condition.record_at).unwrap().record.as_ref();
@@ -44,8 +44,8 @@ fn scenes_share_unchanged_objects_and_the_records_of_events() {
 #[test]
 fn the_diagram_keeps_the_last_three_finished_transactions() {
     let log = transfers(5);
-    let scene = log.scene_at(log.len()).latest();
-    let names: Vec<_> = scene.objects.iter().map(|object| object.node.name()).collect();
+    let snapshot = log.snapshot_at(log.len()).latest();
+    let names: Vec<_> = snapshot.objects.iter().map(|object| object.node.name()).collect();
     assert_eq!(names, ["alice", "bob", "t2", "t3", "t4"]);
 }
 
@@ -55,8 +55,8 @@ fn a_stage_has_the_fence_of_its_script_before_anything_is_set_up() {
     let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
     let script = lessons::script::parse(text).expect("a script");
     for (variant, expected) in [("unguarded", Guard::None), ("strict", Guard::AtLeast)] {
-        let scene = crate::session::log(&script, variant).scene_at(0);
-        let ledger = scene.object(&node("resource/ledger")).expect("a ledger");
+        let snapshot = crate::session::log(&script, variant).snapshot_at(0);
+        let ledger = snapshot.object(&node("resource/ledger")).expect("a ledger");
         let State::Resource(ledger) = &ledger.state else { panic!("a resource") };
         assert_eq!(ledger.guard, expected, "{variant}");
     }
@@ -66,14 +66,14 @@ fn a_stage_has_the_fence_of_its_script_before_anything_is_set_up() {
 fn a_paused_holder_goes_on_believing() {
     let lab = paused_holder("strict");
     let log = playback(&lab);
-    let scene = log.scene_at(log.len());
-    let client = scene.client(&node("client/A")).expect("A is there");
+    let snapshot = log.snapshot_at(log.len());
+    let client = snapshot.client(&node("client/A")).expect("A is there");
     let belief = client.beliefs.first().expect("A believes");
     assert_eq!(belief.token.get(), 1);
-    assert!(!scene.is_true(&client.node, belief, scene.at_ms));
-    let other = scene.client(&node("client/B")).expect("B is there");
-    assert!(scene.is_true(&other.node, &other.beliefs[0], scene.at_ms));
-    let ledger = scene.object(&node("resource/ledger")).expect("a resource");
+    assert!(!snapshot.is_true(&client.node, belief, snapshot.at_ms));
+    let other = snapshot.client(&node("client/B")).expect("B is there");
+    assert!(snapshot.is_true(&other.node, &other.beliefs[0], snapshot.at_ms));
+    let ledger = snapshot.object(&node("resource/ledger")).expect("a resource");
     let State::Resource(resource) = &ledger.state else { panic!("a resource") };
     assert_eq!((resource.values[0].value, resource.fences[0].high_water_mark), (120, 2));
 }
@@ -103,8 +103,8 @@ fn a_lease_is_over_before_anybody_wrote_it_down() {
     let mut lab = Rehearsal::new(Preset::Repaired);
     lab.ask("A", "lease/orders", acquire("A", 2000));
     let log = playback(&lab);
-    let scene = log.scene_at(log.len());
-    let lease = scene.leases().next().expect("a lease");
+    let snapshot = log.snapshot_at(log.len());
+    let lease = snapshot.leases().next().expect("a lease");
     assert!(lease.holder_at(lease.expires_at_ms - 1).is_some());
     assert!(lease.holder_at(lease.expires_at_ms).is_none());
     assert_eq!(lease.remaining_ms(lease.expires_at_ms as f64 - 500.0), 500.0);
@@ -115,18 +115,18 @@ fn a_refused_message_keeps_its_token_and_its_outcome() {
     let mut lab = paused_holder("strict");
     let sent = lab.send("A", "resource/ledger", write("balance", 96, 1));
     let on_its_way = playback(&lab);
-    let scene = on_its_way.scene_at(on_its_way.len());
-    let message = scene.spotlit_message().expect("a message");
+    let snapshot = on_its_way.snapshot_at(on_its_way.len());
+    let message = snapshot.spotlit_message().expect("a message");
     assert_eq!(
         (message.phase.clone(), message.asked.token.map(|token| token.get())),
         (Phase::Requesting, Some(1))
     );
     lab.deliver(&sent);
     let log = playback(&lab);
-    let scene = log.scene_at(log.len());
-    let message = scene.spotlit_message().expect("a message");
+    let snapshot = log.snapshot_at(log.len());
+    let message = snapshot.spotlit_message().expect("a message");
     assert_eq!(message.phase, Phase::Refused("fenced".to_owned()));
-    assert!(scene.is_arrival_of(message));
+    assert!(snapshot.is_arrival_of(message));
 }
 
 #[test]
@@ -135,8 +135,8 @@ fn a_number_without_its_effect_is_kept_apart() {
     let one = lab.send("A", "shard/7", add("stock", 1));
     lab.deliver(&one);
     let log = Playback::of(Preset::Published, lab.world.log().to_vec());
-    let scene = log.scene_at(log.len());
-    let State::Shard(shard) = &scene.objects[0].state else { panic!("a shard") };
+    let snapshot = log.snapshot_at(log.len());
+    let State::Shard(shard) = &snapshot.objects[0].state else { panic!("a shard") };
     assert_eq!((shard.numbered.len(), shard.operations.len(), shard.number), (1, 0, 1));
 }
 
@@ -145,9 +145,9 @@ fn a_number_without_its_effect_is_kept_apart() {
 fn the_timeline_is_in_doubt_about_what_the_records_are() {
     for (name, log) in crate::test_logs::all_lessons() {
         for cursor in 1..=log.len() {
-            let scene = log.scene_at(cursor);
+            let snapshot = log.snapshot_at(cursor);
             let mut stored: Vec<(String, BarKind)> = Vec::new();
-            for object in &scene.objects {
+            for object in &snapshot.objects {
                 let here = object.node.to_string();
                 if let Some(ObjectRecord::Account(record)) = object.record() {
                     stored.extend(record.in_doubt().map(|(transaction, hold)| {

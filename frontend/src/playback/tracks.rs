@@ -22,7 +22,7 @@ use super::client::Majority;
 use super::lookup::position;
 use super::object::State;
 use super::rejection::refusal;
-use super::snapshot::Scene;
+use super::snapshot::Snapshot;
 
 fn is_majority(bar: &Bar) -> bool {
     matches!(bar.kind, BarKind::Majority { .. })
@@ -71,11 +71,11 @@ pub struct Tracks {
 
 impl Tracks {
     /// Takes the next event; `scene` is how things stand after it.
-    pub fn observe(&mut self, index: usize, event: &TraceEvent, scene: &Scene) {
+    pub fn observe(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let last_ms = self.times_ms.last().copied().unwrap_or(0);
         self.times_ms.push(event.at_ms.max(last_ms));
         self.n_retries.push(self.retries.count(event));
-        if scene.has_begun() {
+        if snapshot.has_begun() {
             self.begun_at.get_or_insert(index);
         }
         if event.node == NodeId::Lab {
@@ -98,16 +98,16 @@ impl Tracks {
         if !is_setting(&event.kind) {
             self.enter(lane, index);
         }
-        self.observe_call(index, lane, event, scene);
+        self.observe_call(index, lane, event, snapshot);
         self.observe_message(index, lane, event);
-        self.observe_majorities(index, event, scene);
+        self.observe_majorities(index, event, snapshot);
         match &event.node {
             NodeId::Client(_) => self.observe_client(index, lane, event),
             NodeId::Object(kind, _) => {
                 self.observe_crash(index, lane, event);
                 match kind {
-                    ObjectKind::Lease => self.observe_lease(index, lane, event, scene),
-                    ObjectKind::Apiserver => self.observe_election(index, lane, event, scene),
+                    ObjectKind::Lease => self.observe_lease(index, lane, event, snapshot),
+                    ObjectKind::Apiserver => self.observe_election(index, lane, event, snapshot),
                     ObjectKind::Account => self.observe_account(index, lane, event),
                     ObjectKind::Transaction => self.observe_transaction(index, lane, event),
                     _ => {}
@@ -203,11 +203,11 @@ impl Tracks {
     }
 
     /// The servers do not say when a majority ends: whoever looks at all of them sees it.
-    fn observe_majorities(&mut self, index: usize, event: &TraceEvent, scene: &Scene) {
+    fn observe_majorities(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         for open in &self.open_bars {
             let bar = &mut self.bars[*open];
             if let BarKind::Majority { belief, false_from: false_from @ None } = &mut bar.kind
-                && !scene.has_majority(belief, event.at_ms)
+                && !snapshot.has_majority(belief, event.at_ms)
             {
                 *false_from = Some(At::Event(index));
             }
@@ -236,8 +236,14 @@ impl Tracks {
         }
     }
 
-    fn observe_lease(&mut self, index: usize, lane: usize, event: &TraceEvent, scene: &Scene) {
-        let Some(object) = scene.object(&event.node) else { return };
+    fn observe_lease(
+        &mut self,
+        index: usize,
+        lane: usize,
+        event: &TraceEvent,
+        snapshot: &Snapshot,
+    ) {
+        let Some(object) = snapshot.object(&event.node) else { return };
         let State::Lease(lease) = &object.state else { return };
         let clock_offset_ms = object.condition.clock_offset_ms;
         let is_open = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Held { .. });
@@ -350,9 +356,9 @@ impl Tracks {
     }
 
     /// A call of a client that keeps no log is seen when it arrives.
-    fn observe_call(&mut self, index: usize, lane: usize, event: &TraceEvent, scene: &Scene) {
+    fn observe_call(&mut self, index: usize, lane: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let Some(id) = &event.request else { return };
-        let Some(sender) = scene.silent_sender(id) else { return };
+        let Some(sender) = snapshot.silent_sender(id) else { return };
         if self.edges.iter().rev().take(LATEST).any(|edge| edge.request == *id) {
             return;
         }

@@ -16,7 +16,7 @@ pub(super) fn ClientControls(
     session: Session,
     client: Label,
 ) -> impl IntoView {
-    let newest = Memo::new(move |_| session.playback.with(|log| log.scene_at(log.len())));
+    let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let act = Callback::new(move |line: String| seat.send(&Said::Act(line)));
     let name = client.clone();
     let handle = window_event_listener_untyped("visibilitychange", move |_| {

@@ -168,7 +168,7 @@ fn changes_something(session: Session, command: &Command) -> bool {
     let is_paused = |client: &Label| {
         let node = NodeId::Client(client.clone());
         session.playback.with_untracked(|log| {
-            log.scene_at(log.len()).client(&node).is_some_and(Client::is_paused)
+            log.snapshot_at(log.len()).client(&node).is_some_and(Client::is_paused)
         })
     };
     match command {

@@ -209,7 +209,7 @@ impl Session {
             }
         });
         let empty = super::log(&self.script(), &self.variant.get_untracked());
-        self.watch.reset(empty);
+        self.lab_view.reset(empty);
         self.set_step(0);
         self.stepping.set(false);
         self.pressed.set(false);

@@ -109,9 +109,9 @@ fn drawn(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), Js
     name.set_text_content(Some(title));
     picture.append_child(&name)?;
     if let Some(fragment) = fragment {
-        let scene = element("metadata", &[("id", PLACE)])?;
-        scene.set_text_content(Some(fragment));
-        picture.append_child(&scene)?;
+        let scenario = element("metadata", &[("id", PLACE)])?;
+        scenario.set_text_content(Some(fragment));
+        picture.append_child(&scenario)?;
     }
     let ground = element("rect", &[("width", "100%"), ("height", "100%")])?;
     let paper = stage.closest(".figure")?.map(|figure| property(&figure, "background-color"));

@@ -24,7 +24,7 @@ pub(crate) enum LinkTarget {
     /// The scene of a lesson.
     Lesson { slug: String, variant: String, step: String },
     /// A scene that is in the link.
-    Scene { text: String, variant: String, step: usize },
+    Scenario { text: String, variant: String, step: usize },
 }
 
 /// The fragment of a link to this scene, after so many steps; nothing in a browser that cannot pack.
@@ -55,7 +55,7 @@ pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
         return Err("The script in this link is too long. Ask the sender to export it as a file."
             .to_owned());
     }
-    Ok(LinkTarget::Scene { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
+    Ok(LinkTarget::Scenario { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
 }
 
 /// Where the link "Skip to the content" leads, on every page.

@@ -25,7 +25,7 @@ impl Opening {
     pub(crate) async fn of_fragment(fragment: &str) -> Result<Self, String> {
         match link::read(fragment).await? {
             LinkTarget::Nothing => Self::of_text(SCENES[0]),
-            LinkTarget::Scene { text, variant, step } => {
+            LinkTarget::Scenario { text, variant, step } => {
                 Ok(Self::of_text(&text)?.at(&variant, step))
             }
             LinkTarget::Lesson { slug, variant, step } => {

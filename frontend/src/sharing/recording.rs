@@ -138,7 +138,7 @@ mod tests {
                     prop_assert_eq!(&read(&saved).unwrap(), &recording);
                     let mut playback = Playback::new(PRESET);
                     recording.events.into_iter().for_each(|event| playback.push(event));
-                    playback.scene_at(playback.len());
+                    playback.snapshot_at(playback.len());
                 }
             }
         }

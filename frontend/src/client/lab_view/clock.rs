@@ -13,9 +13,9 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::Closure;
 
-use super::Watch;
+use super::LabView;
 use crate::browser::screen::prefers_reduced_motion;
-use crate::playback::{Client, Scene};
+use crate::playback::{Client, Snapshot};
 
 /// The fraction of the lag recovered per frame.
 const CATCH_UP: f64 = 0.06;
@@ -27,26 +27,26 @@ const RING_MOVES_MS: f64 = 90_000.0;
 const TICK_MS: u32 = 500;
 
 /// The diagram's clock, in Unix milliseconds.
-pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
+pub(crate) fn diagram_clock(lab_view: LabView, snapshot: Memo<Snapshot>) -> Signal<f64> {
     let shown = RwSignal::new(0.0_f64);
     let frame = Rc::new(Frame::default());
     let holder = StoredValue::new_local(Rc::clone(&frame));
     let tick = move || {
-        let scene = scene.try_get_untracked()?;
-        let at_ms = scene.at_ms as f64;
+        let snapshot = snapshot.try_get_untracked()?;
+        let at_ms = snapshot.at_ms as f64;
         // A recording has no live clock.
-        let is_now =
-            watch.driver().is_some() && !untrack(|| watch.is_replay() || watch.is_walking());
+        let is_now = lab_view.driver().is_some()
+            && !untrack(|| lab_view.is_replay() || lab_view.is_walking());
         if !is_now {
             shown.try_set(at_ms);
             return Some(Redraw::Never);
         }
-        let real_ms = watch.now_ms() as f64;
+        let real_ms = lab_view.now_ms() as f64;
         let last_ms = shown.try_get_untracked()?.max(at_ms);
         if prefers_reduced_motion() {
             let next_ms = real_ms.max(last_ms);
             shown.try_set(next_ms);
-            return Some(match next_redraw(&scene, next_ms) {
+            return Some(match next_redraw(&snapshot, next_ms) {
                 Redraw::NextFrame => Redraw::AfterMs(TICK_MS),
                 later => later,
             });
@@ -56,14 +56,14 @@ pub(crate) fn stage_clock(watch: Watch, scene: Memo<Scene>) -> Signal<f64> {
         let gained_ms = lag_ms.clamp(0.0, FRAME_MS) + (lag_ms - FRAME_MS).max(0.0) * CATCH_UP;
         let next_ms = if lag_ms > LAG_MAX_MS { real_ms } else { last_ms + gained_ms };
         shown.try_set(next_ms);
-        Some(next_redraw(&scene, next_ms))
+        Some(next_redraw(&snapshot, next_ms))
     };
     *frame.tick.borrow_mut() = Some(Box::new(tick));
     Effect::new(move |_| {
-        scene.track();
-        watch.cursor.track();
-        watch.heading.track();
-        watch.playback.track();
+        snapshot.track();
+        lab_view.cursor.track();
+        lab_view.heading.track();
+        lab_view.playback.track();
         holder.with_value(Frame::schedule);
     });
     on_cleanup(move || {
@@ -80,16 +80,16 @@ enum Redraw {
     Never,
 }
 
-fn next_redraw(scene: &Scene, now_ms: f64) -> Redraw {
+fn next_redraw(snapshot: &Snapshot, now_ms: f64) -> Redraw {
     let mut redraw = Redraw::Never;
-    for lease in scene.leases() {
+    for lease in snapshot.leases() {
         match lease.remaining_ms(now_ms) {
             left_ms if left_ms <= 0.0 => {}
             left_ms if left_ms < RING_MOVES_MS => return Redraw::NextFrame,
             _ => redraw = Redraw::AfterMs(1_000),
         }
     }
-    if scene.clients.iter().any(Client::is_paused) {
+    if snapshot.clients.iter().any(Client::is_paused) {
         return Redraw::NextFrame;
     }
     redraw

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use protocol::trace::TraceEvent;
 
-use super::{Heading, LabError, Mode, Watch};
+use super::{Heading, LabError, LabView, Mode};
 use crate::browser::storage;
 use crate::chunks::load;
 use crate::client::api::{self, ApiError};
@@ -18,7 +18,7 @@ use crate::playback::Playback;
 const SIMULATOR_FAILED: &str =
     "The simulator failed to load. Check your connection, then rerun or reload the page.";
 
-impl Watch {
+impl LabView {
     /// Detaches from the lab, replaces the log, and returns the new generation.
     pub(crate) fn reset(self, log: Playback) -> u32 {
         let mut generation = 0;

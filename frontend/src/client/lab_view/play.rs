@@ -9,7 +9,7 @@ use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use protocol::trace::{Remark, TraceKind};
 
-use super::{Heading, Watch};
+use super::{Heading, LabView};
 use crate::browser::screen::prefers_reduced_motion;
 use crate::playback::Playback;
 
@@ -24,7 +24,7 @@ const BACKLOG_THRESHOLD: usize = 14;
 /// The maximum lookahead when counting the backlog.
 const BACKLOG_MAX: usize = 200;
 
-impl Watch {
+impl LabView {
     /// Plays to the latest event and follows new ones.
     pub(crate) fn follow(self) {
         self.heading.set(Heading::Newest);

@@ -6,7 +6,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
-use crate::playback::{Activity, Client, Scene};
+use crate::playback::{Activity, Client, Snapshot};
 use crate::wording::{clock_off, span};
 
 /// What the card shows.
@@ -29,14 +29,14 @@ pub(super) fn ClientNode(
     context: Context,
     #[prop(into)] frame: Signal<Option<Frame>>,
 ) -> impl IntoView {
-    let Context { scene, now_ms, layout, .. } = context;
+    let Context { snapshot, now_ms, layout, .. } = context;
     let is_narrow = Memo::new(move |_| layout.with(|layout| layout.is_narrow));
     let card = Memo::new(move |_| {
         let width = frame.get().map_or(136.0, |frame| frame.width);
         let now_ms = now_ms.get();
         let room = if is_narrow.get() { width * 0.68 } else { width + 44.0 };
-        scene.with(|scene| {
-            scene.client(&node).map(|client| card(scene, client, now_ms, width, room))
+        snapshot.with(|snapshot| {
+            snapshot.client(&node).map(|client| card(snapshot, client, now_ms, width, room))
         })
     });
     move || {
@@ -46,16 +46,16 @@ pub(super) fn ClientNode(
 }
 
 /// `width` is the card's, `note_room` what a note below it may take.
-fn card(scene: &Scene, client: &Client, now_ms: f64, width: f64, note_room: f64) -> Card {
+fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_room: f64) -> Card {
     let now = now_ms.max(0.0) as u64;
     let beliefs: Vec<(String, bool)> = client
         .beliefs
         .iter()
-        .map(|belief| (belief.token.to_string(), scene.is_true(&client.node, belief, now)))
+        .map(|belief| (belief.token.to_string(), snapshot.is_true(&client.node, belief, now)))
         .collect();
     let majority = client.majority.as_ref().map(|majority| {
         let share = format!("{} of {}", majority.n_locked, majority.n_servers);
-        (share, scene.has_majority(majority, now))
+        (share, snapshot.has_majority(majority, now))
     });
     let chips: Vec<_> = beliefs.iter().cloned().chain(majority.clone()).collect();
     let is_wrong = chips.iter().any(|(_, is_true)| !is_true);
@@ -81,7 +81,7 @@ fn card(scene: &Scene, client: &Client, now_ms: f64, width: f64, note_room: f64)
             longest_that_fits(&[&format!("calling {}", on.name()), "waiting"])
         }
         Activity::Paused { .. } => "paused".to_owned(),
-        Activity::Idle if scene.leases().next().is_none() => String::new(),
+        Activity::Idle if snapshot.leases().next().is_none() => String::new(),
         Activity::Idle => "no lease".to_owned(),
     };
     let memory = client.reads.last().map(|read| {

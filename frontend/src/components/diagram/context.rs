@@ -5,7 +5,7 @@ use protocol::ids::{NodeId, ObjectKind};
 
 use crate::layout::frame::Frame;
 use crate::layout::placement::Layout;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 /// Draws an object into its frame. The page hands it in: the program of the first page has the
 /// drawings of few kinds.
@@ -15,7 +15,7 @@ pub type DrawObject = fn(NodeId, ObjectKind, Context, Memo<Option<Frame>>) -> An
 #[derive(Clone, Copy)]
 pub struct Context {
     /// How things stand.
-    pub(crate) scene: Signal<Scene>,
+    pub(crate) snapshot: Signal<Snapshot>,
     /// Where everything is.
     pub(crate) layout: Memo<Layout>,
     /// The time that rings and spans are counted by.

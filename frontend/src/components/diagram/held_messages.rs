@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use protocol::trace::MessageId;
 
 use super::messages::Shown;
-use super::selection::{Hold, Picture, Thing, on_key};
+use super::selection::{Picture, Selection, Target, on_key};
 use crate::browser::focus::{self, focus};
 use crate::components::playback_bar::NEXT_BUTTON;
 use crate::layout::frame::Frame;
@@ -23,14 +23,14 @@ pub(super) fn place(shown: &Shown, letter: &MessageId) -> Option<Frame> {
 }
 
 /// A control over each of them.
-pub(super) fn letters(picture: Picture, hold: Hold) -> AnyView {
+pub(super) fn letters(picture: Picture, hold: Selection) -> AnyView {
     let Picture { shown, .. } = picture;
     let waiting = Memo::new(move |_| {
         let held: Vec<MessageId> = shown.with(|shown| {
             let held = shown.iter().filter(|(drawn, words)| drawn.is_held && words.is_some());
             held.map(|(drawn, _)| drawn.id.clone()).collect()
         });
-        let is_offered = |letter: &MessageId| hold.offers.run(Thing::Letter(letter.clone()));
+        let is_offered = |letter: &MessageId| hold.offers.run(Target::Letter(letter.clone()));
         held.into_iter().filter(is_offered).collect::<Vec<_>>()
     });
     let focused = StoredValue::new(None::<MessageId>);
@@ -41,7 +41,7 @@ pub(super) fn letters(picture: Picture, hold: Hold) -> AnyView {
             focused.set_value(None);
             let nth = before.iter().position(|one| *one == letter).unwrap_or(0);
             let next = now.get(nth.min(now.len().saturating_sub(1)));
-            let next = next.map(|letter| Thing::Letter(letter.clone()).control_id());
+            let next = next.map(|letter| Target::Letter(letter.clone()).control_id());
             request_animation_frame(move || {
                 if focus::is_lost() {
                     focus(next.as_deref().unwrap_or(NEXT_BUTTON));
@@ -61,17 +61,17 @@ pub(super) fn letters(picture: Picture, hold: Hold) -> AnyView {
 fn control(
     letter: MessageId,
     picture: Picture,
-    hold: Hold,
+    hold: Selection,
     focused: StoredValue<Option<MessageId>>,
 ) -> AnyView {
-    let Picture { scene, shown, .. } = picture;
-    let thing = Thing::Letter(letter.clone());
+    let Picture { snapshot, shown, .. } = picture;
+    let thing = Target::Letter(letter.clone());
     let id = thing.control_id();
     let name = {
         let letter = letter.clone();
         move || {
-            scene.with(|scene| {
-                let found = scene.messages.iter().find(|one| one.id == letter);
+            snapshot.with(|snapshot| {
+                let found = snapshot.messages.iter().find(|one| one.id == letter);
                 found.map(|one| {
                     let (from, to) = (one.from.name(), one.to.name());
                     format!("{} from {from} to {to}, held for manual delivery", one.request)

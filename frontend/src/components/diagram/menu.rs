@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
 use super::held_messages;
-use super::selection::{Hold, Menus, Picture, Thing};
+use super::selection::{Menus, Picture, Selection, Target};
 use crate::browser::focus::focus;
 use crate::browser::scroll;
 use crate::layout::frame::Frame;
@@ -22,14 +22,14 @@ const GAP: f64 = 8.0;
 const ROW: (f64, f64) = (232.0, 50.0);
 
 /// Menus with these controls for each thing.
-pub(crate) fn menus(acts: Callback<Thing, AnyView>) -> Menus {
+pub(crate) fn menus(acts: Callback<Target, AnyView>) -> Menus {
     Menus { acts, letters: held_messages::letters, open: opened }
 }
 
-fn opened(picture: Picture, hold: Hold, acts: Callback<Thing, AnyView>) -> AnyView {
+fn opened(picture: Picture, hold: Selection, acts: Callback<Target, AnyView>) -> AnyView {
     let Picture { layout, shown, .. } = picture;
     let open = Memo::new(move |_| hold.taken.get().filter(|thing| hold.offers.run(thing.clone())));
-    Effect::new(move |before: Option<Option<Thing>>| {
+    Effect::new(move |before: Option<Option<Target>>| {
         let now = open.get();
         if now.is_none() {
             hold.taken.set(None);
@@ -42,11 +42,11 @@ fn opened(picture: Picture, hold: Hold, acts: Callback<Thing, AnyView>) -> AnyVi
     });
     let menu = move || {
         let thing = open.get()?;
-        let is_letter = matches!(thing, Thing::Letter(_));
+        let is_letter = matches!(thing, Target::Letter(_));
         let place = {
             let thing = thing.clone();
             move || {
-                let Thing::Letter(letter) = &thing else { return None };
+                let Target::Letter(letter) = &thing else { return None };
                 let frame = shown.with(|shown| held_messages::place(shown, letter))?;
                 Some(layout.with(|layout| place(frame, layout)))
             }
@@ -70,7 +70,7 @@ fn place(thing: Frame, layout: &Layout) -> String {
 
 #[component]
 fn Menu(
-    hold: Hold,
+    hold: Selection,
     is_letter: bool,
     place: Signal<Option<String>>,
     children: Children,

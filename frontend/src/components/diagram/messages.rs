@@ -13,18 +13,18 @@ use crate::layout::labels::{self, PlacedText};
 use crate::layout::measure;
 use crate::layout::motion::{self, Drawn};
 use crate::layout::placement::{Layout, ring_radius};
-use crate::playback::{Scene, State};
+use crate::playback::{Snapshot, State};
 
 /// Every message that is drawn, with its words where they have found room.
 pub(super) type Shown = Vec<(Drawn, Option<PlacedText>)>;
 
 pub(super) fn shown(context: Context) -> Memo<Shown> {
     Memo::new(move |_| {
-        context.scene.with(|scene| {
+        context.snapshot.with(|snapshot| {
             context.layout.with(|layout| {
-                let drawn = motion::messages(scene, layout);
-                let mut taken = notes(scene, layout);
-                taken.extend(super::verdict::frame(scene, layout));
+                let drawn = motion::messages(snapshot, layout);
+                let mut taken = notes(snapshot, layout);
+                taken.extend(super::verdict::frame(snapshot, layout));
                 let texts = labels::place(&drawn, layout, &taken);
                 drawn.into_iter().zip(texts).collect()
             })
@@ -34,8 +34,8 @@ pub(super) fn shown(context: Context) -> Memo<Shown> {
 
 /// What cards say outside of themselves: below the rings of leases as many lines as there is to say,
 /// and above a store that stands below its callers that it has no fence.
-fn notes(scene: &Scene, layout: &Layout) -> Vec<Frame> {
-    let leases = scene.objects.iter().filter_map(|object| match &object.state {
+fn notes(snapshot: &Snapshot, layout: &Layout) -> Vec<Frame> {
+    let leases = snapshot.objects.iter().filter_map(|object| match &object.state {
         State::Lease(lease) => Some((layout.frame(&object.node)?, notes_of(object, lease))),
         _ => None,
     });
@@ -46,7 +46,7 @@ fn notes(scene: &Scene, layout: &Layout) -> Vec<Frame> {
             Frame { middle, width: measure::sans(&text, 11.0) + 8.0, height: 15.0 }
         })
     });
-    let open = scene.objects.iter().filter(|object| match &object.state {
+    let open = snapshot.objects.iter().filter(|object| match &object.state {
         State::Resource(resource) => layout.is_narrow && resource.guard == Guard::None,
         _ => false,
     });

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use crate::browser::screen::{prefers_reduced_motion, watch_size};
 use crate::layout::motion;
 use crate::layout::placement::Layout;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 /// The size that a figure has before it has been measured, in pixels.
 #[derive(Clone, Copy)]
@@ -35,11 +35,11 @@ pub(super) fn size_of(figure: NodeRef<Figure>) -> RwSignal<(f64, f64)> {
 const STEP_MAX: usize = 6;
 
 /// How far the motion of the spotlit event has come, 0 to 1.
-pub(super) fn progress(scene: Signal<Scene>, layout: Memo<Layout>) -> RwSignal<f64> {
+pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSignal<f64> {
     let progress = RwSignal::new(1.0);
     let running = Rc::new(RefCell::new(0_u32));
     Effect::new(move |before: Option<usize>| {
-        let cursor = scene.with(|scene| scene.cursor);
+        let cursor = snapshot.with(|snapshot| snapshot.cursor);
         let is_step =
             before.is_some_and(|before| (before + 1..=before + STEP_MAX).contains(&cursor));
         *running.borrow_mut() += 1;
@@ -47,8 +47,8 @@ pub(super) fn progress(scene: Signal<Scene>, layout: Memo<Layout>) -> RwSignal<f
             progress.set(1.0);
             return cursor;
         }
-        let drawn = scene.with_untracked(|scene| {
-            layout.with_untracked(|layout| motion::messages(scene, layout))
+        let drawn = snapshot.with_untracked(|snapshot| {
+            layout.with_untracked(|layout| motion::messages(snapshot, layout))
         });
         let duration_ms = drawn
             .iter()
@@ -68,9 +68,9 @@ pub(super) fn progress(scene: Signal<Scene>, layout: Memo<Layout>) -> RwSignal<f
 
 /// The scene as it is for who waits for the message in motion: until that has arrived, the one
 /// before.
-pub(super) fn arrived(scene: Signal<Scene>, has_arrived: Memo<bool>) -> Memo<Scene> {
-    let last_two = Memo::new(move |before: Option<&(Scene, Scene)>| {
-        let now = scene.get();
+pub(super) fn arrived(snapshot: Signal<Snapshot>, has_arrived: Memo<bool>) -> Memo<Snapshot> {
+    let last_two = Memo::new(move |before: Option<&(Snapshot, Snapshot)>| {
+        let now = snapshot.get();
         let before = before.map_or_else(|| now.clone(), |(latest, _)| latest.clone());
         (now, before)
     });

@@ -11,18 +11,18 @@ use protocol::trace::MessageId;
 use super::messages::Shown;
 use crate::browser::focus::focus;
 use crate::layout::placement::Layout;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 /// Something in the picture.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Thing {
+pub enum Target {
     /// A client or an object.
     Node(NodeId),
     /// A letter that waits for a person.
     Letter(MessageId),
 }
 
-impl Thing {
+impl Target {
     /// The id of its control in the page.
     pub(super) fn control_id(&self) -> String {
         match self {
@@ -34,16 +34,16 @@ impl Thing {
 
 /// What a page lets its reader take hold of.
 #[derive(Clone, Copy)]
-pub struct Hold {
+pub struct Selection {
     /// What has been taken hold of.
-    pub(crate) taken: RwSignal<Option<Thing>>,
+    pub(crate) taken: RwSignal<Option<Target>>,
     /// Whether something can be done to it.
-    pub(crate) offers: Callback<Thing, bool>,
+    pub(crate) offers: Callback<Target, bool>,
     /// What can be done to it; nothing where to take hold of it is all.
     pub(crate) menus: Option<Menus>,
 }
 
-impl Hold {
+impl Selection {
     /// Everything is only to be looked at.
     pub(crate) fn nothing() -> Self {
         Self { taken: RwSignal::new(None), offers: Callback::new(|_| false), menus: None }
@@ -53,7 +53,7 @@ impl Hold {
 /// The picture as it is drawn.
 #[derive(Clone, Copy)]
 pub struct Picture {
-    pub(super) scene: Signal<Scene>,
+    pub(super) snapshot: Signal<Snapshot>,
     pub(super) layout: Memo<Layout>,
     pub(super) shown: Memo<Shown>,
 }
@@ -62,23 +62,23 @@ pub struct Picture {
 #[derive(Clone, Copy)]
 pub struct Menus {
     /// The controls of one thing.
-    pub(super) acts: Callback<Thing, AnyView>,
+    pub(super) acts: Callback<Target, AnyView>,
     /// Draws what opens the menus of letters.
-    pub(super) letters: fn(Picture, Hold) -> AnyView,
+    pub(super) letters: fn(Picture, Selection) -> AnyView,
     /// Draws the menu that is open.
-    pub(super) open: fn(Picture, Hold, Callback<Thing, AnyView>) -> AnyView,
+    pub(super) open: fn(Picture, Selection, Callback<Target, AnyView>) -> AnyView,
 }
 
-impl Hold {
+impl Selection {
     /// Takes hold of it, or lets it go.
-    pub(super) fn toggle(self, thing: &Thing) {
+    pub(super) fn toggle(self, thing: &Target) {
         self.taken.update(|taken| {
             *taken = if taken.as_ref() == Some(thing) { None } else { Some(thing.clone()) };
         });
     }
 
     /// Whether it is taken hold of.
-    pub(super) fn is_taken(self, thing: &Thing) -> bool {
+    pub(super) fn is_taken(self, thing: &Target) -> bool {
         self.taken.with(|taken| taken.as_ref() == Some(thing))
     }
 }

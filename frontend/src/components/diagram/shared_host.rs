@@ -28,15 +28,15 @@ fn around(objects: &[NodeId], layout: &Layout) -> Option<Frame> {
 /// The frames of a lesson that says what runs together.
 #[component]
 pub(super) fn Machines(context: Context) -> impl IntoView {
-    let Context { scene, layout, .. } = context;
+    let Context { snapshot, layout, .. } = context;
     // Each with whether it is down.
     let machines = Memo::new(move |_| {
         layout.with(|layout| {
-            scene.with(|scene| {
+            snapshot.with(|snapshot| {
                 let is_down = |node: &NodeId| {
-                    scene.object(node).is_some_and(|object| object.condition.is_down())
+                    snapshot.object(node).is_some_and(|object| object.condition.is_down())
                 };
-                let machines = scene.machines.iter();
+                let machines = snapshot.machines.iter();
                 let drawn = machines.filter_map(|objects| {
                     Some((around(objects, layout)?, objects.iter().all(is_down)))
                 });

@@ -10,7 +10,7 @@ use crate::kinds::verdict::Verdict;
 use crate::layout::frame::{Frame, Point};
 use crate::layout::measure;
 use crate::layout::placement::{Layout, ring_radius};
-use crate::playback::{Scene, State};
+use crate::playback::{Snapshot, State};
 
 /// The words, and whether they are good or bad news.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,7 +23,7 @@ struct Words {
 #[component]
 pub(super) fn VerdictWords(context: Context, has_arrived: Memo<bool>) -> impl IntoView {
     let words = Memo::new(move |_| {
-        context.scene.with(|scene| context.layout.with(|layout| words(scene, layout)))
+        context.snapshot.with(|snapshot| context.layout.with(|layout| words(snapshot, layout)))
     });
     move || {
         let words = words.get().filter(|_| has_arrived.get())?;
@@ -35,20 +35,20 @@ pub(super) fn VerdictWords(context: Context, has_arrived: Memo<bool>) -> impl In
 }
 
 /// The area that the words cover.
-pub(super) fn frame(scene: &Scene, layout: &Layout) -> Option<Frame> {
-    let words = words(scene, layout)?;
+pub(super) fn frame(snapshot: &Snapshot, layout: &Layout) -> Option<Frame> {
+    let words = words(snapshot, layout)?;
     let width = measure::sans(&words.text, 13.0) + 10.0;
     let middle = Point::new(words.at.x, words.at.y - 4.0);
     Some(Frame { middle, width, height: 18.0 })
 }
 
-fn words(scene: &Scene, layout: &Layout) -> Option<Words> {
-    let event = scene.spotlight.as_ref()?;
+fn words(snapshot: &Snapshot, layout: &Layout) -> Option<Words> {
+    let event = snapshot.spotlight.as_ref()?;
     let frame = layout.frame(&event.node)?;
-    let object = scene.object(&event.node)?;
+    let object = snapshot.object(&event.node)?;
     let verdict = kinds::verdict(object, &event.kind).or_else(|| common(&event.kind))?;
     let Verdict { text, class } = verdict;
-    let class = if scene.broken.is_empty() { class } else { "bad" };
+    let class = if snapshot.broken.is_empty() { class } else { "bad" };
     let y = match &object.state {
         // A ring has its name and its notes below it.
         State::Lease(lease) => {

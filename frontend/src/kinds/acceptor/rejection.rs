@@ -8,7 +8,7 @@ use protocol::transaction::message::Message;
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
-use crate::playback::{Object, Scene};
+use crate::playback::{Object, Snapshot};
 
 /// What came, and what the acceptor knew.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -18,7 +18,7 @@ pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
 
 /// What would have happened with the rule off. The votes are not in the event, so it is asked for
 /// a promise.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Scene) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     let TraceKind::BallotRefused { transaction, ballot, .. } = &event.kind else { return None };
     let (from, ballot) = (NodeId::Object(ObjectKind::Transaction, transaction.clone()), *ballot);
     let question = Message::Ballot { transaction: None, ballot };

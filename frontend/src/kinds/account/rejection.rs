@@ -11,7 +11,7 @@ use protocol::transaction::message::{Answer, Message};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 pub(crate) use crate::kinds::two_phase::meaning;
-use crate::playback::{Object, Scene};
+use crate::playback::{Object, Snapshot};
 use crate::wording::{dollars, signed_dollars};
 
 /// What came, and what the account knew.
@@ -47,7 +47,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 
 /// What would have happened with a rule off; nothing when the event does not carry enough to ask
 /// again.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Scene) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     rerun.events::<Account>(input(event)?)
 }
 

@@ -7,7 +7,7 @@ use protocol::trace::{GrantedBy, TraceEvent, TraceKind, sender_of};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
-use crate::playback::{Object, Scene, State};
+use crate::playback::{Object, Snapshot, State};
 use crate::wording::span;
 
 /// What came, and what the authority knew.
@@ -41,12 +41,12 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
-    before: &Scene,
+    before: &Snapshot,
 ) -> Option<Vec<TraceKind>> {
     rerun.events::<LeaseAuthority>(input(event, before)?)
 }
 
-fn input(event: &TraceEvent, before: &Scene) -> Option<LeaseInput> {
+fn input(event: &TraceEvent, before: &Snapshot) -> Option<LeaseInput> {
     Some(match &event.kind {
         TraceKind::RenewalRefused { presented, .. } => {
             let ttl_ms = before.lease(&event.node)?.ttl_ms;

@@ -7,7 +7,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
-use crate::playback::{Object, Scene, State};
+use crate::playback::{Object, Snapshot, State};
 
 /// What came, and what the resource knew.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -41,7 +41,7 @@ fn claimed(object: &Object, lease: &Label) -> String {
 
 /// What would have happened with a rule off; nothing when the event does not carry enough to ask
 /// again.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Scene) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     rerun.events::<FencedResource>(input(event)?)
 }
 

@@ -6,7 +6,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
-use crate::playback::{Object, Scene};
+use crate::playback::{Object, Snapshot};
 use crate::wording::span;
 
 /// What came, and what the server knew.
@@ -27,7 +27,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 }
 
 /// What would have happened with a rule off.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Scene) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     let TraceKind::UnlockRefused { presented } = &event.kind else { return None };
     rerun.events::<LockServer>(ServerInput::Unlock(Unlock { value: presented.clone() }))
 }

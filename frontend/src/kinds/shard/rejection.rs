@@ -6,7 +6,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
-use crate::playback::{Object, Scene, State};
+use crate::playback::{Object, Snapshot, State};
 
 /// What came, and what the shard knew.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -29,12 +29,12 @@ pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
-    before: &Scene,
+    before: &Snapshot,
 ) -> Option<Vec<TraceKind>> {
     rerun.events::<ShardCoordinator>(input(event, before)?)
 }
 
-fn input(event: &TraceEvent, before: &Scene) -> Option<ShardInput> {
+fn input(event: &TraceEvent, before: &Snapshot) -> Option<ShardInput> {
     let map_epoch = match &event.kind {
         TraceKind::OperationRefused { presented_epoch, .. } => *presented_epoch,
         TraceKind::OperationMisplaced { .. } => match &before.object(&event.node)?.state {

@@ -8,7 +8,7 @@ use protocol::transaction::coordinator::{Phase, Run, TxnCoordinator, TxnInput};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 pub(crate) use crate::kinds::two_phase::meaning;
-use crate::playback::{Object, Scene, State};
+use crate::playback::{Object, Snapshot, State};
 
 /// What came, and what the coordinator knew.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -28,13 +28,13 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
-    before: &Scene,
+    before: &Snapshot,
 ) -> Option<Vec<TraceKind>> {
     rerun.events::<TxnCoordinator>(input(event, before, rerun.object)?)
 }
 
 /// The run that was refused.
-fn input(event: &TraceEvent, before: &Scene, object: &Object) -> Option<TxnInput> {
+fn input(event: &TraceEvent, before: &Snapshot, object: &Object) -> Option<TxnInput> {
     let State::Transaction(record) = &object.state else { return None };
     if !matches!(event.kind, TraceKind::RunRefused { .. })
         || (record.phase != Phase::None && record.phase.decision().is_none())

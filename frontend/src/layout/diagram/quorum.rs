@@ -5,7 +5,7 @@ use protocol::ids::{NodeId, ObjectKind};
 
 use super::super::frame::{Frame, Point};
 use super::super::placement::{Layout, Placed, nodes_of};
-use crate::playback::{Scene, State};
+use crate::playback::{Snapshot, State};
 
 /// Room above the rows, for the button that shows a step again.
 const TOP: f64 = 40.0;
@@ -24,16 +24,16 @@ pub(super) const fn is_one(kind: ObjectKind) -> bool {
 }
 
 /// Acceptors have no place before somebody turns to them: most transfers do without.
-fn all(scene: &Scene) -> Vec<NodeId> {
-    let mut nodes = nodes_of(scene, is_one);
+fn all(snapshot: &Snapshot) -> Vec<NodeId> {
+    let mut nodes = nodes_of(snapshot, is_one);
     nodes.retain(|node| {
-        let object = scene.object(node);
+        let object = snapshot.object(node);
         let has_part = |state: &State| match state {
             State::Acceptor(acceptor) => acceptor.latest.is_some(),
             _ => true,
         };
         object.is_some_and(|object| has_part(&object.state))
-            || scene.messages.iter().any(|message| message.to == *node)
+            || snapshot.messages.iter().any(|message| message.to == *node)
     });
     nodes
 }
@@ -46,8 +46,8 @@ fn in_a_row(n: usize, width: f64) -> usize {
 }
 
 /// What the rows take of the height, in a drawing of this width.
-pub(super) fn height(scene: &Scene, width: f64) -> f64 {
-    let all = all(scene);
+pub(super) fn height(snapshot: &Snapshot, width: f64) -> f64 {
+    let all = all(snapshot);
     let asks_below = all.iter().any(|node| node.object_kind() == Some(ObjectKind::Acceptor));
     let passage = if asks_below { PASSAGE } else { 0.0 };
     match all.len() {
@@ -57,8 +57,8 @@ pub(super) fn height(scene: &Scene, width: f64) -> f64 {
 }
 
 /// The layout of all the others, moved down, and these above it.
-pub(super) fn above(scene: &Scene, mut others: Layout) -> Layout {
-    let (all, head) = (all(scene), height(scene, others.width));
+pub(super) fn above(snapshot: &Snapshot, mut others: Layout) -> Layout {
+    let (all, head) = (all(snapshot), height(snapshot, others.width));
     for placed in &mut others.nodes {
         placed.frame.middle.y += head;
     }

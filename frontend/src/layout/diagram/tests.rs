@@ -54,8 +54,8 @@ fn nothing_overlaps_and_nothing_sticks_out() {
         let low = [(456.0, 300.0), (520.0, 290.0), (660.0, 240.0)];
         for (width, height) in desks.into_iter().chain(low) {
             for cursor in 0..=log.len() {
-                let scene = log.scene_at(cursor);
-                let layout = layout(&scene, width, height);
+                let snapshot = log.snapshot_at(cursor);
+                let layout = layout(&snapshot, width, height);
                 assert!(layout.height * layout.zoom <= height + 0.1, "{width} {height}");
                 assert!(layout.width * layout.zoom <= width + 0.1, "{width} {height}");
                 for (nth, one) in layout.nodes.iter().enumerate() {
@@ -82,9 +82,9 @@ fn words_of_messages_cover_no_node_and_no_other_words() {
     for log in logs("claimed") {
         for (width, height) in [(728.0, 500.0), (390.0, 560.0)] {
             for cursor in 0..=log.len() {
-                let scene = log.scene_at(cursor);
-                let layout = layout(&scene, width, height);
-                let drawn = motion::messages(&scene, &layout);
+                let snapshot = log.snapshot_at(cursor);
+                let layout = layout(&snapshot, width, height);
+                let drawn = motion::messages(&snapshot, &layout);
                 let placed: Vec<_> =
                     labels::place(&drawn, &layout, &[]).into_iter().flatten().collect();
                 for (nth, one) in placed.iter().enumerate() {
@@ -107,9 +107,9 @@ fn no_message_leads_over_somebody_elses_card() {
     let is_in = |frame: &Frame, middle| frame.overlaps(&Frame { middle, width: 0.0, height: 0.0 });
     for (name, log) in all_lessons() {
         for cursor in 0..=log.len() {
-            let scene = log.scene_at(cursor);
-            let layout = layout(&scene, 866.0, 480.0);
-            for one in motion::messages(&scene, &layout) {
+            let snapshot = log.snapshot_at(cursor);
+            let layout = layout(&snapshot, 866.0, 480.0);
+            for one in motion::messages(&snapshot, &layout) {
                 let ends = [0.0, 1.0].map(|end| one.curve.at(end));
                 let others = layout.nodes.iter().filter(|placed| {
                     !ends.iter().any(|end| is_in(&placed.frame.grown(12.0), *end))
@@ -128,9 +128,9 @@ fn no_message_leads_over_somebody_elses_card() {
 fn a_stale_write_is_stopped_at_the_fence_and_a_fresh_one_goes_over() {
     let lab = paused_holder("strict");
     let log = Playback::of(Preset::Repaired, lab.world.log().to_vec());
-    let scene = log.scene_at(log.len());
-    let layout = layout(&scene, 728.0, 500.0);
-    let ledger = scene.object(&node("resource/ledger")).expect("a resource");
+    let snapshot = log.snapshot_at(log.len());
+    let layout = layout(&snapshot, 728.0, 500.0);
+    let ledger = snapshot.object(&node("resource/ledger")).expect("a resource");
     let State::Resource(resource) = &ledger.state else { panic!("a resource") };
     let frame = layout.frame(&ledger.node).expect("a place");
     let post = fence_post(resource, frame, false);
@@ -146,10 +146,10 @@ fn a_stale_write_is_stopped_at_the_fence_and_a_fresh_one_goes_over() {
 fn a_letter_goes_from_its_coordinator_to_its_account_and_is_inside_a_sender_that_is_down() {
     let log = Playback::of(Preset::Repaired, transfer().world.log().to_vec());
     let letters = |cursor: usize| {
-        let scene = log.scene_at(cursor);
-        let layout = layout(&scene, 728.0, 400.0);
+        let snapshot = log.snapshot_at(cursor);
+        let layout = layout(&snapshot, 728.0, 400.0);
         let frame = |name: &str| layout.frame(&node(name));
-        (motion::messages(&scene, &layout), frame("transaction/rent"), frame("account/alice"))
+        (motion::messages(&snapshot, &layout), frame("transaction/rent"), frame("account/alice"))
     };
     let cursor_of = |is_it: fn(&TraceKind) -> bool| {
         let at_alice = |event: &TraceEvent| event.node == node("account/alice");
@@ -167,8 +167,8 @@ fn a_letter_goes_from_its_coordinator_to_its_account_and_is_inside_a_sender_that
     let asks = cursor_of(|kind| matches!(kind, TraceKind::DecisionInquired { .. }));
     assert!(letters(asks).0.iter().all(|one| one.text != "commit"));
     let unsent = |cursor: usize| {
-        let scene = log.scene_at(cursor);
-        scene.object(&node("transaction/rent")).expect("asked").unsent.clone()
+        let snapshot = log.snapshot_at(cursor);
+        snapshot.object(&node("transaction/rent")).expect("asked").unsent.clone()
     };
     assert_eq!(unsent(asks), [node("account/alice"), node("account/bob")]);
     assert_eq!(unsent(log.len()), []);

@@ -10,7 +10,7 @@ use crate::layout::frame::{Frame, Point};
 use crate::layout::placement::{
     Layout, Placed, RADIUS_NARROW, RADIUS_WIDE, ZOOM_MIN, client_nodes, nodes_of,
 };
-use crate::playback::{Scene, State};
+use crate::playback::{Snapshot, State};
 
 /// Width and height of the cards.
 const CALLER: (f64, f64) = (98.0, 80.0);
@@ -55,25 +55,25 @@ pub(super) struct Columns {
 impl Columns {
     /// Nothing when there is no transfer, or something beside it that is neither a lease nor one of
     /// its acceptors, which stand above.
-    pub(super) fn of(scene: &Scene) -> Option<Self> {
-        let coordinators = nodes_of(scene, |kind| kind == ObjectKind::Transaction);
-        let accounts = nodes_of(scene, |kind| kind == ObjectKind::Account);
-        let leases = nodes_of(scene, |kind| kind == ObjectKind::Lease);
-        let acceptors = nodes_of(scene, |kind| kind == ObjectKind::Acceptor);
+    pub(super) fn of(snapshot: &Snapshot) -> Option<Self> {
+        let coordinators = nodes_of(snapshot, |kind| kind == ObjectKind::Transaction);
+        let accounts = nodes_of(snapshot, |kind| kind == ObjectKind::Account);
+        let leases = nodes_of(snapshot, |kind| kind == ObjectKind::Lease);
+        let acceptors = nodes_of(snapshot, |kind| kind == ObjectKind::Acceptor);
         let n_known = coordinators.len() + accounts.len() + leases.len() + acceptors.len();
-        let is_all = n_known == scene.objects.len();
+        let is_all = n_known == snapshot.objects.len();
         if !is_all || accounts.is_empty() {
             return None;
         }
-        let phase = |node: &NodeId| match &scene.object(node)?.state {
+        let phase = |node: &NodeId| match &snapshot.object(node)?.state {
             State::Transaction(record) => Some(record.phase),
             _ => None,
         };
         // A coordinator comes into being with its transaction.
         let has_come = |node: &NodeId| {
-            let is_asked = scene.messages.iter().any(|one| one.to == *node || one.from == *node);
+            let is_asked = snapshot.messages.iter().any(|one| one.to == *node || one.from == *node);
             let has_record = phase(node).is_some_and(|phase| phase != Phase::None);
-            let is_down = scene.object(node).is_some_and(|object| object.condition.is_down());
+            let is_down = snapshot.object(node).is_some_and(|object| object.condition.is_down());
             is_asked || has_record || is_down
         };
         let coordinators: Vec<NodeId> = coordinators.into_iter().filter(has_come).collect();
@@ -84,7 +84,7 @@ impl Columns {
             (node, height)
         };
         let coordinators = coordinators.into_iter().map(with_height).collect();
-        let (callers, share_a_machine) = (client_nodes(scene), !scene.machines.is_empty());
+        let (callers, share_a_machine) = (client_nodes(snapshot), !snapshot.machines.is_empty());
         Some(Self { leases, callers, coordinators, accounts, share_a_machine })
     }
 

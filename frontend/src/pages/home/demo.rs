@@ -9,12 +9,12 @@ use protocol::ids::{NodeId, ObjectKind};
 use super::scenario::{Act, Ending, Story};
 use crate::browser::focus::{self, focus_in_place};
 use crate::browser::scroll;
-use crate::client::lab_view::clock::stage_clock;
+use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
-use crate::components::diagram::Stage;
+use crate::components::diagram::Diagram;
 use crate::components::diagram::context::Context;
 use crate::components::diagram::objects::{lease, resource};
-use crate::components::diagram::selection::{Hold, Thing};
+use crate::components::diagram::selection::{Selection, Target};
 use crate::components::icon::Icon;
 use crate::components::notice::Notices;
 use crate::components::transcript::LiveSentence;
@@ -44,8 +44,8 @@ pub(super) fn Opening(
     /// What is played.
     story: Story,
 ) -> impl IntoView {
-    let watch = story.watch;
-    let scene = watch.scene();
+    let lab_view = story.lab_view;
+    let snapshot = lab_view.snapshot();
     let hold = hold(story);
     view! {
         <section class="opening" aria-labelledby="opening-title">
@@ -68,21 +68,21 @@ pub(super) fn Opening(
                 <Controls story=story />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Stage scene=scene now_ms=stage_clock(watch, scene) hold=hold draw_object=draw_object />
-                <Badge watch />
+                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) hold=hold draw_object=draw_object />
+                <Badge lab_view />
                 <Verdict story=story />
             </div>
-            <Notices watch=watch on_again=move |_| story.begin() />
-            <LiveSentence playback=watch.playback cursor=watch.cursor />
+            <Notices lab_view=lab_view on_again=move |_| story.begin() />
+            <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </section>
     }
 }
 
 /// In the picture A and B do what the button says that is next.
-fn hold(story: Story) -> Hold {
-    let taken = RwSignal::new(None::<Thing>);
-    let next = move |thing: &Thing| -> Option<fn(Story)> {
-        let Thing::Node(NodeId::Client(name)) = thing else { return None };
+fn hold(story: Story) -> Selection {
+    let taken = RwSignal::new(None::<Target>);
+    let next = move |thing: &Target| -> Option<fn(Story)> {
+        let Target::Node(NodeId::Client(name)) = thing else { return None };
         match (name.as_str(), story.act.get()) {
             ("A", Act::Works) => Some(Story::pause),
             ("B", Act::Paused) => Some(Story::let_in),
@@ -97,7 +97,7 @@ fn hold(story: Story) -> Hold {
             go(story);
         }
     });
-    Hold { taken, offers: Callback::new(move |thing| next(&thing).is_some()), menus: None }
+    Selection { taken, offers: Callback::new(move |thing| next(&thing).is_some()), menus: None }
 }
 
 /// The lease and the ledger. Other kinds are here only if somebody's own program has made one in
@@ -217,7 +217,7 @@ fn first_lesson() -> impl IntoView {
 #[component]
 fn Verdict(story: Story) -> impl IntoView {
     let text = move || {
-        let settled = !story.watch.is_walking();
+        let settled = !story.lab_view.is_walking();
         match (story.act.get(), story.ending.get()) {
             (Act::Woken, Some(ending)) if settled => Some(ending),
             _ => None,
@@ -248,7 +248,7 @@ fn Verdict(story: Story) -> impl IntoView {
         move |_| {
             story.fenced.set(fenced);
             story.begin();
-            story.watch.skip();
+            story.lab_view.skip();
         }
     };
     let button = move |label: &'static str, fenced: bool, primary: bool| {

@@ -19,7 +19,7 @@ use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
 use super::clients::{self, Actors, Deed, Who};
-use crate::client::lab_view::{Heading, LabError, PRESET, Watch};
+use crate::client::lab_view::{Heading, LabError, LabView, PRESET};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -60,7 +60,7 @@ pub(super) enum Ending {
 #[derive(Clone, Copy)]
 pub(super) struct Story {
     /// The lab.
-    pub(super) watch: Watch,
+    pub(super) lab_view: LabView,
     /// How far it is.
     pub(super) act: RwSignal<Act>,
     /// How it ended, once it has.
@@ -74,10 +74,10 @@ pub(super) struct Story {
 impl Story {
     pub(super) fn new() -> Self {
         let was_begun = is_shown(".acts [data-state=busy]");
-        let watch = Watch::new(log());
-        watch.pace.set(PACE);
+        let lab_view = LabView::new(log());
+        lab_view.pace.set(PACE);
         let story = Self {
-            watch,
+            lab_view,
             act: RwSignal::new(Act::Works),
             ending: RwSignal::new(None),
             fenced: RwSignal::new(is_shown("[data-testid=fence-on][aria-pressed=true]")),
@@ -95,16 +95,16 @@ impl Story {
         self.act.set(Act::Works);
         self.ending.set(None);
         self.actors.set_value(None);
-        self.watch.reset(log());
-        self.watch.show_recording(recording(self.fenced.get_untracked()));
+        self.lab_view.reset(log());
+        self.lab_view.show_recording(recording(self.fenced.get_untracked()));
     }
 
     /// Makes a lab in which everything is as in the recording, and pauses A there.
     pub(super) fn pause(self) {
         self.act.set(Act::Opening);
-        let recorded = self.watch.generation();
+        let recorded = self.lab_view.generation();
         spawn_local(async move {
-            let Some((driver, mode)) = self.watch.find_lab(recorded).await else { return };
+            let Some((driver, mode)) = self.lab_view.find_lab(recorded).await else { return };
             let fenced = self.fenced.try_get_untracked() == Some(true);
             let opened = open(&driver, fenced).await;
             if !self.is_same(recorded) {
@@ -114,13 +114,13 @@ impl Story {
                 Ok(opened) => opened,
                 Err(error) => {
                     self.act.set(Act::Works);
-                    return self.watch.lab_error.set(Some(LabError::Failed(error.0)));
+                    return self.lab_view.lab_error.set(Some(LabError::Failed(error.0)));
                 }
             };
             // The recording makes way for the lab in one turn: nothing is seen to be empty.
-            let lab = self.watch.reset(log());
-            self.watch.attach(driver, mode);
-            self.watch.skip();
+            let lab = self.lab_view.reset(log());
+            self.lab_view.attach(driver, mode);
+            self.lab_view.skip();
             self.actors.set_value(Some(Rc::new(Mutex::new(actors))));
             self.act.set(Act::Paused);
             self.perform(lab, Who::A, Deed::Pause).await;
@@ -129,7 +129,7 @@ impl Story {
 
     pub(super) fn let_in(self) {
         self.act.set(Act::Waits);
-        let lab = self.watch.generation();
+        let lab = self.lab_view.generation();
         spawn_local(async move {
             loop {
                 match self.perform(lab, Who::B, Deed::Acquire(60_000)).await {
@@ -146,7 +146,7 @@ impl Story {
             }
             self.perform(lab, Who::B, Deed::Read).await;
             self.perform(lab, Who::B, Deed::Add(20)).await;
-            self.watch.arrival().await;
+            self.lab_view.arrival().await;
             if self.is_same(lab) {
                 self.act.set(Act::Entered);
             }
@@ -155,7 +155,7 @@ impl Story {
 
     pub(super) fn wake(self) {
         self.act.set(Act::Woken);
-        let lab = self.watch.generation();
+        let lab = self.lab_view.generation();
         spawn_local(async move {
             self.perform(lab, Who::A, Deed::Resume).await;
             let outcome = self.perform(lab, Who::A, Deed::Add(-5)).await;
@@ -177,15 +177,15 @@ impl Story {
         self.fenced.set(on);
         if matches!(self.act.get_untracked(), Act::Works | Act::Woken) {
             self.begin();
-            self.watch.skip();
+            self.lab_view.skip();
             return;
         }
         // Before there is a lab, it is opened with the fence as it is then.
-        let Some(driver) = self.watch.driver() else { return };
+        let Some(driver) = self.lab_view.driver() else { return };
         self.look_on();
         spawn_local(async move {
             if let Err(error) = clients::set_fence(&*driver, on).await {
-                self.watch.lab_error.try_set(Some(LabError::Refused(error.0)));
+                self.lab_view.lab_error.try_set(Some(LabError::Refused(error.0)));
             }
         });
     }
@@ -200,18 +200,18 @@ impl Story {
         self.look_on();
         let outcome = actors.perform(who, deed).await;
         drop(actors);
-        self.watch.catch_up().await;
+        self.lab_view.catch_up().await;
         outcome.ok().flatten().filter(|_| self.is_same(lab))
     }
 
     /// Shows what comes, from what is shown now.
     fn look_on(self) {
-        self.watch.leave_rest();
-        self.watch.heading.set(Heading::Newest);
+        self.lab_view.leave_rest();
+        self.lab_view.heading.set(Heading::Newest);
     }
 
     fn is_same(self, lab: u32) -> bool {
-        self.watch.is_current(lab)
+        self.lab_view.is_current(lab)
     }
 }
 

@@ -7,7 +7,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{CrashPoint, Storage};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::client::lab_view::{LabError, Watch};
+use crate::client::lab_view::{LabError, LabView};
 use crate::playback::Playback;
 use crate::wording::{capital, the};
 
@@ -56,12 +56,12 @@ const OF_APISERVER: [Case; 3] = [
 
 /// The cases for the leases and resources that there are.
 #[component]
-pub(super) fn Faults(watch: Watch) -> impl IntoView {
+pub(super) fn Faults(lab_view: LabView) -> impl IntoView {
     let done = RwSignal::new(None::<&'static str>);
     let objects = Memo::new(move |_| {
-        watch.playback.with(|log: &Playback| {
-            let scene = log.scene_at(log.len());
-            scene.objects.iter().map(|object| object.node.clone()).collect::<Vec<_>>()
+        lab_view.playback.with(|log: &Playback| {
+            let snapshot = log.snapshot_at(log.len());
+            snapshot.objects.iter().map(|object| object.node.clone()).collect::<Vec<_>>()
         })
     });
     let groups = move || {
@@ -73,7 +73,7 @@ pub(super) fn Faults(watch: Watch) -> impl IntoView {
                 ObjectKind::Apiserver => &OF_APISERVER,
                 _ => return None,
             };
-            Some(group(watch, done, &node, cases))
+            Some(group(lab_view, done, &node, cases))
         })
         .collect_view()
     };
@@ -95,7 +95,7 @@ pub(super) fn Faults(watch: Watch) -> impl IntoView {
 }
 
 fn group(
-    watch: Watch,
+    lab_view: LabView,
     done: RwSignal<Option<&'static str>>,
     node: &NodeId,
     cases: &'static [Case],
@@ -104,11 +104,11 @@ fn group(
     let buttons = cases.iter().map(|(case, control)| {
         let node = node.clone();
         let act = move |_| {
-            let (Some(driver), node) = (watch.driver(), node.clone()) else { return };
+            let (Some(driver), node) = (lab_view.driver(), node.clone()) else { return };
             spawn_local(async move {
                 match driver.control(&node, &control()).await {
                     Ok(_) => _ = done.try_set(Some(case)),
-                    Err(error) => _ = watch.lab_error.try_set(Some(LabError::Refused(error.0))),
+                    Err(error) => _ = lab_view.lab_error.try_set(Some(LabError::Refused(error.0))),
                 }
             });
         };

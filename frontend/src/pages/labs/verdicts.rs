@@ -5,7 +5,7 @@ use protocol::mistake::{Mistake, Mistakes, Tally};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::trial::{self, Fact, Outcome, Verdict};
 
-use crate::client::lab_view::Watch;
+use crate::client::lab_view::LabView;
 use crate::components::inline_code::with_code;
 use crate::playback::Playback;
 
@@ -17,7 +17,7 @@ const SHOWN: usize = 50;
 /// The line, and the sentences.
 #[component]
 pub(super) fn Verdicts(
-    watch: Watch,
+    lab_view: LabView,
     mistakes: RwSignal<Mistakes>,
     /// The program is somebody else's.
     looks_on: bool,
@@ -25,18 +25,18 @@ pub(super) fn Verdicts(
     #[prop(optional)]
     title: String,
 ) -> impl IntoView {
-    let is_empty = Memo::new(move |_| watch.playback.with(|log| log.concerned().is_empty()));
+    let is_empty = Memo::new(move |_| lab_view.playback.with(|log| log.concerned().is_empty()));
     let has_title = !title.is_empty();
     let headline = Memo::new(move |_| match has_title {
         true => title.clone(),
         false => mistakes.with(|mistakes| headline(mistakes.tally())),
     });
-    let is_broken = Memo::new(move |_| watch.playback.with(|log| !log.violations().is_empty()));
-    let verdict = Memo::new(move |_| watch.playback.with(verdict_of));
+    let is_broken = Memo::new(move |_| lab_view.playback.with(|log| !log.violations().is_empty()));
+    let verdict = Memo::new(move |_| lab_view.playback.with(verdict_of));
     let list = move || {
         let found = mistakes.with(|mistakes| mistakes.found().to_vec());
         let n_more = found.len().saturating_sub(SHOWN);
-        let rows = found.into_iter().rev().take(SHOWN).map(|one| row(watch, one));
+        let rows = found.into_iter().rev().take(SHOWN).map(|one| row(lab_view, one));
         view! {
             <ol class="verdicts">{rows.collect_view()}</ol>
             {(n_more > 0).then(|| view! { <p class="soft">"Earlier mistakes not shown: " {n_more} "."</p> })}
@@ -44,7 +44,7 @@ pub(super) fn Verdicts(
     };
     view! {
         {move || {
-            let n_left = EVENTS_MAX.saturating_sub(watch.playback.with(Playback::len));
+            let n_left = EVENTS_MAX.saturating_sub(lab_view.playback.with(Playback::len));
             (n_left < EVENTS_MAX / 5).then(|| view! {
                 <p role="status">
                     <b>"The event log is nearly full."</b> " After " {n_left}
@@ -66,7 +66,7 @@ pub(super) fn Verdicts(
                 }
             }
         >
-            {move || verdict.get().map(|verdict| on_trial(watch, verdict))}
+            {move || verdict.get().map(|verdict| on_trial(lab_view, verdict))}
             <h1 class="serif" data-testid="tally" hidden=move || verdict.read().is_some()>{headline}</h1>
             <Show
                 when=move || {
@@ -111,14 +111,14 @@ fn verdict_of(log: &Playback) -> Option<Verdict> {
     trial::judge(&events().cloned().collect::<Vec<_>>())
 }
 
-fn on_trial(watch: Watch, verdict: Verdict) -> AnyView {
+fn on_trial(lab_view: LabView, verdict: Verdict) -> AnyView {
     let Verdict { outcome, sentence, proof, advice } = verdict;
     let heading = match outcome {
         Outcome::Held => "Passed",
         Outcome::Broke => "Failed",
         Outcome::ProvedNothing => "Inconclusive",
     };
-    let facts = proof.into_iter().map(|Fact { seq, sentence }| fact_row(watch, seq, &sentence));
+    let facts = proof.into_iter().map(|Fact { seq, sentence }| fact_row(lab_view, seq, &sentence));
     view! {
         <h1 class="serif" data-testid="verdict">{heading}</h1>
         <p>{with_code(&sentence)}</p>
@@ -143,16 +143,16 @@ fn headline(tally: Tally) -> String {
     format!("{rounds}{}", more.collect::<String>())
 }
 
-fn row(watch: Watch, mistake: Mistake) -> AnyView {
-    fact_row(watch, mistake.seq, &mistake.sentence)
+fn row(lab_view: LabView, mistake: Mistake) -> AnyView {
+    fact_row(lab_view, mistake.seq, &mistake.sentence)
 }
 
 /// What happened at an event; a press shows it.
-fn fact_row(watch: Watch, seq: u64, sentence: &str) -> AnyView {
+fn fact_row(lab_view: LabView, seq: u64, sentence: &str) -> AnyView {
     let show = move |_| {
-        let index = watch.playback.with_untracked(|log: &Playback| log.index_of_seq(seq));
+        let index = lab_view.playback.with_untracked(|log: &Playback| log.index_of_seq(seq));
         if let Some(index) = index {
-            watch.jump(index + 1);
+            lab_view.jump(index + 1);
         }
     };
     view! {

@@ -11,7 +11,7 @@ use lessons::script;
 use protocol::trace::TraceKind;
 
 use crate::chunks::lazy_view;
-use crate::components::diagram::Stage;
+use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
 use crate::components::inline_code::with_code;
 use crate::components::invariant_strip::InvariantStrip;
@@ -91,11 +91,11 @@ fn side(session: Session, title: String, parting: Memo<Option<String>>) -> AnyVi
         let end = session.playback.with(|log| log.len());
         step.map_or(end, |step| session.rest_of_step(step + 1))
     });
-    let whole = Memo::new(move |_| session.playback.with(|log| log.scene_at(end.get())));
-    let now_ms = Signal::derive(move || whole.with(|scene| scene.at_ms as f64));
+    let whole = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(end.get())));
+    let now_ms = Signal::derive(move || whole.with(|snapshot| snapshot.at_ms as f64));
     view! {
         <section class="compare-side" aria-label=title>
-            <Stage scene=whole now_ms=now_ms draw_object=objects::draw />
+            <Diagram snapshot=whole now_ms=now_ms draw_object=objects::draw />
             <InvariantStrip playback=session.playback cursor=end on_seek=|_: usize| {} />
         </section>
     }

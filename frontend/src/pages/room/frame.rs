@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use protocol::room::{Press, Request, Target};
 
 use crate::browser::tab_title::set_title;
-use crate::components::keys::{self, Wish};
+use crate::components::keys::{self, KeyAction};
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
 use crate::room::context::{InRoom, Role};
@@ -64,10 +64,10 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     // Other keys keep their default action, such as scrolling an article.
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
         match keys::wish(&event) {
-            Some(Wish::Next) if is_presenter => press(seat, Press::Next),
-            Some(Wish::Back) if is_presenter => press(seat, Press::Back),
-            Some(Wish::Present) => presents.update(|is_on| *is_on = !*is_on),
-            Some(Wish::Close) => presents.set(false),
+            Some(KeyAction::Next) if is_presenter => press(seat, Press::Next),
+            Some(KeyAction::Back) if is_presenter => press(seat, Press::Back),
+            Some(KeyAction::Present) => presents.update(|is_on| *is_on = !*is_on),
+            Some(KeyAction::Close) => presents.set(false),
             _ => return,
         }
         event.prevent_default();

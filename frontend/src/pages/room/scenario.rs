@@ -7,9 +7,9 @@ use protocol::room::Target;
 use super::frame::unavailable;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
-use crate::components::keys::{self, Wish};
+use crate::components::keys::{self, KeyAction};
 use crate::components::notice::Notices;
-use crate::components::playback_bar::{Transport, move_about};
+use crate::components::playback_bar::{PlaybackBar, move_about};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, initial_pane};
@@ -54,20 +54,20 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
     room.begin_script(session, Vec::new(), on_next);
     let (presents, tray, pane) = (present_mode(), RwSignal::new(false), initial_pane());
     keys::listen(move |wish| match wish {
-        Wish::Present => presents.update(|is_on| *is_on = !*is_on),
-        Wish::Close if tray.get_untracked() => tray.set(false),
-        Wish::Close => presents.set(false),
+        KeyAction::Present => presents.update(|is_on| *is_on = !*is_on),
+        KeyAction::Close if tray.get_untracked() => tray.set(false),
+        KeyAction::Close => presents.set(false),
         _ if is_attendee => {}
-        Wish::Next => on_next.run(()),
-        Wish::Back if room.role == Role::Presenter && room.intercept_back(session) => {}
-        Wish::Break => tray.update(|is_open| *is_open = !*is_open),
+        KeyAction::Next => on_next.run(()),
+        KeyAction::Back if room.role == Role::Presenter && room.intercept_back(session) => {}
+        KeyAction::Break => tray.update(|is_open| *is_open = !*is_open),
         wish => move_about(session, wish),
     });
     let on_again = Callback::new(move |up_to: Option<usize>| {
         session.run_again(up_to.unwrap_or(session.step.get_untracked().saturating_sub(1)));
     });
-    let scene = session.scene();
-    let newest = Memo::new(move |_| session.playback.with(|log| log.scene_at(log.len())));
+    let snapshot = session.snapshot();
+    let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let chapters = Memo::new(move |_| {
         let (script, variant) = (session.script(), session.variant.get());
         let steps = script.steps_of(&variant).map(|step| step.title.clone());
@@ -83,7 +83,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                 {(room.role == Role::Solo).then(|| view! {
                     <button class="pill room-pill" type="button" on:click=move |_| room.solo.set(None)>"Back to the room"</button>
                 })}
-                <Badge watch=session />
+                <Badge lab_view=session />
                 <PresentButton is_on=presents />
             </Toolbar>
             <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
@@ -94,19 +94,19 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <p class="text">{step_title}</p>
                     </div>
                 </section>
-                <Figure session chapters scene newest />
-                <Details session scene newest pane tray />
+                <Figure session chapters snapshot newest />
+                <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">
                 <RoomNotices seat />
                 {match is_attendee {
                     true => attendee_lab_notice(session.link),
-                    false => view! { <Notices watch=session on_again /> }.into_any(),
+                    false => view! { <Notices lab_view=session on_again /> }.into_any(),
                 }}
             </div>
             {match is_attendee {
                 true => view! { <AttendeeBar room session /> }.into_any(),
-                false => view! { <Transport session chapters tray on_next ask_label=Signal::stored("Next") end_label /> }.into_any(),
+                false => view! { <PlaybackBar session chapters tray on_next ask_label=Signal::stored("Next") end_label /> }.into_any(),
             }}
             <LiveSentence playback=session.playback cursor=session.cursor />
         </div>

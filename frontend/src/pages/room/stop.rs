@@ -13,7 +13,7 @@ use crate::client::api;
 use crate::client::lesson;
 use crate::components::experiment;
 use crate::loading::{arrival, await_into};
-use crate::pages::lesson::Opened;
+use crate::pages::lesson::LessonPlayer;
 use crate::room::catalog::kind;
 use crate::room::context::{InRoom, Role};
 use crate::room::question::Question;
@@ -40,7 +40,7 @@ fn lesson(room: InRoom, slug: Name) -> AnyView {
         None => closed::message("Loading the lesson…", ().into_any()),
         Some(Err(problem)) => unavailable(room, problem, button("Try again", retry)),
         // The room keeps the position. Without a slug, the browser's own progress is left alone.
-        Some(Ok(lesson)) => view! { <Opened lesson slug=String::new() /> }.into_any(),
+        Some(Ok(lesson)) => view! { <LessonPlayer lesson slug=String::new() /> }.into_any(),
     })
     .into_any()
 }

@@ -14,7 +14,7 @@ use super::{Bench, reference, title_of};
 use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::model_checker;
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 use crate::session::open::Start;
 use crate::sharing::file;
 use crate::sharing::opening::Opening;
@@ -36,7 +36,7 @@ const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
 pub(super) fn Build(
     bench: Bench,
     /// How things stand now.
-    newest: Memo<Scene>,
+    newest: Memo<Snapshot>,
     on_file: Callback<File>,
 ) -> impl IntoView {
     let session = bench.session;

@@ -8,7 +8,7 @@ use protocol::trace::TraceKind;
 
 use super::Bench;
 use crate::components::inline_code::with_code;
-use crate::playback::{Client, Playback, Scene};
+use crate::playback::{Client, Playback, Snapshot};
 
 /// Where to find [`turn`].
 pub(super) const TURN: &str = "turn";
@@ -21,12 +21,12 @@ struct Act {
 }
 
 /// At the end of a script somebody has to go on by hand: with what, if that is plain.
-pub(super) fn turn(bench: Bench, newest: Memo<Scene>) -> Option<AnyView> {
+pub(super) fn turn(bench: Bench, newest: Memo<Snapshot>) -> Option<AnyView> {
     let session = bench.session;
     if session.step.get() < session.n_steps() || session.stepping.get() {
         return None;
     }
-    let act = newest.with(|scene| session.playback.with(|log| next_act(scene, log)));
+    let act = newest.with(|snapshot| session.playback.with(|log| next_act(snapshot, log)));
     let waits = session.playback.with(|log| !delivery::waiting(log.events()).is_empty());
     let what = match act {
         Some(Act { words, line }) => {
@@ -51,18 +51,18 @@ pub(super) fn turn(bench: Bench, newest: Memo<Scene>) -> Option<AnyView> {
 ///
 /// Steps follow what each client believes, as the diagram does, rather than who holds the lease right
 /// now. A lease that expires while the user is reading therefore leads to the same stale write.
-fn next_act(scene: &Scene, log: &Playback) -> Option<Act> {
-    let of_kind = |kind| scene.objects.iter().find(|one| one.node.object_kind() == Some(kind));
+fn next_act(snapshot: &Snapshot, log: &Playback) -> Option<Act> {
+    let of_kind = |kind| snapshot.objects.iter().find(|one| one.node.object_kind() == Some(kind));
     let (authority, resource) =
         (&of_kind(ObjectKind::Lease)?.node, &of_kind(ObjectKind::Resource)?.node);
-    let grant = scene.lease(authority)?;
-    let is_held = grant.holder_at(scene.at_ms).is_some();
+    let grant = snapshot.lease(authority)?;
+    let is_held = grant.holder_at(snapshot.at_ms).is_some();
     let token_of = |client: &Client| {
         let belief = client.beliefs.iter().find(|belief| belief.lease == *authority);
         belief.map(|belief| belief.token.get())
     };
     let has_written = |token| has_written_since_grant(log, authority, resource, token);
-    let running = || scene.clients.iter().filter(|client| !client.is_paused());
+    let running = || snapshot.clients.iter().filter(|client| !client.is_paused());
     let newest = running().find(|client| token_of(client) == Some(grant.token));
     let newest = newest.map(|client| client.node.name());
     let (lease, store) = (authority.name(), resource.name());
@@ -75,7 +75,7 @@ fn next_act(scene: &Scene, log: &Playback) -> Option<Act> {
         )
     };
 
-    if let Some(paused) = scene.clients.iter().find(|client| client.is_paused()) {
+    if let Some(paused) = snapshot.clients.iter().find(|client| client.is_paused()) {
         let name = paused.node.name();
         return match (token_of(paused), newest) {
             (None, _) => act(format!("{name} is paused. Resume it."), format!("resume {name}")),
@@ -142,7 +142,7 @@ mod tests {
         .expect("a script");
         let mut log = crate::session::log(&script, "");
         play(script, "").events().cloned().for_each(|event| log.push(event));
-        next_act(&log.scene_at(log.len()), &log)
+        next_act(&log.snapshot_at(log.len()), &log)
     }
 
     /// Follows the hints to the end, waiting for `delay` after each one.

@@ -11,7 +11,7 @@ use super::storage::storage;
 use super::timeline::timeline;
 use crate::browser::scroll;
 use crate::components::inline_code::with_code;
-use crate::components::keys::{self, Wish};
+use crate::components::keys::{self, KeyAction};
 use crate::layout::timeline::Tone;
 
 pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
@@ -22,10 +22,10 @@ pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
     };
     let listener = window_event_listener(leptos::ev::keydown, move |event| {
         match keys::wish(&event) {
-            Some(Wish::Next | Wish::NextEvent) => step(1),
-            Some(Wish::Back | Wish::PreviousEvent) => step(-1),
-            Some(Wish::First) => selected.set(0),
-            Some(Wish::Last) => selected.set(last),
+            Some(KeyAction::Next | KeyAction::NextEvent) => step(1),
+            Some(KeyAction::Back | KeyAction::PreviousEvent) => step(-1),
+            Some(KeyAction::First) => selected.set(0),
+            Some(KeyAction::Last) => selected.set(last),
             _ => return,
         }
         event.prevent_default();

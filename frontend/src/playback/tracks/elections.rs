@@ -5,7 +5,7 @@ use protocol::ids::{Label, NodeId};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::{At, Bar, BarKind, Tracks};
-use crate::playback::Scene;
+use crate::playback::Snapshot;
 
 impl Tracks {
     pub(super) fn observe_election(
@@ -13,7 +13,7 @@ impl Tracks {
         index: usize,
         lane: usize,
         event: &TraceEvent,
-        scene: &Scene,
+        snapshot: &Snapshot,
     ) {
         let (lease, leader) = match &event.kind {
             TraceKind::ElectionStored { lease, holder, since, lasts_ms, .. } => {
@@ -43,7 +43,7 @@ impl Tracks {
                     self.close_bar(open, ended.unwrap_or(At::Event(index)));
                 }
                 let Some((holder, token, until)) = leader else {
-                    return self.give_up(index, event, scene);
+                    return self.give_up(index, event, snapshot);
                 };
                 let (holder, of) = (holder.clone(), Some(lease.clone()));
                 self.open_bar(
@@ -58,7 +58,7 @@ impl Tracks {
         let Some((holder, token, _)) = leader else { return };
         // A client with a log of its own says by itself what it believes.
         let Some(node) = Label::short_for(holder).map(NodeId::Client) else { return };
-        if !scene.client(&node).is_some_and(|client| client.is_silent) {
+        if !snapshot.client(&node).is_some_and(|client| client.is_silent) {
             return;
         }
         let lane = self.lane(&node);
@@ -76,10 +76,10 @@ impl Tracks {
     }
 
     /// Whoever has given its lease back works no more.
-    fn give_up(&mut self, index: usize, event: &TraceEvent, scene: &Scene) {
+    fn give_up(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let is_release = matches!(event.kind, TraceKind::ElectionStored { .. });
         let sender = event.request.as_ref().filter(|_| is_release);
-        let Some(node) = sender.and_then(|request| scene.silent_sender(request)) else { return };
+        let Some(node) = sender.and_then(|request| snapshot.silent_sender(request)) else { return };
         let lane = self.lane(&node);
         let is_its = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
         self.close(At::Event(index), is_its);

@@ -9,24 +9,24 @@ use super::card::{Face, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
-use crate::playback::{Object, Scene};
+use crate::playback::{Object, Snapshot};
 use crate::wording::dollars;
 
 /// Draws it, anew whenever it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    let (scene, account) = (context.scene, node.clone());
-    let round = Memo::new(move |_| scene.with(|scene| known_round(scene, &account)));
-    let scale = Memo::new(move |_| scene.with(bar_scale));
+    let (snapshot, account) = (context.snapshot, node.clone());
+    let round = Memo::new(move |_| snapshot.with(|snapshot| known_round(snapshot, &account)));
+    let scale = Memo::new(move |_| snapshot.with(bar_scale));
     draw_card(node, context, frame, move |account, frame| {
         face(account, round.get(), scale.get(), frame)
     })
 }
 
 /// The round that the account knows of its latest transfer, once there has been more than one.
-fn known_round(scene: &Scene, account: &NodeId) -> Option<u64> {
-    let record = scene.object(account)?.record_of::<Account>()?;
+fn known_round(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
+    let record = snapshot.object(account)?.record_of::<Account>()?;
     let (txn, hold) = record.holds.iter().max_by_key(|(_, hold)| hold.since_ms)?;
-    let coordinator = scene.object(&NodeId::Object(ObjectKind::Transaction, txn.clone()));
+    let coordinator = snapshot.object(&NodeId::Object(ObjectKind::Transaction, txn.clone()));
     let asked = coordinator.and_then(|object| object.record_of::<TxnCoordinator>());
     let n_rounds = asked.map_or(0, |record| record.fence).max(hold.fence);
     (n_rounds > 1).then_some(hold.fence)
@@ -110,8 +110,8 @@ fn amounts(account: &Object, record: &AccountRecord) -> [i64; 3] {
 }
 
 /// The amount that fills a bar. All accounts share it, so their bars are comparable.
-fn bar_scale(scene: &Scene) -> i64 {
-    let totals = scene.objects.iter().filter_map(|object| {
+fn bar_scale(snapshot: &Snapshot) -> i64 {
+    let totals = snapshot.objects.iter().filter_map(|object| {
         let amounts = amounts(object, object.record_of::<Account>()?);
         Some(amounts.into_iter().map(|amount| amount.max(0)).sum())
     });
@@ -153,7 +153,7 @@ mod tests {
         let rounds = |variant| {
             let log = lesson("the-fence-of-a-coordinator", variant);
             let alice = NodeId::try_from("account/alice".to_owned()).unwrap();
-            let all = (0..=log.len()).map(|cursor| known_round(&log.scene_at(cursor), &alice));
+            let all = (0..=log.len()).map(|cursor| known_round(&log.snapshot_at(cursor), &alice));
             let mut rounds: Vec<_> = all.collect();
             rounds.dedup();
             rounds
@@ -166,7 +166,7 @@ mod tests {
     #[test]
     fn bars_share_the_scale_of_the_largest_account() {
         let log = lesson("the-coordinator-dies", "decided");
-        let scale = bar_scale(&log.scene_at(log.len()));
+        let scale = bar_scale(&log.snapshot_at(log.len()));
         assert_eq!(shares([140, 0, 0], scale), [1.0, 0.0, 0.0]);
         assert_eq!(shares([60, 0, 0], scale), [60.0 / 140.0, 0.0, 0.0]);
         assert_eq!(shares([70, 30, 0], 100), [0.7, 0.3, 0.0]);

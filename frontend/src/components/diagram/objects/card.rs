@@ -29,9 +29,9 @@ pub(super) fn draw_card(
     frame: Memo<Option<Frame>>,
     face: impl Fn(&Object, Frame) -> Face + Send + 'static,
 ) -> AnyView {
-    let scene = context.scene;
+    let snapshot = context.snapshot;
 
-    let object = Memo::new(move |_| scene.with(|scene| scene.object(&node).cloned()));
+    let object = Memo::new(move |_| snapshot.with(|snapshot| snapshot.object(&node).cloned()));
     let drawing = move || {
         let (object, frame) = (object.get()?, frame.get()?);
         let Face { class, badge, inside } = face(&object, frame);

@@ -25,9 +25,9 @@ struct Face {
 
 /// Draws it, anew whenever it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    let Context { scene, now_ms, layout, .. } = context;
+    let Context { snapshot, now_ms, layout, .. } = context;
     let heading = title(&node);
-    let object = Memo::new(move |_| scene.with(|scene| scene.object(&node).cloned()));
+    let object = Memo::new(move |_| snapshot.with(|snapshot| snapshot.object(&node).cloned()));
     let face = Memo::new(move |_| {
         let now_ms = now_ms.get();
         object.with(|object| {

@@ -25,22 +25,23 @@ struct Shown {
 
 /// Draws it, anew whenever it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    let Context { scene, layout, .. } = context;
+    let Context { snapshot, layout, .. } = context;
     let shown = Memo::new(move |_| {
         let frame = frame.get()?;
         let is_across = layout.with(|layout| layout.is_narrow);
-        scene.with(|scene| {
-            let object = scene.object(&node)?;
+        snapshot.with(|snapshot| {
+            let object = snapshot.object(&node)?;
             let State::Resource(resource) = &object.state else { return None };
             let own = Frame { middle: Default::default(), ..frame };
-            let is_new = resource.last_write.as_ref().is_some_and(|(_, at)| at + 1 == scene.cursor);
+            let is_new =
+                resource.last_write.as_ref().is_some_and(|(_, at)| at + 1 == snapshot.cursor);
             Some(Shown {
                 title: name_of(&node, resource.store),
                 post: fence_post(resource, own, is_across),
                 resource: resource.clone(),
                 is_down: object.condition.is_down(),
                 is_new,
-                is_broken: is_new && !scene.broken.is_empty(),
+                is_broken: is_new && !snapshot.broken.is_empty(),
             })
         })
     });

@@ -22,15 +22,15 @@ struct Shown {
 
 /// Draws it, anew whenever it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    let scene = context.scene;
+    let snapshot = context.snapshot;
     let heading = title(&node);
     let shown = Memo::new(move |_| {
-        scene.with(|scene| {
-            let object = scene.object(&node)?;
+        snapshot.with(|snapshot| {
+            let object = snapshot.object(&node)?;
             let State::Shard(shard) = &object.state else { return None };
             Some(Shown {
                 shard: shard.clone(),
-                is_new: object.condition.record_at + 1 == scene.cursor,
+                is_new: object.condition.record_at + 1 == snapshot.cursor,
                 is_down: object.condition.is_down(),
             })
         })

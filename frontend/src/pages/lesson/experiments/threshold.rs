@@ -15,9 +15,9 @@ use lessons::sim_driver::{SimDriver, block_on};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::chunks::lazy_view;
-use crate::client::lab_view::clock::stage_clock;
-use crate::client::lab_view::{Mode, PRESET, Watch};
-use crate::components::diagram::Stage;
+use crate::client::lab_view::clock::diagram_clock;
+use crate::client::lab_view::{LabView, Mode, PRESET};
+use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
 use crate::session;
 use crate::wording::span;
@@ -136,38 +136,38 @@ fn Edge(length: Length) -> impl IntoView {
 /// The same in a lab of its own, in a picture.
 #[component]
 fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> impl IntoView {
-    let watch = Watch::new(session::log(&trial::cast(false), ""));
+    let lab_view = LabView::new(session::log(&trial::cast(false), ""));
     let has_begun = RwSignal::new(false);
     let ending = RwSignal::new(None::<Result<Ending, String>>);
     let begin = move |_| {
         has_begun.set(true);
         ending.set(None);
         let (ms, script) = (ms.get_untracked(), trial::cast(has_fence.get_untracked()));
-        let lab = watch.reset(session::log(&script, ""));
+        let lab = lab_view.reset(session::log(&script, ""));
         spawn_local(async move {
-            let Some(driver) = watch.make_lab(lab).await else { return };
+            let Some(driver) = lab_view.make_lab(lab).await else { return };
             let mut runner = Runner::new(script, driver);
             let ended = trial::run(&mut runner, length, ms).await;
-            watch.catch_up().await;
-            watch.arrival().await;
-            if watch.is_current(lab) {
+            lab_view.catch_up().await;
+            lab_view.arrival().await;
+            if lab_view.is_current(lab) {
                 ending.set(Some(ended));
             }
         });
     };
     let picture = move || {
         has_begun.get().then(|| {
-            let scene = watch.scene();
+            let snapshot = lab_view.snapshot();
             view! {
                 <div class="edge-stage">
                     <p class="soft">
-                        {move || match watch.mode.get() {
+                        {move || match lab_view.mode.get() {
                             Mode::Starting => "Setting up a lab…",
                             Mode::Simulated => "Live labs are unavailable, so this run is simulated in your browser.",
                             _ => "Running on Durable Objects, in a separate lab.",
                         }}
                     </p>
-                    <Stage scene=scene now_ms=stage_clock(watch, scene) draw_object=objects::draw />
+                    <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) draw_object=objects::draw />
                 </div>
             }
         })
