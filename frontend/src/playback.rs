@@ -1,12 +1,11 @@
-//! The log of a lab, and what it looks like at any point of it.
+//! A lab's event log, and the lab's state at any position in it.
 //!
-//! A [`Playback`] only grows. Every picture of the page is a function of it and a
-//! cursor: `cursor` events have happened, and event `cursor - 1` is the one to look
-//! at. [`Playback::scene_at`] starts from the nearest checkpoint, so that any cursor of
-//! a log of ten thousand events is reached within [`CHECKPOINT_EVERY`] steps.
+//! A [`Playback`] is append-only. Every view is a function of the log and a cursor: `cursor` events
+//! have happened, and event `cursor - 1` is the current one. [`Playback::snapshot_at`] replays from
+//! the nearest checkpoint, so seeking applies fewer than [`CHECKPOINT_EVERY`] events, however long
+//! the log is.
 //!
-//! Plain Rust: no reactive types, no clock. It knows no protocol rule; it repeats what
-//! the events say.
+//! This module has no reactive types, no clock and no protocol logic. It only folds events.
 
 use std::sync::Arc;
 
@@ -43,23 +42,23 @@ use entry::Entry;
 use rejection::refusal;
 use tracks::Tracks;
 
-/// How many events lie between two checkpoints.
+/// The number of events between checkpoints.
 pub const CHECKPOINT_EVERY: usize = 64;
 
 type Observe = fn(&mut Playback, &TraceEvent);
 
-/// A log that grows, with what is needed to jump about in it.
+/// An append-only event log with checkpoints for seeking.
 #[derive(Clone, Debug)]
 pub struct Playback {
     entries: Vec<Entry>,
     checkpoints: Vec<Snapshot>,
     latest: Snapshot,
     tracks: Tracks,
-    /// Writes the tracks and checks the promises; nothing on a page that shows neither, and does
-    /// not load that code.
+    /// Updates the timeline and checks invariants. This is a function pointer so that pages that
+    /// show only the diagram do not load that code.
     observe: Option<Observe>,
     checkers: Checkers,
-    concerned: Vec<(Invariant, usize)>,
+    concerned/*=>relevant_invariants*/: Vec<(Invariant, usize)>,
 }
 
 impl Default for Playback {
@@ -69,13 +68,13 @@ impl Default for Playback {
 }
 
 impl Playback {
-    /// An empty log of a lab whose objects start with these rules.
+    /// Creates an empty log for a lab whose objects start with `preset`'s rules.
     pub fn new(preset: Preset) -> Self {
         Self { observe: Some(Self::observe), ..Self::of_the_stage(preset) }
     }
 
-    /// The same for a page that shows the stage, and neither lanes nor promises.
-    pub fn of_the_stage(preset: Preset) -> Self {
+    /// Like [`Self::new`], without the timeline or invariant checks.
+    pub fn of_the_stage/*=>diagram_only*/(preset: Preset) -> Self {
         let empty = Snapshot::new(preset);
         Self {
             entries: Vec::new(),
@@ -88,13 +87,12 @@ impl Playback {
         }
     }
 
-    /// The rules that its lab's objects start with.
+    /// The initial rules of the lab's objects.
     pub fn preset(&self) -> Preset {
         self.latest.preset
     }
 
-    /// The same with these clients on the stage, in this order, before they have done
-    /// anything.
+    /// Adds clients to the initial snapshot, in the given order.
     pub fn with_clients(mut self, clients: &[Label]) -> Self {
         for name in clients {
             self.latest.add_client(NodeId::Client(name.clone()));
@@ -103,7 +101,8 @@ impl Playback {
         self
     }
 
-    /// The same with its objects under these rules: what will be set up is on the stage already.
+    /// Applies rule updates to the initial snapshot, so that the diagram is correct before the
+    /// script's setup has run.
     pub fn with_rules<'a>(
         mut self,
         rules: impl IntoIterator<Item = (&'a NodeId, &'a RulesUpdate)>,
@@ -117,7 +116,7 @@ impl Playback {
         self
     }
 
-    /// The same with these objects beside them.
+    /// Adds objects to the initial snapshot.
     pub fn with_objects<'a>(mut self, objects: impl IntoIterator<Item = &'a NodeId>) -> Self {
         for object in objects {
             self.latest.add_object(object);
@@ -126,14 +125,14 @@ impl Playback {
         self
     }
 
-    /// The same with these objects on one machine each time.
-    pub fn with_machines<'a>(mut self, machines: impl Iterator<Item = &'a [NodeId]>) -> Self {
-        self.latest.machines = machines.map(<[NodeId]>::to_vec).collect();
+    /// Sets the groups of objects that share a host.
+    pub fn with_machines/*=>with_host_groups*/<'a>(mut self, groups: impl Iterator<Item = &'a [NodeId]>) -> Self {
+        self.latest.machines = groups.map(<[NodeId]>::to_vec).collect();
         self.checkpoints = vec![self.latest.clone()];
         self
     }
 
-    /// Somebody or something more takes part, and is on the stage as if it always had been.
+    /// Adds a node to every snapshot, as if it had been declared from the start.
     pub fn declare(&mut self, node: &NodeId) {
         for snapshot in self.checkpoints.iter_mut().chain([&mut self.latest]) {
             match node {
@@ -146,9 +145,9 @@ impl Playback {
         }
     }
 
-    /// A whole log at once.
+    /// Builds a playback from a complete log.
     #[cfg(test)]
-    pub fn of(preset: Preset, events: impl IntoIterator<Item = TraceEvent>) -> Self {
+    pub fn of/*=>from_events*/(preset: Preset, events: impl IntoIterator<Item = TraceEvent>) -> Self {
         let mut playback = Self::new(preset);
         events.into_iter().for_each(|event| playback.push(event));
         playback
@@ -167,7 +166,7 @@ impl Playback {
         }
     }
 
-    /// Takes note of the next event, which the latest scene has in it already.
+    /// Updates the timeline and the invariant checkers. `self.latest` already includes `event`.
     fn observe(&mut self, event: &TraceEvent) {
         let position = self.entries.len();
         self.tracks.observe(position, event, &self.latest);
@@ -179,17 +178,17 @@ impl Playback {
         }
     }
 
-    /// How many events there are; also the last cursor.
+    /// The number of events, which is also the largest cursor.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// The event at this position, from 0.
+    /// The event at a zero-based index.
     pub fn event(&self, index: usize) -> Option<&TraceEvent> {
         self.entries.get(index).map(|entry| entry.event.as_ref())
     }
 
-    /// The same, to keep.
+    /// Like [`Self::event`], but returns a shared pointer.
     pub fn shared_event(&self, index: usize) -> Option<Arc<TraceEvent>> {
         self.entries.get(index).map(|entry| entry.event.clone())
     }
@@ -199,18 +198,18 @@ impl Playback {
         self.entries.iter().map(|entry| entry.event.as_ref())
     }
 
-    /// The position of the event with this number, if it is in the log.
+    /// The index of the event with sequence number `seq`.
     pub fn index_of_seq(&self, seq: u64) -> Option<usize> {
         self.entries.binary_search_by_key(&seq, |entry| entry.event.seq).ok()
     }
 
-    /// How things stand after the first `cursor` events.
+    /// The lab's state after the first `cursor` events.
     pub fn snapshot_at(&self, cursor: usize) -> Snapshot {
         let cursor = cursor.min(self.entries.len());
         let mut snapshot = self.fold_to(cursor);
         let seq = snapshot.spotlight.as_ref().map(|event| event.seq);
-        let broken = self.violations().iter().filter(|broken| Some(broken.seq) == seq);
-        snapshot.broken = broken.map(|broken| broken.sentence.clone()).collect();
+        let violations = self.violations().iter().filter(|violation| Some(violation.seq) == seq);
+        snapshot.broken = violations.map(|violation| violation.sentence.clone()).collect();
         snapshot
     }
 
@@ -226,42 +225,44 @@ impl Playback {
         snapshot
     }
 
-    /// What the lanes show.
+    /// The timeline's data.
     pub fn tracks(&self) -> &Tracks {
         &self.tracks
     }
 
-    /// Everything broken, in the order of the log.
+    /// All invariant violations, in log order.
     pub fn violations(&self) -> &[Violation] {
         self.checkers.violations()
     }
 
-    /// Whether the event with this number broke something.
-    pub fn is_broken_at(&self, seq: u64) -> bool {
-        self.violations().binary_search_by_key(&seq, |broken| broken.seq).is_ok()
+    /// Whether the event with sequence number `seq` violated an invariant.
+    pub fn is_broken_at/*=>has_violation_at*/(&self, seq: u64) -> bool {
+        self.violations().binary_search_by_key(&seq, |violation| violation.seq).is_ok()
     }
 
-    /// Whether the event refuses something, or breaks an invariant: what a lesson is about.
+    /// Whether the event is a rejection or violates an invariant. Lessons highlight these events.
     pub fn is_decisive(&self, index: usize) -> bool {
         self.event(index)
             .is_some_and(|event| refusal(&event.kind).is_some() || self.is_broken_at(event.seq))
     }
 
-    /// Where to come to rest when everything up to `cursor` has been shown: on the refusal,
-    /// or on the damage, if all that followed is its reply and a belief given up for it.
-    pub fn rest(&self, cursor: usize) -> usize {
-        let mut echoed = None;
+    /// Where playback pauses after playing to `cursor`.
+    ///
+    /// Pauses on the last decisive event if only its reply and `BeliefLost` events follow it.
+    /// Otherwise returns `cursor`.
+    pub fn rest/*=>pause_position*/(&self, cursor: usize) -> usize {
+        let mut replied_to = None;
         for n in (1..=cursor.min(self.len())).rev() {
             let Some(event) = self.event(n - 1) else { break };
             if self.is_decisive(n - 1) {
-                let is_its_own =
-                    echoed.is_none_or(|request| event.request.as_ref() == Some(request));
-                return if is_its_own { n } else { cursor };
+                let is_same_request =
+                    replied_to.is_none_or(|request| event.request.as_ref() == Some(request));
+                return if is_same_request { n } else { cursor };
             }
             match (&event.kind, &event.request) {
                 (TraceKind::BeliefLost { .. }, _) => {}
-                (TraceKind::ReplyReceived { .. }, Some(request)) if echoed.is_none() => {
-                    echoed = Some(request);
+                (TraceKind::ReplyReceived { .. }, Some(request)) if replied_to.is_none() => {
+                    replied_to = Some(request);
                 }
                 _ => break,
             }
@@ -269,15 +270,15 @@ impl Playback {
         cursor
     }
 
-    /// The invariants that the log is about, each with the position of the first event
-    /// that concerns it, in the order of [`Invariant::ALL`].
-    pub fn concerned(&self) -> Vec<(Invariant, usize)> {
-        let mut concerned = self.concerned.clone();
-        concerned.sort_by_key(|(invariant, _)| *invariant);
-        concerned
+    /// The invariants that apply to this log, in [`Invariant::ALL`] order, each with the index of
+    /// the first relevant event.
+    pub fn concerned/*=>relevant_invariants*/(&self) -> Vec<(Invariant, usize)> {
+        let mut relevant = self.concerned.clone();
+        relevant.sort_by_key(|(invariant, _)| *invariant);
+        relevant
     }
 
-    /// When the log began, in ms since 1970; 0 for an empty one.
+    /// The Unix time of the first event in milliseconds, or 0 if the log is empty.
     pub fn start_ms(&self) -> u64 {
         self.entries.first().map_or(0, |entry| entry.event.at_ms)
     }

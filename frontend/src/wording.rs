@@ -1,4 +1,4 @@
-//! How the page writes names, spans of time and numbers.
+//! Formats names, durations and numbers for display.
 
 use protocol::ids::{NodeId, ObjectKind};
 
@@ -23,7 +23,7 @@ pub(crate) fn named(node: &NodeId) -> String {
 }
 
 /// [`named`] as plain text.
-pub(crate) fn the(node: &NodeId) -> String {
+pub(crate) fn the/*=>plain_name*/(node: &NodeId) -> String {
     plain(&named(node))
 }
 
@@ -64,22 +64,22 @@ pub(crate) fn title(node: &NodeId) -> String {
     }
 }
 
-/// Whether the name says what it is: `shard-1` is a shard.
-pub(crate) fn names_itself(kind: ObjectKind, name: &str) -> bool {
+/// Whether the name already includes its kind, as `shard-1` does.
+pub(crate) fn names_itself/*=>name_includes_kind*/(kind: ObjectKind, name: &str) -> bool {
     name.starts_with(kind.as_str())
 }
 
 /// The sender at the start of a sentence: `Client A`, or `A client` if it is unknown.
-pub(crate) fn who(sender: Option<&str>) -> String {
+pub(crate) fn who/*=>sender_name*/(sender: Option<&str>) -> String {
     sender.map_or("A client".to_owned(), |name| format!("Client {name}"))
 }
 
-/// The possessive of [`who`].
-pub(crate) fn whose(sender: Option<&str>) -> String {
+/// The possessive form of [`sender_name`].
+pub(crate) fn whose/*=>possessive*/(sender: Option<&str>) -> String {
     who(sender) + "'s"
 }
 
-/// A time span as a person says it: `0.4 s`, `12 s`, `3 min`.
+/// A duration in a readable unit: `0.4 s`, `12 s`, `3 min`.
 pub(crate) fn span(ms: u64) -> String {
     match ms {
         0..10_000 => format!("{:.1} s", ms as f64 / 1000.0),
@@ -88,19 +88,19 @@ pub(crate) fn span(ms: u64) -> String {
     }
 }
 
-/// How far a clock is off: `clock +120 min`.
-pub(crate) fn clock_off(offset_ms: i64) -> String {
+/// A clock's offset: `clock +120 min`.
+pub(crate) fn clock_off/*=>clock_offset_label*/(offset_ms: i64) -> String {
     let sign = if offset_ms > 0 { '+' } else { '−' };
     format!("clock {sign}{}", span(offset_ms.unsigned_abs()))
 }
 
-/// The text with a capital at its beginning.
-pub(crate) fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
+/// Uppercases the first character.
+pub(crate) fn capital/*=>capitalize*/(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or(String::new(), |first| first.to_uppercase().chain(chars).collect())
 }
 
-/// A number that can be read at a glance: `279,020`.
+/// A number with thousands separators: `279,020`.
 pub(crate) fn thousands(n: usize) -> String {
     let digits = n.to_string();
     let mut text = String::new();

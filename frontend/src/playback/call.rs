@@ -1,7 +1,7 @@
-//! Calls of programs that keep no log of their own: they are seen when they arrive.
+//! Reconstructs the calls of untraced clients: external programs that emit no events.
 //!
-//! What such a program holds, read and was told is what its object answered; whether it heard the
-//! answer nobody knows.
+//! Their requests, leases and reads are inferred from the receiving object's events. The log does
+//! not show whether a response reached the client.
 
 use std::sync::Arc;
 
@@ -13,39 +13,39 @@ use super::message::{Message, Phase};
 use super::snapshot::Snapshot;
 
 impl Snapshot {
-    /// The client that sent this, if it keeps no log.
-    pub(super) fn silent_sender(&self, request: &MessageId) -> Option<NodeId> {
+    /// The sender of `request`, if it is an untraced client.
+    pub(super) fn silent_sender/*=>untraced_sender*/(&self, request: &MessageId) -> Option<NodeId> {
         let node = NodeId::Client(sender_of(request)?);
         self.client(&node).is_some_and(|client| client.is_silent).then_some(node)
     }
 
-    /// Takes an event at an object: whoever called may not be known yet. True when nothing else is
-    /// to be learned from it about the call.
-    pub(super) fn notice_call(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {
+    /// Applies an object's event to the untraced call that caused it, adding the client if it is
+    /// new. Returns `true` if the event needs no further handling.
+    pub(super) fn notice_call/*=>apply_untraced_call*/(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {
         let Some(id) = &event.request else { return false };
         let Some(node) = sender_of(id).map(NodeId::Client) else { return false };
-        if self.client(&node).is_none() && self.messages.iter().all(|one| one.id != *id) {
+        if self.client(&node).is_none() && self.messages.iter().all(|message| message.id != *id) {
             self.add_client(node.clone());
             if let Some(client) = self.clients.last_mut() {
                 client.is_silent = true;
             }
         }
-        let Some(client) = self.clients.iter_mut().find(|one| one.node == node && one.is_silent)
+        let Some(client) = self.clients.iter_mut().find(|client| client.node == node && client.is_silent)
         else {
             return false;
         };
-        believe(&mut client.beliefs, event);
-        // Whoever keeps no log has no step that begins.
+        update_beliefs(&mut client.beliefs, event);
+        // An untraced client runs no script, so no step marker will set this.
         self.has_begun = true;
         self.spotlight.get_or_insert_with(|| event.clone());
-        if self.messages.iter().all(|one| one.id != *id) {
-            let (operation, summary, asked) = asked(&event.kind);
-            let way = (node, event.node.clone());
-            let sent = Message::sent(id.clone(), way, (operation, &summary), index);
+        if self.messages.iter().all(|message| message.id != *id) {
+            let (operation, summary, asked) = infer_request(&event.kind);
+            let route = (node, event.node.clone());
+            let sent = Message::sent(id.clone(), route, (operation, &summary), index);
             self.post(Message { is_silent: true, asked, ..sent });
         }
         if let TraceKind::CallDisturbed { is_reply, how, .. } = &event.kind
-            && let Some(message) = self.messages.iter_mut().find(|one| one.id == *id)
+            && let Some(message) = self.messages.iter_mut().find(|message| message.id == *id)
         {
             message.phase = match (how.as_str(), is_reply) {
                 ("lost", true) => Phase::ReplyLost,
@@ -59,8 +59,8 @@ impl Snapshot {
     }
 }
 
-/// What the answer says about a lease.
-fn believe(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
+/// Updates a client's beliefs to match the object's response.
+fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
     if let TraceKind::ElectionStored { holder, since, lasts_ms, .. } = &event.kind {
         beliefs.retain(|belief| belief.lease != event.node);
         if let (Some(_), Ok(token)) = (holder, FencingToken::try_from(*since)) {
@@ -83,50 +83,50 @@ fn believe(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
     beliefs.push(Belief { lease, token: *token, until_ms, gained_ms });
 }
 
-/// What was asked, by what came of it: the operation, what the arrow says, and what it was about.
-fn asked(kind: &TraceKind) -> (&str, String, Asked) {
-    let nothing = Asked::default();
-    let shown = |token: &FencingToken| Asked { token: Some(*token), ..Asked::default() };
+/// Infers a request's operation, arrow label and parameters from the event that it caused.
+fn infer_request(kind: &TraceKind) -> (&str, String, Asked) {
+    let no_params = Asked::default();
+    let with_token = |token: &FencingToken| Asked { token: Some(*token), ..Asked::default() };
     match kind {
         TraceKind::LeaseGranted { .. }
         | TraceKind::LeaseRefused { .. }
         | TraceKind::WaiterQueued { .. }
-        | TraceKind::RequestRepeated { .. } => ("acquire", "acquire".to_owned(), nothing),
+        | TraceKind::RequestRepeated { .. } => ("acquire", "acquire".to_owned(), no_params),
         TraceKind::LeaseRenewed { token, .. }
         | TraceKind::RenewalRefused { presented: token, .. } => {
-            ("renew", format!("renew token {token}"), shown(token))
+            ("renew", format!("renew token {token}"), with_token(token))
         }
         TraceKind::LeaseReleased { token, .. }
         | TraceKind::ReleaseRepeated { token }
         | TraceKind::ReleaseRefused { presented: token, .. } => {
-            ("release", format!("release token {token}"), shown(token))
+            ("release", format!("release token {token}"), with_token(token))
         }
         TraceKind::Claimed { token, .. } | TraceKind::ClaimRefused { presented: token, .. } => {
-            ("claim", format!("claim · token {token}"), shown(token))
+            ("claim", format!("claim · token {token}"), with_token(token))
         }
         TraceKind::WriteApplied { key, value, token, .. }
         | TraceKind::WriteAdmitted { key, value, token, .. }
         | TraceKind::WriteRefused { key, value, presented: token, .. } => {
             let text = format!("write {key} = {value} · token {token}");
-            ("write", text, Asked { key: Some(key.clone()), ..shown(token) })
+            ("write", text, Asked { key: Some(key.clone()), ..with_token(token) })
         }
         TraceKind::WriteRepeated { key, .. } => {
-            ("write", format!("write {key}"), Asked { key: Some(key.clone()), ..nothing })
+            ("write", format!("write {key}"), Asked { key: Some(key.clone()), ..no_params })
         }
         TraceKind::ValueRead { key, .. } | TraceKind::ReadRefused { key, .. } => {
-            ("read", format!("read {key}"), Asked { key: Some(key.clone()), ..nothing })
+            ("read", format!("read {key}"), Asked { key: Some(key.clone()), ..no_params })
         }
         TraceKind::OperationApplied { summary, .. }
-        | TraceKind::OperationNumbered { summary, .. } => ("apply", summary.clone(), nothing),
+        | TraceKind::OperationNumbered { summary, .. } => ("apply", summary.clone(), no_params),
         TraceKind::PreparingRecorded { .. } | TraceKind::OutcomeTold { .. } => {
-            ("run", "run".to_owned(), nothing)
+            ("run", "run".to_owned(), no_params)
         }
         TraceKind::ElectionStored { lease, .. } | TraceKind::ElectionRefused { lease, .. } => {
-            ("put", format!("put {lease}"), nothing)
+            ("put", format!("put {lease}"), no_params)
         }
-        TraceKind::ElectionDeleted { lease } => ("delete", format!("delete {lease}"), nothing),
-        TraceKind::AccountOpened { balance } => ("open", format!("open with ${balance}"), nothing),
-        TraceKind::CallDisturbed { operation, .. } => (operation, operation.clone(), nothing),
-        _ => ("request", "request".to_owned(), nothing),
+        TraceKind::ElectionDeleted { lease } => ("delete", format!("delete {lease}"), no_params),
+        TraceKind::AccountOpened { balance } => ("open", format!("open with ${balance}"), no_params),
+        TraceKind::CallDisturbed { operation, .. } => (operation, operation.clone(), no_params),
+        _ => ("request", "request".to_owned(), no_params),
     }
 }

@@ -1,92 +1,86 @@
-//! A client as it stands at one point of the log: what it does, believes and remembers.
+//! A client's state at one position in the log: its activity, beliefs and reads.
 
 use protocol::ids::{FencingToken, Label, NodeId};
 
 /// What a client is doing.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub enum Activity {
-    /// Nothing that the log shows.
+    /// The log shows no activity.
     #[default]
     Idle,
-    /// It stopped, and does not know it.
+    /// Paused without knowing it, as in a GC pause.
     Paused {
-        /// When.
+        /// The Unix time at which the pause began.
         since_ms: u64,
     },
-    /// It has asked and waits.
+    /// Waiting for a reply.
     Waiting {
-        /// Whom it asked.
+        /// The object that the request was sent to.
         on: NodeId,
     },
 }
 
-/// What a client believes about a lease.
+/// A client's belief that it holds a lease. The belief may be stale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Belief {
-    /// The lease.
     pub lease: NodeId,
-    /// The grant.
+    /// The grant's fencing token.
     pub token: FencingToken,
-    /// Until when, by the client's own clock.
+    /// The expiry, by the client's own clock.
     pub until_ms: u64,
-    /// When it was told.
+    /// When the client learned of the grant.
     pub gained_ms: u64,
 }
 
-/// What a client believes about the lock servers: that most of them gave it their lock.
+/// A client's belief that it holds the lock on a majority of the lock servers (Redlock).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Majority {
-    /// What it made up for these locks.
+    /// The unique value that the client generated for these locks.
     pub value: Label,
-    /// How many gave theirs.
+    /// The number of servers that granted the lock.
     pub n_locked: u64,
-    /// How many were asked.
+    /// The number of servers that the client contacted.
     pub n_servers: u64,
 }
 
 /// What a client saw when it last read a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadValue {
-    /// Where.
     pub resource: NodeId,
-    /// Which key.
     pub key: String,
-    /// What it saw; `None` when there was nothing.
+    /// `None` if the key had no value.
     pub value: Option<i64>,
-    /// Which write of the key it saw.
+    /// The key's version at the time of the read.
     pub version: u64,
 }
 
-/// A client.
+/// A client in a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Client {
-    /// Its node.
     pub node: NodeId,
-    /// What it does.
     pub activity: Activity,
-    /// When it last woke from a pause, and how long that was.
-    pub woke: Option<(u64, u64)>,
-    /// How far its clock is off.
+    /// The time of the last resume and the duration of that pause, in milliseconds.
+    pub woke/*=>last_resume*/: Option<(u64, u64)>,
+    /// The skew of the client's clock.
     pub clock_offset_ms: i64,
-    /// What it believes, one entry for each lease.
+    /// At most one per lease.
     pub beliefs: Vec<Belief>,
-    /// What it believes about the lock servers.
+    /// Set while the client believes that it holds a majority of the locks.
     pub majority: Option<Majority>,
-    /// What it has read, one entry for each key.
+    /// The latest read of each key.
     pub reads: Vec<ReadValue>,
-    /// The transaction that it last asked for, and what it was told.
-    pub told: Option<(String, String)>,
-    /// It keeps no log of its own: it is known from what it asked of others.
-    pub is_silent: bool,
+    /// The name of the client's latest transaction, and the outcome that the client received.
+    pub told/*=>last_outcome*/: Option<(String, String)>,
+    /// Whether the client emits no events, and is known only from its requests to objects.
+    pub is_silent/*=>is_untraced*/: bool,
 }
 
 impl Client {
-    /// Whether it has stopped, and does not know.
     pub fn is_paused(&self) -> bool {
         matches!(self.activity, Activity::Paused { .. })
     }
 
-    /// One that has not done anything yet.
+    /// Creates an idle client.
     pub(super) fn new(node: NodeId) -> Self {
         Self {
             node,

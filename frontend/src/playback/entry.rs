@@ -1,16 +1,15 @@
-//! One event of the log, cheap to copy.
+//! A log entry that is cheap to clone.
 
 use std::ops::Deref;
 use std::sync::Arc;
 
 use protocol::trace::{ObjectRecord, TraceEvent};
 
-/// An event with what is shared of it.
+/// An event and a shared pointer to its record.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// The event.
     pub event: Arc<TraceEvent>,
-    /// Its record, shared with every scene that shows it.
+    /// Shared by every snapshot that contains this record.
     pub record: Option<SharedRecord>,
 }
 

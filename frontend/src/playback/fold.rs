@@ -1,4 +1,4 @@
-//! One event more: how a scene follows from the scene before it.
+//! Applies one event to a snapshot.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -11,7 +11,7 @@ use super::rejection::refusal;
 use super::snapshot::Snapshot;
 
 impl Snapshot {
-    /// Takes the next event.
+    /// Advances the snapshot by one event.
     pub(super) fn apply(&mut self, entry: &Entry) {
         let event = &entry.event;
         let index = self.cursor;
@@ -19,7 +19,7 @@ impl Snapshot {
         self.at_ms = self.at_ms.max(event.at_ms);
         let begins_step = event.kind.step().is_some();
         self.has_begun |= begins_step || matches!(event.kind, TraceKind::RequestSent { .. });
-        // A step that begins is nothing to look at: what happened last still is.
+        // A step marker has nothing to show, so the previous event stays highlighted.
         if !begins_step {
             self.spotlight = self.has_begun.then(|| event.clone());
         }
@@ -32,8 +32,8 @@ impl Snapshot {
             NodeId::Client(_) => self.apply_client(index, event),
             NodeId::Object(..) => {
                 self.apply_object(index, entry);
-                let is_told = self.notice_call(index, event);
-                if !is_told && !self.apply_letter(index, event) {
+                let is_handled = self.notice_call(index, event);
+                if !is_handled && !self.apply_letter(index, event) {
                     self.apply_arrival(index, event);
                 }
                 self.find_unsent();
@@ -66,7 +66,6 @@ impl Snapshot {
         &mut self.clients[position]
     }
 
-    /// Puts a client on the stage.
     pub(super) fn add_client(&mut self, node: NodeId) {
         self.clients.push(Client::new(node));
     }
@@ -79,13 +78,13 @@ impl Snapshot {
             TraceKind::RequestSent { to, .. } => {
                 client.activity = Activity::Waiting { on: to.clone() }
             }
-            TraceKind::ReplyReceived { from, outcome: word, .. }
-            | TraceKind::ReplyFailed { from, reason: word } => {
+            TraceKind::ReplyReceived { from, outcome, .. }
+            | TraceKind::ReplyFailed { from, reason: outcome } => {
                 client.activity = Activity::Idle;
                 if from.object_kind() == Some(ObjectKind::Transaction) {
-                    let is_answer = matches!(event.kind, TraceKind::ReplyReceived { .. });
-                    let word = if is_answer { word.replace('_', " ") } else { "no reply".into() };
-                    client.told = Some((from.name().to_owned(), word));
+                    let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
+                    let outcome = if has_reply { outcome.replace('_', " ") } else { "no reply".into() };
+                    client.told = Some((from.name().to_owned(), outcome));
                 }
             }
             TraceKind::ClientPaused => client.activity = Activity::Paused { since_ms: at_ms },
@@ -114,12 +113,13 @@ impl Snapshot {
             _ => {}
         }
         self.apply_message(index, event);
-        self.settle_activity(node);
+        self.update_activity(node);
     }
 
-    /// A client that woke up, or whose reply was lost, may still be waiting for another.
-    fn settle_activity(&mut self, node: &NodeId) {
-        let open = self.messages.iter().find(|one| one.from == *node && !one.is_over());
+    /// Marks an idle client as waiting if it has a request in flight, as it may after a pause or
+    /// after another request has ended.
+    fn update_activity(&mut self, node: &NodeId) {
+        let open = self.messages.iter().find(|message| message.from == *node && !message.is_over());
         let on = open.map(|message| message.to.clone());
         let client = self.client_mut(node);
         if let (Activity::Idle, Some(on)) = (&client.activity, on) {
@@ -131,12 +131,12 @@ impl Snapshot {
         let Some(id) = &event.request else { return };
         if let TraceKind::RequestSent { to, operation, summary, .. } = &event.kind {
             self.add_object(to);
-            let way = (event.node.clone(), to.clone());
-            let sent = Message::sent(id.clone(), way, (operation, summary), index);
+            let route = (event.node.clone(), to.clone());
+            let sent = Message::sent(id.clone(), route, (operation, summary), index);
             self.post(Message { asked: event.kind.asked().unwrap_or_default(), ..sent });
             return;
         }
-        let Some(message) = self.messages.iter_mut().find(|one| one.id == *id) else { return };
+        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else { return };
         message.changed_at = index;
         match &event.kind {
             TraceKind::RequestDropped { .. } => message.phase = Phase::RequestLost,
@@ -152,19 +152,19 @@ impl Snapshot {
         }
     }
 
-    /// Adds a message, in place of what is over between the same two.
-    pub(super) fn post(&mut self, message: Message) {
-        self.messages.retain(|one| {
-            let is_same_way = one.from == message.from && one.to == message.to;
-            one.id != message.id && !(one.is_over() && is_same_way)
+    /// Adds a message, replacing finished ones with the same sender and recipient.
+    pub(super) fn post/*=>add_message*/(&mut self, message: Message) {
+        self.messages.retain(|existing| {
+        let is_same_route = existing.from == message.from && existing.to == message.to;
+        existing.id != message.id && !(existing.is_over() && is_same_route)
         });
         self.messages.push(message);
     }
 
-    /// What an event at an object says about the message that caused it.
+    /// Updates the request that caused an object's event.
     fn apply_arrival(&mut self, index: usize, event: &TraceEvent) {
         let Some(id) = &event.request else { return };
-        let Some(message) = self.messages.iter_mut().find(|one| one.id == *id) else { return };
+        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else { return };
         message.changed_at = index;
         message.arrived_at.get_or_insert(index);
         match refusal(&event.kind) {
@@ -172,7 +172,7 @@ impl Snapshot {
                 message.refused = true;
                 message.phase = Phase::Refused(outcome);
             }
-            // An object can go on by itself after its answer; its caller does not wait for that.
+            // An object may keep working after it has replied. The request stays finished.
             None if matches!(message.phase, Phase::Refused(_) | Phase::Answered(_)) => {}
             None => message.phase = Phase::Handled,
         }
@@ -199,9 +199,9 @@ impl Snapshot {
     }
 }
 
-/// How long a finished message stays to be seen, in events.
-const TRACE_EVENTS: usize = 8;
+/// A finished message stays visible for this many events.
+const LINGER_EVENTS: usize = 8;
 
 fn is_stale(message: &Message, index: usize) -> bool {
-    message.is_over() && index.saturating_sub(message.changed_at) > TRACE_EVENTS
+    message.is_over() && index.saturating_sub(message.changed_at) > LINGER_EVENTS
 }

@@ -1,4 +1,4 @@
-//! What every object has, whatever its kind.
+//! The state that every object has, regardless of its kind.
 
 use std::sync::Arc;
 
@@ -8,47 +8,47 @@ use protocol::trace::TraceKind;
 
 use super::entry::{Entry, SharedRecord};
 
-/// Names and values of rules, in the order of the source.
+/// Rule names and values, in declaration order.
 pub type RuleList = Vec<(String, RuleValue)>;
 
-/// How an object is, apart from what it is there for.
+/// An object's runtime state: crashes, clock, faults, rules and the durable record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Condition {
-    /// Not running: since when, and whether a call starts it again.
+pub struct Condition/*=>HostState*/ {
+    /// Set from a crash until the restart.
     pub crashed: Option<Crash>,
-    /// A crash waits for a point that it has not passed yet.
+    /// Whether a crash is armed at a crash point that the object has not reached yet.
     pub will_crash: bool,
-    /// How often it has started.
+    /// The number of times that the object has started.
     pub incarnation: u64,
-    /// How far its clock is moved.
+    /// The skew of the object's clock.
     pub clock_offset_ms: i64,
-    /// The alarm passes unheard.
+    /// Whether the alarm is prevented from firing.
     pub alarm_suppressed: bool,
-    /// Faults in force.
+    /// The active network faults.
     pub faults: Vec<Fault>,
-    /// Rules in force.
+    /// The active rules.
     pub rules: Arc<RuleList>,
-    /// Position of the last event at this object.
+    /// The index of the object's latest event.
     pub changed_at: usize,
-    /// The durable record, and where it was written.
+    /// The latest durable record.
     pub record: Option<SharedRecord>,
-    /// The record before that, for marking what changed.
+    /// The previous record, used to highlight changes.
     pub previous_record: Option<SharedRecord>,
-    /// Position of the event that wrote the record.
+    /// The index of the event that wrote `record`.
     pub record_at: usize,
 }
 
-/// A crash that has not been followed by a start.
+/// A crash from which the object has not restarted yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Crash {
-    /// When.
+    /// The Unix time of the crash.
     pub since_ms: u64,
-    /// It stays down until told to restart.
+    /// Whether the object needs an explicit restart. Otherwise the next call restarts it.
     pub stays_down: bool,
 }
 
 impl Condition {
-    /// That of an object that has just come into being.
+    /// Creates the state of a new object.
     pub(super) fn new(rules: RuleList) -> Self {
         Self {
             crashed: None,
@@ -70,27 +70,27 @@ impl Condition {
         self.rules.iter().find(|(rule, _)| rule == name).map(|(_, value)| value)
     }
 
-    /// Whether a switch is on.
+    /// Whether the boolean rule `name` is enabled.
     pub fn is_on(&self, name: &str) -> bool {
         self.rule(name) == Some(&RuleValue::Switch(true))
     }
 
-    /// Whether a rule that is a word has this one.
-    pub fn is_set_to(&self, name: &str, word: &str) -> bool {
-        matches!(self.rule(name), Some(RuleValue::Choice(set)) if set == word)
+    /// Whether the multiple-choice rule `name` is set to `choice`.
+    pub fn is_set_to(&self, name: &str, choice: &str) -> bool {
+        matches!(self.rule(name), Some(RuleValue::Choice(set)) if set == choice)
     }
 
-    /// Whether it is down and stays so.
+    /// Whether the object has crashed and needs an explicit restart.
     pub fn is_down(&self) -> bool {
         self.crashed.is_some_and(|crash| crash.stays_down)
     }
 
-    /// Whether others cannot reach it, or one of them.
-    pub fn is_cut_off(&self) -> bool {
+    /// Whether a network partition separates the object from at least one node.
+    pub fn is_cut_off/*=>is_partitioned*/(&self) -> bool {
         self.faults.iter().any(|fault| fault.action == FaultAction::Unreachable)
     }
 
-    /// Takes the next event of its object.
+    /// Applies an event that this object emitted.
     pub(super) fn apply(&mut self, index: usize, entry: &Entry) {
         let event = &entry.event;
         self.changed_at = index;

@@ -1,23 +1,23 @@
-//! What a stretch of the log came to: the event that says it in one sentence.
+//! Finds the event that best summarizes a range of the log.
 //!
-//! What comes last is often only bookkeeping: a reply that repeats what the object has said, an
-//! alarm that is switched on again, a letter that begins to wait.
+//! The last event is often only bookkeeping, such as a reply that repeats the object's decision, a
+//! resumed alarm or a held message.
 
 use protocol::trace::{Remark, TraceKind};
 
 use super::Playback;
 
 impl Playback {
-    /// The position of that event among those from `from` up to `to`, if there is one.
-    pub fn point(&self, from: usize, to: usize) -> Option<usize> {
+    /// The index of the last significant event in `from..to`, if any.
+    pub fn point/*=>key_event*/(&self, from: usize, to: usize) -> Option<usize> {
         (from..to.min(self.len()))
             .rev()
-            .find(|index| self.event(*index).is_some_and(|event| tells(&event.kind)))
+            .find(|index| self.event(*index).is_some_and(|event| is_significant(&event.kind)))
     }
 }
 
-/// Whether an event is news, and does not only prepare, measure out or confirm some.
-fn tells(kind: &TraceKind) -> bool {
+/// Whether an event is a result, as opposed to setup, message transport or an acknowledgment.
+fn is_significant(kind: &TraceKind) -> bool {
     match kind {
         TraceKind::RequestSent { .. }
         | TraceKind::ReplyReceived { .. }

@@ -1,29 +1,31 @@
-//! A message as it stands at one point of the log: a client's request with its reply, or one
-//! of the letters that objects send each other, where the answer is a letter of its own.
+//! A message's state at one position in the log.
+//!
+//! A client's request and its reply are one message. In an RPC between objects, the response is a
+//! separate message.
 
 use protocol::ids::NodeId;
 use protocol::trace::{Asked, MessageId};
 
-/// Where a message is.
+/// A message's delivery state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// The request is on its way.
+    /// The request is in flight.
     Requesting,
-    /// The request is on its way and is held up for so many ms.
+    /// The request is in flight, delayed by this many milliseconds.
     Delayed(u64),
-    /// It waits at its sender until a person delivers it.
+    /// Held in the sender's outbox for manual delivery.
     Held,
-    /// The object has it and works on it, or has answered.
+    /// The object has received the request, and may have replied.
     Handled,
-    /// The object refused it; the word is the outcome.
-    Refused(String),
-    /// The request was thrown away on its way.
+    /// The object rejected the request with this outcome.
+    Refused/*=>Rejected*/(String),
+    /// The request was dropped.
     RequestLost,
-    /// The reply was thrown away on its way.
+    /// The reply was dropped.
     ReplyLost,
-    /// No reply will come; the word is the reason.
+    /// The call failed for this reason, so no reply will arrive.
     Failed(String),
-    /// The client has the reply; the word is the outcome.
+    /// The client received a reply with this outcome.
     Answered(String),
 }
 
@@ -33,39 +35,37 @@ impl Phase {
     }
 }
 
-/// One request of a client with its reply, or one letter.
+/// A client's request and its reply, or one RPC message between objects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// Its name.
     pub id: MessageId,
-    /// The client; of a letter the object that sent it.
+    /// The client, or the sending object of an RPC.
     pub from: NodeId,
-    /// The object.
+    /// The receiving object.
     pub to: NodeId,
     /// `write`, `acquire`, …
     pub operation: String,
-    /// What the arrow says.
+    /// The request arrow's label.
     pub request: String,
-    /// What the arrow back says, once there is one.
+    /// The reply arrow's label, once the reply has arrived.
     pub reply: Option<String>,
-    /// What a request is about.
-    pub asked: Asked,
-    /// Where it is.
+    /// The request's parameters, such as its key and fencing token.
+    pub asked/*=>params*/: Asked,
     pub phase: Phase,
-    /// Whether the object refused it.
-    pub refused: bool,
-    /// Position of the event that sent it.
+    /// Whether the object rejected the request. Stays set after `phase` has changed.
+    pub refused/*=>rejected*/: bool,
+    /// The index of the event that sent the message.
     pub sent_at: usize,
-    /// Position of the first event of its handling.
+    /// The index of the receiver's first event for the message.
     pub arrived_at: Option<usize>,
-    /// Position of the last event about it.
+    /// The index of the latest event for the message.
     pub changed_at: usize,
-    /// How often the network sent it again.
+    /// The number of duplicates that the network created.
     pub n_duplicates: u32,
-    /// It is a letter that answers another one.
-    pub is_answer: bool,
-    /// Its sender keeps no log, so nobody tells when the answer has come.
-    pub is_silent: bool,
+    /// Whether this is the response to another RPC message.
+    pub is_answer/*=>is_response*/: bool,
+    /// Whether the sender emits no events, so the reply's arrival is never logged.
+    pub is_silent/*=>is_untraced*/: bool,
 }
 
 impl Message {
@@ -95,12 +95,12 @@ impl Message {
         }
     }
 
-    /// Sent by an object to another one.
-    pub fn is_letter(&self) -> bool {
+    /// Whether the sender is an object rather than a client.
+    pub fn is_letter/*=>is_rpc*/(&self) -> bool {
         !self.from.is_client()
     }
 
-    /// Whether nothing more is to come of it.
+    /// Whether the message has reached a final state.
     pub fn is_over(&self) -> bool {
         match &self.phase {
             Phase::Handled | Phase::Refused(_) => self.is_letter() || self.is_silent,

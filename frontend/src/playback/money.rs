@@ -1,4 +1,4 @@
-//! Conservation of money: what all accounts have, beside what they were opened with.
+//! Conservation of money: compares the current balances with the opening balances.
 
 use protocol::trace::ObjectRecord;
 use protocol::transaction::Decision;
@@ -6,46 +6,46 @@ use protocol::transaction::Decision;
 use super::object::State;
 use super::snapshot::Snapshot;
 
-/// All money of a lab at one moment.
+/// A lab's account totals at one cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Money {
-    /// Each account with its balance, in the order of the stage.
+    /// Each account's name and balance, in diagram order.
     pub accounts: Vec<(String, i64)>,
-    /// What they were opened with, all together.
-    pub opened_with: i64,
-    /// Decided and not yet carried out: what the balances will change by, all together.
-    pub under_way: i64,
-    /// Some account still waits to be told, so that nothing is final.
+    /// The sum of the opening balances.
+    pub opened_with/*=>opening_total*/: i64,
+    /// The net change that coordinators have committed but participants have not applied yet.
+    pub under_way/*=>unapplied*/: i64,
+    /// Whether any participant is in doubt, so that the totals are not final.
     pub is_in_doubt: bool,
 }
 
 impl Money {
-    /// What the accounts have now.
+    /// The sum of the current balances.
     pub fn total(&self) -> i64 {
         self.accounts.iter().map(|(_, balance)| balance).sum()
     }
 
-    /// What is there too much, or too little when it is negative.
+    /// The amount of money created, or lost if negative.
     pub fn surplus(&self) -> i64 {
         self.total() + self.under_way - self.opened_with
     }
 }
 
 impl Snapshot {
-    /// All money of the lab; nothing before an account is opened.
+    /// The account totals, or `None` if no account has been opened.
     pub fn money(&self) -> Option<Money> {
         let mut accounts = Vec::new();
-        let (mut under_way, mut is_in_doubt) = (0, false);
+        let (mut unapplied, mut is_in_doubt) = (0, false);
         for object in &self.objects {
             let Some(ObjectRecord::Account(account)) = object.record() else { continue };
             let Some(balance) = account.balance else { continue };
             accounts.push((object.node.name().to_owned(), balance));
             is_in_doubt |= account.in_doubt().next().is_some();
             let decided = account.in_doubt().filter(|(txn, _)| self.is_committed(txn.as_str()));
-            under_way += decided.map(|(_, hold)| hold.delta).sum::<i64>();
+            unapplied += decided.map(|(_, hold)| hold.delta).sum::<i64>();
         }
-        let opened_with = self.opened_with;
-        (!accounts.is_empty()).then_some(Money { accounts, opened_with, under_way, is_in_doubt })
+        let money = Money { accounts, opened_with: self.opened_with, under_way: unapplied, is_in_doubt };
+        (!money.accounts.is_empty()).then_some(money)
     }
 
     fn is_committed(&self, name: &str) -> bool {

@@ -1,7 +1,7 @@
-//! An object of the lab as it stands at one point of the log.
+//! An object's state at one position in the log.
 //!
-//! Most of what is shown of an object is in its durable record, which [`Condition`] keeps for
-//! every kind. [`State`] is for what a record does not say, or says too late.
+//! Most of it is in the durable record, which [`HostState`] holds for every kind of object.
+//! [`State`] adds what the record omits or reports too late.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::Addressed;
@@ -23,45 +23,44 @@ pub use resource::{Fence, Resource};
 pub use shard::Shard;
 pub use transaction::Transaction;
 
-/// An object.
+/// A Durable Object in a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Object {
-    /// Its node.
     pub node: NodeId,
-    /// Its kind, which the node says too.
+    /// The kind in `node`.
     pub kind: ObjectKind,
-    /// What every object has.
-    pub condition: Condition,
-    /// What is special to its kind.
+    /// The state common to all kinds.
+    pub condition/*=>host*/: Condition,
+    /// The state specific to this kind.
     pub state: State,
-    /// To whom letters are written that its crash has kept from leaving.
+    /// The recipients of outgoing messages that a crash has kept from being sent.
     pub unsent: Vec<NodeId>,
 }
 
-/// What is shown of an object apart from its condition.
+/// The kind-specific part of an object's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum State {
-    /// Of a lease authority.
+    /// A lease authority.
     Lease(Lease),
-    /// Of a fenced resource.
+    /// A fenced resource.
     Resource(Resource),
-    /// Of a shard coordinator.
+    /// A shard coordinator.
     Shard(Shard),
-    /// Of a transaction's coordinator.
+    /// A transaction coordinator.
     Transaction(Transaction),
-    /// Of an acceptor.
+    /// A Paxos Commit acceptor.
     Acceptor(Acceptor),
-    /// Nothing that is not in the record.
-    Recorded,
+    /// A kind whose whole state is in its record.
+    Recorded/*=>RecordOnly*/,
 }
 
 impl Object {
-    /// A new object of this kind with the rules that a lab starts with.
+    /// Creates an object with `preset`'s rules.
     pub(super) fn new(node: NodeId, kind: ObjectKind, preset: Preset) -> Self {
-        Self::under(node, kind, rules_of(kind, preset))
+        Self::with_rules(node, kind, preset_rules(kind, preset))
     }
 
-    fn under(node: NodeId, kind: ObjectKind, rules: RuleList) -> Self {
+    fn with_rules(node: NodeId, kind: ObjectKind, rules: RuleList) -> Self {
         let state = match kind {
             ObjectKind::Lease => State::Lease(Lease::default()),
             ObjectKind::Resource => State::Resource(Resource::new(&rules)),
@@ -73,19 +72,19 @@ impl Object {
         Self { node, kind, condition: Condition::new(rules), state, unsent: Vec::new() }
     }
 
-    /// A new one under other rules.
-    pub(super) fn set_up(&mut self, update: &RulesUpdate) {
-        let preset = update.preset.map(|preset| rules_of(self.kind, preset));
+    /// Resets the object to its initial state, with `update` applied to its rules.
+    pub(super) fn set_up/*=>reset_with_rules*/(&mut self, update: &RulesUpdate) {
+        let preset = update.preset.map(|preset| preset_rules(self.kind, preset));
         let mut rules = preset.unwrap_or_else(|| self.condition.rules.to_vec());
         for (rule, value) in &mut rules {
             if let Some(set) = update.set.get(rule) {
                 value.clone_from(set);
             }
         }
-        *self = Self::under(self.node.clone(), self.kind, rules);
+        *self = Self::with_rules(self.node.clone(), self.kind, rules);
     }
 
-    /// Whether a switch among its rules is on.
+    /// Whether the boolean rule named `rule` is enabled.
     pub fn is_on(&self, rule: &str) -> bool {
         let on =
             |(name, value): &(String, RuleValue)| name == rule && *value == RuleValue::Switch(true);
@@ -97,12 +96,12 @@ impl Object {
         self.condition.record.as_deref()
     }
 
-    /// The same, of an object that runs this machine.
+    /// The durable record, if the object runs state machine `M`.
     pub fn record_of<M: Addressed>(&self) -> Option<&M::Record> {
         self.record().and_then(M::record_of)
     }
 
-    /// Takes the next event at this object.
+    /// Applies an event that this object emitted.
     pub(super) fn apply(&mut self, index: usize, entry: &Entry) {
         let offset_before_ms = self.condition.clock_offset_ms;
         self.condition.apply(index, entry);
@@ -125,7 +124,7 @@ impl State {
         }
     }
 
-    /// Takes over what has been stored.
+    /// Copies the persisted state from `record`.
     fn restore(&mut self, record: &ObjectRecord, clock_offset_ms: i64) {
         match (self, record) {
             (Self::Lease(lease), ObjectRecord::Lease(record)) => {
@@ -133,17 +132,17 @@ impl State {
             }
             (Self::Resource(resource), ObjectRecord::Resource(record)) => resource.restore(record),
             (Self::Shard(shard), ObjectRecord::Shard(record)) => shard.restore(record),
-            (Self::Transaction(own), ObjectRecord::Transaction(record)) => {
-                own.record.clone_from(record);
+            (Self::Transaction(transaction), ObjectRecord::Transaction(record)) => {
+                transaction.record.clone_from(record);
             }
-            // Nothing besides the record, which [`Condition`] has: an object writes records of
-            // its own kind only.
+            // Other kinds need only the record, which `HostState` holds. An object never writes a
+            // record of another kind.
             _ => {}
         }
     }
 }
 
-fn rules_of(kind: ObjectKind, preset: Preset) -> RuleList {
+fn preset_rules(kind: ObjectKind, preset: Preset) -> RuleList {
     let rules = protocol::object::rules(kind, preset).into_iter();
     rules.map(|(name, value)| (name.to_owned(), value)).collect()
 }

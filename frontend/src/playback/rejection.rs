@@ -1,35 +1,34 @@
-//! Which events say no.
+//! Classifies events as rejections.
 //!
-//! Every event is listed, with no arm for the rest: a refusal that nobody thought of would be
-//! shown as a success.
+//! The match has no wildcard arm, because a new kind of rejection would then be shown as a success.
 
 use protocol::trace::TraceKind;
 
-/// The outcome, when the event says no.
-pub fn refusal(kind: &TraceKind) -> Option<String> {
-    let no = |outcome: &str| Some(outcome.to_owned());
+/// The outcome, if the event is a rejection.
+pub fn refusal/*=>rejection_outcome*/(kind: &TraceKind) -> Option<String> {
+    let rejected = |outcome: &str| Some(outcome.to_owned());
     match kind {
-        TraceKind::LeaseRefused { .. } => no("refused"),
-        TraceKind::ReleaseRefused { .. } => no("not_holder"),
-        TraceKind::RenewalRefused { .. } => no("lost"),
-        TraceKind::RequestExpired { .. } => no("timeout"),
+        TraceKind::LeaseRefused { .. } => rejected("refused"),
+        TraceKind::ReleaseRefused { .. } => rejected("not_holder"),
+        TraceKind::RenewalRefused { .. } => rejected("lost"),
+        TraceKind::RequestExpired { .. } => rejected("timeout"),
         TraceKind::RequestConflicted { .. }
         | TraceKind::WriteConflicted { .. }
-        | TraceKind::OperationConflicted { .. } => no("conflict"),
-        TraceKind::TokensExhausted => no("exhausted"),
-        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => no("fenced"),
+        | TraceKind::OperationConflicted { .. } => rejected("conflict"),
+        TraceKind::TokensExhausted => rejected("exhausted"),
+        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => rejected("fenced"),
         TraceKind::WriteRefused { outcome, .. }
         | TraceKind::OperationRefused { outcome, .. }
-        | TraceKind::RunRefused { outcome, .. } => no(outcome),
-        TraceKind::OperationMisplaced { .. } => no("gap"),
-        TraceKind::PrepareRefused { .. } => no("no"),
-        TraceKind::DecisionRefused { answer, .. } => no(answer.as_str()),
-        TraceKind::ForgetRefused { .. } => no("refused"),
-        TraceKind::LockRefused { .. } => no("taken"),
-        TraceKind::UnlockRefused { .. } => no("not_yours"),
-        TraceKind::BallotRefused { .. } => no("outvoted"),
-        TraceKind::ElectionRefused { outcome, .. } => no(outcome),
-        TraceKind::LossNoticed { .. } => no("storage_lost"),
+        | TraceKind::RunRefused { outcome, .. } => rejected(outcome),
+        TraceKind::OperationMisplaced { .. } => rejected("gap"),
+        TraceKind::PrepareRefused { .. } => rejected("no"),
+        TraceKind::DecisionRefused { answer, .. } => rejected(answer.as_str()),
+        TraceKind::ForgetRefused { .. } => rejected("refused"),
+        TraceKind::LockRefused { .. } => rejected("taken"),
+        TraceKind::UnlockRefused { .. } => rejected("not_yours"),
+        TraceKind::BallotRefused { .. } => rejected("outvoted"),
+        TraceKind::ElectionRefused { outcome, .. } => rejected(outcome),
+        TraceKind::LossNoticed { .. } => rejected("storage_lost"),
         TraceKind::RequestSent { .. }
         | TraceKind::RequestDropped { .. }
         | TraceKind::RequestDelayed { .. }
@@ -112,7 +111,7 @@ pub fn refusal(kind: &TraceKind) -> Option<String> {
         | TraceKind::AlarmSuppressed
         | TraceKind::AlarmResumed
         | TraceKind::AlarmFired { .. } => None,
-        // Nobody said no: the network did something, or the store.
+        // Network and store failures are not rejections.
         TraceKind::StoreFailed { .. } => None,
         TraceKind::CallDisturbed { .. } => None,
         TraceKind::LabCreated | TraceKind::ObjectAdded { .. } | TraceKind::Noted { .. } => None,

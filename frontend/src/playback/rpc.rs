@@ -1,7 +1,7 @@
-//! Letters: what a coordinator and its accounts say to each other, on their way over the stage.
+//! Tracks RPC messages between objects, such as a coordinator and its participants.
 //!
-//! Invariant: a letter is known by the name that its own events carry. Copies of one letter are
-//! drawn as one, which says that it comes twice; the lanes and the tray tell them apart.
+//! Invariant: a message is identified by the id in its events. The diagram draws duplicates as one
+//! message with a count. The timeline and the list of held messages show each copy.
 
 use protocol::trace::{TraceEvent, TraceKind};
 
@@ -10,47 +10,46 @@ use super::rejection::refusal;
 use super::snapshot::Snapshot;
 
 impl Snapshot {
-    /// Finds the letters that are still inside an object that has crashed: they leave when it
-    /// starts again.
-    pub(super) fn find_unsent(&mut self) {
+    /// Records the messages still in each crashed object's outbox. They are sent on restart.
+    pub(super) fn find_unsent/*=>update_unsent*/(&mut self) {
         for node in self.crashed.clone() {
-            let own = self.messages.iter().filter(|one| one.from == node);
-            let waiting = own.filter(|one| one.phase == Phase::Requesting);
-            let unsent = waiting.map(|one| one.to.clone()).collect();
+            let outgoing = self.messages.iter().filter(|message| message.from == node);
+            let waiting = outgoing.filter(|message| message.phase == Phase::Requesting);
+            let unsent = waiting.map(|message| message.to.clone()).collect();
             if let Some(object) = self.object_mut(&node) {
                 object.unsent = unsent;
             }
         }
     }
 
-    /// Takes an event about a letter; false if it is about something else.
-    pub(super) fn apply_letter(&mut self, index: usize, event: &TraceEvent) -> bool {
+    /// Applies an event to its RPC message. Returns `false` if the event belongs to none.
+    pub(super) fn apply_letter/*=>apply_rpc*/(&mut self, index: usize, event: &TraceEvent) -> bool {
         let Some(id) = &event.request else { return false };
         if let TraceKind::MessageSent { to, operation, summary, reply_to } = &event.kind {
             self.add_object(to);
-            let way = (event.node.clone(), to.clone());
-            let letter = Message::sent(id.clone(), way, (operation, summary), index);
-            self.post(Message { is_answer: reply_to.is_some(), ..letter });
+            let route = (event.node.clone(), to.clone());
+            let rpc = Message::sent(id.clone(), route, (operation, summary), index);
+            self.post(Message { is_answer: reply_to.is_some(), ..rpc });
             return true;
         }
-        let letter = self.messages.iter_mut().find(|one| one.id == *id && one.is_letter());
-        let Some(letter) = letter else { return false };
-        letter.changed_at = index;
+        let rpc = self.messages.iter_mut().find(|message| message.id == *id && message.is_letter());
+        let Some(rpc) = rpc else { return false };
+        rpc.changed_at = index;
         match &event.kind {
-            TraceKind::MessageHeld { .. } => letter.phase = Phase::Held,
-            TraceKind::MessageReleased { .. } => letter.phase = Phase::Requesting,
-            TraceKind::MessageDelayed { delay_ms, .. } => letter.phase = Phase::Delayed(*delay_ms),
-            TraceKind::MessageDuplicated { .. } => letter.n_duplicates += 1,
-            TraceKind::MessageDropped { .. } => letter.phase = Phase::RequestLost,
-            TraceKind::MessageFailed { reason, .. } => letter.phase = Phase::Failed(reason.clone()),
+            TraceKind::MessageHeld { .. } => rpc.phase = Phase::Held,
+            TraceKind::MessageReleased { .. } => rpc.phase = Phase::Requesting,
+            TraceKind::MessageDelayed { delay_ms, .. } => rpc.phase = Phase::Delayed(*delay_ms),
+            TraceKind::MessageDuplicated { .. } => rpc.n_duplicates += 1,
+            TraceKind::MessageDropped { .. } => rpc.phase = Phase::RequestLost,
+            TraceKind::MessageFailed { reason, .. } => rpc.phase = Phase::Failed(reason.clone()),
             TraceKind::MessageDelivered { .. } => {
-                letter.arrived_at = Some(index);
-                letter.phase = Phase::Handled;
+                rpc.arrived_at = Some(index);
+                rpc.phase = Phase::Handled;
             }
             kind => {
                 if let Some(outcome) = refusal(kind) {
-                    letter.refused = true;
-                    letter.phase = Phase::Refused(outcome);
+                    rpc.refused = true;
+                    rpc.phase = Phase::Refused(outcome);
                 }
             }
         }

@@ -1,8 +1,7 @@
-//! How a lab stands at one point of its log.
+//! A lab's state at one position in its log.
 //!
-//! Times are in ms since 1970 by the real clock: what an object keeps by its own moved
-//! clock has been put right by its offset, so that it can be compared with the time of
-//! an event.
+//! Times are Unix milliseconds in real time. Times from an object's skewed clock are corrected by
+//! its offset, so they can be compared with event timestamps.
 
 use std::sync::Arc;
 
@@ -17,57 +16,57 @@ use super::lookup::position;
 use super::message::Message;
 use super::object::{Lease, Object, State};
 
-/// How a lab stands.
+/// A lab's state at a cursor.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Snapshot {
-    /// How many events have happened.
+    /// The number of events applied.
     pub cursor: usize,
-    /// The time of the last of them, which never runs backwards.
+    /// The latest event timestamp. Never decreases.
     pub at_ms: u64,
-    /// The event to look at.
+    /// The event to highlight.
     pub spotlight: Option<Arc<TraceEvent>>,
     /// Clients in the order in which they appeared.
     pub clients: Vec<Client>,
-    /// Objects in the order in which they were added. They are copied on write, so checkpoints share
-    /// the objects that did not change.
+    /// Objects in the order in which they were added. They are copied on write, so checkpoints
+    /// share the objects that did not change.
     pub objects: Vec<Arc<Object>>,
-    /// Objects that run on one machine, as the lesson has it.
-    pub machines: Vec<Vec<NodeId>>,
-    /// Messages under way, and the last finished one between each two nodes.
+    /// Groups of objects that share a host, as declared by the script.
+    pub machines/*=>host_groups*/: Vec<Vec<NodeId>>,
+    /// Messages in flight, and the last finished one between each pair of nodes.
     pub messages: Vec<Message>,
-    /// What the spotlighted event broke, one sentence each.
-    pub broken: Vec<String>,
+    /// One sentence for each invariant that the highlighted event violated.
+    pub broken/*=>violations*/: Vec<String>,
     pub(super) preset: Preset,
     /// The objects that have crashed and not restarted.
     pub(super) crashed: Vec<NodeId>,
-    /// Somebody has asked for something: what is set up before is no event to look at.
+    /// Whether a step or request has started. Earlier events are setup, and are not highlighted.
     pub(super) has_begun: bool,
-    /// What all accounts were opened with, together.
-    pub(super) opened_with: i64,
+    /// The sum of all accounts' opening balances.
+    pub(super) opened_with/*=>opening_total*/: i64,
 }
 
-/// Of the transactions that are over, so many are worth a place.
-const OVER_SHOWN: usize = 3;
+/// The number of finished transactions that the diagram shows.
+const FINISHED_SHOWN: usize = 3;
 
 impl Snapshot {
-    /// What there is to see among many: of the transactions that are over, only the last ones.
-    pub fn latest(&self) -> Self {
-        let is_over = |object: &Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());
-        let n_over = self.objects.iter().filter(|object| is_over(object)).count();
-        let mut n_to_hide = n_over.saturating_sub(OVER_SHOWN);
-        let mut latest = self.clone();
-        latest.objects.retain(|object| {
-            if n_to_hide == 0 || !is_over(object) {
+    /// A copy without the older finished transactions and their messages.
+    pub fn latest/*=>without_old_transactions*/(&self) -> Self {
+        let is_finished = |object: &Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());
+        let n_finished = self.objects.iter().filter(|object| is_finished(object)).count();
+        let mut n_to_hide = n_finished.saturating_sub(FINISHED_SHOWN);
+        let mut trimmed = self.clone();
+        trimmed.objects.retain(|object| {
+            if n_to_hide == 0 || !is_finished(object) {
                 return true;
             }
             n_to_hide -= 1;
-            latest.messages.retain(|one| one.from != object.node && one.to != object.node);
+            trimmed.messages.retain(|message| message.from != object.node && message.to != object.node);
             false
         });
-        latest
+        trimmed
     }
 
-    /// Nothing has happened.
+    /// Creates the snapshot of an empty log.
     pub(super) fn new(preset: Preset) -> Self {
         Self {
             cursor: 0,
@@ -85,14 +84,14 @@ impl Snapshot {
         }
     }
 
-    /// Whether somebody has asked for something, or a step has begun.
+    /// Whether a step or request has started.
     pub fn has_begun(&self) -> bool {
         self.has_begun
     }
 
     /// The lease authorities.
     pub fn leases(&self) -> impl Iterator<Item = &Lease> {
-        self.objects.iter().filter_map(|object| lease_of(object))
+        self.objects.iter().filter_map(|object| as_lease(object))
     }
 
     /// The object with this node.
@@ -100,7 +99,7 @@ impl Snapshot {
         Some(&self.objects[position(&self.objects, |object| object.node == *node)?])
     }
 
-    /// The object with this node, copied first if another scene shares it.
+    /// The object with this node, copied first if another snapshot shares it.
     pub(super) fn object_mut(&mut self, node: &NodeId) -> Option<&mut Object> {
         let index = position(&self.objects, |object| object.node == *node)?;
         Some(Arc::make_mut(&mut self.objects[index]))
@@ -108,7 +107,7 @@ impl Snapshot {
 
     /// The lease with this node.
     pub fn lease(&self, node: &NodeId) -> Option<&Lease> {
-        lease_of(self.object(node)?)
+        as_lease(self.object(node)?)
     }
 
     /// The client with this node.
@@ -116,10 +115,11 @@ impl Snapshot {
         self.clients.iter().find(|client| client.node == *node)
     }
 
-    /// Whether what a client believes is so, at this time.
-    pub fn is_true(&self, client: &NodeId, belief: &Belief, now_ms: u64) -> bool {
+    /// Whether `client` really holds the lease at `now_ms`, as it believes.
+    pub fn is_true/*=>is_belief_true*/(&self, client: &NodeId, belief: &Belief, now_ms: u64) -> bool {
         if let Some(server) = self.object(&belief.lease).and_then(Object::record_of::<ApiServer>) {
-            // Nobody grants it: it is true for as long as its own name stands there, and its time runs.
+            // An API server grants nothing. A candidate leads while the Lease object names it and
+            // its last renewal has not expired.
             let leads = server.leads(client.name(), belief.token.get());
             return leads && now_ms <= belief.until_ms;
         }
@@ -129,7 +129,7 @@ impl Snapshot {
         })
     }
 
-    /// Whether most lock servers keep their lock for this value, each by its own clock.
+    /// Whether a majority of the lock servers still hold this value, each by its own clock.
     pub fn has_majority(&self, majority: &Majority, now_ms: u64) -> bool {
         let holds = |object: &&Arc<Object>| {
             let clock_ms = now_ms.saturating_add_signed(object.condition.clock_offset_ms);
@@ -161,18 +161,18 @@ impl Snapshot {
         if let Some(message) = self.spotlit_message() {
             nodes.extend([message.from.clone(), message.to.clone()]);
         }
-        nodes.extend(names_in(event));
+        nodes.extend(mentioned_clients(event));
         nodes.dedup();
         nodes
     }
 }
 
-fn lease_of(object: &Object) -> Option<&Lease> {
+fn as_lease(object: &Object) -> Option<&Lease> {
     if let State::Lease(lease) = &object.state { Some(lease) } else { None }
 }
 
-/// The clients that an event at an object names.
-fn names_in(event: &TraceEvent) -> Vec<NodeId> {
+/// The clients that an object's event mentions.
+fn mentioned_clients(event: &TraceEvent) -> Vec<NodeId> {
     let holder: Option<&Label> = match &event.kind {
         TraceKind::LeaseGranted { holder, .. }
         | TraceKind::LeaseRenewed { holder, .. }

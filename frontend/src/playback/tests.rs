@@ -1,4 +1,4 @@
-//! The log and the scene, on logs that the simulator made.
+//! Tests playback and snapshots against logs from the simulator.
 
 use protocol::fence::Guard;
 use protocol::rules::Preset;
@@ -13,7 +13,7 @@ fn playback(lab: &Rehearsal) -> Playback {
 }
 
 #[test]
-fn every_cursor_is_the_fold_from_the_start() {
+fn seeking_matches_a_replay_from_the_start() {
     let mut lab = Rehearsal::new(Preset::Repaired);
     for n in 0..60 {
         let client = if n % 2 == 0 { "A" } else { "B" };
@@ -32,7 +32,7 @@ fn every_cursor_is_the_fold_from_the_start() {
 }
 
 #[test]
-fn scenes_share_unchanged_objects_and_the_records_of_events() {
+fn snapshots_share_unchanged_objects_and_event_records() {
     let (log, first) = (transfers(10), node("transaction/t0"));
     let (early, late) = (log.snapshot_at(2 * CHECKPOINT_EVERY), log.snapshot_at(log.len()));
     let object = late.object(&first).unwrap();
@@ -49,9 +49,9 @@ fn the_diagram_keeps_the_last_three_finished_transactions() {
     assert_eq!(names, ["alice", "bob", "t2", "t3", "t4"]);
 }
 
-/// The text says that nothing stands in front of the ledger.
+/// The lesson says that the ledger is unguarded, so the first diagram must not show a fence.
 #[test]
-fn a_stage_has_the_fence_of_its_script_before_anything_is_set_up() {
+fn initial_snapshot_has_the_scripts_guard() {
     let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
     let script = lessons::script::parse(text).expect("a script");
     for (variant, expected) in [("unguarded", Guard::None), ("strict", Guard::AtLeast)] {
@@ -63,7 +63,7 @@ fn a_stage_has_the_fence_of_its_script_before_anything_is_set_up() {
 }
 
 #[test]
-fn a_paused_holder_goes_on_believing() {
+fn paused_holder_keeps_a_stale_belief() {
     let lab = paused_holder("strict");
     let log = playback(&lab);
     let snapshot = log.snapshot_at(log.len());
@@ -79,19 +79,19 @@ fn a_paused_holder_goes_on_believing() {
 }
 
 #[test]
-fn the_cursor_rests_on_what_decided() {
+fn playback_pauses_on_the_decisive_event() {
     let mut lab = paused_holder("strict");
     lab.ask("A", "resource/ledger", write("balance", 95, 1));
     let log = playback(&lab);
-    let refused = (0..log.len()).rev().find(|index| log.is_decisive(*index)).expect("a refusal");
-    let TraceKind::WriteRefused { .. } = &log.event(refused).expect("an event").kind else {
-        panic!("the write is what was refused last")
+    let rejected = (0..log.len()).rev().find(|index| log.is_decisive(*index)).expect("a rejection");
+    let TraceKind::WriteRefused { .. } = &log.event(rejected).expect("an event").kind else {
+        panic!("the last rejection should be the write")
     };
-    assert!(refused + 1 < log.len(), "its reply came after it");
-    assert_eq!(log.rest(log.len()), refused + 1);
-    assert_eq!(log.rest(refused + 1), refused + 1);
-    assert_eq!(log.rest(refused), refused, "not yet refused");
-    // Whatever else happens takes the cursor along.
+    assert!(rejected + 1 < log.len(), "its reply came after it");
+    assert_eq!(log.rest(log.len()), rejected + 1);
+    assert_eq!(log.rest(rejected + 1), rejected + 1);
+    assert_eq!(log.rest(rejected), rejected, "before the rejection");
+    // An unrelated later event moves the pause position to the end.
     lab.world.advance(3_600_000);
     let log = playback(&lab);
     assert!(matches!(log.event(log.len() - 1).expect("one").kind, TraceKind::LeaseExpired { .. }));
@@ -99,7 +99,7 @@ fn the_cursor_rests_on_what_decided() {
 }
 
 #[test]
-fn a_lease_is_over_before_anybody_wrote_it_down() {
+fn lease_expires_before_the_expiry_is_logged() {
     let mut lab = Rehearsal::new(Preset::Repaired);
     lab.ask("A", "lease/orders", acquire("A", 2000));
     let log = playback(&lab);
@@ -111,11 +111,11 @@ fn a_lease_is_over_before_anybody_wrote_it_down() {
 }
 
 #[test]
-fn a_refused_message_keeps_its_token_and_its_outcome() {
+fn rejected_message_keeps_its_token_and_outcome() {
     let mut lab = paused_holder("strict");
     let sent = lab.send("A", "resource/ledger", write("balance", 96, 1));
-    let on_its_way = playback(&lab);
-    let snapshot = on_its_way.snapshot_at(on_its_way.len());
+    let in_flight = playback(&lab);
+    let snapshot = in_flight.snapshot_at(in_flight.len());
     let message = snapshot.spotlit_message().expect("a message");
     assert_eq!(
         (message.phase.clone(), message.asked.token.map(|token| token.get())),
@@ -130,29 +130,29 @@ fn a_refused_message_keeps_its_token_and_its_outcome() {
 }
 
 #[test]
-fn a_number_without_its_effect_is_kept_apart() {
+fn numbered_operation_is_not_listed_as_applied() {
     let mut lab = Rehearsal::new(Preset::Published);
-    let one = lab.send("A", "shard/7", add("stock", 1));
-    lab.deliver(&one);
+    let sent = lab.send("A", "shard/7", add("stock", 1));
+    lab.deliver(&sent);
     let log = Playback::of(Preset::Published, lab.world.log().to_vec());
     let snapshot = log.snapshot_at(log.len());
     let State::Shard(shard) = &snapshot.objects[0].state else { panic!("a shard") };
     assert_eq!((shard.numbered.len(), shard.operations.len(), shard.number), (1, 0, 1));
 }
 
-/// What the timeline shows as open at each cursor is what the objects have on disk.
+/// At every cursor, the timeline's open in-doubt bars match the participants' durable records.
 #[test]
-fn the_timeline_is_in_doubt_about_what_the_records_are() {
+fn in_doubt_bars_match_participant_records() {
     for (name, log) in crate::test_logs::all_lessons() {
         for cursor in 1..=log.len() {
             let snapshot = log.snapshot_at(cursor);
             let mut stored: Vec<(String, BarKind)> = Vec::new();
             for object in &snapshot.objects {
-                let here = object.node.to_string();
+                let participant = object.node.to_string();
                 if let Some(ObjectRecord::Account(record)) = object.record() {
                     stored.extend(record.in_doubt().map(|(transaction, hold)| {
                         let transaction = transaction.to_string();
-                        (here.clone(), BarKind::InDoubt { transaction, delta: hold.delta })
+                        (participant.clone(), BarKind::InDoubt { transaction, delta: hold.delta })
                     }));
                 }
             }
@@ -166,9 +166,9 @@ fn the_timeline_is_in_doubt_about_what_the_records_are() {
             let drawn = tracks.bars.iter().filter(is_open);
             let mut drawn: Vec<_> =
                 drawn.map(|bar| (tracks.lanes[bar.lane].to_string(), bar.kind.clone())).collect();
-            let by_place = |one: &(String, BarKind)| format!("{one:?}");
-            drawn.sort_by_key(by_place);
-            stored.sort_by_key(by_place);
+            let sort_key = |entry: &(String, BarKind)| format!("{entry:?}");
+            drawn.sort_by_key(sort_key);
+            stored.sort_by_key(sort_key);
             assert_eq!(drawn, stored, "{name} at {cursor}");
         }
     }

@@ -1,8 +1,8 @@
-//! What the space-time diagram shows, apart from where: lanes, edges and bars.
+//! The timeline's data, without layout: the lanes, edges and bars of a space-time diagram.
 //!
-//! Grown event by event beside the log, so that a live log of any length costs only its
-//! new events. Edges are exact (see `protocol::trace`): a request ends at the first event
-//! of its handling, a reply begins at the last. Messages between objects are [`letters`].
+//! It is built incrementally, so a live log costs only its new events. Edges are exact (see
+//! `protocol::trace`): a request ends at the receiver's first event for it, and the reply starts at
+//! the last. [`rpcs`] handles messages between objects.
 
 mod elections;
 mod rpcs;
@@ -16,7 +16,7 @@ use protocol::trace::{MessageId, ObjectRecord, Remark, TraceEvent, TraceKind};
 
 pub use mark::{At, Bar, BarKind, Chapter, Edge, Fate};
 use retries::Retries;
-use rpcs::Letters;
+use rpcs::Rpcs;
 
 use super::client::Majority;
 use super::lookup::position;
@@ -28,15 +28,21 @@ fn is_majority(bar: &Bar) -> bool {
     matches!(bar.kind, BarKind::Majority { .. })
 }
 
-/// Events of one call stand together, so its line is among the latest.
-const LATEST: usize = 16;
+/// How many edges to search for a call. A call's events are adjacent, so its edge is recent.
+const RECENT_EDGES: usize = 16;
 
+/// A client's request whose edges are not all complete.
 #[derive(Clone, Debug, Default)]
-struct Flight {
+struct InFlightCall {
+    /// The client's lane and the object's lane.
     lanes: (usize, usize),
+    /// The index of the `RequestSent` event.
     sent: usize,
+    /// The edges of the copies that have not arrived yet.
     pending: VecDeque<usize>,
+    /// The edge of the copy that arrived most recently.
     current: Option<usize>,
+    /// The index of the object's latest event for the request, where the reply starts.
     last: Option<usize>,
 }
 
@@ -45,32 +51,32 @@ struct Flight {
 pub struct Tracks {
     /// Clients and objects in the order in which they appeared.
     pub lanes: Vec<NodeId>,
-    /// For each lane the event with which it came into the story; settings do not count.
+    /// For each lane, the index of the first event that involves it, ignoring configuration.
     pub entered_at: Vec<Option<usize>>,
-    /// For each event its lane; `None` for the lab's own.
+    /// Each event's lane, or `None` for lab-level events.
     pub lane_of: Vec<Option<usize>>,
-    /// For each event the time, which never runs backwards.
+    /// Each event's timestamp, adjusted so that it never decreases.
     pub times_ms: Vec<u64>,
-    /// For each event how often the same has been tried in vain before, with nothing else since.
+    /// For each event, the number of identical attempts before it with no other activity since.
     pub n_retries: Vec<u32>,
-    /// Messages, in the order in which they left.
+    /// Messages, in the order in which they were sent.
     pub edges: Vec<Edge>,
-    /// Stretches, in the order in which they began.
+    /// Intervals, in the order in which they began.
     pub bars: Vec<Bar>,
-    /// Steps and remarks.
+    /// Step markers and notes.
     pub chapters: Vec<Chapter>,
-    /// The first step or request: what was set up before is no part of the story.
+    /// The index of the first step or request. Earlier events are setup.
     pub begun_at: Option<usize>,
     /// The indexes of the open bars, so that an event does not scan the whole history.
     open_bars: Vec<usize>,
     n_steps: usize,
-    flights: BTreeMap<MessageId, Flight>,
-    letters: Letters,
+    calls: BTreeMap<MessageId, InFlightCall>,
+    rpcs: Rpcs,
     retries: Retries,
 }
 
 impl Tracks {
-    /// Takes the next event; `scene` is how things stand after it.
+    /// Adds the next event. `snapshot` is the state after it.
     pub fn observe(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let last_ms = self.times_ms.last().copied().unwrap_or(0);
         self.times_ms.push(event.at_ms.max(last_ms));
@@ -81,8 +87,8 @@ impl Tracks {
         if event.node == NodeId::Lab {
             self.lane_of.push(None);
             let text = match event.kind.remark() {
-                // A step by its number, as the page and the bar count them: its id is a word of
-                // the script, and its title has no room here.
+                // Label a step by its number, as the lesson and the playback bar do. Its id is
+                // internal to the script, and its title would not fit.
                 Some(Remark::Step(_)) => {
                     self.n_steps += 1;
                     format!("step {}", self.n_steps)
@@ -95,10 +101,10 @@ impl Tracks {
         }
         let lane = self.lane(&event.node);
         self.lane_of.push(Some(lane));
-        if !is_setting(&event.kind) {
+        if !is_configuration(&event.kind) {
             self.enter(lane, index);
         }
-        self.observe_call(index, lane, event, snapshot);
+        self.observe_untraced_call(index, lane, event, snapshot);
         self.observe_message(index, lane, event);
         self.observe_majorities(index, event, snapshot);
         match &event.node {
@@ -117,7 +123,7 @@ impl Tracks {
         }
     }
 
-    /// Where a belief stops being true: where the grant ended; at once when there is none.
+    /// Where a belief bar becomes false: at the end of its grant, or at once if there is no grant.
     pub fn false_from(&self, bar: &Bar) -> Option<At> {
         let BarKind::Believed { truth, .. } = &bar.kind else { return None };
         match truth {
@@ -139,11 +145,11 @@ impl Tracks {
         self.entered_at[lane].get_or_insert(index);
     }
 
-    /// The lanes from top to bottom: in the order in which they came into the story, a
-    /// client before the object that it talks to. Who has not come yet has none.
+    /// The lanes from top to bottom, in order of first activity, with a client above the object
+    /// that it calls. Omits lanes with no activity yet.
     pub fn order(&self) -> Vec<usize> {
-        let has_come = |lane: &usize| self.entered_at[*lane].is_some();
-        let mut order: Vec<usize> = (0..self.lanes.len()).filter(has_come).collect();
+        let is_active = |lane: &usize| self.entered_at[*lane].is_some();
+        let mut order: Vec<usize> = (0..self.lanes.len()).filter(is_active).collect();
         order.sort_by_key(|lane| {
             (self.entered_at[*lane].unwrap_or(usize::MAX), !self.lanes[*lane].is_client(), *lane)
         });
@@ -156,12 +162,12 @@ impl Tracks {
     }
 
     /// The index of the latest open bar that matches.
-    fn find_open(&self, which: impl Fn(&Bar) -> bool) -> Option<usize> {
-        self.open_bars.iter().copied().rfind(|open| which(&self.bars[*open]))
+    fn find_open(&self, predicate: impl Fn(&Bar) -> bool) -> Option<usize> {
+        self.open_bars.iter().copied().rfind(|open| predicate(&self.bars[*open]))
     }
 
-    fn close(&mut self, to: At, which: impl Fn(&Bar) -> bool) {
-        if let Some(open) = self.find_open(which) {
+    fn close(&mut self, to: At, predicate: impl Fn(&Bar) -> bool) {
+        if let Some(open) = self.find_open(predicate) {
             self.close_bar(open, to);
         }
     }
@@ -174,13 +180,13 @@ impl Tracks {
 
     fn observe_client(&mut self, index: usize, lane: usize, event: &TraceEvent) {
         let at = At::Event(index);
-        let believed = |bar: &Bar, of: &NodeId| {
-            bar.lane == lane && matches!(&bar.kind, BarKind::Believed { lease, .. } if lease == of)
+        let believed = |bar: &Bar, target: &NodeId| {
+            bar.lane == lane && matches!(&bar.kind, BarKind::Believed { lease, .. } if lease == target)
         };
         match &event.kind {
             TraceKind::BeliefGained { lease, token, .. } => {
                 self.close(at, |bar| believed(bar, lease));
-                let truth = self.truth_of(lease, event.node.name(), token.get());
+                let truth = self.find_grant_bar(lease, event.node.name(), token.get());
                 let kind = BarKind::Believed { token: token.get(), lease: lease.clone(), truth };
                 self.open_bar(lane, kind, at, None);
             }
@@ -202,7 +208,8 @@ impl Tracks {
         }
     }
 
-    /// The servers do not say when a majority ends: whoever looks at all of them sees it.
+    /// Marks where each client loses its majority. No server logs that, so this checks the snapshot
+    /// after every event.
     fn observe_majorities(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         for open in &self.open_bars {
             let bar = &mut self.bars[*open];
@@ -214,7 +221,7 @@ impl Tracks {
         }
     }
 
-    fn truth_of(&self, lease: &NodeId, client: &str, granted: u64) -> Option<usize> {
+    fn find_grant_bar(&self, lease: &NodeId, client: &str, granted: u64) -> Option<usize> {
         let lane = self.lanes.iter().position(|lane| lane == lease)?;
         self.bars.iter().rposition(|bar| {
             bar.lane == lane
@@ -261,14 +268,14 @@ impl Tracks {
             }
             TraceKind::LeaseExpired { .. } => {
                 let open = self.find_open(is_open);
-                let promised = match open.and_then(|open| self.bars[open].to) {
+                let end = match open.and_then(|open| self.bars[open].to) {
                     Some(At::Time(at_ms)) if at_ms <= event.at_ms => At::Time(at_ms),
                     _ => At::Event(index),
                 };
-                self.close(promised, is_open);
+                self.close(end, is_open);
             }
             TraceKind::LeaseReleased { .. } => self.close(At::Event(index), is_open),
-            // A clock that jumps ends a lease now, never earlier: until now it was held.
+            // A clock jump can end a lease now, but never retroactively.
             TraceKind::ClockSet { .. } => {
                 self.move_end(At::Time(lease.expires_at_ms.max(event.at_ms)), is_open);
             }
@@ -276,7 +283,7 @@ impl Tracks {
         }
     }
 
-    /// An account is in doubt about what its record says, from one event to another.
+    /// Opens and closes in-doubt bars to match the participant's record.
     fn observe_account(&mut self, index: usize, lane: usize, event: &TraceEvent) {
         let Some(ObjectRecord::Account(record)) = &event.record else { return };
         let at = At::Event(index);
@@ -307,10 +314,10 @@ impl Tracks {
             TraceKind::PreparingRecorded { .. } => Some(BarKind::Preparing),
             TraceKind::DecisionRecorded { decision, .. } => Some(BarKind::Telling(*decision)),
             TraceKind::TransactionDone { .. } => None,
-            // Whoever waits is answered now, however long ago it asked.
+            // This event answers every waiting client, whenever its request was sent.
             TraceKind::OutcomeTold { .. } => {
-                let waits = |flight: &&mut Flight| flight.lanes.1 == lane;
-                self.flights.values_mut().filter(waits).for_each(|one| one.last = Some(index));
+                let waits = |call: &&mut InFlightCall| call.lanes.1 == lane;
+                self.calls.values_mut().filter(waits).for_each(|call| call.last = Some(index));
                 return;
             }
             _ => return,
@@ -322,44 +329,44 @@ impl Tracks {
         }
     }
 
-    fn move_end(&mut self, to: At, which: impl Fn(&Bar) -> bool) {
-        if let Some(open) = self.find_open(which) {
+    fn move_end(&mut self, to: At, predicate: impl Fn(&Bar) -> bool) {
+        if let Some(open) = self.find_open(predicate) {
             self.bars[open].to = Some(to);
         }
     }
 
     fn observe_message(&mut self, index: usize, lane: usize, event: &TraceEvent) {
         let Some(id) = event.request.clone() else { return };
-        if self.observe_letter(index, lane, event, &id) {
+        if self.observe_rpc(index, lane, event, &id) {
             return;
         }
         if let TraceKind::RequestSent { to, .. } = &event.kind {
             let to_lane = self.lane(to);
             self.enter(to_lane, index);
             let edge = self.push_edge((lane, At::Event(index)), to_lane, false, &id, index);
-            let flight = Flight { lanes: (lane, to_lane), sent: index, ..Flight::default() };
-            let flight = self.flights.entry(id).insert_entry(flight).into_mut();
-            flight.pending.push_back(edge);
+            let call = InFlightCall { lanes: (lane, to_lane), sent: index, ..InFlightCall::default() };
+            let call = self.calls.entry(id).insert_entry(call).into_mut();
+            call.pending.push_back(edge);
             return;
         }
-        let Some(mut flight) = self.flights.remove(&id) else { return };
+        let Some(mut call) = self.calls.remove(&id) else { return };
         let is_over = match event.node {
-            NodeId::Client(_) => self.client_side(index, event, &id, &mut flight),
+            NodeId::Client(_) => self.client_side(index, event, &id, &mut call),
             _ => {
-                self.object_side(index, event, &mut flight);
+                self.object_side(index, event, &mut call);
                 false
             }
         };
-        if !is_over || !flight.pending.is_empty() {
-            self.flights.insert(id, flight);
+        if !is_over || !call.pending.is_empty() {
+            self.calls.insert(id, call);
         }
     }
 
-    /// A call of a client that keeps no log is seen when it arrives.
-    fn observe_call(&mut self, index: usize, lane: usize, event: &TraceEvent, snapshot: &Snapshot) {
+    /// Adds the edge of an untraced client's call, which first appears in the log on arrival.
+    fn observe_untraced_call(&mut self, index: usize, lane: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let Some(id) = &event.request else { return };
         let Some(sender) = snapshot.silent_sender(id) else { return };
-        if self.edges.iter().rev().take(LATEST).any(|edge| edge.request == *id) {
+        if self.edges.iter().rev().take(RECENT_EDGES).any(|edge| edge.request == *id) {
             return;
         }
         let sender = self.lane(&sender);
@@ -374,8 +381,8 @@ impl Tracks {
         self.end_edge(edge, At::Event(index), fate, index);
     }
 
-    /// Takes an event about a message between objects; false if it is about something else.
-    fn observe_letter(
+    /// Updates the edges of an RPC between objects. Returns `false` if the event belongs to none.
+    fn observe_rpc(
         &mut self,
         index: usize,
         lane: usize,
@@ -393,15 +400,15 @@ impl Tracks {
                     id,
                     index,
                 );
-                self.letters.add(id, edge, None);
+                self.rpcs.add(id, edge, None);
             }
             TraceKind::MessageDuplicated { to, number } => {
                 let to_lane = self.lane(to);
                 let edge = self.push_edge((lane, At::Event(index)), to_lane, false, id, index);
-                self.letters.add(id, edge, Some(*number));
+                self.rpcs.add(id, edge, Some(*number));
             }
             TraceKind::MessageHeld { number, .. } => {
-                if let Some(copy) = self.letters.numbered(id, *number) {
+                if let Some(copy) = self.rpcs.numbered(id, *number) {
                     copy.number = Some(*number);
                     copy.is_held = true;
                     let edge = copy.edge;
@@ -409,7 +416,7 @@ impl Tracks {
                 }
             }
             TraceKind::MessageReleased { number, .. } => {
-                if let Some(copy) = self.letters.numbered(id, *number) {
+                if let Some(copy) = self.rpcs.numbered(id, *number) {
                     copy.is_held = false;
                     let edge = copy.edge;
                     self.edges[edge].from.1 = At::Event(index);
@@ -418,27 +425,27 @@ impl Tracks {
                 }
             }
             TraceKind::MessageDropped { number, .. } => {
-                let edge = self.letters.numbered(id, *number).map(|copy| copy.edge);
+                let edge = self.rpcs.numbered(id, *number).map(|copy| copy.edge);
                 if let Some(edge) = edge {
                     self.end_edge(edge, At::Event(index), Fate::Lost, index);
-                    self.letters.forget(id, edge);
+                    self.rpcs.forget(id, edge);
                 }
             }
             TraceKind::MessageFailed { .. } => {
-                if let Some(edge) = self.letters.under_way(id) {
+                if let Some(edge) = self.rpcs.in_flight(id) {
                     self.end_edge(edge, At::Event(index), Fate::Failed, index);
-                    self.letters.forget(id, edge);
+                    self.rpcs.forget(id, edge);
                 }
             }
             TraceKind::MessageDelivered { .. } => {
-                if let Some(edge) = self.letters.under_way(id) {
+                if let Some(edge) = self.rpcs.in_flight(id) {
                     self.end_edge(edge, At::Event(index), Fate::Arrived, index);
-                    self.letters.forget(id, edge);
-                    self.letters.arrived = Some((id.clone(), edge));
+                    self.rpcs.forget(id, edge);
+                    self.rpcs.arrived = Some((id.clone(), edge));
                 }
             }
             kind => {
-                let Some((arrived, edge)) = &self.letters.arrived else { return false };
+                let Some((arrived, edge)) = &self.rpcs.arrived else { return false };
                 if arrived != id {
                     return false;
                 }
@@ -476,39 +483,39 @@ impl Tracks {
         edge.known_at = index;
     }
 
-    fn object_side(&mut self, index: usize, event: &TraceEvent, flight: &mut Flight) {
-        // Events of one handling stand together; a later one is the next delivery.
-        let is_next_delivery = flight.last.is_none_or(|last| last + 1 != index);
-        flight.last = Some(index);
-        if is_next_delivery && let Some(edge) = flight.pending.pop_front() {
-            flight.current = Some(edge);
+    fn object_side(&mut self, index: usize, event: &TraceEvent, call: &mut InFlightCall) {
+        // The events of one delivery are adjacent, so a gap means that another copy has arrived.
+        let is_next_delivery = call.last.is_none_or(|last| last + 1 != index);
+        call.last = Some(index);
+        if is_next_delivery && let Some(edge) = call.pending.pop_front() {
+            call.current = Some(edge);
             self.end_edge(edge, At::Event(index), Fate::Arrived, index);
         }
-        if let (Some(edge), true) = (flight.current, refusal(&event.kind).is_some()) {
+        if let (Some(edge), true) = (call.current, refusal(&event.kind).is_some()) {
             self.edges[edge].fate = Fate::Refused;
         }
     }
 
-    /// Returns whether the message is over.
+    /// Handles a client's event for a request. Returns whether the call has ended.
     fn client_side(
         &mut self,
         index: usize,
         event: &TraceEvent,
         id: &MessageId,
-        flight: &mut Flight,
+        call: &mut InFlightCall,
     ) -> bool {
-        let (client, object) = flight.lanes;
-        let between = At::Between(flight.sent, index);
+        let (client, object) = call.lanes;
+        let between = At::Between(call.sent, index);
         let fate = match &event.kind {
             TraceKind::RequestDropped { .. } => {
-                if let Some(edge) = flight.pending.pop_front() {
+                if let Some(edge) = call.pending.pop_front() {
                     self.end_edge(edge, At::Event(index), Fate::Lost, index);
                 }
                 return false;
             }
             TraceKind::RequestDuplicated { .. } => {
                 let from = (client, At::Event(index));
-                flight.pending.push_back(self.push_edge(from, object, false, id, index));
+                call.pending.push_back(self.push_edge(from, object, false, id, index));
                 return false;
             }
             TraceKind::ReplyReceived { .. } => Fate::Arrived,
@@ -516,9 +523,9 @@ impl Tracks {
             TraceKind::ReplyFailed { .. } => Fate::Failed,
             _ => return false,
         };
-        let Some(last) = flight.last else {
-            // The object recorded nothing: it was not reached, or had nothing to say.
-            let Some(edge) = flight.pending.pop_front() else { return true };
+        let Some(last) = call.last else {
+            // The object logged nothing: the request either did not reach it or caused no event.
+            let Some(edge) = call.pending.pop_front() else { return true };
             let arrived = if fate == Fate::Failed { Fate::Failed } else { Fate::Arrived };
             self.end_edge(edge, between, arrived, index);
             if fate != Fate::Failed {
@@ -542,8 +549,8 @@ fn expiry_of(event: &TraceEvent, offset_ms: i64) -> u64 {
     expires_at_ms.saturating_add_signed(-offset_ms)
 }
 
-/// Whether a person only set something.
-fn is_setting(kind: &TraceKind) -> bool {
+/// Whether the event only changes settings, such as rules or injected faults.
+fn is_configuration(kind: &TraceKind) -> bool {
     matches!(
         kind,
         TraceKind::RulesChanged { .. }

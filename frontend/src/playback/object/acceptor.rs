@@ -1,12 +1,12 @@
-//! What the record of an acceptor does not say: what it was last about.
+//! Acceptor state that is not in the durable record.
 
 use protocol::ids::Name;
 use protocol::trace::TraceKind;
 
-/// An acceptor.
+/// A Paxos Commit acceptor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Acceptor {
-    /// The transaction that somebody last asked about; nothing until somebody does.
+    /// The transaction of the latest request, if there has been one.
     pub latest: Option<Name>,
 }
 

@@ -1,33 +1,33 @@
-//! A lease, in ms since 1970 by the real clock.
+//! A lease's state. Times are Unix milliseconds, corrected for the authority's clock skew.
 
 use protocol::ids::Label;
 use protocol::lease::LeaseRecord;
 use protocol::trace::TraceKind;
 
-/// Who has a lease, and for how long.
+/// A lease's holder, expiry and wait queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lease {
-    /// Who holds it, as far as the authority has written down.
+    /// The holder in the authority's record, whose grant may have expired since.
     pub holder: Option<Label>,
     /// The highest token granted.
     pub token: u64,
     /// When the grant ends.
     pub expires_at_ms: u64,
-    /// How long the grant, or its last renewal, was for.
+    /// The TTL of the grant or its latest renewal.
     pub ttl_ms: u64,
-    /// Until when nobody is granted, after a grant that lapsed.
+    /// The end of the lock-delay that follows an expiry. No grants are made until then.
     pub delayed_until_ms: Option<u64>,
-    /// Who waits, first come first.
+    /// The waiting clients, in FIFO order.
     pub waiters: Vec<Label>,
 }
 
 impl Lease {
-    /// Who holds it at this time. An expiry that is not yet written down counts.
+    /// The holder at `now_ms`. Accounts for an expiry that has not been persisted yet.
     pub fn holder_at(&self, now_ms: u64) -> Option<&Label> {
         self.holder.as_ref().filter(|_| now_ms < self.expires_at_ms)
     }
 
-    /// How long is left at this time.
+    /// The time left on the grant at `now_ms`.
     pub fn remaining_ms(&self, now_ms: f64) -> f64 {
         if self.holder.is_none() {
             return 0.0;
@@ -35,7 +35,7 @@ impl Lease {
         (self.expires_at_ms as f64 - now_ms).max(0.0)
     }
 
-    /// Until this event the authority's clock was off by so much.
+    /// `offset_before_ms` is the authority's clock offset before this event.
     pub(super) fn apply(&mut self, event: &TraceKind, offset_before_ms: i64) {
         match event {
             TraceKind::LeaseGranted { ttl_ms, .. } => self.ttl_ms = *ttl_ms,
@@ -50,7 +50,7 @@ impl Lease {
         }
     }
 
-    /// The record goes by the authority's own clock.
+    /// Copies the record, converting its times from the authority's clock to real time.
     pub(super) fn restore(&mut self, record: &LeaseRecord, clock_offset_ms: i64) {
         self.holder = record.holder.as_ref().map(|holder| holder.name.clone());
         self.token = record.token;

@@ -1,52 +1,49 @@
-//! A resource behind its fences.
+//! The state of a resource that is protected by fencing tokens.
 
 use protocol::fence::{FenceRecord, Guard, Store};
 use protocol::rules::RuleValue;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
-/// What a resource keeps, and whom it lets in.
+/// A resource's values and fences.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resource {
-    /// The comparison that its fences make.
+    /// How tokens are compared with the high-water mark.
     pub guard: Guard,
-    /// Where the values are.
+    /// Where the values are stored.
     pub store: Store,
-    /// The fences that stand.
+    /// One per scope.
     pub fences: Vec<Fence>,
-    /// The values.
     pub values: Vec<Stored>,
-    /// The key written last, and at which position.
+    /// The most recently written key, and the index of that event.
     pub last_write: Option<(String, usize)>,
-    /// Admitted, with the payload not yet stored.
+    /// Writes that passed the token check but are not stored yet.
     pub admitted: Vec<(MessageId, String)>,
 }
 
-/// One fence of a resource.
+/// The fencing state of one scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fence {
     /// `lease/orders` or `key/balance`.
     pub scope: String,
-    /// The token that last claimed; 0 for none.
+    /// The token of the latest claim, or 0.
     pub claimed: u64,
     /// The highest token admitted.
     pub high_water_mark: u64,
 }
 
-/// One value of a resource.
+/// A stored value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stored {
-    /// Where.
     pub key: String,
-    /// What.
     pub value: i64,
-    /// Under which token.
+    /// The fencing token of the write that stored it.
     pub token: u64,
-    /// How often it has been written.
+    /// The number of writes to the key.
     pub version: u64,
 }
 
 impl Resource {
-    /// An empty one with these rules.
+    /// Creates an empty resource.
     pub(super) fn new(rules: &[(String, RuleValue)]) -> Self {
         Self {
             guard: guard(rules),
@@ -96,8 +93,8 @@ impl Resource {
 fn store(rules: &[(String, RuleValue)]) -> Store {
     let rule = rules.iter().find(|(rule, _)| rule == "store").map(|(_, value)| value);
     match rule {
-        Some(RuleValue::Choice(word)) if word == "table" => Store::Table,
-        Some(RuleValue::Choice(word)) if word == "bucket" => Store::Bucket,
+        Some(RuleValue::Choice(choice)) if choice == "table" => Store::Table,
+        Some(RuleValue::Choice(choice)) if choice == "bucket" => Store::Bucket,
         _ => Store::Own,
     }
 }
@@ -105,7 +102,7 @@ fn store(rules: &[(String, RuleValue)]) -> Store {
 fn guard(rules: &[(String, RuleValue)]) -> Guard {
     let rule = rules.iter().find(|(rule, _)| rule == "guard").map(|(_, value)| value);
     match rule {
-        Some(RuleValue::Choice(word)) => match word.as_str() {
+        Some(RuleValue::Choice(choice)) => match choice.as_str() {
             "none" => Guard::None,
             "at_least" => Guard::AtLeast,
             "strict" => Guard::Strict,

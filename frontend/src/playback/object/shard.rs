@@ -1,4 +1,4 @@
-//! A shard: one writer, and what it has taken in which order.
+//! The state of a shard: a single writer that applies operations in sequence.
 
 use protocol::shard::ShardRecord;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
@@ -6,22 +6,22 @@ use protocol::trace::{MessageId, TraceEvent, TraceKind};
 /// How many of the latest operations are shown.
 const OPERATIONS_SHOWN: usize = 8;
 
-/// What a shard has done.
+/// A shard's data and recent operations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Shard {
-    /// The last number given out.
+    /// The latest sequence number assigned.
     pub number: u64,
-    /// The map it serves.
+    /// The epoch of the shard map that the shard serves.
     pub map_epoch: u64,
-    /// It has stopped.
+    /// Whether the shard has stopped accepting operations.
     pub sealed: bool,
     /// Keys and values.
     pub state: Vec<(String, i64)>,
-    /// The latest operations in the order in which their effects landed.
+    /// The latest operations, in the order in which they were applied.
     pub operations: Vec<(u64, String)>,
-    /// Numbered, with the effect not yet stored.
+    /// Operations that have a sequence number but are not applied yet.
     pub numbered: Vec<(MessageId, u64, String)>,
-    /// How many operations keep it busy now.
+    /// The number of operations in the batch of work in progress, if any.
     pub busy_with: Option<i64>,
 }
 

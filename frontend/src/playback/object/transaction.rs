@@ -9,12 +9,12 @@ use protocol::transaction::Decision;
 use protocol::transaction::coordinator::{Phase, TxnRecord};
 use protocol::transaction::message::Vote;
 
-/// What is on its disk, and what it remembers besides.
+/// A coordinator's durable and volatile state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Transaction {
-    /// Its record, with the phase of the latest event.
+    /// The durable record, with the phase taken from the latest event.
     pub record: TxnRecord,
-    /// The votes so far. They are in its memory only.
+    /// The votes received so far. They are held only in memory, so a crash clears them.
     pub votes: BTreeMap<Name, Vote>,
 }
 
@@ -27,8 +27,8 @@ impl Deref for Transaction {
 }
 
 impl Transaction {
-    /// The record comes with the last event of a step. The phase is what the step is about, so it
-    /// is shown from the event on that tells of it.
+    /// Updates the phase as soon as an event announces it. The record itself arrives later, with
+    /// the last event of the state transition.
     pub(super) fn apply(&mut self, event: &TraceKind) {
         self.record.phase = match event {
             TraceKind::PreparingRecorded { .. } => {

@@ -1,5 +1,7 @@
-//! Who leads, and who may still work: an API server knows until when each candidate's last renewal
-//! lets it lead, and never what it does.
+//! Bars for Kubernetes leader election.
+//!
+//! The API server knows how long each candidate's last renewal lets it lead, but not whether the
+//! candidate is still working.
 
 use protocol::ids::{Label, NodeId};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -24,26 +26,26 @@ impl Tracks {
             _ => return,
         };
         let is_open = |bar: &Bar| {
-            let is_its = matches!(&bar.kind, BarKind::Held { of: Some(of), .. } if of == lease);
-            is_its && bar.lane == lane
+            let is_same_lease = matches!(&bar.kind, BarKind::Held { of: Some(of), .. } if of == lease);
+            is_same_lease && bar.lane == lane
         };
         let open = self.find_open(is_open);
-        let goes_on = |bar: &Bar| matches!((&bar.kind, leader), (BarKind::Held { token, .. }, Some((_, since, _))) if *token == since);
+        let is_same_term = |bar: &Bar| matches!((&bar.kind, leader), (BarKind::Held { token, .. }, Some((_, since, _))) if *token == since);
         let held = match (open, leader) {
-            (Some(open), Some((_, _, until))) if goes_on(&self.bars[open]) => {
+            (Some(open), Some((_, _, until))) if is_same_term(&self.bars[open]) => {
                 self.bars[open].to = Some(until);
                 open
             }
             (open, leader) => {
                 if let Some(open) = open {
-                    // Its time may have been over before somebody else came.
+                    // The previous leader's term may have expired before this event.
                     let ended = self.bars[open]
                         .to
                         .filter(|to| matches!(to, At::Time(ms) if *ms <= event.at_ms));
                     self.close_bar(open, ended.unwrap_or(At::Event(index)));
                 }
                 let Some((holder, token, until)) = leader else {
-                    return self.give_up(index, event, snapshot);
+                    return self.close_released_belief(index, event, snapshot);
                 };
                 let (holder, of) = (holder.clone(), Some(lease.clone()));
                 self.open_bar(
@@ -56,7 +58,7 @@ impl Tracks {
             }
         };
         let Some((holder, token, _)) = leader else { return };
-        // A client with a log of its own says by itself what it believes.
+        // A traced client logs its own beliefs.
         let Some(node) = Label::short_for(holder).map(NodeId::Client) else { return };
         if !snapshot.client(&node).is_some_and(|client| client.is_silent) {
             return;
@@ -67,21 +69,21 @@ impl Tracks {
                 && matches!(&bar.kind, BarKind::Believed { token: known, .. } if *known == token)
         };
         if self.find_open(is_same).is_none() {
-            let is_its =
+            let is_belief =
                 |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
-            self.close(At::Event(index), is_its);
+            self.close(At::Event(index), is_belief);
             let kind = BarKind::Believed { token, lease: event.node.clone(), truth: Some(held) };
             self.open_bar(lane, kind, At::Event(index), None);
         }
     }
 
-    /// Whoever has given its lease back works no more.
-    fn give_up(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
+    /// Ends the belief bar of an untraced client that has released its lease.
+    fn close_released_belief(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let is_release = matches!(event.kind, TraceKind::ElectionStored { .. });
         let sender = event.request.as_ref().filter(|_| is_release);
         let Some(node) = sender.and_then(|request| snapshot.silent_sender(request)) else { return };
         let lane = self.lane(&node);
-        let is_its = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
-        self.close(At::Event(index), is_its);
+        let is_belief = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
+        self.close(At::Event(index), is_belief);
     }
 }

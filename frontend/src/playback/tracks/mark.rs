@@ -1,4 +1,4 @@
-//! What is marked in the lanes: stretches, messages, chapters, and between which points.
+//! The elements of the timeline: bars, edges and chapters, and their positions.
 
 use protocol::ids::NodeId;
 use protocol::trace::MessageId;
@@ -6,19 +6,19 @@ use protocol::transaction::Decision;
 
 use crate::playback::client::Majority;
 
-/// A point of the diagram's axis.
+/// A position on the timeline's axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum At {
-    /// Where this event is.
+    /// At the event with this index.
     Event(usize),
-    /// Where this time is, which need not be that of an event.
+    /// At this Unix time, which may fall between events.
     Time(u64),
-    /// Half way between two events.
+    /// Halfway between two events.
     Between(usize, usize),
 }
 
 impl At {
-    /// Position of the event from which on the point is known; 0 for a time.
+    /// The index of the first event at which this position is known, or 0 for a time.
     pub fn known_from(self) -> usize {
         match self {
             Self::Event(index) | Self::Between(index, _) => index,
@@ -27,106 +27,96 @@ impl At {
     }
 }
 
-/// What a stretch of a lane means.
+/// The state that a bar represents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BarKind {
-    /// By the authority's clock, somebody holds the lease.
+    /// The lease is held, according to the authority's clock.
     Held {
-        /// Who.
         holder: String,
-        /// The grant.
+        /// The grant's fencing token.
         token: u64,
-        /// Which of several leases, where one object has them all.
-        of: Option<String>,
+        /// The lease's name, if the object stores several leases.
+        of/*=>lease_name*/: Option<String>,
     },
     /// A client believes that it holds a lease.
     Believed {
-        /// The grant.
+        /// The grant's fencing token.
         token: u64,
-        /// The lease.
         lease: NodeId,
-        /// The bar of the lease that makes it true, if there is one.
-        truth: Option<usize>,
+        /// The index of the grant's [`Held`](Self::Held) bar, if there is one.
+        truth/*=>grant_bar*/: Option<usize>,
     },
-    /// A client believes that most lock servers gave it their lock.
+    /// A client believes that it holds the lock on a majority of the lock servers.
     Majority {
-        /// The belief.
         belief: Majority,
-        /// Where it stopped being true.
+        /// Where the client lost its majority.
         false_from: Option<At>,
     },
-    /// A client stands still.
+    /// A client is paused.
     Paused,
     /// An object is not running.
     Down,
-    /// An account has said yes and has not been told what was decided.
+    /// A participant has voted yes and does not know the decision.
     InDoubt {
-        /// The transaction.
         transaction: String,
-        /// What it would add to the balance.
+        /// The change to the balance if the transaction commits.
         delta: i64,
     },
-    /// A coordinator has asked and not decided.
+    /// Phase one: the coordinator is collecting votes.
     Preparing,
-    /// A coordinator has decided, and not everybody has confirmed.
-    Telling(Decision),
+    /// Phase two: the coordinator has decided, and is waiting for acknowledgments.
+    Telling/*=>Decided*/(Decision),
 }
 
-/// A stretch of a lane.
+/// An interval on a lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bar {
     /// Index into [`Tracks::lanes`].
     pub lane: usize,
-    /// What it means.
     pub kind: BarKind,
-    /// Where it begins.
     pub from: At,
-    /// Where it ends; `None` while it goes on. A held lease ends at its expiry, known
-    /// beforehand.
+    /// `None` while the end is unknown. A held lease's end is known in advance: its expiry.
     pub to: Option<At>,
-    /// It cannot change any more.
+    /// Whether `to` is final.
     pub closed: bool,
 }
 
-/// What became of a message.
+/// A message's delivery status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
-    /// It waits at its sender, for a person.
+pub enum Fate/*=>EdgeStatus*/ {
+    /// Held in the sender's outbox for manual delivery.
     Held,
-    /// On its way.
+    /// In flight.
     Pending,
-    /// It arrived.
+    /// Delivered.
     Arrived,
-    /// It arrived and was refused.
-    Refused,
-    /// It was thrown away.
+    /// Delivered and rejected.
+    Refused/*=>Rejected*/,
+    /// Dropped by the network.
     Lost,
-    /// The object could not be reached, or went down.
+    /// The receiver was unreachable or crashed.
     Failed,
 }
 
 /// A message from one lane to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Edge {
-    /// Where it leaves.
+    /// The sender's lane and the position of the send.
     pub from: (usize, At),
-    /// Where it arrives, or would have arrived.
+    /// The receiver's lane, and where the message arrived or would have arrived.
     pub to: (usize, Option<At>),
-    /// What became of it.
-    pub fate: Fate,
-    /// A reply, not a request.
+    pub fate/*=>status*/: Fate,
     pub is_reply: bool,
-    /// The message.
     pub request: MessageId,
-    /// Position of the last event about it.
+    /// The index of the latest event for this edge.
     pub known_at: usize,
 }
 
-/// A step or remark that divides the log.
+/// A step marker or note that divides the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chapter {
-    /// Position of the event.
+    /// The event's index.
     pub index: usize,
-    /// What it says.
+    /// The label.
     pub text: String,
 }

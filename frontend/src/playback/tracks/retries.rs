@@ -1,31 +1,31 @@
-//! Retries: what is tried again and again while nobody answers.
+//! Counts consecutive retries.
 
 use std::collections::BTreeMap;
 
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
-/// What has been tried since anything else happened, and how often.
+/// The number of each node's attempts since the last event that was not an attempt.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Retries {
     tried: BTreeMap<(NodeId, String), u32>,
 }
 
 impl Retries {
-    /// How often the same has been tried before, with nothing else since.
+    /// Records an event, and returns the number of identical attempts before it in this series.
     pub(super) fn count(&mut self, event: &TraceEvent) -> u32 {
-        let Some(what) = attempt(&event.kind) else {
+        let Some(key) = attempt_key(&event.kind) else {
             self.tried.clear();
             return 0;
         };
-        let n_tried = self.tried.entry((event.node.clone(), what)).or_default();
+        let n_tried = self.tried.entry((event.node.clone(), key)).or_default();
         *n_tried += 1;
         *n_tried - 1
     }
 }
 
-/// What an attempt at reaching somebody consists of, in words that are the same each time.
-fn attempt(kind: &TraceKind) -> Option<String> {
+/// A key that is equal for retries of the same attempt, or `None` if the event is not an attempt.
+fn attempt_key(kind: &TraceKind) -> Option<String> {
     match kind {
         TraceKind::AlarmFired { .. } | TraceKind::RecoveryStarted { .. } => {
             Some(kind.tag().to_owned())

@@ -1,36 +1,36 @@
-//! Messages between objects: each copy of one is an edge of its own.
+//! Maps RPC messages between objects to edges. Each copy of a message has its own edge.
 //!
-//! A message that is held leaves when it is let go, so that is where its edge begins. Copies
-//! are told apart by their number in the sender's outbox, as far as the log names it.
+//! A held message's edge starts where the message is released. Copies are identified by their
+//! number in the sender's outbox, once an event has reported it.
 
 use std::collections::BTreeMap;
 
 use protocol::trace::MessageId;
 
-/// What is known of the messages that have been sent.
+/// The undelivered copies of each message.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Letters {
-    copies: BTreeMap<MessageId, Vec<Copy>>,
-    /// The edge that arrived last, and its message: what follows tells what came of it.
+pub(super) struct Rpcs {
+    copies: BTreeMap<MessageId, Vec<MessageCopy>>,
+    /// The most recently delivered message and its edge. Later events may mark it as rejected.
     pub(super) arrived: Option<(MessageId, usize)>,
 }
 
-/// One of them.
+/// One copy of a message.
 #[derive(Clone, Debug)]
-pub(super) struct Copy {
+pub(super) struct MessageCopy {
     pub(super) edge: usize,
     pub(super) number: Option<u64>,
     pub(super) is_held: bool,
 }
 
-impl Letters {
-    /// One more copy, drawn as this edge.
+impl Rpcs {
+    /// Adds a copy that is drawn as `edge`.
     pub(super) fn add(&mut self, id: &MessageId, edge: usize, number: Option<u64>) {
-        let copy = Copy { edge, number, is_held: false };
+        let copy = MessageCopy { edge, number, is_held: false };
         self.copies.entry(id.clone()).or_default().push(copy);
     }
 
-    /// The copy has arrived, or never will.
+    /// Removes a copy that was delivered or lost.
     pub(super) fn forget(&mut self, id: &MessageId, edge: usize) {
         if let Some(copies) = self.copies.get_mut(id) {
             copies.retain(|copy| copy.edge != edge);
@@ -40,16 +40,16 @@ impl Letters {
         }
     }
 
-    /// The copy with this number, else the first of which no number is known.
-    pub(super) fn numbered(&mut self, id: &MessageId, number: u64) -> Option<&mut Copy> {
+    /// The copy with this outbox number, or else the first copy whose number is unknown.
+    pub(super) fn numbered(&mut self, id: &MessageId, number: u64) -> Option<&mut MessageCopy> {
         let copies = self.copies.get_mut(id)?;
         let known = copies.iter().position(|copy| copy.number == Some(number));
         let index = known.or_else(|| copies.iter().position(|copy| copy.number.is_none()))?;
         copies.get_mut(index)
     }
 
-    /// The edge of the copy that has left and not arrived.
-    pub(super) fn under_way(&self, id: &MessageId) -> Option<usize> {
+    /// The edge of the first copy that is not held.
+    pub(super) fn in_flight(&self, id: &MessageId) -> Option<usize> {
         let copies = self.copies.get(id)?;
         copies.iter().find(|copy| !copy.is_held).map(|copy| copy.edge)
     }
