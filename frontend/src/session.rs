@@ -1,7 +1,7 @@
-//! One run of a script in one lab: the ground state of a lesson's page.
+//! One run of a script in one lab: the source of truth for a lesson's page.
 //!
-//! To the lab that is watched ([`crate::client::lab_view`]) it adds the script, the open step and the
-//! answers given. Everything that is drawn is derived from that.
+//! A session extends a [`LabView`] with the script, the open step and the learner's answers.
+//! Everything that the page renders is derived from these.
 //!
 //! Invariant: nothing else writes these signals.
 
@@ -29,32 +29,31 @@ use run::Run;
 /// A handle to a run; cheap to copy.
 #[derive(Clone, Copy)]
 pub(crate) struct Session {
-    /// The lab.
     pub(crate) lab_view: LabView,
-    /// A step of the script is under way.
+    /// Whether a step is running.
     pub(crate) stepping: RwSignal<bool>,
-    /// The reader asked for the next step before there was a lab.
-    pub(crate) pressed: RwSignal<bool>,
-    /// The open step: 0 is the introduction, one more than there are steps the debrief.
+    /// Whether the learner pressed Next before the lab was ready.
+    pub(crate) pressed/*=>next_queued*/: RwSignal<bool>,
+    /// The open step: 0 is the introduction, and `n_steps + 1` is the debrief.
     pub(crate) step: RwSignal<usize>,
-    /// Steps follow one another by themselves.
-    pub(crate) playing: RwSignal<bool>,
-    /// The option chosen, by question.
+    /// Whether steps advance automatically.
+    pub(crate) playing/*=>autoplay*/: RwSignal<bool>,
+    /// The index of the chosen option, by question id.
     pub(crate) answers: RwSignal<BTreeMap<String, usize>>,
-    /// The option that is marked at the open question, and not chosen yet.
+    /// The option that is selected for the open question but not submitted yet.
     pub(crate) picked: RwSignal<Option<usize>>,
-    /// The open question has been brought into sight: the next press answers it.
-    offered: RwSignal<bool>,
+    /// Whether the open question has been scrolled into view, so that Next submits the answer.
+    offered/*=>question_shown*/: RwSignal<bool>,
     /// The variant of the script.
     pub(crate) variant: RwSignal<String>,
-    /// Steps that have been run, by the log.
+    /// The number of steps that have started, according to the log.
     pub(crate) n_run: Memo<usize>,
     /// Where the run first differed from the lesson's script, according to the log.
     pub(crate) divergence: Memo<Option<Divergence>>,
-    /// The place in the run that was left for this one.
-    pub(crate) before: RwSignal<Option<Place>>,
-    /// Another script, or one that has grown: told whenever it is so.
-    pub(crate) rewritten: Trigger,
+    /// The position in the previous run, kept so that starting over can be undone.
+    pub(crate) before/*=>previous_run*/: RwSignal<Option<Place>>,
+    /// Notified when the script is replaced or extended.
+    pub(crate) rewritten/*=>script_changed*/: Trigger,
     engine: StoredValue<Engine, LocalStorage>,
 }
 
@@ -72,19 +71,19 @@ impl From<Session> for LabView {
     }
 }
 
-/// What moves a run; none of it is shown.
+/// The session's non-reactive state.
 #[derive(Default)]
 struct Engine {
     slug: String,
     script: Rc<Script>,
-    /// The run in the lab that there is now, or will be.
+    /// The run loop of the current lab, which may still be starting.
     run: Option<Run>,
-    /// How many events there were when the last step had ended.
-    told: usize,
-    /// Somebody else runs it, and this page follows.
-    is_led: bool,
-    /// What is done by hand is written into the script.
-    keeps_deeds: bool,
+    /// The log's length when the last step ended.
+    told/*=>last_step_end*/: usize,
+    /// Whether this page only follows a presenter's run.
+    is_led/*=>is_viewer*/: bool,
+    /// Whether manual commands are appended to the script.
+    keeps_deeds/*=>is_recording*/: bool,
     /// Set if the script belongs to a lesson.
     answer_key: Option<AnswerKey>,
     /// The variant that is the lesson's Part 2.
@@ -92,22 +91,22 @@ struct Engine {
 }
 
 impl Session {
-    /// A run of this script; `slug` is where its place is kept, empty for nowhere.
+    /// Creates a session. Progress is saved under `slug`, unless it is empty.
     pub(crate) fn new(slug: &str, script: Script) -> Self {
         let lab_view = LabView::new(log(&script, script.default_variant()));
         let variant = RwSignal::new(script.default_variant().to_owned());
         let script = Rc::new(script);
         let engine = Engine { slug: slug.to_owned(), script, ..Engine::default() };
         let engine = StoredValue::new_local(engine);
-        let rewritten = Trigger::new();
+        let script_changed = Trigger::new();
         let n_run = Memo::new(move |_| {
-            rewritten.track();
+            script_changed.track();
             let ids = engine.with_value(|engine| step_ids(&engine.script, &variant.read()));
-            lab_view.playback.with(|log| steps_in(log, &ids).len())
+            lab_view.playback.with(|log| step_starts(log, &ids).len())
         });
         let divergence = Memo::new(move |_| {
             let ids = engine.with_value(|engine| step_ids(&engine.script, &variant.read()));
-            lab_view.playback.with(|log| divergence::find(log.events(), &steps_in(log, &ids)))
+            lab_view.playback.with(|log| divergence::find(log.events(), &step_starts(log, &ids)))
         });
         let session = Self {
             lab_view,
@@ -122,7 +121,7 @@ impl Session {
             n_run,
             divergence,
             before: RwSignal::new(None),
-            rewritten,
+            rewritten: script_changed,
             engine,
         };
         lab_view.on_arrival(move || session.arrived());
@@ -167,22 +166,22 @@ impl Session {
         self.step_ids().len()
     }
 
-    /// How many events there were when this many steps had been run.
+    /// The cursor at the end of `step`, which is where the next step starts.
     pub(crate) fn end_of_step(self, step: usize) -> usize {
         let ids = self.step_ids();
         self.playback.with(|log| {
-            let starts = steps_in(log, &ids);
+            let starts = step_starts(log, &ids);
             starts.get(step).copied().unwrap_or(log.len())
         })
     }
 
-    /// How many events are shown when the cursor has come to rest at the end of a step.
-    pub(crate) fn rest_of_step(self, step: usize) -> usize {
+    /// The cursor at which playback pauses at the end of `step`.
+    pub(crate) fn rest_of_step/*=>pause_position_of_step*/(self, step: usize) -> usize {
         let end = self.end_of_step(step);
         self.playback.with(|log| log.rest(end))
     }
 
-    /// The question before a step, from 1. Questions after a divergence are skipped.
+    /// The id of the question before a one-based step. Questions after a divergence are skipped.
     pub(crate) fn question(self, step: usize) -> Option<String> {
         let question = self.asked(step)?.id;
         let is_open =
@@ -190,8 +189,8 @@ impl Session {
         is_open.then_some(question)
     }
 
-    /// What the script asks before a step, and by what it is answered.
-    pub(crate) fn asked(self, step: usize) -> Option<Predict> {
+    /// The script's `predict` directive for a one-based step.
+    pub(crate) fn asked/*=>prediction*/(self, step: usize) -> Option<Predict> {
         let id = self.step_ids().get(step.checked_sub(1)?)?.clone();
         let variant = self.variant.get();
         self.engine.with_value(|engine| {
@@ -212,26 +211,26 @@ impl Session {
             && self.question(step).is_some_and(|id| !self.answers.read().contains_key(&id))
     }
 
-    /// What is run.
+    /// The current script.
     pub(crate) fn script(self) -> Rc<Script> {
         self.engine.with_value(|engine| Rc::clone(&engine.script))
     }
 
-    /// Who and what takes part.
-    pub(crate) fn cast(self) -> Cast {
+    /// The clients and objects that the script declares.
+    pub(crate) fn cast/*=>declarations*/(self) -> Cast {
         self.engine.try_with_value(|engine| engine.script.cast.clone()).unwrap_or_default()
     }
 
-    /// Keeps the place, so that a reload resumes here.
-    fn keep_place(self) {
+    /// Saves the position to local storage, so that a reload resumes here.
+    fn keep_place/*=>save_position*/(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         if let (false, Some(place)) = (slug.is_empty(), self.place()) {
             storage::set_place(&slug, &place);
         }
     }
 
-    /// Where the run is; nothing without a lab that others can reach.
-    fn place(self) -> Option<Place> {
+    /// The run's position, or `None` unless the lab is on a server.
+    fn place/*=>position*/(self) -> Option<Place> {
         let Mode::Live(lab) = self.mode.get_untracked() else { return None };
         Some(Place {
             lab,
@@ -242,13 +241,13 @@ impl Session {
         })
     }
 
-    /// Says so when the lesson goes on in another tab. What is done here would be done to the same
-    /// lab a second time.
-    pub(crate) fn heed_other_tabs(self) {
+    /// Reports an error if another tab advances the lesson. Both tabs share one lab, so continuing
+    /// here would run the same steps twice.
+    pub(crate) fn heed_other_tabs/*=>detect_other_tabs*/(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         let handle = window_event_listener(leptos::ev::storage, move |_| {
-            let kept = storage::place(&slug);
-            if kept.is_some() && self.place().is_some() && kept != self.place() {
+            let saved = storage::place(&slug);
+            if saved.is_some() && self.place().is_some() && saved != self.place() {
                 self.lab_error.set(Some(LabError::Elsewhere));
             }
         });
@@ -256,8 +255,8 @@ impl Session {
     }
 }
 
-/// An empty log of this variant. Who and what is set up in it is on the stage from the beginning.
-pub(crate) fn log(script: &Script, variant: &str) -> Playback {
+/// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
+pub(crate) fn log/*=>empty_playback*/(script: &Script, variant: &str) -> Playback {
     Playback::new(script.preset(variant))
         .with_clients(&script.cast.clients)
         .with_objects(script.staged(variant))
@@ -269,8 +268,8 @@ fn step_ids(script: &Script, variant: &str) -> Vec<String> {
     script.steps_of(variant).map(|step| step.id.clone()).collect()
 }
 
-/// The positions of the notes with which steps begin, in the order of the steps.
-fn steps_in(log: &Playback, ids: &[String]) -> Vec<usize> {
+/// The index of each step's marker event, in step order.
+fn step_starts(log: &Playback, ids: &[String]) -> Vec<usize> {
     let mut starts = Vec::new();
     for (position, event) in log.events().enumerate() {
         if let Some(id) = event.kind.step()

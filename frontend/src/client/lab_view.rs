@@ -41,7 +41,7 @@ pub(crate) enum Mode {
 
 /// The cursor's target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Heading {
+pub(crate) enum Heading/*=>CursorTarget*/ {
     /// Follow new events as they arrive.
     Newest,
     /// Stop after this many events.
@@ -54,9 +54,9 @@ pub(crate) enum LabError {
     /// The lab no longer exists.
     Expired,
     /// Another tab has taken over the lesson.
-    Elsewhere,
+    Elsewhere/*=>OtherTab*/,
     /// A reload interrupted this step.
-    CutOff(usize),
+    CutOff/*=>Interrupted*/(usize),
     /// The run could not continue.
     Failed(String),
     /// An assertion in the script failed.
@@ -64,7 +64,7 @@ pub(crate) enum LabError {
     /// An external store did not respond, or the deployment has none.
     NoStore,
     /// A manual action was rejected.
-    Refused(String),
+    Refused/*=>Rejected*/(String),
     /// A file or a link that cannot be opened.
     Unreadable(String),
     /// The deployment has reached its daily quota, so the page falls back to the simulator.
@@ -82,10 +82,10 @@ pub(crate) struct LabView {
     pub(crate) playback: RwSignal<Playback>,
     /// The number of events shown.
     pub(crate) cursor: RwSignal<usize>,
-    pub(crate) heading: RwSignal<Heading>,
+    pub(crate) heading/*=>cursor_target*/: RwSignal<Heading>,
     pub(crate) mode: RwSignal<Mode>,
     /// The socket's state.
-    pub(crate) link: RwSignal<ConnectionState>,
+    pub(crate) link/*=>connection*/: RwSignal<ConnectionState>,
     /// The current error, if any.
     pub(crate) lab_error: RwSignal<Option<LabError>>,
     /// Scales how long each event is shown. Lessons use 1; lower is faster.
@@ -100,11 +100,11 @@ struct Engine {
     generation: u32,
     driver: Option<Rc<LabDriver>>,
     socket: Option<Socket>,
-    walk: Option<Timeout>,
+    walk/*=>timer*/: Option<Timeout>,
     on_arrival: Option<Rc<dyn Fn()>>,
     arrivals: Notify,
     /// Use the simulator even if a server is available.
-    stays_in_page: bool,
+    stays_in_page/*=>forces_simulator*/: bool,
 }
 
 impl Drop for Engine {
@@ -131,22 +131,22 @@ impl LabView {
     }
 
     /// Sets whether the next lab is simulated even if a server is available.
-    pub(crate) fn stay_in_page(self, stays: bool) {
-        self.engine.update_value(|engine| engine.stays_in_page = stays);
+    pub(crate) fn stay_in_page/*=>set_forces_simulator*/(self, forced: bool) {
+        self.engine.update_value(|engine| engine.stays_in_page = forced);
     }
 
     /// Whether the simulator was explicitly chosen.
-    pub(crate) fn stays_in_page(self) -> bool {
+    pub(crate) fn stays_in_page/*=>forces_simulator*/(self) -> bool {
         self.engine.try_with_value(|engine| engine.stays_in_page).unwrap_or(false)
     }
 
     /// Sets the callback that runs whenever the cursor reaches its target.
-    pub(crate) fn on_arrival(self, act: impl Fn() + 'static) {
-        self.engine.update_value(|engine| engine.on_arrival = Some(Rc::new(act)));
+    pub(crate) fn on_arrival(self, callback: impl Fn() + 'static) {
+        self.engine.update_value(|engine| engine.on_arrival = Some(Rc::new(callback)));
     }
 
     /// Waits until the cursor reaches its target or the lab is replaced.
-    pub(crate) async fn arrival(self) {
+    pub(crate) async fn arrival/*=>wait_for_arrival*/(self) {
         let generation = self.generation();
         while self.is_current(generation) && untrack(|| self.is_walking()) {
             let arrival = self.engine.with_value(|engine| engine.arrivals.notified());
@@ -164,7 +164,7 @@ impl LabView {
         Memo::new(move |_| self.playback.with(|log| log.snapshot_at(self.cursor.get())))
     }
 
-    /// The Unix time by the lab's clock. Untracked.
+    /// The Unix time by the lab's clock. Does not subscribe to any signal.
     pub(crate) fn now_ms(self) -> u64 {
         self.driver().map_or(0, |driver| driver.now_ms())
     }

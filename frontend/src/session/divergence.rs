@@ -63,20 +63,20 @@ pub(super) async fn record<D: Driver + 'static>(runner: &mut Runner<D>, reason: 
 }
 
 /// Describes a step's first failed check, or else an outcome that contradicts the right answer.
-pub(super) fn mismatch(report: &StepReport, cast: &Cast, answer: Option<&str>) -> Option<String> {
+pub(super) fn mismatch(report: &StepReport, declarations: &Cast, answer: Option<&str>) -> Option<String> {
     if let Some(check) = report.checks().find(|check| !check.met) {
-        return Some(describe(check, cast));
+        return Some(describe(check, declarations));
     }
     let (expected, found) = (answer?, report.answer.as_deref().unwrap_or("no reply"));
     (expected != found)
         .then(|| format!("The outcome should have been `{expected}`, but it was `{found}`."))
 }
 
-fn describe(check: &Check, cast: &Cast) -> String {
+fn describe(check: &Check, declarations: &Cast) -> String {
     if check.found == "no_store" {
         return "The external store did not respond.".to_owned();
     }
-    let Ok(Command::Expect(expectation)) = parse_command(cast, &check.expected) else {
+    let Ok(Command::Expect(expectation)) = parse_command(declarations, &check.expected) else {
         // A response check has the form `[variants] -> outcome field=value`.
         let expected = check.expected.split_once("-> ").map_or(&*check.expected, |(_, rest)| rest);
         return describe_response(expected, &check.found);
@@ -85,11 +85,11 @@ fn describe(check: &Check, cast: &Cast) -> String {
         Expectation::AllHold => {
             "Every invariant should have held, but one was violated.".to_owned()
         }
-        Expectation::Holds(one) => {
-            format!("The invariant “{}” should have held, but it was violated.", one.label())
+        Expectation::Holds(invariant) => {
+            format!("The invariant “{}” should have held, but it was violated.", invariant.label())
         }
-        Expectation::Broken(one) => {
-            format!("The script expected a violation of “{}”, but there was none.", one.label())
+        Expectation::Broken(invariant) => {
+            format!("The script expected a violation of “{}”, but there was none.", invariant.label())
         }
         Expectation::Field { object, field, value } => {
             let found = check.found.split_once('=').map_or(&*check.found, |(_, found)| found);
@@ -99,7 +99,7 @@ fn describe(check: &Check, cast: &Cast) -> String {
                 node.object_kind() == Some(ObjectKind::Transaction) && node.name() == field
             };
             let subject =
-                if cast.objects.iter().any(is_transaction) { "Transaction" } else { "Field" };
+                if declarations.objects.iter().any(is_transaction) { "Transaction" } else { "Field" };
             let found = match found {
                 "nothing" | "none" => "there was no record of it".to_owned(),
                 found => format!("it was `{found}`"),

@@ -1,4 +1,4 @@
-//! Opening a lab for a run: a fresh one, the one of the last visit, or the page's own.
+//! Starts a run in a new lab, resumes a saved run, or attaches to a presenter's lab.
 
 use std::rc::Rc;
 
@@ -6,34 +6,34 @@ use leptos::prelude::*;
 use lessons::runner::Runner;
 use lessons::script::Command;
 
-use super::run::{Deeds, RunEnd};
+use super::run::{JobQueue, RunEnd};
 use super::{LabError, Mode, Session};
 use crate::browser::storage::{self, Place};
 use crate::client::live::LabDriver;
 
-/// How a run begins.
+/// Options for starting a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Start {
-    /// In this variant; nothing for the one that is set.
+    /// The variant to run, or `None` to keep the current one.
     pub(crate) variant: Option<String>,
-    /// Run this many steps at once, as in a run that was left there.
+    /// The number of steps to fast-forward through.
     pub(crate) up_to: usize,
-    /// Then open the next one.
-    pub(crate) and_on: bool,
+    /// Whether to open the next step after fast-forwarding.
+    pub(crate) and_on/*=>open_next*/: bool,
 }
 
 impl Session {
-    /// Goes on where the last visit stopped, or begins.
+    /// Resumes the saved run, or starts a new one.
     pub(crate) fn resume_or_start(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
-        match storage::place(&slug).filter(|place| !place.lab.is_empty()) {
-            Some(place) => self.resume_place(place),
+        match storage::place(&slug).filter(|position| !position.lab.is_empty()) {
+            Some(position) => self.resume_place(position),
             None => self.start(Start::default()),
         }
     }
 
-    /// Begins with this step of a variant; those before it are run at once. At the beginning of
-    /// the lesson if it has no such step.
+    /// Starts at a step of a variant, fast-forwarding through the earlier steps. Starts at the
+    /// introduction if there is no such step.
     pub(crate) fn start_at(self, variant: &str, step: &str) {
         let script = self.script();
         self.start(match script.find_step(variant, step) {
@@ -44,28 +44,28 @@ impl Session {
         });
     }
 
-    /// Begins in a fresh lab; what was recorded before is gone from the page.
+    /// Starts in a new lab, and discards the current log. Does nothing for a viewer.
     pub(crate) fn start(self, start: Start) {
         if self.engine.with_value(|engine| engine.is_led) {
             return;
         }
         self.reset(start.variant.as_deref());
         if start.up_to > 0 {
-            // That page is open from the beginning, and not each one before it for a moment.
+            // Open the target step now, so that the earlier steps do not flash by.
             self.stepping.set(true);
             self.set_step(start.up_to + usize::from(start.and_on));
         }
-        self.begin_run(|deeds| self.run_in_fresh_lab(start, deeds));
+        self.begin_run(|jobs| self.run_in_fresh_lab(start, jobs));
     }
 
-    /// From now on this page follows somebody else's run, and begins none.
-    pub(crate) fn be_led(self) {
+    /// Makes this session follow a presenter. It no longer starts runs of its own.
+    pub(crate) fn be_led/*=>become_viewer*/(self) {
         self.engine.update_value(|engine| engine.is_led = true);
     }
 
-    /// Shows somebody else's lab, all that has happened in it at once. What has been answered stays:
-    /// it is about the run that is shown, and not about this page's.
-    pub(crate) fn look_on(self, variant: &str, driver: LabDriver, view: String) {
+    /// Attaches to a presenter's lab and jumps to its latest event. Keeps the answers, because they
+    /// belong to the presenter's run.
+    pub(crate) fn look_on/*=>attach_read_only*/(self, variant: &str, driver: LabDriver, view: String) {
         let answers = self.answers.get_untracked();
         self.reset(Some(variant));
         self.answers.set(answers);
@@ -73,8 +73,8 @@ impl Session {
         self.skip();
     }
 
-    /// Shows this step, and walks to where its picture is heading.
-    pub(crate) fn look_at(self, step: usize, until: Option<usize>) {
+    /// Opens `step` and plays to cursor `until`, or follows new events if it is `None`.
+    pub(crate) fn look_at/*=>sync_to*/(self, step: usize, until: Option<usize>) {
         if self.step.get_untracked() != step {
             self.set_step(step);
         }
@@ -84,7 +84,7 @@ impl Session {
         }
     }
 
-    async fn run_in_fresh_lab(self, start: Start, deeds: Deeds) {
+    async fn run_in_fresh_lab(self, start: Start, jobs: JobQueue) {
         let Some(driver) = self.make_lab(self.generation()).await else { return };
         let variant = self.variant.get_untracked();
         let mut runner = Runner::with_variant((*self.script()).clone(), &variant, driver);
@@ -92,58 +92,58 @@ impl Session {
             runner.keep_deeds();
         }
         self.keep_place();
-        // The cast is on the stage before the first step.
+        // An empty command makes the runner set up the declared nodes before the first step.
         self.perform(Command::Wait(0));
         self.run_up_to(start.up_to, start.and_on);
         self.take_press();
-        self.run_with_fallback(runner, deeds).await;
+        self.run_with_fallback(runner, jobs).await;
     }
 
     /// Runs the script. If the daily quota ends the run, replays it in the simulator and continues.
-    async fn run_with_fallback(self, runner: Runner<LabDriver>, deeds: Deeds) {
-        if self.run(runner, deeds).await == RunEnd::QuotaExceeded {
+    async fn run_with_fallback(self, runner: Runner<LabDriver>, jobs: JobQueue) {
+        if self.run(runner, jobs).await == RunEnd::QuotaExceeded {
             let (step, answers) = (self.step.get_untracked(), self.answers.get_untracked());
             self.start(Start { up_to: step.saturating_sub(1), and_on: true, ..Start::default() });
             self.answers.set(answers);
         }
     }
 
-    /// Goes on in a lab that was left.
-    pub(crate) fn resume_place(self, place: Place) {
-        self.reset(Some(&place.variant));
-        self.begin_run(|deeds| self.resume(place, deeds));
+    /// Resumes a run from a saved position.
+    pub(crate) fn resume_place/*=>resume_from*/(self, position: Place) {
+        self.reset(Some(&position.variant));
+        self.begin_run(|jobs| self.resume(position, jobs));
     }
 
-    async fn resume(self, place: Place, deeds: Deeds) {
-        let driver = match LabDriver::reach(&place.lab).await {
+    async fn resume(self, position: Place, jobs: JobQueue) {
+        let driver = match LabDriver::reach(&position.lab).await {
             Ok((driver, _)) => Rc::new(driver),
             Err(error) if error.is_gone() => {
                 self.pressed.set(false);
                 self.lab_error.set(Some(LabError::Expired));
-                self.answers.set(place.answers);
+                self.answers.set(position.answers);
                 return;
             }
-            // No server: the lab is out of reach, so the page plays by itself.
+            // The server is unreachable. Restarting falls back to the simulator.
             Err(_) => return self.restart(),
         };
         let log = driver.log().after(0);
         if log.len() <= 1 {
-            // Left before it was set up.
-            return self.start(Start { variant: Some(place.variant), ..Start::default() });
+            // The page was closed before the lab was set up.
+            return self.start(Start { variant: Some(position.variant), ..Start::default() });
         }
-        self.answers.set(place.answers);
-        self.attach(Rc::clone(&driver), Mode::Live(place.lab));
-        self.show_place(place.step, place.running);
+        self.answers.set(position.answers);
+        self.attach(Rc::clone(&driver), Mode::Live(position.lab));
+        self.restore_step(position.step, position.running);
         let runner = Runner::restore((*self.script()).clone(), driver, &log);
         self.keep_place();
         self.take_press();
-        self.run_with_fallback(runner, deeds).await;
+        self.run_with_fallback(runner, jobs).await;
     }
 
-    /// Shows the step that was open, with everything up to its end.
-    fn show_place(self, step: usize, was_running: bool) {
+    /// Reopens the saved step and jumps to its end.
+    fn restore_step(self, step: usize, was_running: bool) {
         let n_run = self.n_run.get_untracked();
-        // The page may have gone while steps were still being run for the one that was open.
+        // The page may have been closed while it was still fast-forwarding to this step.
         let step = step.min(untrack(|| self.n_steps()) + 1).min(n_run + 1);
         self.set_step(step);
         if step < n_run {
@@ -156,15 +156,15 @@ impl Session {
         }
     }
 
-    /// Begins anew in a fresh lab. The run so far can be taken up again.
+    /// Restarts in a new lab. [`Self::undo_start_over`] returns to the previous run.
     pub(crate) fn start_over(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
-        // In a room, a lesson has no saved place.
+        // In a room, a lesson has no saved position.
         let is_lesson = self.engine.with_value(|engine| engine.answer_key.is_some());
         let current = || self.place().filter(|_| is_lesson);
-        let before = storage::place(&slug).or_else(current).filter(|place| place.step > 0);
+        let previous = storage::place(&slug).or_else(current).filter(|position| position.step > 0);
         self.restart();
-        self.before.set(before);
+        self.before.set(previous);
     }
 
     /// Returns to the introduction in a new lab. Part 2 restarts as Part 1, which is what the
@@ -184,26 +184,26 @@ impl Session {
         self.answers.set(answers);
     }
 
-    /// Goes back to the run that was left for a new one.
-    pub(crate) fn take_back(self) {
-        let before = self.before.get_untracked();
+    /// Returns to the run that [`Self::start_over`] replaced.
+    pub(crate) fn take_back/*=>undo_start_over*/(self) {
+        let previous = self.before.get_untracked();
         self.before.set(None);
-        if let Some(place) = before {
-            self.resume_place(place);
+        if let Some(position) = previous {
+            self.resume_place(position);
         }
     }
 
-    /// The same script from the beginning, or up to a step, in a fresh lab.
+    /// Reruns the script in a new lab, fast-forwarding through the first `up_to` steps.
     pub(crate) fn run_again(self, up_to: usize) {
         self.start(Start { variant: None, up_to, ..Start::default() });
     }
 
-    /// Forgets the lab, the log and how far the run was.
+    /// Clears the lab, the log and the progress.
     fn reset(self, variant: Option<&str>) {
         self.engine.update_value(|engine| {
             engine.run = None;
             engine.told = 0;
-            let known = engine.script.variants.iter().any(|one| Some(one.id.as_str()) == variant);
+            let known = engine.script.variants.iter().any(|known| Some(known.id.as_str()) == variant);
             if let Some(variant) = variant.filter(|_| known) {
                 self.variant.set(variant.to_owned());
             }

@@ -1,4 +1,4 @@
-//! A scene that grows while somebody plays with it: what is done by hand becomes its script.
+//! Records manual commands into the scenario's script.
 
 use std::rc::Rc;
 
@@ -9,26 +9,26 @@ use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
 
 use super::open::Start;
-use super::run::Deed;
+use super::run::Job;
 use super::{LabError, Session};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
 impl Session {
-    /// From the next lab on, what is done by hand is written into the script.
-    pub(crate) fn keep_deeds(self) {
+    /// Records manual commands into the script, starting with the next lab.
+    pub(crate) fn keep_deeds/*=>start_recording*/(self) {
         self.engine.update_value(|engine| engine.keeps_deeds = true);
     }
 
-    /// Somebody or something more takes part.
+    /// Adds a client or object to the scenario.
     pub(crate) fn declare(self, node: NodeId, rules: RulesUpdate) {
-        self.ask_for(Deed::Declare(node, rules));
+        self.ask_for(Job::Declare(node, rules));
     }
 
-    /// Plays another script in a fresh lab, its first steps at once.
+    /// Replaces the script and runs it in a new lab.
     pub(crate) fn play_script(self, script: Script, start: Start) {
-        // The settings of the script before are not those of this one.
-        let is_known = |id: &String| script.variants.iter().any(|one| one.id == *id);
+        // The new script may not have the selected variant.
+        let is_known = |id: &String| script.variants.iter().any(|variant| variant.id == *id);
         if !self.variant.with_untracked(is_known) {
             self.variant.set(script.default_variant().to_owned());
         }
@@ -37,7 +37,7 @@ impl Session {
         self.start(start);
     }
 
-    pub(super) async fn do_declare(
+    pub(super) async fn do_declare/*=>execute_declare*/(
         self,
         runner: &mut Runner<LabDriver>,
         (node, rules): (NodeId, RulesUpdate),
@@ -51,11 +51,11 @@ impl Session {
         }
     }
 
-    /// Shows what has been written down, and the step that it belongs to.
-    pub(super) fn take_script(self, script: &Script) {
-        let (keeps, is_same) =
+    /// While recording, adopts the runner's updated script and opens its latest step.
+    pub(super) fn take_script/*=>sync_script*/(self, script: &Script) {
+        let (is_recording, is_same) =
             self.engine.with_value(|engine| (engine.keeps_deeds, *engine.script == *script));
-        if !keeps || is_same {
+        if !is_recording || is_same {
             return;
         }
         let n_events = self.playback.with_untracked(Playback::len);

@@ -1,8 +1,7 @@
-//! Running: the steps of the script, and acts by hand in between.
+//! The run loop, which executes script steps and manual commands.
 //!
-//! Invariant: one future has the runner, from when there is a lab until there is another one, and
-//! does one deed after the other, in the order in which they were asked for. What is done to an
-//! object while it is at work reaches the object at once.
+//! Invariant: one future owns the runner for the lifetime of a lab, and executes jobs in FIFO
+//! order. While it is busy, some control commands (see [`immediate_control`]) bypass the queue.
 
 use std::pin::pin;
 
@@ -23,39 +22,39 @@ use super::{Heading, LabError, Session, divergence};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
-/// How long a step's last picture stays when steps follow by themselves, in ms.
+/// How long autoplay waits at the end of a step.
 const READING_MS: u32 = 1_600;
 
-/// What the runner is asked for.
-pub(super) enum Deed {
-    /// The step that is open.
+/// A unit of work for the run loop.
+pub(super) enum Job {
+    /// Run the open step.
     Step,
-    /// So many steps one after the other, without a look at each; then perhaps on to the next.
-    Steps { n: usize, and_on: bool },
-    /// An act by hand.
-    Act(Command),
-    /// Somebody or something more takes part.
+    /// Fast-forward through `n` steps, then optionally open the next one.
+    Steps { n: usize, open_next: bool },
+    /// Execute a manual command.
+    Command(Command),
+    /// Add a client or object.
     Declare(NodeId, RulesUpdate),
 }
 
 /// Why the run loop returned.
 #[derive(PartialEq, Eq)]
 pub(super) enum RunEnd {
-    /// The command queue was closed.
+    /// The job queue was closed.
     Closed,
     /// The deployment reached its daily quota.
     QuotaExceeded,
 }
 
-/// What is still to be done.
-pub(super) type Deeds = UnboundedReceiver<Deed>;
+/// The receiving end of the job queue.
+pub(super) type JobQueue = UnboundedReceiver<Job>;
 
-/// A run in one lab. Without this it ends where it is: nothing that it still waits for matters to
-/// the lab that comes after.
+/// A handle to one lab's run loop. Dropping it aborts the loop, so that pending responses cannot
+/// affect the next lab.
 pub(super) struct Run {
-    deeds: UnboundedSender<Deed>,
-    /// How many are not done yet.
-    n_asked: usize,
+    jobs: UnboundedSender<Job>,
+    /// The number of jobs that are queued or running.
+    n_pending: usize,
     end: AbortHandle,
 }
 
@@ -66,46 +65,46 @@ impl Drop for Run {
 }
 
 impl Session {
-    /// Begins a run, which finds itself a lab. What is asked for meanwhile waits for it.
-    pub(super) fn begin_run<F: Future<Output = ()> + 'static>(self, run: impl FnOnce(Deeds) -> F) {
-        let (deeds, asked) = unbounded();
-        let (run, end) = abortable(run(asked));
-        self.engine.update_value(|engine| engine.run = Some(Run { deeds, n_asked: 0, end }));
+    /// Spawns a run, which must create or resume its lab. Jobs are queued until it is ready.
+    pub(super) fn begin_run<F: Future<Output = ()> + 'static>(self, run: impl FnOnce(JobQueue) -> F) {
+        let (jobs, queue) = unbounded();
+        let (run, end) = abortable(run(queue));
+        self.engine.update_value(|engine| engine.run = Some(Run { jobs, n_pending: 0, end }));
         spawn_local(async move {
-            // It has ended, or the page is in another lab.
+            // An error only means that the run was aborted.
             let _ = run.await;
         });
     }
 
-    pub(super) fn ask_for(self, deed: Deed) {
+    pub(super) fn ask_for/*=>enqueue*/(self, job: Job) {
         self.engine.update_value(|engine| {
             if let Some(run) = &mut engine.run {
-                run.n_asked += 1;
-                // Without a lab nobody takes it.
-                let _ = run.deeds.unbounded_send(deed);
+                run.n_pending += 1;
+                // Sending fails if the run has ended, for example because it found no lab.
+                let _ = run.jobs.unbounded_send(job);
             }
         });
     }
 
-    /// Executes queued commands in order, and listens for responses in between.
-    pub(super) async fn run(self, mut runner: Runner<LabDriver>, mut deeds: Deeds) -> RunEnd {
-        while let Some(deed) = next_deed(&mut runner, &mut deeds).await {
+    /// Executes queued jobs in order, and listens for responses in between.
+    pub(super) async fn run(self, mut runner: Runner<LabDriver>, mut jobs: JobQueue) -> RunEnd {
+        while let Some(job) = next_job(&mut runner, &mut jobs).await {
             self.keep_place();
-            let goes_on = match deed {
-                Deed::Step => self.do_step(&mut runner).await,
-                Deed::Steps { n, and_on } => self.do_steps(&mut runner, n, and_on).await,
-                Deed::Act(command) => self.do_act(&mut runner, command).await,
-                Deed::Declare(node, rules) => {
+            let can_continue = match job {
+                Job::Step => self.execute_step(&mut runner).await,
+                Job::Steps { n, open_next } => self.execute_steps(&mut runner, n, open_next).await,
+                Job::Command(command) => self.execute_command(&mut runner, command).await,
+                Job::Declare(node, rules) => {
                     self.do_declare(&mut runner, (node, rules)).await;
                     true
                 }
             };
-            if !goes_on {
+            if !can_continue {
                 return RunEnd::QuotaExceeded;
             }
             self.engine.update_value(|engine| {
                 if let Some(run) = &mut engine.run {
-                    run.n_asked -= 1;
+                    run.n_pending -= 1;
                 }
             });
         }
@@ -117,16 +116,16 @@ impl Session {
         if !self.stepping.get_untracked() {
             self.stepping.set(true);
             self.follow();
-            self.ask_for(Deed::Step);
+            self.ask_for(Job::Step);
         }
     }
 
-    async fn do_step(self, runner: &mut Runner<LabDriver>) -> bool {
-        // What is played in the page by choice is looked at afterwards, event by event.
+    async fn execute_step(self, runner: &mut Runner<LabDriver>) -> bool {
+        // If the simulator was chosen explicitly, run at full speed and play the events afterward.
         self.fast_forward(self.stays_in_page());
-        let done = self.run_checked_step(runner).await;
+        let result = self.run_checked_step(runner).await;
         self.fast_forward(false);
-        if !self.end_step(done).await {
+        if !self.end_step(result).await {
             return false;
         }
         if !untrack(|| self.is_walking()) {
@@ -135,34 +134,34 @@ impl Session {
         true
     }
 
-    /// Runs so many steps of a fresh lab one after the other, without looking at each.
-    pub(super) fn run_up_to(self, n: usize, and_on: bool) {
+    /// Fast-forwards a new lab through its first `n` steps.
+    pub(super) fn run_up_to(self, n: usize, open_next: bool) {
         if n > 0 {
             self.stepping.set(true);
-            self.ask_for(Deed::Steps { n, and_on });
-        } else if and_on {
+            self.ask_for(Job::Steps { n, open_next });
+        } else if open_next {
             self.next();
         }
     }
 
-    async fn do_steps(self, runner: &mut Runner<LabDriver>, n: usize, and_on: bool) -> bool {
-        let mut done = Ok(());
+    async fn execute_steps(self, runner: &mut Runner<LabDriver>, n: usize, open_next: bool) -> bool {
+        let mut result = Ok(());
         self.fast_forward(true);
         for _ in 0..n {
-            done = self.run_checked_step(runner).await;
-            if done.is_err() {
+            result = self.run_checked_step(runner).await;
+            if result.is_err() {
                 break;
             }
         }
         self.fast_forward(false);
-        if !self.end_step(done).await {
+        if !self.end_step(result).await {
             return false;
         }
         self.skip();
-        if and_on {
+        if open_next {
             self.next();
         } else if self.stays_in_page() {
-            // It was asked for at this point.
+            // The caller asked for this exact position, so ignore later events.
             self.stay();
         }
         true
@@ -173,8 +172,8 @@ impl Session {
         let step = runner.next_step().cloned();
         let question = step.as_ref().and_then(|step| step.prediction(runner.variant()));
         let expected = question.and_then(|question| self.expected_outcome(question));
-        let done = runner.run_step().await;
-        let mismatch = match &done {
+        let result = runner.run_step().await;
+        let mismatch = match &result {
             Ok(Some(report)) => divergence::mismatch(report, &self.cast(), expected.as_deref()),
             // A step that failed before it began is still the next one, and has changed nothing.
             Err(_) if runner.next_step() != step.as_ref() => {
@@ -191,7 +190,7 @@ impl Session {
             }
         }
         let lacks_store = |check: &Check| !check.met && check.found == "no_store";
-        if done?.is_some_and(|report| report.checks().any(lacks_store)) {
+        if result?.is_some_and(|report| report.checks().any(lacks_store)) {
             self.lab_error.set(Some(LabError::NoStore));
         }
         Ok(())
@@ -203,50 +202,51 @@ impl Session {
         }
     }
 
-    /// Shows what the step led to; false if the daily quota ended the run.
-    async fn end_step(self, done: Result<(), RunError>) -> bool {
+    /// Fetches the step's events and reports any error. Returns `false` if the daily quota ended
+    /// the run.
+    async fn end_step(self, result: Result<(), RunError>) -> bool {
         self.catch_up().await;
         let n_events = self.playback.with_untracked(Playback::len);
         self.engine.update_value(|engine| engine.told = n_events);
         self.stepping.set(false);
         self.keep_place();
-        if done.is_err() && self.driver().is_some_and(|driver| driver.is_over_quota()) {
+        if result.is_err() && self.driver().is_some_and(|driver| driver.is_over_quota()) {
             return false;
         }
-        if let Err(error) = done {
+        if let Err(error) = result {
             self.playing.set(false);
             self.lab_error.set(Some(LabError::Failed(error.problem)));
         }
         true
     }
 
-    /// Does something by hand, now or as soon as what is under way has ended.
+    /// Executes a manual command, either immediately or after the queued jobs.
     pub(crate) fn perform(self, command: Command) {
         if self.take_up(&command) {
             return;
         }
-        // What is written down is done in its order.
-        let run = |engine: &super::Engine| {
-            !engine.keeps_deeds && engine.run.as_ref().is_some_and(|run| run.n_asked > 0)
+        // While recording, every command is queued, so that the script has them in order.
+        let has_jobs = |engine: &super::Engine| {
+            !engine.keeps_deeds && engine.run.as_ref().is_some_and(|run| run.n_pending > 0)
         };
-        let is_busy = self.engine.with_value(run);
-        if let (true, Command::Object(object, act)) = (is_busy, &command)
-            && let Some(control) = immediate(act)
+        let is_busy = self.engine.with_value(has_jobs);
+        if let (true, Command::Object(object, action)) = (is_busy, &command)
+            && let Some(control) = immediate_control(action)
         {
             let object = object.clone();
             let Some(driver) = self.driver() else { return };
             spawn_local(async move {
-                let done = driver.control(&object, &control).await;
-                if let Some(reason) = refusal(done.map(Some).map_err(|error| error.0)) {
+                let result = driver.control(&object, &control).await;
+                if let Some(reason) = rejection_reason(result.map(Some).map_err(|error| error.0)) {
                     self.lab_error.try_set(Some(LabError::Refused(reason)));
                 }
             });
             return;
         }
-        self.ask_for(Deed::Act(command));
+        self.ask_for(Job::Command(command));
     }
 
-    /// The same for a line of the script language.
+    /// Parses a line of the script language and passes it to [`Self::perform`].
     pub(crate) fn perform_line(self, text: &str) {
         match parse_command(&self.cast(), text) {
             Ok(command) => self.perform(command),
@@ -254,7 +254,7 @@ impl Session {
         }
     }
 
-    async fn do_act(self, runner: &mut Runner<LabDriver>, command: Command) -> bool {
+    async fn execute_command(self, runner: &mut Runner<LabDriver>, command: Command) -> bool {
         self.leave_rest();
         self.heading.set(Heading::Newest);
         let waits = matches!(
@@ -262,10 +262,10 @@ impl Session {
             Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
         );
         self.fast_forward(waits && self.stays_in_page());
-        let done = runner.perform(command).await;
+        let result = runner.perform(command).await;
         self.fast_forward(false);
         self.catch_up().await;
-        match refusal(done.map(|report| report.control).map_err(|error| error.problem)) {
+        match rejection_reason(result.map(|report| report.control).map_err(|error| error.problem)) {
             Some(reason) => self.lab_error.set(Some(LabError::Refused(reason))),
             None => self.forget_refusal(),
         }
@@ -273,26 +273,26 @@ impl Session {
         true
     }
 
-    /// Plays on, or stops playing.
-    pub(crate) fn toggle_playing(self) {
+    /// Starts or stops autoplay.
+    pub(crate) fn toggle_playing/*=>toggle_autoplay*/(self) {
         let has_steps = untrack(|| self.n_steps()) > 0;
-        let playing = has_steps && !self.playing.get_untracked();
-        self.playing.set(playing);
-        if playing {
-            self.play_on();
+        let autoplay = has_steps && !self.playing.get_untracked();
+        self.playing.set(autoplay);
+        if autoplay {
+            self.continue_autoplay();
         } else if untrack(|| self.is_walking()) {
             self.jump(self.cursor.get_untracked());
         }
     }
 
-    /// Called when the cursor has arrived: the next step, if steps follow by themselves.
-    pub(super) fn arrived(self) {
+    /// Called when the cursor reaches its target. Schedules the next step during autoplay.
+    pub(super) fn arrived/*=>schedule_autoplay*/(self) {
         if self.playing.try_get_untracked() == Some(true) && !self.stepping.get_untracked() {
-            gloo_timers::callback::Timeout::new(READING_MS, move || self.play_on()).forget();
+            gloo_timers::callback::Timeout::new(READING_MS, move || self.continue_autoplay()).forget();
         }
     }
 
-    fn play_on(self) {
+    fn continue_autoplay(self) {
         if self.playing.try_get_untracked() != Some(true) {
             return;
         }
@@ -301,7 +301,7 @@ impl Session {
         }
         let step = self.step.get_untracked();
         match untrack(|| self.next_press()) {
-            // Here somebody has to decide.
+            // These need the learner's input.
             Press::GoOn | Press::Ask | Press::Answer(_) => self.playing.set(false),
             _ if self.cursor.get_untracked() < untrack(|| self.rest_of_step(step)) => {
                 self.walk_to(untrack(|| self.end_of_step(step)));
@@ -311,32 +311,32 @@ impl Session {
     }
 }
 
-/// What is to be done next. Until that comes, replies are heard when they come: a caller of a
-/// transfer may wait for minutes, until somebody has delivered the last vote.
-async fn next_deed(runner: &mut Runner<LabDriver>, deeds: &mut Deeds) -> Option<Deed> {
+/// Waits for the next job, and handles responses in the meantime. A transfer's client may wait for
+/// minutes, until the learner delivers the last vote.
+async fn next_job(runner: &mut Runner<LabDriver>, jobs: &mut JobQueue) -> Option<Job> {
     loop {
-        match select(deeds.next(), pin!(runner.listen())).await {
-            Either::Left((deed, _)) => return deed,
+        match select(jobs.next(), pin!(runner.listen())).await {
+            Either::Left((job, _)) => return job,
             Either::Right((Ok(()), _)) => {}
-            // Whoever asks for something next is told what is wrong.
+            // Stop listening. The next job will report the error.
             Either::Right((Err(_), _)) => break,
         }
     }
-    deeds.next().await
+    jobs.next().await
 }
 
-/// Why something that was done by hand had no effect, if it had none.
-fn refusal(done: Result<Option<ControlReply>, String>) -> Option<String> {
-    match done {
+/// The reason that a manual command had no effect, if it failed or was rejected.
+fn rejection_reason(result: Result<Option<ControlReply>, String>) -> Option<String> {
+    match result {
         Err(problem) => Some(problem),
         Ok(Some(ControlReply::Refused { reason })) => Some(reason),
         Ok(_) => None,
     }
 }
 
-/// What can be done to an object without the runner.
-fn immediate(act: &ObjectAct) -> Option<Control> {
-    Some(match act {
+/// Converts an action to a control request, if it can be sent without the runner.
+fn immediate_control(action: &ObjectAct) -> Option<Control> {
+    Some(match action {
         ObjectAct::Rules(update) => Control::Rules(update.clone()),
         ObjectAct::Crash(crash) => Control::Crash(crash.clone()),
         ObjectAct::Restart => Control::Restart,

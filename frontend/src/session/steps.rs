@@ -1,7 +1,7 @@
-//! Where one is in a lesson, and what the next press of "Next" does.
+//! Navigation between a lesson's steps, and the behavior of Next.
 //!
-//! Invariant: [`Session::next_press`] alone decides that. The button, the keys, a clicker and the
-//! session itself ask it.
+//! Invariant: only [`Session::next_press`] decides what Next does. The button, the keyboard, a
+//! presentation remote and autoplay all use it.
 
 use leptos::prelude::*;
 use lessons::runner::delivery::{meant, waiting};
@@ -10,43 +10,42 @@ use lessons::script::{Command, ObjectAct};
 use super::{Heading, LabError, Mode, Session};
 use crate::browser::storage::{self, Progress};
 
-/// Whoever would not guess has chosen what is no option.
+/// The answer recorded when the learner skips a question. It is never a valid option index.
 pub(crate) const NO_GUESS: usize = usize::MAX;
 
-/// What the next press does.
+/// The effect of pressing Next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Press {
-    /// It is kept until there is a lab.
-    Keep,
-    /// A step runs. What there is of it is shown at once.
+    /// Queue the press until the lab is ready.
+    Keep/*=>Queue*/,
+    /// A step is running or a press is already queued. Only jump to the latest event.
     Wait,
-    /// What is still being shown is shown to its end, at once.
+    /// Jump to the end of the current playback.
     Skip,
-    /// This step of the recording is shown, or what is said after the last one.
+    /// Replay this step, which has already run, or show the debrief.
     Show(usize),
-    /// This step is opened, and runs unless a question comes first, or a letter that is the
-    /// reader's to deliver.
+    /// Open this step and run it, unless it starts with a question or a manual delivery.
     Open(usize),
-    /// The open step runs.
+    /// Run the open step.
     Run,
-    /// The open question has to be answered: it comes into sight.
+    /// Scroll the unanswered question into view.
     Ask,
-    /// It was in sight, and gets this answer.
+    /// Submit this answer to the visible question.
     Answer(usize),
-    /// There is no further step: on to what comes after the lesson.
-    GoOn,
-    /// Nothing. What went wrong has to be dealt with first.
+    /// The lesson is over: continue to whatever follows it.
+    GoOn/*=>Continue*/,
+    /// Do nothing until the error is resolved.
     Stop,
 }
 
 impl Session {
-    /// What the next press does, as things are now.
+    /// What pressing Next would do now.
     pub(crate) fn next_press(self) -> Press {
         let (step, n_steps, n_run) = (self.step.get(), self.n_steps(), self.n_run.get());
         if step > n_steps {
             return Press::GoOn;
         }
-        // Several may run one after the other: their questions are not asked again.
+        // Checked first, so that fast-forwarding does not stop at questions.
         if self.stepping.get() && step >= n_run {
             return Press::Wait;
         }
@@ -54,38 +53,38 @@ impl Session {
             let picked = self.picked.get().unwrap_or(NO_GUESS);
             return if self.offered.get() { Press::Answer(picked) } else { Press::Ask };
         }
-        // What follows would be about things that did not happen.
-        let is_over = self.lab_error.with(|lab_error| {
+        // After these errors, later steps would describe events that did not happen.
+        let has_failed = self.lab_error.with(|lab_error| {
             matches!(lab_error, Some(LabError::Expired | LabError::Elsewhere | LabError::Failed(_)))
         });
-        // The lab is still being made or found again.
-        if !is_over && self.mode.get() == Mode::Starting {
+        // The lab is still being created or resumed.
+        if !has_failed && self.mode.get() == Mode::Starting {
             return if self.pressed.get() { Press::Wait } else { Press::Keep };
         }
         if self.is_walking() && !self.playing.get() && self.has_more_to_show() {
             return Press::Skip;
         }
-        let (next, waits) = (step + 1, step > n_run);
-        if !waits && (next <= n_run || next > n_steps) {
+        let (next, is_pending) = (step + 1, step > n_run);
+        if !is_pending && (next <= n_run || next > n_steps) {
             Press::Show(next)
-        } else if is_over {
+        } else if has_failed {
             Press::Stop
-        } else if waits {
+        } else if is_pending {
             Press::Run
         } else {
             Press::Open(next)
         }
     }
 
-    /// Does what the next press does, as far as that is a matter of the run.
+    /// Handles Next. The caller handles [`Press::Ask`] and [`Press::Continue`].
     pub(crate) fn next(self) {
         let press = untrack(|| self.next_press());
-        let is_hurried = untrack(|| self.is_walking()) && !self.playing.get_untracked();
+        let skips_playback = untrack(|| self.is_walking()) && !self.playing.get_untracked();
         match press {
             Press::Ask | Press::GoOn | Press::Stop => return,
             Press::Keep => return self.pressed.set(true),
             Press::Answer(option) => return self.answer(option),
-            _ if is_hurried => self.skip(),
+            _ if skips_playback => self.skip(),
             _ => {}
         }
         match press {
@@ -99,8 +98,8 @@ impl Session {
                 self.leave_rest();
                 self.open_step(step);
                 self.follow();
-                let is_for_hand = || self.waits_for_hand(step) && !self.playing.get();
-                if !untrack(|| self.waits_for_answer(step) || is_for_hand()) {
+                let is_manual = || self.waits_for_hand(step) && !self.playing.get();
+                if !untrack(|| self.waits_for_answer(step) || is_manual()) {
                     self.run_step();
                 }
             }
@@ -112,38 +111,38 @@ impl Session {
         }
     }
 
-    /// Whether a step begins with a letter that the reader can deliver in the picture. The next
-    /// press does it as well.
-    pub(crate) fn waits_for_hand(self, step: usize) -> bool {
-        step > self.n_run.get() && self.first_by_hand(step).is_some()
+    /// Whether a step has yet to run and starts with a held message that the learner can deliver in
+    /// the diagram. Pressing Next also delivers it.
+    pub(crate) fn waits_for_hand/*=>awaits_manual_delivery*/(self, step: usize) -> bool {
+        step > self.n_run.get() && self.initial_delivery(step).is_some()
     }
 
-    /// What a step does first, if that is something with a letter, and no question comes before it.
-    fn first_by_hand(self, step: usize) -> Option<Command> {
+    /// A step's first command, if it acts on a held message and the step has no question.
+    fn initial_delivery(self, step: usize) -> Option<Command> {
         let id = self.step_ids().get(step.checked_sub(1)?)?.clone();
         let variant = self.variant.get();
         self.engine.with_value(|engine| {
             let step = engine.script.steps.iter().find(|step| step.id == id)?;
             let first = step.lines.iter().find(|line| line.only.includes(&variant))?;
-            let is_by_hand = matches!(first.command, Command::Object(_, ObjectAct::Waiting { .. }))
+            let is_manual = matches!(first.command, Command::Object(_, ObjectAct::Waiting { .. }))
                 && step.prediction(&variant).is_none();
-            is_by_hand.then(|| first.command.clone())
+            is_manual.then(|| first.command.clone())
         })
     }
 
-    /// Runs the next step if somebody has just done by hand what it begins with; false if not.
-    pub(super) fn take_up(self, command: &Command) -> bool {
+    /// Runs the next step if `command` matches its initial delivery. Returns whether it does.
+    pub(super) fn take_up/*=>run_step_if_matching*/(self, command: &Command) -> bool {
         let step = match untrack(|| self.next_press()) {
             Press::Run => self.step.get_untracked(),
             Press::Open(step) => step,
             _ => return false,
         };
-        let is_meant = untrack(|| {
-            let first = self.first_by_hand(step)?;
-            let all = self.playback.with(|log| waiting(log.events()));
-            Some(meant(&all, &first)? == meant(&all, command)?)
+        let is_match = untrack(|| {
+            let first = self.initial_delivery(step)?;
+            let held = self.playback.with(|log| waiting(log.events()));
+            Some(meant(&held, &first)? == meant(&held, command)?)
         });
-        if is_meant != Some(true) {
+        if is_match != Some(true) {
             return false;
         }
         self.leave_rest();
@@ -154,30 +153,31 @@ impl Session {
         true
     }
 
-    /// Whether what is still to be walked has to be seen before anything else begins: a step
-    /// to its end, a replay, and what decides. What else happens between two steps, an alarm
-    /// or a late reply, does not cost the reader a press.
+    /// Whether Next must finish the current playback before it advances.
+    ///
+    /// True during a step or a replay, and if a decisive event is still to be shown. Other events
+    /// between steps, such as alarms and late replies, do not cost an extra press.
     fn has_more_to_show(self) -> bool {
         if self.stepping.get() || matches!(self.heading.get(), Heading::Until(_)) {
             return true;
         }
-        let told = self.engine.with_value(|engine| engine.told);
+        let last_step_end = self.engine.with_value(|engine| engine.told);
         let cursor = self.cursor.get();
         self.playback.with(|log| {
-            cursor < log.rest(told) || (cursor..log.len()).any(|index| log.is_decisive(index))
+            cursor < log.rest(last_step_end) || (cursor..log.len()).any(|index| log.is_decisive(index))
         })
     }
 
-    /// What was asked for while there was no lab yet.
-    pub(super) fn take_press(self) {
+    /// Handles a press that was queued before the lab was ready.
+    pub(super) fn take_press/*=>flush_queued_press*/(self) {
         if self.pressed.get_untracked() {
             self.pressed.set(false);
             self.next();
         }
     }
 
-    /// The open question has come into sight: the next press answers it.
-    pub(crate) fn offer_question(self) {
+    /// Marks the open question as visible, so that Next submits the answer.
+    pub(crate) fn offer_question/*=>mark_question_shown*/(self) {
         self.offered.set(true);
     }
 
@@ -195,14 +195,14 @@ impl Session {
         }
     }
 
-    /// One stop back, in the recording.
+    /// Goes back one step, without rerunning anything.
     pub(crate) fn back(self) {
         self.playing.set(false);
         let step = self.step.get_untracked();
         self.show_step(step.saturating_sub(1));
     }
 
-    /// Opens a step that has been run, with everything up to its end.
+    /// Opens a step that has already run, and jumps to its end.
     pub(crate) fn show_step(self, step: usize) {
         let n_steps = untrack(|| self.n_steps());
         let reachable = self.n_run.get_untracked();
@@ -214,7 +214,7 @@ impl Session {
         self.jump_to_end(untrack(|| self.end_of_step(step.min(n_steps))));
     }
 
-    /// To the newest event, and the step that is going on.
+    /// Opens the latest step and follows new events.
     pub(crate) fn show_newest(self) {
         let n_run = self.n_run.get_untracked();
         if self.step.get_untracked() < n_run {
@@ -223,7 +223,7 @@ impl Session {
         self.follow();
     }
 
-    /// Shows this event; the prose follows to its step.
+    /// Jumps to cursor `n_events`, and opens the step that contains it.
     pub(crate) fn show_event(self, n_events: usize) {
         self.playing.set(false);
         let n_run = self.n_run.get_untracked();
@@ -235,8 +235,8 @@ impl Session {
         self.jump(n_events);
     }
 
-    /// Shows the open step once more, from its first event.
-    pub(crate) fn show_again(self) {
+    /// Replays the open step from its first event.
+    pub(crate) fn show_again/*=>replay_step*/(self) {
         let step = self.step.get_untracked();
         let start = untrack(|| self.end_of_step(step.saturating_sub(1)));
         self.jump(start);
@@ -250,29 +250,29 @@ impl Session {
         self.keep_place();
     }
 
-    /// Turns to a step, whose question nobody has looked at yet.
+    /// Sets the open step and resets the state of its question.
     pub(super) fn set_step(self, step: usize) {
         self.step.set(step);
         self.picked.set(None);
         self.offered.set(false);
     }
 
-    /// What was not possible is no longer what was asked for last.
-    pub(super) fn forget_refusal(self) {
-        if self.lab_error.with_untracked(|t| matches!(t, Some(LabError::Refused(_)))) {
+    /// Dismisses the notice about a rejected manual command.
+    pub(super) fn forget_refusal/*=>clear_rejection*/(self) {
+        if self.lab_error.with_untracked(|error| matches!(error, Some(LabError::Refused(_)))) {
             self.lab_error.set(None);
         }
     }
 
     fn save_progress(self) {
-        let of = untrack(|| self.n_steps()) + 1;
+        let total = untrack(|| self.n_steps()) + 1;
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         if slug.is_empty() {
             return;
         }
         let step = self.step.get_untracked();
-        storage::save_progress(&slug, Progress { step, of });
-        if step == of {
+        storage::save_progress(&slug, Progress { step, of: total });
+        if step == total {
             storage::mark_finished(&slug, &self.variant.get_untracked());
         }
     }
@@ -286,15 +286,15 @@ mod tests {
     use crate::test_logs::play;
 
     #[test]
-    fn what_the_next_press_does_at_every_stop_of_a_lesson() {
+    fn next_press_matches_each_lesson_state() {
         let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
         let script = parse(text).expect("a script");
         let variant = script.default_variant().to_owned();
-        let whole = play(script.clone(), &variant);
-        let asked = whole.events().position(|event| event.kind.step() == Some("wakes"));
-        let asked = asked.expect("a step with a question");
+        let full_log = play(script.clone(), &variant);
+        let step_start = full_log.events().position(|event| event.kind.step() == Some("wakes"));
+        let step_start = step_start.expect("a step with a question");
         let mut before = crate::session::log(&script, &variant);
-        whole.events().take(asked).cloned().for_each(|event| before.push(event));
+        full_log.events().take(step_start).cloned().for_each(|event| before.push(event));
 
         Owner::new().with(|| {
             let session = Session::new("", script);
@@ -308,7 +308,7 @@ mod tests {
 
             // Three steps have run, and the fourth begins with a question.
             session.playback.set(before);
-            session.cursor.set(asked);
+            session.cursor.set(step_start);
             session.set_step(1);
             check(Press::Show(2));
             session.set_step(3);
@@ -317,9 +317,9 @@ mod tests {
             check(Press::Wait);
             session.stepping.set(false);
             session.cursor.set(1);
-            session.heading.set(Heading::Until(asked));
+            session.heading.set(Heading::Until(step_start));
             check(Press::Skip);
-            session.cursor.set(asked);
+            session.cursor.set(step_start);
             session.lab_error.set(Some(LabError::Elsewhere));
             check(Press::Stop);
             session.lab_error.set(None);
@@ -333,8 +333,8 @@ mod tests {
             check(Press::Run);
 
             let n_steps = untrack(|| session.n_steps());
-            session.cursor.set(whole.len());
-            session.playback.set(whole);
+            session.cursor.set(full_log.len());
+            session.playback.set(full_log);
             session.set_step(n_steps);
             check(Press::Show(n_steps + 1));
             session.set_step(n_steps + 1);
@@ -343,18 +343,18 @@ mod tests {
     }
 
     #[test]
-    fn a_letter_delivered_by_hand_is_the_step_that_begins_with_it() {
+    fn manual_delivery_runs_the_step_that_starts_with_it() {
         let text = include_str!("../../../lessons/scripts/two-accounts-one-decision.txt");
         let mut script = parse(text).expect("a script");
         let variant = script.default_variant().to_owned();
-        let whole = play(script.clone(), &variant);
-        let asked = whole.events().position(|event| event.kind.step() == Some("tell"));
-        // Also where no other step comes after it.
-        let tell = script.steps.iter().position(|step| step.id == "tell");
-        script.steps.truncate(tell.expect("its step") + 1);
+        let full_log = play(script.clone(), &variant);
+        let step_start = full_log.events().position(|event| event.kind.step() == Some("tell"));
+        // Make it the last step, to cover that case too.
+        let index = script.steps.iter().position(|step| step.id == "tell");
+        script.steps.truncate(index.expect("the step") + 1);
         let mut before = crate::session::log(&script, &variant);
-        let n_before = asked.expect("a step that begins with a letter");
-        whole.events().take(n_before).cloned().for_each(|event| before.push(event));
+        let n_before = step_start.expect("a step that starts with a delivery");
+        full_log.events().take(n_before).cloned().for_each(|event| before.push(event));
         let cast = script.cast.clone();
         let command = |text| lessons::script::parse_command(&cast, text).expect("a command");
 
@@ -368,11 +368,11 @@ mod tests {
             assert!(untrack(|| session.waits_for_hand(n_run + 1)));
             assert!(!session.take_up(&command("drop waiting rent commit to=alice")));
             assert!(!session.take_up(&command("deliver rent commit to=bob")));
-            assert_eq!(session.step.get_untracked(), n_run, "another letter is no beginning");
+            assert_eq!(session.step.get_untracked(), n_run, "other commands do not start the step");
 
             session.next();
             assert_eq!(session.step.get_untracked(), n_run + 1);
-            assert!(!session.stepping.get_untracked(), "it waits for a hand, or for Next");
+            assert!(!session.stepping.get_untracked(), "the step waits for a delivery or Next");
             assert_eq!(untrack(|| session.next_press()), Press::Run);
             assert!(session.take_up(&command("deliver rent * to=alice")));
             assert!(session.stepping.get_untracked());

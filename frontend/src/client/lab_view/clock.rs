@@ -1,7 +1,8 @@
 //! The animation clock for lease countdown rings.
 //!
-//! It shows the lab's time at the latest event, and the event's timestamp during playback. After
-//! playback it catches up smoothly. With reduced motion, it ticks instead of animating.
+//! It shows the lab's current time when the cursor is at the latest event, and the current event's
+//! timestamp during playback. After playback it catches up smoothly. With reduced motion, it ticks
+//! instead of animating.
 //!
 //! Invariant: animation frames are requested only while the diagram depends on the time.
 

@@ -48,7 +48,7 @@ impl LabView {
     }
 
     /// Creates a lab and attaches to it. Returns `None` if `generation` has become stale.
-    pub(crate) async fn make_lab(self, generation: u32) -> Option<Rc<LabDriver>> {
+    pub(crate) async fn make_lab/*=>create_and_attach*/(self, generation: u32) -> Option<Rc<LabDriver>> {
         let (driver, mode) = self.find_lab(generation).await?;
         self.attach(Rc::clone(&driver), mode);
         Some(driver)
@@ -56,10 +56,10 @@ impl LabView {
 
     /// Creates a lab on the server, falling back to the simulator. Returns `None` if `generation`
     /// has become stale or the simulator fails to load.
-    pub(crate) async fn find_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
+    pub(crate) async fn find_lab/*=>create_lab*/(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
-        let stays = self.engine.try_with_value(|engine| engine.stays_in_page)?;
-        let live = if stays { None } else { Some(api::create_lab(preset).await) };
+        let forces_simulator = self.engine.try_with_value(|engine| engine.stays_in_page)?;
+        let live = if forces_simulator { None } else { Some(api::create_lab(preset).await) };
         let (driver, mode) = match live {
             Some(Ok(created)) => {
                 (LabDriver::live(created.lab.clone(), created.now_ms), Mode::Live(created.lab))
@@ -84,8 +84,8 @@ impl LabView {
         driver.log().subscribe(move |events| self.append(events));
         let socket = match &*driver {
             LabDriver::Live(server) => {
-                let on_link = move |link| self.on_connection_change(link);
-                Some(Socket::open(LabEndpoint::new(&server.lab, Rc::clone(&server.log), on_link)))
+                let on_change = move |state| self.on_connection_change(state);
+                Some(Socket::open(LabEndpoint::new(&server.lab, Rc::clone(&server.log), on_change)))
             }
             LabDriver::InPage(_) => None,
         };
@@ -96,9 +96,9 @@ impl LabView {
         self.mode.set(mode);
     }
 
-    fn on_connection_change(self, link: ConnectionState) {
-        self.link.try_set(link);
-        let lab_error = match link {
+    fn on_connection_change(self, state: ConnectionState) {
+        self.link.try_set(state);
+        let lab_error = match state {
             ConnectionState::Gone => LabError::Expired,
             ConnectionState::Outdated => LabError::Outdated,
             _ => return,

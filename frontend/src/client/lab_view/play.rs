@@ -33,29 +33,29 @@ impl LabView {
 
     /// Shows the first `n` events immediately.
     pub(crate) fn jump(self, n: usize) {
-        self.jump_and_rest(n, n);
+        self.jump_and_pause(n, n);
     }
 
     /// Jumps to the decisive event of the step that ends at `n`.
     pub(crate) fn jump_to_end(self, n: usize) {
-        self.jump_and_rest(n, self.playback.with_untracked(|log| log.rest(n.min(log.len()))));
+        self.jump_and_pause(n, self.playback.with_untracked(|log| log.rest(n.min(log.len()))));
     }
 
-    fn jump_and_rest(self, n: usize, rest: usize) {
+    fn jump_and_pause(self, n: usize, pause_position: usize) {
         let n_events = self.playback.with_untracked(Playback::len);
-        self.stop_walking();
-        self.cursor.set(rest.min(n_events));
+        self.stop_timer();
+        self.cursor.set(pause_position.min(n_events));
         self.heading.set(if n >= n_events { Heading::Newest } else { Heading::Until(n) });
     }
 
     /// Stops at the current end of the log, even if more events arrive.
-    pub(crate) fn stay(self) {
+    pub(crate) fn stay/*=>stop_following*/(self) {
         let n_events = self.playback.with_untracked(Playback::len);
         self.heading.set(Heading::Until(n_events));
     }
 
     /// Plays until `n` events are shown.
-    pub(crate) fn walk_to(self, n: usize) {
+    pub(crate) fn walk_to/*=>play_to*/(self, n: usize) {
         let n_events = self.playback.with_untracked(Playback::len);
         self.heading.set(if n >= n_events { Heading::Newest } else { Heading::Until(n) });
         if self.cursor.get_untracked() > n {
@@ -65,19 +65,19 @@ impl LabView {
     }
 
     /// Whether the cursor has yet to reach its target.
-    pub(crate) fn is_walking(self) -> bool {
+    pub(crate) fn is_walking/*=>is_playing*/(self) -> bool {
         self.cursor.get() < self.goal()
     }
 
     /// Jumps to the cursor's target.
     pub(crate) fn skip(self) {
-        self.stop_walking();
+        self.stop_timer();
         self.cursor.set(self.goal_untracked());
-        self.arrived();
+        self.notify_arrival();
     }
 
     /// Moves from the decisive event past the trailing events that only report it.
-    pub(crate) fn leave_rest(self) {
+    pub(crate) fn leave_rest/*=>leave_pause_position*/(self) {
         let cursor = self.cursor.get_untracked();
         let n_events = self.playback.with_untracked(Playback::len);
         let end = match self.heading.get_untracked() {
@@ -90,13 +90,13 @@ impl LabView {
     }
 
     /// Starts the timer, unless it is running or the cursor is at its target.
-    pub(super) fn walk(self) {
+    pub(super) fn walk/*=>play*/(self) {
         if self.engine.try_with_value(|engine| engine.walk.is_some()).unwrap_or(true) {
             return;
         }
         let (cursor, goal) = (self.cursor.get_untracked(), self.goal_untracked());
         if cursor >= goal {
-            self.arrived();
+            self.notify_arrival();
             return;
         }
         let pause_ms = match cursor {
@@ -121,23 +121,23 @@ impl LabView {
         self.engine.update_value(|engine| engine.walk = Some(timer));
     }
 
-    fn arrived(self) {
-        let act = self.engine.try_with_value(|engine| {
+    fn notify_arrival(self) {
+        let callback = self.engine.try_with_value(|engine| {
             engine.arrivals.notify_waiters();
             engine.on_arrival.clone()
         });
-        if let Some(act) = act.flatten() {
-            act();
+        if let Some(callback) = callback.flatten() {
+            callback();
         }
     }
 
-    fn stop_walking(self) {
+    fn stop_timer(self) {
         self.engine.update_value(|engine| engine.walk = None);
     }
 
     fn goal(self) -> usize {
-        let heading = self.heading.get();
-        self.playback.with(|log| match heading {
+        let target = self.heading.get();
+        self.playback.with(|log| match target {
             Heading::Newest => log.rest(log.len()),
             Heading::Until(n) => log.rest(n.min(log.len())),
         })
