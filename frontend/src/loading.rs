@@ -1,34 +1,34 @@
-//! What is still on its way: fetched once, again when asked.
+//! A signal for a value that loads asynchronously.
 //!
-//! Leptos' own resources can wait for each other, be sent from a server and suspend a view.
-//! Here a view asks for one file and says so until it is there.
+//! A lightweight alternative to Leptos resources, whose dependency tracking, server rendering and
+//! suspense are not needed here. A view fetches one file, and shows a placeholder until it arrives.
 
 use core::future::Future;
 
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
-/// `None` until it is there.
-pub(crate) type Arrival<T> = RwSignal<Option<T>>;
+/// `None` until the value has loaded.
+pub(crate) type Arrival/*=>Loading*/<T> = RwSignal<Option<T>>;
 
-/// Starts something that arrives later.
-pub(crate) fn arrival<T: Send + Sync + 'static>(
+/// Spawns `future`, and returns a signal for its result.
+pub(crate) fn arrival/*=>start_loading*/<T: Send + Sync + 'static>(
     future: impl Future<Output = T> + 'static,
 ) -> Arrival<T> {
-    let arrival = RwSignal::new(None);
-    await_into(arrival, future);
-    arrival
+    let signal = RwSignal::new(None);
+    await_into(signal, future);
+    signal
 }
 
-/// Starts it, once more if need be; what had arrived is gone until it is there.
-pub(crate) fn await_into<T: Send + Sync + 'static>(
-    arrival: Arrival<T>,
+/// Clears `signal`, then spawns `future` to fill it. Also used to retry.
+pub(crate) fn await_into/*=>load_into*/<T: Send + Sync + 'static>(
+    signal: Arrival<T>,
     future: impl Future<Output = T> + 'static,
 ) {
-    arrival.set(None);
+    signal.set(None);
     spawn_local(async move {
         let value = future.await;
-        // The view that waited may be gone.
-        arrival.try_set(Some(value));
+        // The view may have been unmounted.
+        signal.try_set(Some(value));
     });
 }

@@ -1,8 +1,8 @@
-//! One plain sentence for each event: the transcript, and what a screen reader hears.
+//! Describes each event in one sentence, for the transcript and for screen readers.
 //!
-//! A sentence names who, what and with which number, and for a refusal what was known.
-//! It never says why in terms of rules: that is [`crate::explain`]'s. What only one kind of
-//! object does is told by [`crate::kinds`].
+//! A sentence names the actor, the action and its values. For a rejection, it also gives the state
+//! that the object knew. [`crate::explain`] explains which rule applied, and [`crate::kinds`]
+//! describes the events that are specific to one kind of object.
 
 use protocol::ids::{Label, NodeId};
 use protocol::trace::{Remark, TraceEvent, TraceKind, sender_of};
@@ -25,30 +25,30 @@ pub fn sentence(event: &TraceEvent) -> String {
 }
 
 /// The sentence for one event, with names in backticks for rendering as code.
-pub fn marked(event: &TraceEvent) -> String {
-    told(event).unwrap_or_else(|| {
-        // The event's own word, for what nobody has words for.
-        let word = event.kind.tag().replace('_', " ");
+pub fn marked/*=>sentence_with_code*/(event: &TraceEvent) -> String {
+    specific_sentence(event).unwrap_or_else(|| {
+        // Fall back to the event's tag.
+        let tag = event.kind.tag().replace('_', " ");
         match &event.node {
-            NodeId::Client(name) => format!("{name}: {word}."),
-            NodeId::Object(..) => format!("{}: {word}.", capital(&named(&event.node))),
-            NodeId::Lab => format!("{}.", capital(&word)),
+            NodeId::Client(name) => format!("{name}: {tag}."),
+            NodeId::Object(..) => format!("{}: {tag}.", capital(&named(&event.node))),
+            NodeId::Lab => format!("{}.", capital(&tag)),
         }
     })
 }
 
-fn told(event: &TraceEvent) -> Option<String> {
+fn specific_sentence(event: &TraceEvent) -> Option<String> {
     match &event.node {
         NodeId::Client(name) => client::sentence(name.as_str(), &event.kind)
             .or_else(|| host_state::sentence(&named(&event.node), &event.kind)),
         NodeId::Object(kind, _) => {
-            let here = named(&event.node);
+            let object = named(&event.node);
             let sender = event.request.as_ref().and_then(sender_of);
             let sender = sender.as_ref().map(Label::as_str);
-            kinds::sentence(*kind, &here, sender, &event.kind)
-                .or_else(|| call::sentence(&here, sender, &event.kind))
-                .or_else(|| message::sentence(&here, &event.kind))
-                .or_else(|| host_state::sentence(&here, &event.kind))
+            kinds::sentence(*kind, &object, sender, &event.kind)
+                .or_else(|| call::sentence(&object, sender, &event.kind))
+                .or_else(|| message::sentence(&object, &event.kind))
+                .or_else(|| host_state::sentence(&object, &event.kind))
         }
         NodeId::Lab => lab_sentence(&event.kind),
     }
@@ -64,7 +64,7 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
         }
         _ => match kind.remark()? {
             Remark::Step(step) => format!("Step: `{step}`."),
-            // A scene has no settings to choose from.
+            // The script has no variants.
             Remark::Variant("") => "The scenario is set up.".to_owned(),
             Remark::Variant(variant) => format!("Variant: `{variant}`."),
             Remark::Text(text) => format!("Note: {text}"),
@@ -73,7 +73,7 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// Two or three words for a dot of the diagram; `None` for what is not worth one.
+/// A short label for the event's dot on the timeline, or `None` if it needs none.
 pub fn caption(event: &TraceEvent) -> Option<String> {
     match &event.node {
         NodeId::Client(_) => client::caption(&event.kind),
@@ -91,7 +91,7 @@ mod tests {
 
     use super::*;
 
-    fn at(node: &str, kind: TraceKind) -> TraceEvent {
+    fn event_at(node: &str, kind: TraceKind) -> TraceEvent {
         TraceEvent {
             seq: 1,
             at_ms: 0,
@@ -107,9 +107,9 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_says_what_was_presented_and_what_was_known() {
+    fn rejection_names_the_presented_token_and_the_high_water_mark() {
         let token = |value: u64| FencingToken::try_from(value).expect("a token");
-        let refused = at(
+        let rejection = event_at(
             "resource/ledger",
             TraceKind::WriteRefused {
                 lease: "orders".try_into().expect("a label"),
@@ -122,19 +122,19 @@ mod tests {
             },
         );
         assert_eq!(
-            sentence(&refused),
+            sentence(&rejection),
             "Client A's write of balance = 95 with token 33 is rejected: resource ledger \
              has seen token 34."
         );
     }
 
-    /// A kind that no script has would have no sentences, and nobody would notice.
+    /// Also requires a script for every kind of object, so that no kind goes unchecked.
     #[test]
-    fn every_event_of_every_kind_has_a_sentence_of_its_own() {
+    fn every_lesson_event_has_a_specific_sentence() {
         let mut kinds = Vec::new();
         for (name, log) in crate::test_logs::all_lessons() {
             for event in log.events() {
-                assert!(told(event).is_some(), "{name}: {event:?}");
+                assert!(specific_sentence(event).is_some(), "{name}: {event:?}");
                 assert!(marked(event).matches('`').count().is_multiple_of(2), "{name}: {event:?}");
                 let unmarked = sentence(event) + &caption(event).unwrap_or_default();
                 assert!(!unmarked.contains('`'), "{name}: {unmarked}");

@@ -16,12 +16,12 @@ use crate::client::api;
 use crate::client::live::LabDriver;
 
 /// One line per failed expectation, or the error that stopped the script.
-type Played = Result<Vec<String>, String>;
+type RunResult = Result<Vec<String>, String>;
 
 /// Plays one variant of a script in a new lab, and returns one line per failed expectation.
 #[wasm_bindgen]
 pub async fn play(script: String, variant: String) -> Result<Vec<String>, JsError> {
-    type Run = for<'a> fn(&'a str, &'a str) -> LocalBoxFuture<'a, Played>;
+    type Run = for<'a> fn(&'a str, &'a str) -> LocalBoxFuture<'a, RunResult>;
     let run = load!(tools, |script, variant| Box::pin(run(script, variant)) => Run).await?;
     run(&script, &variant).await.map_err(|error| JsError::new(&error))
 }
@@ -39,23 +39,23 @@ fn verdict(log: &str) -> Result<String, JsError> {
     Ok(serde_json::to_string(&verdict)?)
 }
 
-async fn run(text: &str, variant: &str) -> Played {
+async fn run(text: &str, variant: &str) -> RunResult {
     let script = script::parse(text).map_err(|error| error.to_string())?;
-    let made = api::create_lab(script.preset(variant)).await.map_err(|error| error.to_string())?;
-    let driver = Rc::new(LabDriver::live(made.lab.clone(), made.now_ms));
+    let created = api::create_lab(script.preset(variant)).await.map_err(|error| error.to_string())?;
+    let driver = Rc::new(LabDriver::live(created.lab.clone(), created.now_ms));
     let mut runner = Runner::with_variant(script, variant, driver);
-    let mut complaints = Vec::new();
-    let ended = loop {
+    let mut failures = Vec::new();
+    let result = loop {
         match runner.run_step().await {
             Ok(Some(report)) => {
-                complaints
+                failures
                     .extend(report.checks().filter(|check| !check.met).map(ToString::to_string));
             }
-            Ok(None) => break Ok(complaints),
+            Ok(None) => break Ok(failures),
             Err(error) => break Err(error.to_string()),
         }
     };
-    let deleted = api::delete_lab(&made.lab).await;
-    let complaints = ended?;
-    deleted.map(|()| complaints).map_err(|error| error.to_string())
+    let deleted = api::delete_lab(&created.lab).await;
+    let failures = result?;
+    deleted.map(|()| failures).map_err(|error| error.to_string())
 }

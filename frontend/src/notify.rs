@@ -1,31 +1,31 @@
-//! A signal between futures: whoever waits for something to change is woken, and looks again.
+//! Wakes the futures that are waiting for a change, like `tokio::sync::Notify`.
 //!
-//! Invariant: a future that has asked before the change misses none, since all of them run on the
-//! page's one thread.
+//! Invariant: no wakeup is lost between checking a condition and calling [`Notify::notified`],
+//! because all futures run on the page's single thread.
 
 use std::cell::RefCell;
 
 use futures_channel::oneshot::{Receiver, Sender, channel};
 
-/// Those who wait for the next change.
+/// The waiters for the next notification.
 #[derive(Debug, Default)]
 pub(crate) struct Notify(RefCell<Vec<Sender<()>>>);
 
 impl Notify {
-    /// Ends at the next change, or when there can be no more.
+    /// Completes on the next notification, or when `self` is dropped.
     pub(crate) fn notified(&self) -> Receiver<()> {
         let (sender, receiver) = channel();
-        let mut waiting = self.0.borrow_mut();
-        waiting.retain(|one| !one.is_canceled());
-        waiting.push(sender);
+        let mut waiters = self.0.borrow_mut();
+        waiters.retain(|waiter| !waiter.is_canceled());
+        waiters.push(sender);
         receiver
     }
 
-    /// Something has changed.
+    /// Wakes all current waiters.
     pub(crate) fn notify_waiters(&self) {
-        for waiting in self.0.take() {
-            // Who does not wait any more need not know.
-            let _ = waiting.send(());
+        for waiter in self.0.take() {
+            // Sending fails only if the waiter was dropped.
+            let _ = waiter.send(());
         }
     }
 }

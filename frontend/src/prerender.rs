@@ -1,9 +1,8 @@
-//! The still pictures in the pages' HTML: how a lesson begins, and the moment on which it turns, as
-//! the stage draws them.
+//! Prerenders the still diagrams in the pages' HTML: each lesson's initial state and key moment.
 //!
-//! They are kept as files, in `frontend/stills/`. To draw them while the site is built, the whole
-//! page would have to be compiled a second time, for the machine that builds it.
-//! `UPDATE_GOLDEN=1 cargo test -p frontend stills` draws them anew.
+//! The stills are checked in under `frontend/stills/`, because rendering them during the site build
+//! would compile the whole front end a second time, for the host. Regenerate them with
+//! `UPDATE_GOLDEN=1 cargo test -p frontend stills`.
 
 use std::fs;
 use std::path::Path;
@@ -21,16 +20,16 @@ use crate::playback::Playback;
 use crate::session;
 use crate::test_logs::{label, play};
 
-/// The room on a wide screen and on a phone. The page shows the one that fits.
-const ROOMS: [(&str, FirstSize); 2] =
+/// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
+const SIZES: [(&str, FirstSize); 2] =
     [("wide", FirstSize(760.0, 520.0)), ("narrow", FirstSize(356.0, 460.0))];
 
 #[test]
-fn the_stills_are_what_the_stage_draws() {
-    // Leptos asks for one, and nothing here waits for it.
+fn stills_match_the_rendered_diagram() {
+    // Leptos requires an executor, although nothing here awaits a task.
     _ = Executor::init_futures_executor();
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut stills = vec![("index".to_owned(), first_page())];
+    let mut stills = vec![("index".to_owned(), home_page())];
     for file in fs::read_dir(root.join("../lessons/scripts")).expect("scripts") {
         let path = file.expect("a script").path();
         let name = path.file_stem().and_then(|name| name.to_str()).expect("a name").to_owned();
@@ -43,39 +42,38 @@ fn the_stills_are_what_the_stage_draws() {
         if std::env::var_os("UPDATE_GOLDEN").is_some() {
             fs::write(&file, &still).expect("a file that can be written");
         }
-        let kept = fs::read_to_string(&file).unwrap_or_default();
-        assert!(kept == still, "{name} looks different now: run it with UPDATE_GOLDEN=1");
+        let stored = fs::read_to_string(&file).unwrap_or_default();
+        assert!(stored == still, "{name} looks different now: run it with UPDATE_GOLDEN=1");
     }
 }
 
-/// How the first page begins: A holds the lease.
-fn first_page() -> String {
+/// The home page's initial diagram, in which client A holds the lease.
+fn home_page() -> String {
     let events = serde_json::from_str(include_str!("pages/home/recording.json"));
     let mut events: Vec<TraceEvent> = events.expect("a recording");
-    // It switches the fence on.
+    // Drop the last event, which enables the fence.
     events.pop();
     let mut log = Playback::of_the_stage(PRESET).with_clients(&["A", "B"].map(label));
     events.into_iter().for_each(|event| log.push(event));
     still(&log, log.len())
 }
 
-/// The stage as a lesson begins, and where it comes to rest after the first question: on what
-/// answers it.
+/// Two stills: the lesson's initial state, and the event that answers its first question.
 fn lesson(text: &str) -> [String; 2] {
     let script = script::parse(text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let beginning = still(&session::log(&script, &variant), 0);
     let log = play(script, &variant);
-    let asked = steps.iter().position(|step| step.prediction(&variant).is_some());
-    let next = asked.and_then(|index| steps.get(index + 1));
+    let first_question = steps.iter().position(|step| step.prediction(&variant).is_some());
+    let next = first_question.and_then(|index| steps.get(index + 1));
     let end = next.and_then(|next| {
         log.events().position(|event| event.kind.step() == Some(next.id.as_str()))
     });
     [beginning, still(&log, log.rest(end.unwrap_or(log.len())))]
 }
 
-/// The stage after so many events, for each room.
+/// Renders the diagram at cursor `n_events`, once for each size.
 fn still(log: &Playback, n_events: usize) -> String {
     let draw = |(class, size): (&str, FirstSize)| {
         let figure = Owner::new().with(|| {
@@ -87,17 +85,17 @@ fn still(log: &Playback, n_events: usize) -> String {
         });
         format!("<div class=\"still {class}\">{}</div>\n", without_controls(&figure))
     };
-    ROOMS.map(draw).concat()
+    SIZES.map(draw).concat()
 }
 
-/// A picture that nobody can take hold of, without the marks by which Leptos would find its places.
+/// Makes the markup static, by removing click targets and Leptos' hydration markers.
 fn without_controls(figure: &str) -> String {
     const END: &str = "</rect>";
-    let mut picture = figure.replace("<!>", "").replace("<!--<() />-->", "");
-    while let Some(at) = picture.find("class=\"hit\"") {
-        let start = picture[..at].rfind("<rect").expect("its element");
-        let end = at + picture[at..].find(END).expect("its end") + END.len();
-        picture.replace_range(start..end, "");
+    let mut html = figure.replace("<!>", "").replace("<!--<() />-->", "");
+    while let Some(at) = html.find("class=\"hit\"") {
+        let start = html[..at].rfind("<rect").expect("its element");
+        let end = at + html[at..].find(END).expect("its end") + END.len();
+        html.replace_range(start..end, "");
     }
-    picture.replace("role=\"group\"", "role=\"img\"")
+    html.replace("role=\"group\"", "role=\"img\"")
 }

@@ -1,7 +1,7 @@
-//! What people take along: a scene in a link, a picture that opens again, what happened as a file.
+//! Export and import: scenario links, images with an embedded scenario, recordings and diagrams.
 //!
-//! Invariant: what comes back in is somebody else's text. It is parsed as a script or as a recording,
-//! and drawn; nothing of it is ever HTML.
+//! Invariant: imported data is untrusted. It is parsed as a script or a recording, and is never
+//! inserted as HTML.
 
 pub(crate) mod deflate;
 pub(crate) mod file;

@@ -1,7 +1,7 @@
-//! Logs for tests: the lessons', and those of a few clients that act on the simulator by hand.
+//! Event logs for tests, from lesson scripts and from test clients that drive the simulator.
 //!
-//! These are not the lessons' client: they keep no promise beyond naming their messages and
-//! counting their events, which is all that the pictures need.
+//! The test clients are simpler than the lessons' client. They only assign message ids and count
+//! events, which is all that the diagrams need.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -26,22 +26,21 @@ use protocol::transaction::{Leg, Legs};
 use crate::playback::Playback;
 use crate::session;
 
-/// When every test_logs starts.
+/// The Unix time at which every test log starts.
 pub(crate) const START_MS: u64 = 1_732_999_000_000;
 
 #[derive(Default)]
-struct Actor {
+struct TestClient {
     lamport: u64,
     local_seq: u64,
     n_requests: u64,
     paused_ms: Option<u64>,
 }
 
-/// A lab in memory with clients.
-pub(crate) struct Rehearsal {
-    /// The lab.
+/// A simulated lab with test clients.
+pub(crate) struct Rehearsal/*=>TestLab*/ {
     pub(crate) world: World,
-    actors: BTreeMap<String, Actor>,
+    clients: BTreeMap<String, TestClient>,
 }
 
 /// A request that has been sent.
@@ -65,7 +64,7 @@ pub(crate) fn label(text: &str) -> Label {
     Label::try_from(text).expect("a valid label")
 }
 
-/// `acquire` for so many ms.
+/// An `acquire` request.
 pub(crate) fn acquire(holder: &str, ttl_ms: u64) -> Request {
     Request::Acquire(Acquire {
         holder: label(holder),
@@ -78,11 +77,11 @@ pub(crate) fn acquire(holder: &str, ttl_ms: u64) -> Request {
     })
 }
 
-/// `write` of one key under the lease `orders`.
-pub(crate) fn write(key: &str, value: i64, with: u64) -> Request {
+/// A `write` request under the lease `orders`.
+pub(crate) fn write(key: &str, value: i64, token_value: u64) -> Request {
     Request::Write(protocol::fence::Write {
         lease: "orders".try_into().expect("a valid name"),
-        token: token(with),
+        token: token(token_value),
         key: label(key),
         value: value.try_into().expect("a safe integer"),
         write_id: None,
@@ -91,25 +90,25 @@ pub(crate) fn write(key: &str, value: i64, with: u64) -> Request {
     })
 }
 
-/// `read` of one key under the lease `orders`.
-pub(crate) fn read(key: &str, with: u64) -> Request {
+/// A `read` request under the lease `orders`.
+pub(crate) fn read(key: &str, token_value: u64) -> Request {
     Request::Read(protocol::fence::Read {
         lease: Some("orders".try_into().expect("a valid name")),
-        token: Some(token(with)),
+        token: Some(token(token_value)),
         key: label(key),
     })
 }
 
-/// `claim` for the lease `orders`.
-pub(crate) fn claim(with: u64) -> Request {
+/// A `claim` request for the lease `orders`.
+pub(crate) fn claim(token_value: u64) -> Request {
     Request::Claim(protocol::fence::Claim {
         lease: "orders".try_into().expect("a valid name"),
-        token: token(with),
+        token: token(token_value),
         after_loss: None,
     })
 }
 
-/// `add` to a key of a shard.
+/// A request to add `amount` to a shard's key.
 pub(crate) fn add(key: &str, amount: i64) -> Request {
     Request::Apply(protocol::shard::Apply {
         op: protocol::shard::Op::Add {
@@ -125,7 +124,7 @@ pub(crate) fn add(key: &str, amount: i64) -> Request {
 
 impl Rehearsal {
     pub(crate) fn new(preset: Preset) -> Self {
-        Self { world: World::new(START_MS, preset), actors: BTreeMap::new() }
+        Self { world: World::new(START_MS, preset), clients: BTreeMap::new() }
     }
 
     /// Sets one rule of an object.
@@ -134,12 +133,12 @@ impl Rehearsal {
         self.control(object, Control::Rules(update));
     }
 
-    /// One act of a person.
+    /// Sends a control request to an object.
     pub(crate) fn control(&mut self, object: &str, control: Control) {
         self.world.control(&node(object), control).expect("a control that is allowed");
     }
 
-    /// A remark in the log.
+    /// Logs a step marker.
     pub(crate) fn step(&mut self, name: &str) {
         let mut event = self.event("lab", None, TraceKind::step_begun(name));
         event.node = NodeId::Lab;
@@ -148,15 +147,15 @@ impl Rehearsal {
 
     fn event(&mut self, client: &str, request: Option<Label>, kind: TraceKind) -> TraceEvent {
         let at_ms = self.world.now_ms();
-        let actor = self.actors.entry(client.to_owned()).or_default();
-        actor.lamport += 1;
-        actor.local_seq += 1;
+        let state = self.clients.entry(client.to_owned()).or_default();
+        state.lamport += 1;
+        state.local_seq += 1;
         TraceEvent {
             seq: 0,
             at_ms,
             node: node(&format!("client/{client}")),
-            lamport: actor.lamport,
-            local_seq: actor.local_seq,
+            lamport: state.lamport,
+            local_seq: state.local_seq,
             request,
             kind,
             decided_by: None,
@@ -165,25 +164,25 @@ impl Rehearsal {
         }
     }
 
-    /// Something that happened at a client.
+    /// Logs an event for `client`.
     pub(crate) fn note(&mut self, client: &str, request: Option<Label>, kind: TraceKind) {
         let event = self.event(client, request, kind);
         self.world.report(vec![event]);
     }
 
-    /// Sends, and no more.
+    /// Logs a request as sent, without delivering it.
     pub(crate) fn send(&mut self, client: &str, to: &str, request: Request) -> Sent {
-        let actor = self.actors.entry(client.to_owned()).or_default();
-        actor.n_requests += 1;
-        let id = label(&format!("{client}.1732.{}", actor.n_requests));
+        let state = self.clients.entry(client.to_owned()).or_default();
+        state.n_requests += 1;
+        let id = label(&format!("{client}.1732.{}", state.n_requests));
         let to = node(to);
         self.note(client, Some(id.clone()), request.sent_to(to.clone()));
         Sent { client: client.to_owned(), id, to, request }
     }
 
-    /// The request arrives.
+    /// Delivers a sent request to its object.
     pub(crate) fn deliver(&mut self, sent: &Sent) -> Ticket {
-        let lamport = self.actors.get(&sent.client).map_or(0, |actor| actor.lamport);
+        let lamport = self.clients.get(&sent.client).map_or(0, |state| state.lamport);
         let envelope = Envelope {
             request: Some(sent.id.clone()),
             from: Some(label(&sent.client)),
@@ -194,8 +193,8 @@ impl Rehearsal {
         self.world.submit(&sent.to, &envelope, sent.request.clone())
     }
 
-    /// The reply arrives, if there is one.
-    pub(crate) fn hear(&mut self, sent: &Sent, ticket: Ticket) -> Option<Answer> {
+    /// Delivers the reply to the client, if it is ready.
+    pub(crate) fn hear/*=>receive_reply*/(&mut self, sent: &Sent, ticket: Ticket) -> Option<Answer> {
         let answer = self.world.answer(ticket)?;
         let from = sent.to.clone();
         let kind = match &answer {
@@ -204,8 +203,8 @@ impl Rehearsal {
                 outcome: reply.outcome().to_owned(),
                 summary: reply.summary(),
             },
-            Answer::Unavailable(why) => {
-                TraceKind::ReplyFailed { from, reason: why.as_str().to_owned() }
+            Answer::Unavailable(reason) => {
+                TraceKind::ReplyFailed { from, reason: reason.as_str().to_owned() }
             }
         };
         self.note(&sent.client, Some(sent.id.clone()), kind);
@@ -222,8 +221,8 @@ impl Rehearsal {
         Some(answer)
     }
 
-    /// There and back, with a few ms on the way.
-    pub(crate) fn ask(&mut self, client: &str, to: &str, request: Request) -> Option<Answer> {
+    /// Makes a full round trip, with simulated latency in each direction.
+    pub(crate) fn ask/*=>call*/(&mut self, client: &str, to: &str, request: Request) -> Option<Answer> {
         let sent = self.send(client, to, request);
         self.world.advance(18);
         let ticket = self.deliver(&sent);
@@ -234,19 +233,19 @@ impl Rehearsal {
     pub(crate) fn pause(&mut self, client: &str) {
         let now_ms = self.world.now_ms();
         self.note(client, None, TraceKind::ClientPaused);
-        self.actors.entry(client.to_owned()).or_default().paused_ms = Some(now_ms);
+        self.clients.entry(client.to_owned()).or_default().paused_ms = Some(now_ms);
     }
 
     pub(crate) fn resume(&mut self, client: &str) {
         let now_ms = self.world.now_ms();
-        let since_ms = self.actors.entry(client.to_owned()).or_default().paused_ms.take();
+        let since_ms = self.clients.entry(client.to_owned()).or_default().paused_ms.take();
         let paused_ms = now_ms - since_ms.unwrap_or(now_ms);
         self.note(client, None, TraceKind::ClientResumed { paused_ms });
     }
 }
 
-/// The paused holder: A sleeps over its lease, B writes, A wakes and writes. The guard
-/// decides how it ends.
+/// Client A pauses past its lease's expiry, client B writes, and A resumes and writes. `guard`
+/// determines whether the stale write is rejected.
 pub(crate) fn paused_holder(guard: &str) -> Rehearsal {
     let mut lab = Rehearsal::new(Preset::Repaired);
     lab.rule("resource/ledger", "guard", RuleValue::Choice(guard.to_owned()));
@@ -279,8 +278,8 @@ pub(crate) fn paused_holder(guard: &str) -> Rehearsal {
     lab
 }
 
-/// A transfer of 30 from alice to bob, whose coordinator dies with its decision on disk; a
-/// second one that alice refuses, since her money is reserved; then the first is finished.
+/// Extends [`transfer_in_doubt`]: Alice rejects a second transfer because her funds are reserved,
+/// then the first coordinator restarts and finishes.
 pub(crate) fn transfer() -> Rehearsal {
     let mut lab = transfer_in_doubt();
     lab.world.advance(600);
@@ -292,7 +291,8 @@ pub(crate) fn transfer() -> Rehearsal {
     lab
 }
 
-/// Three accounts and a transfer between two of them, whose coordinator has decided and died.
+/// Three accounts, and a $30 transfer from Alice to Bob whose coordinator crashes after persisting
+/// its decision.
 pub(crate) fn transfer_in_doubt() -> Rehearsal {
     let mut lab = Rehearsal::new(Preset::Repaired);
     lab.step("open");
@@ -336,8 +336,8 @@ pub(crate) fn lesson(name: &str, variant: &str) -> Playback {
     play(script::parse(&text).expect("a script"), variant)
 }
 
-/// The logs of all lessons, in every variant, with a name for each; and those of the kinds of
-/// object that no lesson has yet.
+/// A named log for every variant of every lesson, plus the test scripts that cover the kinds of
+/// object that no lesson uses.
 pub(crate) fn all_lessons() -> Vec<(String, Playback)> {
     let mut logs = Vec::new();
     let folders = [scripts(), scripts().join("../tests/scripts")];
@@ -345,7 +345,7 @@ pub(crate) fn all_lessons() -> Vec<(String, Playback)> {
         let path = file.expect("a lesson").path();
         let text = fs::read_to_string(&path).expect("a lesson");
         let script = script::parse(&text).expect("a script");
-        let mut variants: Vec<_> = script.variants.iter().map(|one| one.id.clone()).collect();
+        let mut variants: Vec<_> = script.variants.iter().map(|variant| variant.id.clone()).collect();
         if variants.is_empty() {
             variants.push(String::new());
         }
@@ -362,6 +362,7 @@ fn scripts() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons/scripts")
 }
 
+/// Runs a variant of a script to its end in the simulator.
 pub(crate) fn play(script: Script, variant: &str) -> Playback {
     let mut playback = session::log(&script, variant);
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));

@@ -1,31 +1,31 @@
-//! What happens to the calls of programs that keep no log of their own.
+//! Describes faults in the calls of untraced clients, which emit no events of their own.
 
 use protocol::trace::TraceKind;
 
 use crate::wording::whose;
 
-/// As a sentence; `here` is the object in the middle of one.
-pub(super) fn sentence(here: &str, sender: Option<&str>, kind: &TraceKind) -> Option<String> {
+/// The event's sentence. `object` is the object's name in mid-sentence form.
+pub(super) fn sentence(object: &str, sender: Option<&str>, kind: &TraceKind) -> Option<String> {
     let TraceKind::CallDisturbed { operation, is_reply, how } = kind else { return None };
-    let whose = whose(sender);
+    let owner = whose(sender);
     Some(match (how.as_str(), is_reply) {
-        ("down", _) => format!("{whose} `{operation}` request fails: {here} is down."),
+        ("down", _) => format!("{owner} `{operation}` request fails: {object} is down."),
         ("unreachable", _) => {
             format!(
-                "{whose} `{operation}` request fails: an injected fault makes {here} unreachable."
+                "{owner} `{operation}` request fails: an injected fault makes {object} unreachable."
             )
         }
-        ("lost", false) => format!("{whose} `{operation}` request to {here} is dropped."),
+        ("lost", false) => format!("{owner} `{operation}` request to {object} is dropped."),
         ("lost", true) => {
-            format!("{whose} `{operation}` request arrives, but the response is dropped.")
+            format!("{owner} `{operation}` request arrives, but the response is dropped.")
         }
-        ("doubled", _) => format!("{whose} `{operation}` request reaches {here} twice."),
-        (_, false) => format!("{whose} `{operation}` request to {here} is delayed."),
-        (_, true) => format!("{whose} `{operation}` request arrives, but the response is delayed."),
+        ("doubled", _) => format!("{owner} `{operation}` request reaches {object} twice."),
+        (_, false) => format!("{owner} `{operation}` request to {object} is delayed."),
+        (_, true) => format!("{owner} `{operation}` request arrives, but the response is delayed."),
     })
 }
 
-/// In two or three words.
+/// The event's timeline label.
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let TraceKind::CallDisturbed { is_reply, how, .. } = kind else { return None };
     Some(match (how.as_str(), is_reply) {

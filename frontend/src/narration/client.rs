@@ -1,10 +1,10 @@
-//! What clients do, and what the network does to their requests.
+//! Describes clients' actions, and network faults in their requests.
 
 use protocol::trace::TraceKind;
 
 use crate::wording::{named, span};
 
-/// As a sentence.
+/// The sentence for an event of the client `name`.
 pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::RequestSent { to, summary, .. } => {
@@ -32,7 +32,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             format!(
                 "Client {name} gets no response from {}, which {}.",
                 named(from),
-                reason_words(reason)
+                failure_phrase(reason)
             )
         }
         TraceKind::ClientPaused => format!("Client {name} pauses in the middle of its work."),
@@ -46,14 +46,14 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             format!("Client {name} now believes it holds {} with token {token}.", named(lease))
         }
         TraceKind::BeliefLost { lease, token, reason } => {
-            let why = match reason.as_str() {
+            let cause = match reason.as_str() {
                 "released" => "it released the lease",
                 "lost" => "it learned that the lease was lost",
                 "deadline" => "its own deadline has passed",
                 other => other,
             };
             format!(
-                "Client {name} no longer believes it holds {} (token {token}): {why}.",
+                "Client {name} no longer believes it holds {} (token {token}): {cause}.",
                 named(lease)
             )
         }
@@ -74,7 +74,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
 }
 
 /// Why an object did not respond, as a predicate: `is down`.
-pub(super) fn reason_words(reason: &str) -> String {
+pub(super) fn failure_phrase(reason: &str) -> String {
     match reason {
         "down" | "unreachable" => format!("is {reason}"),
         "crashed" => "crashed while handling the request".to_owned(),
@@ -82,7 +82,7 @@ pub(super) fn reason_words(reason: &str) -> String {
     }
 }
 
-/// In two or three words.
+/// The event's timeline label.
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::RequestSent { operation, .. } => operation.replace('-', " "),

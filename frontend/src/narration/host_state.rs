@@ -1,80 +1,80 @@
-//! What can happen to any object, and what a person can do to it.
+//! Describes the events common to all objects: crashes, rule changes, clocks, faults and alarms.
 
 use protocol::rules::RuleValue;
 use protocol::trace::{CrashPoint, Storage, TraceKind};
 
 use crate::wording::{capital, span};
 
-/// As a sentence; `place` is the object in the middle of one.
-pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
-    let here = capital(place);
+/// The event's sentence. `object` is the object's name in mid-sentence form.
+pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
+    let subject = capital(object);
     let text = match kind {
         TraceKind::CrashArmed { at, stays_down } => {
             let after = if *stays_down { " and stay down" } else { "" };
-            format!("{here} will crash{}{after}.", crash_words(*at))
+            format!("{subject} will crash{}{after}.", crash_point_phrase(*at))
         }
         TraceKind::Crashed { at, stays_down, storage, .. } => {
             let after = if *stays_down { " and stays down" } else { "" };
-            let when = crash_words(*at);
+            let when = crash_point_phrase(*at);
             let lost = match storage {
                 Some(Storage::Lost) => "Its memory and storage are both lost",
                 None => "Its memory is lost, but its storage survives",
             };
-            format!("{here} crashes{when}{after}. {lost}.")
+            format!("{subject} crashes{when}{after}. {lost}.")
         }
         TraceKind::LossNoticed { operation, lease, .. } => {
             let operation = operation.replace('_', " ");
             match lease {
                 Some(lease) => format!(
-                    "{here} rejects the {operation}: it lost its storage, including the \
+                    "{subject} rejects the {operation}: it lost its storage, including the \
                      high-water mark for lease `{lease}`."
                 ),
                 None => format!(
-                    "{here} lost its storage and can no longer handle this request: \
+                    "{subject} lost its storage and can no longer handle this request: \
                      {operation}."
                 ),
             }
         }
         TraceKind::Restarted { incarnation } => {
-            format!("{here} restarts from storage (incarnation {incarnation}).")
+            format!("{subject} restarts from storage (incarnation {incarnation}).")
         }
         TraceKind::RulesChanged { rules, changed } => {
             match &*new_rules(rules, changed.as_deref()) {
-                "" => format!("The rules for {place} are unchanged."),
-                news => format!("The rules for {place} change: `{news}`."),
+                "" => format!("The rules for {object} are unchanged."),
+                changes => format!("The rules for {object} change: `{changes}`."),
             }
         }
-        TraceKind::ClockSet { offset_ms: 0 } => format!("The clock of {place} is reset."),
+        TraceKind::ClockSet { offset_ms: 0 } => format!("The clock of {object} is reset."),
         TraceKind::ClockSet { offset_ms } => {
-            let way = if *offset_ms > 0 { "ahead" } else { "behind" };
-            format!("The clock of {place} is now {} {way}.", span(offset_ms.unsigned_abs()))
+            let direction = if *offset_ms > 0 { "ahead" } else { "behind" };
+            format!("The clock of {object} is now {} {direction}.", span(offset_ms.unsigned_abs()))
         }
         TraceKind::FaultsSet { faults, .. } if faults.is_empty() => {
-            format!("All faults on {place} are cleared.")
+            format!("All faults on {object} are cleared.")
         }
         TraceKind::FaultsSet { faults, .. } => {
-            format!("Faults injected on {place}: {}.", faults.join("; "))
+            format!("Faults injected on {object}: {}.", faults.join("; "))
         }
-        TraceKind::AlarmSuppressed => format!("The alarm of {place} is suspended."),
-        TraceKind::AlarmResumed => format!("The alarm of {place} is resumed."),
+        TraceKind::AlarmSuppressed => format!("The alarm of {object} is suspended."),
+        TraceKind::AlarmResumed => format!("The alarm of {object} is resumed."),
         TraceKind::AlarmFired { forced: true } => {
-            format!("The alarm of {place} is fired manually.")
+            format!("The alarm of {object} is fired manually.")
         }
-        TraceKind::AlarmFired { forced: false } => format!("The alarm of {place} fires."),
+        TraceKind::AlarmFired { forced: false } => format!("The alarm of {object} fires."),
         _ => return None,
     };
     Some(text)
 }
 
-/// The rules that a change is about: all of them in a log that does not say which have changed.
-pub(crate) fn new_rules(rules: &[(String, RuleValue)], changed: Option<&[String]>) -> String {
-    let is_new = |rule: &String| changed.is_none_or(|names| names.contains(rule));
-    let news = rules.iter().filter(|(rule, _)| is_new(rule));
-    news.map(|(rule, value)| format!("{rule} {value}")).collect::<Vec<_>>().join(", ")
+/// Lists the changed rules and their values, or all rules if the log does not record which changed.
+pub(crate) fn new_rules/*=>describe_rule_changes*/(rules: &[(String, RuleValue)], changed: Option<&[String]>) -> String {
+    let is_changed = |rule: &String| changed.is_none_or(|names| names.contains(rule));
+    let changes = rules.iter().filter(|(rule, _)| is_changed(rule));
+    changes.map(|(rule, value)| format!("{rule} {value}")).collect::<Vec<_>>().join(", ")
 }
 
-/// When a crash comes, with a space before it.
-fn crash_words(at: CrashPoint) -> &'static str {
+/// The crash point as a phrase with a leading space. Empty for an immediate crash.
+fn crash_point_phrase(at: CrashPoint) -> &'static str {
     match at {
         CrashPoint::Now => "",
         CrashPoint::BeforePersist => " before persisting anything",
@@ -89,7 +89,7 @@ fn crash_words(at: CrashPoint) -> &'static str {
     }
 }
 
-/// In two or three words.
+/// The event's timeline label.
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::CrashArmed { .. } => "will crash",

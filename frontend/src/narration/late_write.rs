@@ -1,41 +1,41 @@
-//! What a write that was let in does not say of itself: that its lease was not the writer's any more.
+//! Explains why a resource accepted a write whose lease had already ended.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::playback::Playback;
 
-/// Why nothing stopped a write that came after its lease had ended, if this event is one.
-pub(crate) fn late(log: &Playback, index: usize) -> Option<String> {
+/// If the event at `index` is a write that was accepted after its lease ended, explains why.
+pub(crate) fn late/*=>explain_late_write*/(log: &Playback, index: usize) -> Option<String> {
     let write = log.event(index)?;
     let TraceKind::WriteApplied { lease, token, .. } = &write.kind else { return None };
     let earlier = || (0..index).rev().filter_map(|index| log.event(index));
-    let of_lease = |event: &&TraceEvent| {
+    let is_lease_event = |event: &&TraceEvent| {
         let NodeId::Object(ObjectKind::Lease, name) = &event.node else { return false };
         name.as_str() == lease.as_str()
     };
 
-    for event in earlier().filter(of_lease) {
+    for event in earlier().filter(is_lease_event) {
         match &event.kind {
             TraceKind::LeaseGranted { holder, token: newest, .. } if newest > token => {
-                let heard = |one: &TraceEvent| match &one.kind {
+                let saw_newer_token = |prior: &TraceEvent| match &prior.kind {
                     TraceKind::Claimed { token, .. } | TraceKind::WriteApplied { token, .. } => {
-                        one.node == write.node && token >= newest
+                        prior.node == write.node && token >= newest
                     }
                     _ => false,
                 };
-                // Whoever has heard of it and lets the write in all the same has no fence, and that is
-                // said where it breaks something.
-                return (!earlier().any(heard)).then(|| {
+                // A resource that has seen the newer token and still accepts the write has no
+                // fence. The invariant violation reports that case.
+                return (!earlier().any(saw_newer_token)).then(|| {
                     format!(
                         "Client {holder} took over with token {newest}, but the resource has not \
                          seen that token yet."
                     )
                 });
             }
-            TraceKind::LeaseGranted { token: own, expires_at_ms, clock_ms, .. }
-            | TraceKind::LeaseRenewed { token: own, expires_at_ms, clock_ms, .. }
-                if own == token =>
+            TraceKind::LeaseGranted { token: granted, expires_at_ms, clock_ms, .. }
+            | TraceKind::LeaseRenewed { token: granted, expires_at_ms, clock_ms, .. }
+                if granted == token =>
             {
                 let ends_at_ms = event.at_ms + expires_at_ms.saturating_sub(*clock_ms);
                 return (ends_at_ms < write.at_ms).then(|| {
@@ -68,17 +68,17 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_comes_late_says_why_it_was_let_in() {
+    fn late_write_is_explained_unless_the_resource_saw_a_newer_token() {
         assert_eq!(last_write("  A write ledger balance=1\n"), None);
-        let run_out = last_write("  wait until orders expires\n  A write ledger balance=1\n");
-        assert!(run_out.expect("a sentence").contains("compares tokens, not clocks"));
-        let taken =
+        let expired = last_write("  wait until orders expires\n  A write ledger balance=1\n");
+        assert!(expired.expect("a sentence").contains("compares tokens, not clocks"));
+        let takeover =
             "  pause A\n  wait until orders expires\n  B acquire orders ttl=1min\n  resume A\n";
-        let unheard = last_write(&format!("{taken}  A write ledger balance=1\n"));
-        let says = "Client B took over with token 2, but the resource has not seen that token yet.";
-        assert_eq!(unheard.as_deref(), Some(says));
-        let heard =
+        let token_unseen = last_write(&format!("{takeover}  A write ledger balance=1\n"));
+        let expected = "Client B took over with token 2, but the resource has not seen that token yet.";
+        assert_eq!(token_unseen.as_deref(), Some(expected));
+        let token_seen =
             "  B write ledger balance=1\n  rules ledger guard=none\n  A write ledger balance=1\n";
-        assert_eq!(last_write(&format!("{taken}{heard}")), None);
+        assert_eq!(last_write(&format!("{takeover}{token_seen}")), None);
     }
 }

@@ -1,18 +1,18 @@
-//! What happens to the messages that objects send each other.
+//! Describes the delivery of messages between objects.
 
 use protocol::trace::{DeliveryMode, TraceKind};
 
-use super::client::reason_words;
+use super::client::failure_phrase;
 use crate::wording::{capital, message_name, named, span};
 
-/// As a sentence; `place` is the object in the middle of one.
-pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
-    let here = capital(place);
+/// The event's sentence. `object` is the object's name in mid-sentence form.
+pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
+    let subject = capital(object);
     let text = match kind {
         TraceKind::MessageSent { to, summary, .. } => {
             let end = if summary.ends_with('?') { "" } else { "." };
-            // It leaves once this is stored, and a crash can come in between.
-            format!("{here} queues a message to {}: {summary}{end}", named(to))
+            // "Queues", not "sends": the object may crash between persisting and sending.
+            format!("{subject} queues a message to {}: {summary}{end}", named(to))
         }
         TraceKind::MessageHeld { to, .. } => {
             format!("The message to {} is held for manual delivery.", named(to))
@@ -27,16 +27,16 @@ pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
         TraceKind::MessageReleased { to, .. } => {
             format!("The message to {} is released.", named(to))
         }
-        // The call broke off in the middle: what is lost may be the message, or the answer.
+        // The receiver crashed during the call, so either the message or the response was lost.
         TraceKind::MessageFailed { to, reason } if reason == "crashed" => {
             let to = named(to);
             format!(
-                "{here} gets no response from {to}, which crashed. The message may have arrived."
+                "{subject} gets no response from {to}, which crashed. The message may have arrived."
             )
         }
         TraceKind::MessageFailed { to, reason } => {
-            let reason = reason_words(reason);
-            format!("{here} cannot deliver its message to {}, which {reason}.", named(to))
+            let reason = failure_phrase(reason);
+            format!("{subject} cannot deliver its message to {}, which {reason}.", named(to))
         }
         TraceKind::MessageDelivered { from, operation } => {
             let message = match operation.as_str() {
@@ -46,20 +46,20 @@ pub(super) fn sentence(place: &str, kind: &TraceKind) -> Option<String> {
                 "state_request" => "a state request".to_owned(),
                 other => message_name(other),
             };
-            format!("{here} receives {message} from {}.", named(from))
+            format!("{subject} receives {message} from {}.", named(from))
         }
         TraceKind::DeliverySet { mode: DeliveryMode::Auto } => {
-            format!("Messages from {place} are delivered automatically.")
+            format!("Messages from {object} are delivered automatically.")
         }
         TraceKind::DeliverySet { mode: DeliveryMode::Manual } => {
-            format!("Messages from {place} are held for manual delivery.")
+            format!("Messages from {object} are held for manual delivery.")
         }
         _ => return None,
     };
     Some(text)
 }
 
-/// In two or three words.
+/// The event's timeline label.
 pub(super) fn caption(kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::MessageDropped { .. } => "dropped",

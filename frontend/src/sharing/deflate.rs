@@ -1,4 +1,4 @@
-//! The browser's own compression, whose checksum notices damage.
+//! Compression with the browser's Compression Streams API. The zlib checksum detects corruption.
 
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::prelude::*;
@@ -18,34 +18,33 @@ extern "C" {
 
 const FORMAT: &str = "deflate";
 
-/// The text, compressed, in letters that an address may have. `None` in a browser that cannot.
-pub(super) async fn pack(text: &str) -> Option<String> {
+/// Compresses text and encodes it as unpadded base64url. `None` if the browser lacks support.
+pub(super) async fn compress(text: &str) -> Option<String> {
     let stream = CompressionStream::new(FORMAT).ok()?;
-    let packed = through(text.as_bytes(), stream.unchecked_ref()).await.ok()?;
-    Some(letters(&packed)?.replace('+', "-").replace('/', "_").trim_end_matches('=').to_owned())
+    let compressed = pipe_through(text.as_bytes(), stream.unchecked_ref()).await.ok()?;
+    let encoded = encode_base64(&compressed)?;
+    Some(encoded.replace('+', "-").replace('/', "_").trim_end_matches('=').to_owned())
 }
 
-/// The text again; nothing if it is damaged.
-pub(super) async fn unpack(letters: &str) -> Option<String> {
-    let packed = bytes(&letters.replace('-', "+").replace('_', "/"))?;
+/// Reverses [`compress`]. `None` if the data is corrupt or the browser lacks support.
+pub(super) async fn decompress(encoded: &str) -> Option<String> {
+let compressed = decode_base64(&encoded.replace('-', "+").replace('_', "/"))?;
     let stream = DecompressionStream::new(FORMAT).ok()?;
-    String::from_utf8(through(&packed, stream.unchecked_ref()).await.ok()?).ok()
+    String::from_utf8(pipe_through(&compressed, stream.unchecked_ref()).await.ok()?).ok()
 }
 
-/// Bytes in the letters of base64.
-pub(super) fn letters(bytes: &[u8]) -> Option<String> {
+pub(super) fn encode_base64(bytes: &[u8]) -> Option<String> {
     let text: String = bytes.iter().copied().map(char::from).collect();
     web_sys::window()?.btoa(&text).ok()
 }
 
-/// And back.
-pub(super) fn bytes(letters: &str) -> Option<Vec<u8>> {
-    let text = web_sys::window()?.atob(letters).ok()?;
+pub(super) fn decode_base64(encoded: &str) -> Option<Vec<u8>> {
+let text = web_sys::window()?.atob(encoded).ok()?;
     text.chars().map(|c| u8::try_from(u32::from(c)).ok()).collect()
 }
 
-async fn through(bytes: &[u8], stream: &ReadableWritablePair) -> Result<Vec<u8>, JsValue> {
+async fn pipe_through(bytes: &[u8], stream: &ReadableWritablePair) -> Result<Vec<u8>, JsValue> {
     let blob = Blob::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(bytes)))?;
-    let done = Response::new_with_opt_readable_stream(Some(&blob.stream().pipe_through(stream)))?;
-    Ok(Uint8Array::new(&JsFuture::from(done.array_buffer()?).await?).to_vec())
+    let response = Response::new_with_opt_readable_stream(Some(&blob.stream().pipe_through(stream)))?;
+    Ok(Uint8Array::new(&JsFuture::from(response.array_buffer()?).await?).to_vec())
 }

@@ -1,53 +1,56 @@
-//! A scene in a link. All of it stands behind the `#`, which a browser tells nobody.
+//! Scenario links. The scenario is stored in the URL fragment, which is never sent to a server.
 //!
-//! `#step=3&variant=strict&deflate=LENGTH.LETTERS`: the script in the end, with the name of what it
-//! was packed by, and how long it is, so that a link that was cut off is known for it. Or
-//! `#lesson=the-fence&variant=strict&step=stale`: the scene of a lesson.
+//! There are two forms:
 //!
-//! Invariant: a link of any release opens in every later one.
+//! - `#step=3&variant=strict&deflate=LENGTH.PAYLOAD` embeds a script. The payload comes last, its
+//!   parameter names the compression, and its length prefix detects truncated links.
+//! - `#lesson=the-fence&variant=strict&step=stale` refers to a lesson's script.
+//!
+//! Invariant: a link from any release opens in every later one.
 
 use lessons::script::Script;
 
-use super::deflate::{pack, unpack};
+use super::deflate::{compress, decompress};
 
-/// Some chats and browsers cut off longer ones.
+/// Some chat apps and browsers truncate longer URLs.
 pub(crate) const LENGTH_SAFE: usize = 2_000;
-/// No script that anybody plays is longer, and none that is may hold the page up.
+/// Far above any realistic script, and small enough that a link cannot freeze the page.
 const SCRIPT_MAX: usize = 64 << 10;
-const LETTERS_MAX: usize = 32 << 10;
+const PAYLOAD_MAX: usize = 32 << 10;
 
-/// What a link asks for.
+/// The scenario that a link refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LinkTarget {
-    /// Nothing: the page as it is.
-    Nothing,
-    /// The scene of a lesson.
+    /// The link has no scenario.
+    Nothing/*=>Empty*/,
+    /// A lesson's script.
     Lesson { slug: String, variant: String, step: String },
-    /// A scene that is in the link.
+    /// A script embedded in the link.
     Scenario { text: String, variant: String, step: usize },
 }
 
-/// The fragment of a link to this scene, after so many steps; nothing in a browser that cannot pack.
+/// Builds the URL fragment that opens `script` after `step` steps. Returns `None` if the browser
+/// cannot compress.
 pub(crate) async fn fragment(script: &Script, variant: &str, step: usize) -> Option<String> {
-    let packed = pack(&script.to_string()).await?;
-    let word = js_sys::encode_uri_component(variant);
-    let variant = if variant.is_empty() { String::new() } else { format!("variant={word}&") };
-    Some(format!("step={step}&{variant}deflate={}.{packed}", packed.len()))
+    let payload = compress(&script.to_string()).await?;
+    let encoded = js_sys::encode_uri_component(variant);
+    let variant = if variant.is_empty() { String::new() } else { format!("variant={encoded}&") };
+    Some(format!("step={step}&{variant}deflate={}.{payload}", payload.len()))
 }
 
-/// What a fragment asks for, or what is wrong with it and what to do.
+/// Parses a URL fragment. The error is a message for the user.
 pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
     let mut parts = Parts::read(fragment)?;
-    if let Ok(word) = js_sys::decode_uri_component(&parts.variant) {
-        parts.variant = word.into();
+    if let Ok(decoded) = js_sys::decode_uri_component(&parts.variant) {
+        parts.variant = decoded.into();
     }
-    let Some(letters) = parts.letters else {
+    let Some(payload) = parts.payload else {
         return Ok(match parts.lesson {
             Some(slug) => LinkTarget::Lesson { slug, variant: parts.variant, step: parts.step },
             None => LinkTarget::Nothing,
         });
     };
-    let text = unpack(&letters).await.ok_or(
+    let text = decompress(&payload).await.ok_or(
         "This link is damaged, or this browser is too old to decompress it. Ask the sender to \
          export the scenario as a file.",
     )?;
@@ -58,16 +61,16 @@ pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
     Ok(LinkTarget::Scenario { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
 }
 
-/// Where the link "Skip to the content" leads, on every page.
+/// The target of the "Skip to the content" link on every page.
 pub(crate) const CONTENT: &str = "main";
-const NAMES: [&str; 4] = ["lesson", "variant", "step", "deflate"];
+const PARAMS: [&str; 4] = ["lesson", "variant", "step", "deflate"];
 
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Parts {
     lesson: Option<String>,
     variant: String,
     step: String,
-    letters: Option<String>,
+    payload: Option<String>,
 }
 
 impl Parts {
@@ -83,9 +86,9 @@ impl Parts {
                 "lesson" => parts.lesson = Some(value.to_owned()),
                 "variant" => parts.variant = value.to_owned(),
                 "step" => parts.step = value.to_owned(),
-                "deflate" => parts.letters = Some(whole(value)?),
-                // The name itself may have been cut.
-                name if NAMES.iter().any(|known| known.starts_with(name)) => {}
+                "deflate" => parts.payload = Some(parse_payload(value)?),
+                // Truncation may have cut a parameter's name short.
+                name if PARAMS.iter().any(|known| known.starts_with(name)) => {}
                 _ => {
                     return Err(
                         "This link has an unknown parameter and may be from a later release. Open \
@@ -96,35 +99,36 @@ impl Parts {
                 }
             }
         }
-        if parts.letters.is_none() && parts.lesson.is_none() {
-            return Err(cut_off("the scenario is missing"));
+        if parts.payload.is_none() && parts.lesson.is_none() {
+            return Err(truncation_error("the scenario is missing"));
         }
         Ok(parts)
     }
 }
 
-/// The letters that are to be there. What a chat takes for part of the link is left out.
-fn whole(value: &str) -> Result<String, String> {
-    let (length, letters) =
-        value.split_once('.').ok_or_else(|| cut_off("the scenario is missing"))?;
+/// Parses `LENGTH.PAYLOAD`. Ignores trailing characters, such as punctuation that a chat app
+/// included in the link.
+fn parse_payload(value: &str) -> Result<String, String> {
+    let (length, payload) =
+        value.split_once('.').ok_or_else(|| truncation_error("the scenario is missing"))?;
     let length: usize = length
         .parse()
         .map_err(|_| "This link is damaged. Ask the sender for a new one.".to_owned())?;
-    if length > LETTERS_MAX {
+    if length > PAYLOAD_MAX {
         return Err("The script in this link is too long. Ask the sender to export it as a file."
             .to_owned());
     }
-    match letters.get(..length) {
-        Some(letters) => Ok(letters.to_owned()),
+    match payload.get(..length) {
+        Some(payload) => Ok(payload.to_owned()),
         None => {
-            Err(cut_off(&format!("it has {} of the scenario's {length} characters", letters.len())))
+            Err(truncation_error(&format!("it has {} of the scenario's {length} characters", payload.len())))
         }
     }
 }
 
-fn cut_off(how_much: &str) -> String {
+fn truncation_error(detail: &str) -> String {
     format!(
-        "This link is truncated: {how_much}. Copy the whole link, or ask the sender to export the \
+        "This link is truncated: {detail}. Copy the whole link, or ask the sender to export the \
          scenario as a file."
     )
 }
@@ -137,25 +141,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_is_whole_or_says_what_is_wrong_with_it() {
+    fn link_parses_or_reports_what_is_wrong() {
         let link = "#step=3&variant=strict&deflate=6.abc_-9";
         let parts = Parts::read(link).expect("a link");
-        assert_eq!(parts.letters.as_deref(), Some("abc_-9"));
+        assert_eq!(parts.payload.as_deref(), Some("abc_-9"));
         assert_eq!((parts.step.as_str(), parts.variant.as_str()), ("3", "strict"));
-        assert_eq!(Parts::read(&format!("{link}).")), Ok(parts), "a chat added to it");
+        assert_eq!(Parts::read(&format!("{link}).")), Ok(parts), "trailing punctuation is ignored");
         for length in 2..link.len() {
-            let why = Parts::read(&link[..length]).expect_err(&link[..length]);
-            assert!(why.contains("truncated"), "{}: {why}", &link[..length]);
+            let error = Parts::read(&link[..length]).expect_err(&link[..length]);
+            assert!(error.contains("truncated"), "{}: {error}", &link[..length]);
         }
-        let says = |fragment: &str, what: &str| {
-            let why = Parts::read(fragment).expect_err(fragment);
-            assert!(why.contains(what), "{why}");
+        let assert_error = |fragment: &str, expected: &str| {
+            let error = Parts::read(fragment).expect_err(fragment);
+            assert!(error.contains(expected), "{error}");
         };
-        says("#step=3&brotli=6.abcdef", "a later release");
-        says("#deflate=six.abcdef", "damaged");
-        says("#deflate=99999999.abcdef", "too long");
-        for nothing in ["", "#main"] {
-            assert_eq!(Parts::read(nothing), Ok(Parts::default()));
+        assert_error("#step=3&brotli=6.abcdef", "a later release");
+        assert_error("#deflate=six.abcdef", "damaged");
+        assert_error("#deflate=99999999.abcdef", "too long");
+        for empty in ["", "#main"] {
+            assert_eq!(Parts::read(empty), Ok(Parts::default()));
         }
         let lesson = Parts::read("#lesson=the-fence&variant=strict&step=stale").expect("a lesson");
         assert_eq!(lesson.lesson.as_deref(), Some("the-fence"));
@@ -172,7 +176,7 @@ mod tests {
         #[test]
         fn a_payload_is_read_whole_or_not_at_all(payload in "[\\w-]{1,20}", length in 0..40_usize) {
             let read = Parts::read(&format!("#step=1&deflate={length}.{payload}"));
-            let read = read.ok().and_then(|parts| parts.letters);
+            let read = read.ok().and_then(|parts| parts.payload);
             prop_assert_eq!(read.as_deref(), payload.get(..length));
         }
 
@@ -181,7 +185,7 @@ mod tests {
             fragment in "#(lesson|variant|step|deflate)(=[0-9]{0,22}\\.?\\PC{0,6}|&deflate|&){0,5}"
         ) {
             match Parts::read(&fragment) {
-                Ok(parts) => prop_assert!(parts.lesson.is_some() || parts.letters.is_some()),
+                Ok(parts) => prop_assert!(parts.lesson.is_some() || parts.payload.is_some()),
                 Err(error) => prop_assert!(error.contains("link"), "{error}"),
             }
         }

@@ -1,4 +1,4 @@
-//! What happened as a sequence diagram of Mermaid, which wikis and code hosts draw.
+//! Exports a log as a Mermaid sequence diagram, which many wikis and code hosts render.
 
 use core::fmt::Write as _;
 
@@ -8,17 +8,17 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::narration::new_rules;
 use crate::wording::{span, title};
 
-/// A diagram with more lines than this nobody reads, and some hosts do not draw it.
+/// Longer diagrams are hard to read, and some hosts do not render them.
 const LINES_MAX: usize = 100;
 
-/// The diagram of these events. In the end it says what it has left out.
+/// Renders events as Mermaid source. A final note counts any lines omitted beyond [`LINES_MAX`].
 pub(crate) fn diagram<'a>(events: impl Iterator<Item = &'a TraceEvent>) -> String {
     let mut nodes: Vec<NodeId> = Vec::new();
     let mut lines = Vec::new();
     for event in events {
         let Some((left, arrow, right, text)) = line(event, !lines.is_empty()) else { continue };
         let mut id = |node: &NodeId| {
-            let known = nodes.iter().position(|one| one == node);
+            let known = nodes.iter().position(|existing| existing == node);
             known.unwrap_or_else(|| {
                 nodes.push(node.clone());
                 nodes.len() - 1
@@ -26,13 +26,13 @@ pub(crate) fn diagram<'a>(events: impl Iterator<Item = &'a TraceEvent>) -> Strin
         };
         let left = id(left);
         lines.push(match right {
-            Some(right) => format!("n{left}{arrow}n{}: {}", id(right), plain(&text)),
-            None => format!("Note over n{left}: {}", plain(&text)),
+            Some(right) => format!("n{left}{arrow}n{}: {}", id(right), sanitize(&text)),
+            None => format!("Note over n{left}: {}", sanitize(&text)),
         });
     }
     let mut diagram = "sequenceDiagram\n".to_owned();
     for (index, node) in nodes.iter().enumerate() {
-        let _ = writeln!(diagram, "  participant n{index} as {}", plain(&title(node)));
+        let _ = writeln!(diagram, "  participant n{index} as {}", sanitize(&title(node)));
     }
     for line in lines.iter().take(LINES_MAX) {
         let _ = writeln!(diagram, "  {line}");
@@ -44,10 +44,12 @@ pub(crate) fn diagram<'a>(events: impl Iterator<Item = &'a TraceEvent>) -> Strin
     diagram
 }
 
-type Drawn<'a> = (&'a NodeId, &'static str, Option<&'a NodeId>, String);
+/// The source node, arrow, target node and label. A line with no target is a note.
+type Line<'a> = (&'a NodeId, &'static str, Option<&'a NodeId>, String);
 
-/// `has_begun`: how things are set up before is in the script.
-fn line(event: &TraceEvent, has_begun: bool) -> Option<Drawn<'_>> {
+/// The diagram line for an event, if any. Rule changes before the first line are setup, and are
+/// omitted.
+fn line(event: &TraceEvent, has_begun: bool) -> Option<Line<'_>> {
     let node = &event.node;
     Some(match &event.kind {
         TraceKind::RequestSent { to, summary, .. } => (node, "->>", Some(to), summary.clone()),
@@ -74,8 +76,8 @@ fn line(event: &TraceEvent, has_begun: bool) -> Option<Drawn<'_>> {
     })
 }
 
-/// Without the marks that Mermaid reads as its own.
-fn plain(text: &str) -> String {
+/// Removes the characters and the `end` keyword that Mermaid would parse as syntax.
+fn sanitize(text: &str) -> String {
     text.replace([';', '#', '\n'], " ").replace(" end", " ended")
 }
 
@@ -87,15 +89,15 @@ mod tests {
     use crate::test_logs::play;
 
     #[test]
-    fn a_lesson_as_a_diagram() {
+    fn lesson_renders_as_mermaid_and_long_logs_are_truncated() {
         let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
         let log = play(parse(text).expect("a script"), "strict");
-        let drawn = diagram(log.events());
-        let begins = "sequenceDiagram\n  participant n0 as B\n  participant n1 as lease · orders\n";
-        assert!(drawn.starts_with(begins), "{drawn}");
-        assert!(drawn.contains("\n  Note over n3: pauses\n"), "{drawn}");
+        let source = diagram(log.events());
+        let prefix = "sequenceDiagram\n  participant n0 as B\n  participant n1 as lease · orders\n";
+        assert!(source.starts_with(prefix), "{source}");
+        assert!(source.contains("\n  Note over n3: pauses\n"), "{source}");
         let all: Vec<_> = (0..9).flat_map(|_| log.events().cloned()).collect();
-        let drawn = diagram(all.iter());
-        assert!(drawn.lines().count() < LINES_MAX + 9 && drawn.contains("more lines omitted"));
+        let source = diagram(all.iter());
+        assert!(source.lines().count() < LINES_MAX + 9 && source.contains("more lines omitted"));
     }
 }

@@ -1,4 +1,4 @@
-//! What the workbench begins with: a link, a lesson's scene, a file, or nothing.
+//! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
 use lessons::scenarios::SCENES;
 use lessons::script::{Script, parse};
@@ -6,23 +6,24 @@ use lessons::script::{Script, parse};
 use crate::client::lesson;
 use crate::sharing::link::{self, LinkTarget};
 
-/// A scene, and where to begin in it.
+/// A script and the position at which to open it.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Opening {
+pub(crate) struct Opening/*=>InitialScenario*/ {
     pub(crate) script: Script,
     pub(crate) variant: String,
-    /// So many steps have been played.
+    /// The number of steps to run before the scenario is shown.
     pub(crate) step: usize,
 }
 
-/// What the address of the page asks for.
-pub(crate) async fn of_address() -> Result<Opening, String> {
+/// Loads the scenario that the page's URL fragment specifies.
+pub(crate) async fn of_address/*=>from_url*/() -> Result<Opening, String> {
     let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
     Opening::of_fragment(&fragment.unwrap_or_default()).await
 }
 
 impl Opening {
-    pub(crate) async fn of_fragment(fragment: &str) -> Result<Self, String> {
+    /// Loads the scenario that a URL fragment specifies. An empty fragment selects the default.
+    pub(crate) async fn of_fragment/*=>from_fragment*/(fragment: &str) -> Result<Self, String> {
         match link::read(fragment).await? {
             LinkTarget::Nothing => Self::of_text(SCENES[0]),
             LinkTarget::Scenario { text, variant, step } => {
@@ -32,8 +33,8 @@ impl Opening {
                 let lesson = lesson::load(slug).await?;
                 let mut opening = Self::of_text(&lesson.script)?;
                 opening.script.title = lesson.entry.title;
-                let place = opening.script.find_step(&variant, &step);
-                let (variant, step) = place.map_or((variant.clone(), 0), |(variant, position)| {
+                let found = opening.script.find_step(&variant, &step);
+                let (variant, step) = found.map_or((variant.clone(), 0), |(variant, position)| {
                     (variant.to_owned(), position + 1)
                 });
                 Ok(opening.at(&variant, step))
@@ -41,23 +42,23 @@ impl Opening {
         }
     }
 
-    /// A script as somebody has written it.
-    pub(crate) fn of_text(text: &str) -> Result<Self, String> {
+    /// Parses a script, and opens it at the start of its default variant.
+    pub(crate) fn of_text/*=>from_text*/(text: &str) -> Result<Self, String> {
         let script = parse(text).map_err(|error| format!("This script is invalid: {error}."))?;
         let variant = script.default_variant().to_owned();
         Ok(Self { script: without_questions(script), variant, step: 0 })
     }
 
-    /// The same after so many steps in this variant, as far as the script has them.
+    /// Selects a variant and a step. Ignores an unknown variant, and clamps the step.
     fn at(self, variant: &str, step: usize) -> Self {
-        let is_known = self.script.variants.iter().any(|one| one.id == variant);
+        let is_known = self.script.variants.iter().any(|known| known.id == variant);
         let variant = if is_known { variant.to_owned() } else { self.variant };
         let step = step.min(self.script.steps_of(&variant).count());
         Self { variant, step, ..self }
     }
 }
 
-/// The questions of a lesson stand in its prose, which is not here.
+/// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.
 pub(crate) fn without_questions(mut script: Script) -> Script {
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
@@ -68,14 +69,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_can_ask_for_more_than_the_script_has() {
+    fn unknown_variant_is_ignored_and_step_is_clamped() {
         let text = "variant a \"A\"\nvariant b \"B\"\nclients A\nstep one \"x\"\nwait 1s\n[b] step two \"y\"\nwait 1s";
         let opening = Opening::of_text(text).expect("a script");
-        let place = |variant, step| {
+        let position = |variant, step| {
             let at = opening.clone().at(variant, step);
             (at.variant, at.step)
         };
-        assert_eq!(place("b", 9), ("b".to_owned(), 2));
-        assert_eq!(place("c", 9), ("a".to_owned(), 1));
+        assert_eq!(position("b", 9), ("b".to_owned(), 2));
+        assert_eq!(position("c", 9), ("a".to_owned(), 1));
     }
 }

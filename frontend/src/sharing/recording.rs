@@ -1,18 +1,19 @@
-//! What has happened in a lab, as a file: any copy plays it, with no lab behind it. Trials that fail
-//! leave such files, too.
+//! The recording file format: a lab's event log, which any deployment can replay without a lab.
+//!
+//! Failed lock client trials write the same format.
 
 use protocol::trace::{Records, TraceEvent};
 use serde::Deserialize;
 
-/// The newest form of such a file that this page reads.
+/// The newest format version that this release can read.
 const FORMAT: u32 = 1;
 
-/// What once happened.
+/// A parsed recording.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Recording {
-    /// In a few words; nothing for a trial of an earlier release.
+    /// Empty in trial recordings from earlier releases.
     pub(crate) title: String,
-    /// Every event, with whole records.
+    /// Every event, with deltas expanded to full records.
     pub(crate) events: Vec<TraceEvent>,
 }
 
@@ -25,7 +26,7 @@ struct File {
     events: serde_json::Value,
 }
 
-/// What a file has recorded, or what is wrong with it.
+/// Parses and validates a recording. The error is a message for the user.
 pub(crate) fn read(text: &str) -> Result<Recording, String> {
     let file: File = serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
         "This file is not a recording, or it is incomplete. Export it again. For a lock client \
@@ -47,10 +48,10 @@ pub(crate) fn read(text: &str) -> Result<Recording, String> {
     Ok(Recording { title: file.title, events })
 }
 
-/// The file of a log.
+/// Serializes a log as a recording.
 pub(crate) fn write<'a>(title: &str, events: impl Iterator<Item = &'a TraceEvent>) -> String {
     let lines: Vec<_> = events.filter_map(|event| serde_json::to_string(event).ok()).collect();
-    // One line for each event, so that two of them can be compared.
+    // One event per line, so that recordings can be diffed.
     format!(
         "{{\"recording\":{FORMAT},\"title\":{},\"events\":[\n{}\n]}}\n",
         serde_json::Value::from(title),
@@ -72,22 +73,22 @@ mod tests {
         r#"{"seq":1,"at_ms":1,"node":"lab","lamport":1,"local_seq":1,"kind":"lab_created"}"#;
 
     #[test]
-    fn a_file_is_played_or_says_what_is_wrong() {
+    fn recording_round_trips_and_invalid_files_are_explained() {
         let file =
             |format: u32, events: &str| format!(r#"{{"recording":{format},"events":[{events}]}}"#);
         let events = read(&file(1, EVENT)).expect("a recording").events;
         let title = "a \"title\"".to_owned();
         assert_eq!(read(&write(&title, events.iter())), Ok(Recording { title, events }));
-        let says = |text: &str, what: &str| {
-            let why = read(text).expect_err(text);
-            assert!(why.contains(what), "{why}");
+        let assert_error = |text: &str, expected: &str| {
+            let error = read(text).expect_err(text);
+            assert!(error.contains(expected), "{error}");
         };
-        says("", "not a recording");
-        says(r#"{"title":"else"}"#, "not a recording");
-        says(&file(2, EVENT), "a newer deployment");
-        says(&file(1, "{}"), "damaged");
-        says(&file(1, ""), "events are missing");
-        says(&file(1, &EVENT.replace(r#""seq":1,"at"#, r#""seq":2,"at"#)), "events are missing");
+        assert_error("", "not a recording");
+        assert_error(r#"{"title":"else"}"#, "not a recording");
+        assert_error(&file(2, EVENT), "a newer deployment");
+        assert_error(&file(1, "{}"), "damaged");
+        assert_error(&file(1, ""), "events are missing");
+        assert_error(&file(1, &EVENT.replace(r#""seq":1,"at"#, r#""seq":2,"at"#)), "events are missing");
     }
 
     /// A lesson's recording, with one field or table cell replaced by another JSON value.
