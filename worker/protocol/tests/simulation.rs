@@ -1,8 +1,10 @@
-//! Random schedules over the simulated lab: hosts, alarms, crashes and moved clocks
-//! included, which the models leave out, and the checkers that the page's strip uses.
+//! Randomized simulation tests for leases, fenced resources and shards.
 //!
-//! The seeds are fixed. A failure names its seed; `run` with it repeats the schedule
-//! exactly.
+//! Unlike the model checker, these tests include hosts, alarms, crashes and clock skew. They check
+//! each log with the invariant checker that the UI uses.
+//!
+//! The seeds are fixed. A failure reports its seed: pass it to `run_lease` or `run_shards` to
+//! reproduce the schedule.
 #![allow(unreachable_pub, reason = "a test binary exports nothing")]
 
 #[path = "simulation/draw.rs"]
@@ -26,17 +28,17 @@ use router::{Mover, Worker};
 
 const N_SEEDS: u64 = 300;
 
-/// Three clients under one lease, two of which have the same name.
+/// Runs three clients that compete for one lease. Two of them use the same holder name.
 fn run_lease(seed: u64, preset: Preset) -> Lab {
-    let claims = preset == Preset::Repaired;
-    let holder = |name, holder| -> Box<dyn Actor> { Box::new(Holder::new(name, holder, claims)) };
+    let sends_claims = preset == Preset::Repaired;
+    let holder = |name, holder| -> Box<dyn Actor> { Box::new(Holder::new(name, holder, sends_claims)) };
     let actors = vec![holder("A", "A"), holder("B1", "B"), holder("B2", "B")];
     let mut lab = Lab::new(seed, preset, actors, &["lease/orders", "resource/ledger"]);
     lab.run(400);
     lab
 }
 
-/// Two workers and a mover over two shards.
+/// Runs two workers while a mover migrates their key between two shards.
 fn run_shards(seed: u64, preset: Preset) -> Lab {
     let actors: Vec<Box<dyn Actor>> =
         vec![Box::new(Worker::new("V")), Box::new(Worker::new("W")), Box::new(Mover::new())];
@@ -46,33 +48,33 @@ fn run_shards(seed: u64, preset: Preset) -> Lab {
     lab
 }
 
-/// What the log must be whatever the rules: numbered without gaps, and in node order.
+/// Checks what holds under any rules: `seq` has no gaps, and each node's events are in order.
 fn check_log(seed: u64, log: &[TraceEvent]) {
-    let mut last = std::collections::BTreeMap::<&NodeId, (u64, u64)>::new();
+    let mut last_by_node = std::collections::BTreeMap::<&NodeId, (u64, u64)>::new();
     for (seq, event) in (1..).zip(log) {
         assert_eq!(event.seq, seq, "seed {seed}");
-        let now = (event.local_seq, event.lamport);
-        if let Some(before) = last.insert(&event.node, now) {
-            let rises = before.0 < now.0 && (event.node.is_client() || before.1 < now.1);
-            assert!(rises, "seed {seed}: {before:?} before {event:?}");
+        let current = (event.local_seq, event.lamport);
+        if let Some(previous) = last_by_node.insert(&event.node, current) {
+            let is_ordered = previous.0 < current.0 && (event.node.is_client() || previous.1 < current.1);
+            assert!(is_ordered, "seed {seed}: {previous:?} before {event:?}");
         }
     }
 }
 
-fn count(log: &[TraceEvent], is_it: impl Fn(&TraceKind) -> bool) -> usize {
-    log.iter().filter(|event| is_it(&event.kind)).count()
+fn count(log: &[TraceEvent], predicate: impl Fn(&TraceKind) -> bool) -> usize {
+    log.iter().filter(|event| predicate(&event.kind)).count()
 }
 
 #[test]
-fn the_same_seed_gives_the_same_log() {
-    let (one, two) = (run_lease(7, Preset::Repaired), run_lease(7, Preset::Repaired));
-    assert!(one.world.log() == two.world.log());
-    assert!(one.world.log() != run_lease(8, Preset::Repaired).world.log());
+fn same_seed_produces_same_log() {
+    let (first, second) = (run_lease(7, Preset::Repaired), run_lease(7, Preset::Repaired));
+    assert!(first.world.log() == second.world.log());
+    assert!(first.world.log() != run_lease(8, Preset::Repaired).world.log());
 }
 
 #[test]
-fn repaired_leases_and_fences_break_nothing() {
-    let (mut n_grants, mut n_writes, mut n_refused, mut n_crashes) = (0, 0, 0, 0);
+fn repaired_lease_and_fence_rules_preserve_all_invariants() {
+    let (mut n_grants, mut n_writes, mut n_rejected, mut n_crashes) = (0, 0, 0, 0);
     for seed in 0..N_SEEDS {
         let lab = run_lease(seed, Preset::Repaired);
         let log = lab.world.log();
@@ -80,24 +82,24 @@ fn repaired_leases_and_fences_break_nothing() {
         assert_eq!(check(log), [], "seed {seed}");
         n_grants += count(log, |kind| matches!(kind, TraceKind::LeaseGranted { .. }));
         n_writes += count(log, |kind| matches!(kind, TraceKind::WriteApplied { .. }));
-        n_refused += count(log, |kind| matches!(kind, TraceKind::WriteRefused { .. }));
+        n_rejected += count(log, |kind| matches!(kind, TraceKind::WriteRefused { .. }));
         n_crashes += count(log, |kind| matches!(kind, TraceKind::Crashed { .. }));
     }
-    let counts = [n_grants, n_writes, n_refused, n_crashes];
+    let counts = [n_grants, n_writes, n_rejected, n_crashes];
     let enough = counts.iter().all(|n| *n as u64 > N_SEEDS / 10);
-    assert!(enough, "grants, writes, refusals, crashes: {counts:?}");
+    assert!(enough, "grants, writes, rejections, crashes: {counts:?}");
 }
 
 #[test]
-fn published_leases_and_fences_break() {
-    let mut broken = BTreeSet::new();
+fn published_lease_and_fence_rules_violate_invariants() {
+    let mut violated = BTreeSet::new();
     for seed in 0..N_SEEDS {
         let lab = run_lease(seed, Preset::Published);
         check_log(seed, lab.world.log());
-        broken.extend(check(lab.world.log()).into_iter().map(|violation| violation.invariant));
+        violated.extend(check(lab.world.log()).into_iter().map(|violation| violation.invariant));
     }
     let expected = [
-        // A lease that has lost its disk begins anew.
+        // A lease authority that loses its storage restarts its token counter.
         Invariant::TokensRise,
         Invariant::OneHolder,
         Invariant::EffectsInTokenOrder,
@@ -105,11 +107,11 @@ fn published_leases_and_fences_break() {
         Invariant::NoLostUpdate,
         Invariant::OneEffectPerWriteId,
     ];
-    assert_eq!(broken, BTreeSet::from(expected));
+    assert_eq!(violated, BTreeSet::from(expected));
 }
 
 #[test]
-fn repaired_shards_break_nothing_and_lose_nothing() {
+fn repaired_shards_apply_each_operation_exactly_once() {
     let (mut n_operations, mut n_moves) = (0, 0);
     for seed in 0..N_SEEDS {
         let lab = run_shards(seed, Preset::Repaired);
@@ -124,7 +126,7 @@ fn repaired_shards_break_nothing_and_lose_nothing() {
                 _ => None,
             })
             .collect();
-        assert_eq!(ids.len(), n_applied, "seed {seed}: once each, wherever it was sent");
+        assert_eq!(ids.len(), n_applied, "seed {seed}: an operation was applied twice");
         let records = ["shard/even", "shard/odd"].map(|node| {
             let node = NodeId::try_from(node.to_owned()).expect("a node");
             match lab.world.record(&node) {
@@ -134,7 +136,7 @@ fn repaired_shards_break_nothing_and_lose_nothing() {
         });
         let newest = records.iter().max_by_key(|record| (record.map_epoch, !record.sealed));
         let apples = newest.and_then(|record| record.state.get("apples")).copied().unwrap_or(0);
-        assert_eq!(apples, n_applied as i64, "seed {seed}: every apple is where the map says");
+        assert_eq!(apples, n_applied as i64, "seed {seed}: the current shard has every increment");
         n_operations += n_applied as u64;
         n_moves += count(log, |kind| matches!(kind, TraceKind::ShardOpened { .. })) as u64;
     }
@@ -142,14 +144,14 @@ fn repaired_shards_break_nothing_and_lose_nothing() {
 }
 
 #[test]
-fn published_shards_break() {
-    let mut broken = BTreeSet::new();
+fn published_shard_rules_violate_invariants() {
+    let mut violated = BTreeSet::new();
     for seed in 0..N_SEEDS {
         let lab = run_shards(seed, Preset::Published);
         check_log(seed, lab.world.log());
-        broken.extend(check(lab.world.log()).into_iter().map(|violation| violation.invariant));
+        violated.extend(check(lab.world.log()).into_iter().map(|violation| violation.invariant));
     }
     let expected =
         [Invariant::OneOperationPerNumber, Invariant::OneEffectPerOpId, Invariant::OneShardPerKey];
-    assert_eq!(broken, BTreeSet::from(expected));
+    assert_eq!(violated, BTreeSet::from(expected));
 }

@@ -26,30 +26,31 @@ use protocol::rules::{RuleValue, Rules as _};
 
 const CONTRACT: &str = include_str!("stores/contract.txt");
 
-/// Runs the cases whose rules contain `store`.
-fn check(store: &str, mut perform: impl FnMut(&str, &Statement) -> Said) {
+/// Runs the contract cases whose rules contain `store`. `perform` executes a statement for a case.
+fn check_contract(store: &str, mut perform: impl FnMut(&str, &Statement) -> Said) {
     let cases: Vec<&str> = CONTRACT.split("\ncase ").skip(1).collect();
-    let of_store = cases.iter().filter(|case| case.contains(store));
-    assert!(of_store.clone().count() > 3, "cases for {store}");
-    for case in of_store {
+    let store_cases = cases.iter().filter(|case| case.contains(store));
+    assert!(store_cases.clone().count() > 3, "cases for {store}");
+    for case in store_cases {
         let mut lines = case.lines().filter(|line| !line.is_empty());
         let (name, rules) = (lines.next().expect("a name"), lines.next().expect("rules"));
-        let mut resource = FencedResource::restore(None, rules_of(rules));
-        let mut read = 0;
+        let mut resource = FencedResource::restore(None, parse_rules(rules));
+        let mut last_version = 0;
         for line in lines {
-            let (asked, expected) = line.split_once(" -> ").expect("an answer");
+            let (request, expected) = line.split_once(" -> ").expect("an expected reply");
             let reply =
-                ask(&mut resource, input(asked, read), |statement| perform(name, statement));
-            let (said, version) = said(&reply);
-            assert_eq!(said, expected, "{name}: {line}");
-            if !asked.ends_with("other") {
-                read = version.unwrap_or(read);
+                run_request(&mut resource, parse_request(request, last_version), |statement| perform(name, statement));
+            let (actual, version) = describe_reply(&reply);
+            assert_eq!(actual, expected, "{name}: {line}");
+            if !request.ends_with("other") {
+                last_version = version.unwrap_or(last_version);
             }
         }
     }
 }
 
-fn rules_of(line: &str) -> FenceRules {
+/// Parses a case's `rules` line.
+fn parse_rules(line: &str) -> FenceRules {
     let mut rules = FenceRules::published();
     for (rule, value) in line.split_whitespace().filter_map(|word| word.split_once('=')) {
         let value = match value {
@@ -62,16 +63,17 @@ fn rules_of(line: &str) -> FenceRules {
     rules
 }
 
-fn input(asked: &str, read: u64) -> FenceInput {
+/// Parses a request line. `if=read` stands for `last_version`.
+fn parse_request(request: &str, last_version: u64) -> FenceInput {
     let key = "k".try_into().expect("a key");
-    let words: Vec<&str> = asked.split_whitespace().collect();
+    let words: Vec<&str> = request.split_whitespace().collect();
     let &[_, token, value, ref rest @ ..] = words.as_slice() else {
         return FenceInput::Read(Read { lease: None, token: None, key });
     };
     let write_id = rest.iter().find_map(|word| word.strip_prefix("id="));
     let version = rest.iter().find_map(|word| word.strip_prefix("if="));
     let version =
-        version.map(|word| if word == "read" { read } else { word.parse().expect("one") });
+        version.map(|word| if word == "read" { last_version } else { word.parse().expect("a version") });
     FenceInput::Write(Write {
         lease: "orders".try_into().expect("a lease"),
         token: token.parse::<u64>().expect("a token").try_into().expect("in range"),
@@ -83,8 +85,8 @@ fn input(asked: &str, read: u64) -> FenceInput {
     })
 }
 
-/// One request, with what the store is asked for it.
-fn ask(
+/// Runs one request to completion, executing its store statements with `perform`.
+fn run_request(
     resource: &mut FencedResource,
     input: FenceInput,
     mut perform: impl FnMut(&Statement) -> Said,
@@ -92,8 +94,8 @@ fn ask(
     let mut next = Some(input);
     while let Some(mut input) = next.take() {
         if let Some(statement) = FencedResource::asks_store(&input) {
-            let said = perform(statement);
-            input = FencedResource::hears_store(input, said);
+            let response = perform(statement);
+            input = FencedResource::hears_store(input, response);
         }
         let mut effects = Effects::<FencedResource>::new();
         resource.step(0, input, &mut effects);
@@ -105,11 +107,11 @@ fn ask(
             }
         }
     }
-    panic!("no answer")
+    panic!("the resource did not reply")
 }
 
-/// The answer in the words of the cases, and the version that the caller knows now.
-fn said(reply: &FenceReply) -> (String, Option<u64>) {
+/// Formats a reply as in `contract.txt`. Also returns the version that the reply reports, if any.
+fn describe_reply(reply: &FenceReply) -> (String, Option<u64>) {
     match reply {
         FenceReply::Applied { version } => ("applied".to_owned(), Some(*version)),
         FenceReply::Value { value: Some(value), version, .. } => {
@@ -126,42 +128,42 @@ fn said(reply: &FenceReply) -> (String, Option<u64>) {
 }
 
 #[test]
-fn the_stores_of_the_simulator_keep_the_contract() {
+fn simulated_stores_satisfy_the_contract() {
     let mut memory = Memory::default();
-    check("store=table", |owner, statement| memory.perform(owner, statement));
-    check("store=bucket", |owner, statement| memory.perform(owner, statement));
+    check_contract("store=table", |owner, statement| memory.perform(owner, statement));
+    check_contract("store=bucket", |owner, statement| memory.perform(owner, statement));
 }
 
-/// The store has done it, and the object hears nothing: the time-out of a database, or a crash.
+/// The store applies a write, but a database timeout or a crash hides the result from the resource.
 #[test]
-fn a_write_whose_answer_was_lost_is_recognised() {
+fn retry_after_a_lost_store_response_is_not_applied_twice() {
     for store in ["table", "bucket"] {
         let mut memory = Memory::default();
         let rules = format!("store={store} guard=at_least check_version=on remember_write_ids=on");
-        let mut resource = FencedResource::restore(None, rules_of(&rules));
-        let mut tell = |line: &str, is_heard: bool| {
-            let reply = ask(&mut resource, input(line, 0), |statement| {
-                let said = memory.perform("ledger", statement);
-                if is_heard { said } else { Said::Failed("it took too long".to_owned()) }
+        let mut resource = FencedResource::restore(None, parse_rules(&rules));
+        let mut send = |line: &str, store_responds: bool| {
+            let reply = run_request(&mut resource, parse_request(line, 0), |statement| {
+                let response = memory.perform("ledger", statement);
+                if store_responds { response } else { Said::Failed("it took too long".to_owned()) }
             });
-            // What is known is on disk.
-            let left = resource.record().clone();
-            resource = FencedResource::restore(Some(left), resource.rules());
-            said(&reply).0
+            // Restart the resource, so that it remembers only what it has persisted.
+            let record = resource.record().clone();
+            resource = FencedResource::restore(Some(record), resource.rules());
+            describe_reply(&reply).0
         };
-        assert_eq!(tell("write 1 10 id=w1", false), "no store");
-        assert_eq!(tell("write 1 10 id=w1", true), "duplicate");
-        assert_eq!(tell("write 1 10 id=w1", true), "duplicate");
-        assert_eq!(tell("write 1 20 id=w2", false), "no store");
-        assert_eq!(tell("write 1 30 id=w3", true), "applied");
-        // Nobody can say any more whether it was there in between. It does not lie over what is.
-        assert_eq!(tell("write 1 20 id=w2", true), "no store");
-        assert_eq!(tell("read", true), "30");
+        assert_eq!(send("write 1 10 id=w1", false), "no store");
+        assert_eq!(send("write 1 10 id=w1", true), "duplicate");
+        assert_eq!(send("write 1 10 id=w1", true), "duplicate");
+        assert_eq!(send("write 1 20 id=w2", false), "no store");
+        assert_eq!(send("write 1 30 id=w3", true), "applied");
+        // It is now unknown whether `w2` was ever applied. Its retry must not overwrite `w3`.
+        assert_eq!(send("write 1 20 id=w2", true), "no store");
+        assert_eq!(send("read", true), "30");
     }
 }
 
 #[test]
-fn the_statement_does_the_same_in_postgresql() {
+fn postgresql_satisfies_the_contract() {
     let mut server = Postgres::start(CREATE);
-    check("store=table", |owner, statement| server.perform(owner, statement));
+    check_contract("store=table", |owner, statement| server.perform(owner, statement));
 }

@@ -1,12 +1,14 @@
-//! The judge of trials, on logs that real programs have left in labs: each wrong one gets its sentence,
-//! and no right one gets any.
+//! Tests the trial judge on logs recorded from real clients. Each faulty client gets the right
+//! diagnosis, and each correct client passes.
 //!
-//! A log is what `--junit` leaves beside the report, without what the judge does not read.
+//! The fixtures are the logs that `--junit` writes next to its report, reduced to what the judge
+//! reads.
 
 use protocol::trace::TraceEvent;
 use protocol::trial::{Fact, Outcome, judge};
 
-/// What the program does, its log, how it went, and what it is told: the sentence and the proof.
+/// A fixture's name, its log, the expected outcome, and the expected verdict text. The text is a
+/// list of fragments, separated by ` … `, that must appear in order.
 type Trial<'a> = (&'a str, &'a str, Outcome, &'a str);
 
 macro_rules! log {
@@ -15,7 +17,8 @@ macro_rules! log {
     };
 }
 
-fn said(log: &str) -> (Outcome, String) {
+/// Judges a log. Returns the outcome, and the summary, evidence and advice as one text.
+fn judge_log(log: &str) -> (Outcome, String) {
     let events: Vec<TraceEvent> = serde_json::from_str(log).expect("events");
     let verdict = judge(&events).expect("a verdict");
     let facts = verdict.proof.iter().map(|Fact { seq, sentence }| format!("{seq} {sentence}"));
@@ -25,8 +28,8 @@ fn said(log: &str) -> (Outcome, String) {
 
 fn check(trials: &[Trial<'_>]) {
     for (name, log, outcome, expected) in trials {
-        let (found, text) = said(log);
-        assert_eq!(found, *outcome, "{name}: {text}");
+        let (actual, text) = judge_log(log);
+        assert_eq!(actual, *outcome, "{name}: {text}");
         let mut rest = text.as_str();
         for part in expected.split(" … ") {
             let Some((_, after)) = rest.split_once(part) else {
@@ -37,7 +40,7 @@ fn check(trials: &[Trial<'_>]) {
     }
 }
 
-/// Joins a log with what is expected of it.
+/// Pairs a fixture with its expected verdict.
 fn trial(
     (name, log): (&'static str, &'static str),
     outcome: Outcome,
@@ -47,7 +50,7 @@ fn trial(
 }
 
 #[test]
-fn a_round_counts_once() {
+fn counter_trial_detects_lost_and_duplicated_rounds() {
     use Outcome::{Broke, Held};
     check(&[
         trial(
@@ -77,7 +80,7 @@ fn a_round_counts_once() {
 }
 
 #[test]
-fn an_order_is_paid_once() {
+fn payment_trial_detects_missing_and_duplicate_payments() {
     use Outcome::{Broke, Held};
     check(&[
         trial(
@@ -96,7 +99,7 @@ fn an_order_is_paid_once() {
 }
 
 #[test]
-fn a_leader_stops_in_time() {
+fn leader_trial_detects_writes_after_lease_expiry() {
     check(&[
         trial(
             log!("leads-on"),
@@ -108,7 +111,7 @@ fn a_leader_stops_in_time() {
 }
 
 #[test]
-fn a_program_that_does_not_come_to_its_end_is_told_why() {
+fn verdict_explains_why_a_client_did_not_finish() {
     use Outcome::{Broke, ProvedNothing};
     check(&[
         trial(log!("waits-for-ever"), Broke, "never arrived … Set a timeout on every request"),
@@ -123,17 +126,17 @@ fn a_program_that_does_not_come_to_its_end_is_told_why() {
 }
 
 #[test]
-fn without_a_trial_that_has_ended_there_is_no_verdict() {
+fn unfinished_trial_has_no_verdict() {
     let (_, log) = log!("right-while-paused");
     let events: Vec<TraceEvent> = serde_json::from_str(log).expect("events");
     assert_eq!(judge(&[]), None);
-    assert_eq!(judge(&events[..events.len() / 2]), None, "it still runs");
+    assert_eq!(judge(&events[..events.len() / 2]), None, "the trial is still running");
 }
 
 /// Replaces how the client in a recorded log exited.
 fn with_exit(log: &str, code: Option<i64>, outcome: &str) -> String {
     let mut events: Vec<serde_json::Value> = serde_json::from_str(log).expect("events");
-    let end = events.iter_mut().find(|event| event["program"]["state"] == "ended").expect("an end");
+    let end = events.iter_mut().find(|event| event["program"]["state"] == "ended").expect("an exit event");
     end["program"]["code"] = code.into();
     end["outcome"] = outcome.into();
     serde_json::to_string(&events).expect("JSON")

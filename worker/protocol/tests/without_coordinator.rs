@@ -1,5 +1,5 @@
-//! Three-phase commit and Paxos Commit in the simulated lab, with every message in our hands: what
-//! the accounts do when their coordinator is silent.
+//! Scripted schedules for three-phase commit and Paxos Commit, which test how participants finish a
+//! transaction when the coordinator does not respond.
 #![allow(unreachable_pub, dead_code, reason = "a test binary exports nothing")]
 
 #[path = "two_phase/bank.rs"]
@@ -17,86 +17,87 @@ use protocol::transaction::acceptor::AcceptorReply;
 const THREE_PHASE: &str = r#","three_phase":true"#;
 const PAXOS: &str = r#","acceptors":["x","y","z"]"#;
 const TXN: &str = "transaction/t";
-const BOTH: [&str; 2] = ["account/a", "account/b"];
+const PARTICIPANTS: [&str; 2] = ["account/a", "account/b"];
 const ACCEPTORS: [&str; 3] = ["acceptor/x", "acceptor/y", "acceptor/z"];
 
-/// Messages leave at once, and no alarm rings but by hand.
+/// Messages are delivered automatically. Alarms fire only when the test fires them.
 fn bank() -> Bank {
-    let mut bank = Bank::opened(Preset::Repaired);
-    [TXN, BOTH[0], BOTH[1]].iter().for_each(|node| bank.suppress(node));
+    let mut bank = Bank::with_auto_delivery(Preset::Repaired);
+    [TXN, PARTICIPANTS[0], PARTICIPANTS[1]].iter().for_each(|node| bank.suppress_alarm(node));
     bank
 }
 
-fn run(bank: &mut Bank, more: &str) -> Ticket {
-    let run = bank.run_by("t", "a-30 b+30", more);
+fn run(bank: &mut Bank, extra_fields: &str) -> Ticket {
+    let run = bank.run_with("t", "a-30 b+30", extra_fields);
     bank.world.advance(1_000);
     run
 }
 
-/// The account asks, hears nothing, and its patience ends.
-fn ring_twice(bank: &mut Bank, account: &str) {
+/// Fires a participant's alarm twice: first it inquires, then it starts the termination protocol.
+fn time_out_participant(bank: &mut Bank, account: &str) {
     for _ in 0..2 {
-        bank.ring(account);
+        bank.fire_alarm(account);
         bank.world.advance(1_000);
     }
 }
 
-fn come_back(bank: &mut Bank, node: &str) {
+/// Restarts a node and fires its alarm, which starts recovery.
+fn recover(bank: &mut Bank, node: &str) {
     bank.control(node, Control::Restart);
     bank.world.advance(1_000);
-    bank.ring(node);
+    bank.fire_alarm(node);
     bank.world.advance(1_000);
 }
 
-fn assert_ends(bank: &Bank, phase: &str, holds: &str, balances: [i64; 3]) {
+fn assert_final_state(bank: &Bank, phase: &str, holds: &str, balances: [i64; 3]) {
     assert_eq!((bank.phase("t"), bank.holds("t")), (phase, [holds, holds]));
-    assert_eq!((bank.balances(), bank.broken()), (balances, Vec::new()));
+    assert_eq!((bank.balances(), bank.violations()), (balances, Vec::new()));
 }
 
 #[test]
-fn both_commit_and_abort_when_nothing_fails() {
-    for more in [THREE_PHASE, PAXOS] {
+fn both_protocols_commit_and_abort_without_faults() {
+    for extra_fields in [THREE_PHASE, PAXOS] {
         let mut bank = bank();
-        let first = run(&mut bank, more);
-        assert_eq!(bank.told(first), "committed", "{more}");
-        assert_ends(&bank, "done_commit", "committed", [70, 130, 100]);
-        let too_much = bank.run_by("t2", "a-71 b+71", more);
+        let first = run(&mut bank, extra_fields);
+        assert_eq!(bank.outcome(first), "committed", "{extra_fields}");
+        assert_final_state(&bank, "done_commit", "committed", [70, 130, 100]);
+        let overdraft = bank.run_with("t2", "a-71 b+71", extra_fields);
         bank.world.advance(1_000);
-        assert_eq!(bank.told(too_much), "aborted", "{more}");
+        assert_eq!(bank.outcome(overdraft), "aborted", "{extra_fields}");
         assert_eq!((bank.phase("t2"), bank.balances()), ("done_abort", [70, 130, 100]));
-        assert_eq!(bank.broken(), []);
-        let again = run(&mut bank, "");
-        assert_eq!(bank.told(again), "committed", "whoever asks again need not say how");
+        assert_eq!(bank.violations(), []);
+        let retry = run(&mut bank, "");
+        assert_eq!(bank.outcome(retry), "committed", "a retry may omit the protocol");
     }
     let mut bank = bank();
     run(&mut bank, THREE_PHASE);
     let other = run(&mut bank, PAXOS);
-    assert_eq!(bank.told(other), "conflict");
+    assert_eq!(bank.outcome(other), "conflict");
 }
 
 // ---- three-phase commit ----------------------------------------------------------------
 
 #[test]
-fn in_three_phases_the_accounts_end_it_alike_when_the_coordinator_crashes() {
-    let moments = [
+fn three_phase_participants_agree_after_a_coordinator_crash() {
+    let cases = [
         (CrashPoint::AfterNthVote, "aborted", [100, 100, 100], "done_abort"),
         (CrashPoint::BeforeDecision, "committed", [70, 130, 100], "done_commit"),
         (CrashPoint::AfterDecision, "committed", [70, 130, 100], "done_commit"),
     ];
-    for (at, holds, balances, phase) in moments {
+    for (at, holds, balances, phase) in cases {
         let mut bank = bank();
         bank.crash(TXN, at, true);
         run(&mut bank, THREE_PHASE);
         assert_eq!(bank.holds("t"), ["prepared", "prepared"]);
-        BOTH.iter().for_each(|account| ring_twice(&mut bank, account));
+        PARTICIPANTS.iter().for_each(|account| time_out_participant(&mut bank, account));
         assert_eq!((bank.holds("t"), bank.balances()), ([holds, holds], balances), "{at:?}");
-        come_back(&mut bank, TXN);
-        assert_ends(&bank, phase, holds, balances);
+        recover(&mut bank, TXN);
+        assert_final_state(&bank, phase, holds, balances);
     }
 }
 
-/// `a` knows that both have said yes, `b` does not, and the coordinator is gone.
-fn one_knows() -> Bank {
+/// Runs 3PC until `a` has received PRECOMMIT and the PRECOMMIT to `b` is lost.
+fn precommitted_at_a_only() -> Bank {
     let mut bank = bank();
     bank.world.set_delivery(DeliveryMode::Manual);
     run(&mut bank, THREE_PHASE);
@@ -107,42 +108,42 @@ fn one_knows() -> Bank {
 }
 
 #[test]
-fn in_three_phases_whoever_does_not_know_asks_whoever_does() {
-    let mut bank = one_knows();
+fn three_phase_participant_learns_the_outcome_from_a_peer() {
+    let mut bank = precommitted_at_a_only();
     bank.crash(TXN, CrashPoint::Now, true);
     bank.world.set_delivery(DeliveryMode::Auto);
-    ring_twice(&mut bank, "account/b");
+    time_out_participant(&mut bank, "account/b");
     assert_eq!(bank.holds("t"), ["prepared", "committed"]);
-    // It has crashed since its vote: the others may have decided, so it asks and no more.
+    // `a` crashes after voting. The others may have decided meanwhile, so it only inquires.
     bank.crash("account/a", CrashPoint::Now, false);
-    bank.ring("account/a");
+    bank.fire_alarm("account/a");
     bank.world.advance(1_000);
     assert_eq!(bank.holds("t"), ["committed", "committed"]);
-    come_back(&mut bank, TXN);
-    assert_ends(&bank, "done_commit", "committed", [70, 130, 100]);
+    recover(&mut bank, TXN);
+    assert_final_state(&bank, "done_commit", "committed", [70, 130, 100]);
 }
 
 #[test]
-fn in_three_phases_a_line_that_is_cut_splits_the_transfer() {
-    let mut bank = one_knows();
-    // The coordinator takes the silence of `b` for a crash, and `b` that of everybody else.
+fn three_phase_commit_violates_agreement_under_a_partition() {
+    let mut bank = precommitted_at_a_only();
+    // The coordinator assumes that `b` has crashed, and `b` assumes that all the others have.
     bank.deliver(&["a > t: ACK precommit"]);
-    bank.ring(TXN);
+    bank.fire_alarm(TXN);
     bank.deliver(&["t > a: COMMIT", "a > t: ACK commit · applied"]);
     bank.lose("t > b: COMMIT");
-    bank.ring("account/b");
+    bank.fire_alarm("account/b");
     bank.lose("b > t: INQUIRE");
     bank.lose("b > a: STATE?");
-    bank.ring("account/b");
+    bank.fire_alarm("account/b");
     assert_eq!((bank.holds("t"), bank.balances()), (["committed", "aborted"], [70, 100, 100]));
-    assert_eq!(bank.broken(), [Invariant::Agreement, Invariant::MoneyConserved]);
+    assert_eq!(bank.violations(), [Invariant::Agreement, Invariant::MoneyConserved]);
 }
 
 // ---- Paxos Commit ----------------------------------------------------------------------
 
 #[test]
-fn with_acceptors_the_accounts_end_it_while_the_coordinator_is_gone() {
-    for (gone, at) in [
+fn paxos_participants_commit_while_the_coordinator_is_down() {
+    for (failed_acceptor, at) in [
         (None, CrashPoint::BeforeDecision),
         (None, CrashPoint::AfterDecision),
         (Some(ACCEPTORS[1]), CrashPoint::BeforeDecision),
@@ -150,45 +151,45 @@ fn with_acceptors_the_accounts_end_it_while_the_coordinator_is_gone() {
         let mut bank = bank();
         bank.crash(TXN, at, true);
         run(&mut bank, PAXOS);
-        if let Some(acceptor) = gone {
+        if let Some(acceptor) = failed_acceptor {
             bank.crash(acceptor, CrashPoint::Now, true);
         }
         assert_eq!(bank.holds("t"), ["prepared", "prepared"]);
-        BOTH.iter().for_each(|account| ring_twice(&mut bank, account));
+        PARTICIPANTS.iter().for_each(|account| time_out_participant(&mut bank, account));
         assert_eq!(
             (bank.holds("t"), bank.balances()),
             (["committed"; 2], [70, 130, 100]),
             "{at:?}"
         );
-        come_back(&mut bank, TXN);
-        assert_ends(&bank, "done_commit", "committed", [70, 130, 100]);
+        recover(&mut bank, TXN);
+        assert_final_state(&bank, "done_commit", "committed", [70, 130, 100]);
     }
 }
 
 #[test]
-fn with_acceptors_a_coordinator_that_has_lost_its_votes_finds_them() {
+fn paxos_coordinator_recovers_votes_from_the_acceptors() {
     let mut bank = bank();
     bank.crash(TXN, CrashPoint::BeforeDecision, true);
     run(&mut bank, PAXOS);
-    come_back(&mut bank, TXN);
-    assert_ends(&bank, "done_commit", "committed", [70, 130, 100]);
+    recover(&mut bank, TXN);
+    assert_final_state(&bank, "done_commit", "committed", [70, 130, 100]);
 }
 
 #[test]
-fn without_a_majority_of_acceptors_nobody_guesses() {
+fn paxos_participants_block_without_a_majority_of_acceptors() {
     let mut bank = bank();
     bank.crash(TXN, CrashPoint::BeforeDecision, true);
     run(&mut bank, PAXOS);
     ACCEPTORS[1..].iter().for_each(|acceptor| bank.crash(acceptor, CrashPoint::Now, true));
-    BOTH.iter().for_each(|account| ring_twice(&mut bank, account));
+    PARTICIPANTS.iter().for_each(|account| time_out_participant(&mut bank, account));
     assert_eq!(bank.holds("t"), ["prepared", "prepared"]);
     bank.control(ACCEPTORS[2], Control::Restart);
-    BOTH.iter().for_each(|account| ring_twice(&mut bank, account));
+    PARTICIPANTS.iter().for_each(|account| time_out_participant(&mut bank, account));
     assert_eq!(bank.holds("t"), ["committed", "committed"]);
 }
 
 #[test]
-fn a_vote_that_comes_after_a_ballot_is_too_late() {
+fn paxos_acceptors_reject_a_vote_after_a_higher_ballot() {
     let mut bank = bank();
     bank.world.set_delivery(DeliveryMode::Manual);
     run(&mut bank, PAXOS);
@@ -197,46 +198,46 @@ fn a_vote_that_comes_after_a_ballot_is_too_late() {
         bank.deliver(&[&format!("a > {acceptor}: ACCEPT a yes")]);
     }
     bank.crash(TXN, CrashPoint::Now, true);
-    ring_twice(&mut bank, "account/a");
+    time_out_participant(&mut bank, "account/a");
     bank.deliver(&["a > x: BALLOT 18", "x > a: PROMISE · a yes"]);
     bank.deliver(&["a > y: BALLOT 18", "y > a: PROMISE · a yes"]);
-    // Nobody has heard of `b`, so its vote is No from here on.
+    // No acceptor in the majority has a vote from `b`, so the ballot fixes that vote as no.
     bank.deliver(&["a > x: ACCEPT a yes, b no · ballot 18", "x > a: ACCEPTED a yes, b no"]);
     bank.deliver(&["a > y: ACCEPT a yes, b no · ballot 18", "y > a: ACCEPTED a yes, b no"]);
     assert_eq!(bank.holds("t"), ["aborted", "-"]);
-    // Its prepare still comes, and it says yes.
+    // `b` then receives the delayed PREPARE and votes yes.
     bank.world.set_delivery(DeliveryMode::Auto);
     bank.control(TXN, Control::Restart);
     bank.world.advance(2_000);
-    bank.ring(TXN);
+    bank.fire_alarm(TXN);
     bank.world.advance(2_000);
     assert_eq!((bank.phase("t"), bank.holds("t")), ("done_abort", ["aborted", "aborted"]));
     assert!(bank.count(|kind| matches!(kind, TraceKind::BallotRefused { .. })) > 0);
-    assert_eq!((bank.balances(), bank.broken()), ([100, 100, 100], Vec::new()));
+    assert_eq!((bank.balances(), bank.violations()), ([100, 100, 100], Vec::new()));
 }
 
 #[test]
-fn a_prepare_that_fails_leaves_the_outcome_to_the_acceptors() {
-    // The account does its part and the answer is lost: to the coordinator it was never asked.
+fn paxos_acceptors_decide_the_outcome_after_a_failed_prepare() {
+    // `b` prepares and crashes before responding, so the coordinator sees only a failed call.
     let mut bank = bank();
     bank.crash("account/b", CrashPoint::AfterPersist, false);
     let run = run(&mut bank, PAXOS);
-    let outcome = bank.told(run);
+    let outcome = bank.outcome(run);
     bank.world.advance(5_000);
-    BOTH.iter().for_each(|account| ring_twice(&mut bank, account));
+    PARTICIPANTS.iter().for_each(|account| time_out_participant(&mut bank, account));
     assert!(["committed", "aborted"].contains(&outcome.as_str()), "{outcome}");
     assert_eq!(bank.holds("t"), [outcome.as_str(); 2]);
-    assert_eq!(bank.broken(), []);
+    assert_eq!(bank.violations(), []);
 }
 
 #[test]
-fn an_account_votes_once() {
+fn paxos_participant_does_not_vote_again_on_a_retry() {
     let mut bank = bank();
     let votes = |bank: &mut Bank, acceptor: &str| {
         let read = Request::ReadVotes(body(r#"{"transaction":"t"}"#));
-        let asked = bank.ask(acceptor, read);
+        let ticket = bank.submit(acceptor, read);
         bank.world.advance(10);
-        match bank.reply(asked) {
+        match bank.reply(ticket) {
             Reply::Acceptor(AcceptorReply::Kept { votes, .. }) => votes.len(),
             other => panic!("{other:?}"),
         }
@@ -245,19 +246,19 @@ fn an_account_votes_once() {
     assert_eq!(votes(&mut bank, "acceptor/x"), 2);
     let accepted = |bank: &Bank| bank.count(|kind| matches!(kind, TraceKind::VotesAccepted { .. }));
     let before = accepted(&bank);
-    // Its part is done: asked again, it could only say what it has not voted.
+    // The participants have finished. A second PREPARE could only produce a conflicting vote.
     bank.world.set_delivery(DeliveryMode::Manual);
-    let second = bank.run_by("t", "a-30 b+30", PAXOS);
+    let second = bank.run_with("t", "a-30 b+30", PAXOS);
     bank.world.advance(1_000);
-    assert_eq!((bank.told(second).as_str(), accepted(&bank)), ("committed", before));
+    assert_eq!((bank.outcome(second).as_str(), accepted(&bank)), ("committed", before));
 }
 
-/// The figures of the lesson about consensus.
+/// Verifies the message counts in the lesson on consensus.
 #[test]
-fn what_a_transfer_between_two_accounts_costs_in_messages() {
-    for (more, n_messages) in [("", 8), (THREE_PHASE, 12), (PAXOS, 18)] {
+fn each_protocol_sends_the_documented_number_of_messages() {
+    for (extra_fields, n_messages) in [("", 8), (THREE_PHASE, 12), (PAXOS, 18)] {
         let mut bank = bank();
-        run(&mut bank, more);
+        run(&mut bank, extra_fields);
         assert_eq!(bank.phase("t"), "done_commit");
         assert_eq!(bank.count(|kind| matches!(kind, TraceKind::MessageSent { .. })), n_messages);
     }

@@ -1,38 +1,37 @@
-//! What must hold, and what must be possible, in every state of a model: one bit each, set by the
-//! step that breaks or shows it.
+//! Declares the invariants and reachability properties of a model.
 //!
-//! The bits tell about the last step only, so that they do not multiply the states.
+//! Each property is one flag in the state, set by the step that violates or witnesses it. The flags
+//! describe only the last step, so they do not multiply the number of states.
 
-/// Defines a `Claim` for a model and its state, which must have `told(Claim) -> bool`.
-macro_rules! claims {
-    ($model:ty, $state:ty; $($(#[$doc:meta])* $name:ident: $kind:ident $words:literal,)+) => {
-        /// One thing that must hold (`always`) or must be possible (`sometimes`).
+/// Defines `ShardProperty` for a model. Its state must have `is_flagged(ShardProperty) -> bool`.
+macro_rules! properties {
+    ($model:ty, $state:ty; $($(#[$doc:meta])* $name:ident: $kind:ident $label:literal,)+) => {
+        /// An invariant (`always`) or a reachability property (`sometimes`).
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum Claim { $($(#[$doc])* $name,)+ }
+        pub enum ShardProperty { $($(#[$doc])* $name,)+ }
 
-        impl Claim {
-            /// All of them.
+        impl ShardProperty {
             pub const ALL: &'static [Self] = &[$(Self::$name,)+];
 
-            /// Its words.
-            pub fn words(self) -> &'static str {
-                match self { $(Self::$name => $words,)+ }
+            /// The property's name in test output.
+            pub fn label(self) -> &'static str {
+                match self { $(Self::$name => $label,)+ }
             }
 
-            /// Whether it must hold in every state, rather than be possible in some.
+            /// Whether this is an invariant rather than a reachability property.
             pub fn is_always(self) -> bool {
                 match self { $(Self::$name => stringify!($kind) == "always",)+ }
             }
 
-            /// As the checker wants it.
-            pub fn property(self) -> stateright::Property<$model> {
+            /// Converts this to a stateright property.
+            pub fn to_stateright(self) -> stateright::Property<$model> {
                 match self { $(Self::$name => {
-                    stateright::Property::$kind($words, |_, state: &$state| {
-                        state.told(Self::$name) != Self::$name.is_always()
+                    stateright::Property::$kind($label, |_, state: &$state| {
+                        state.is_flagged(Self::$name) != Self::$name.is_always()
                     })
                 })+ }
             }
         }
     };
 }
-pub(crate) use claims;
+pub(crate) use properties;

@@ -1,11 +1,11 @@
-//! What the model tests share: running a checker, and one step of a real machine.
+//! Helpers for model tests: running stateright, and stepping a production state machine.
 //!
-//! Invariant: the machines explored here are the ones that the Worker runs. Every step
-//! restores the machine from its durable record and keeps only what the step asked to
-//! persist, so a crash between any two steps is part of every schedule.
+//! The tests explore the same state machines that the Worker runs. Each step restores the state
+//! machine from its durable record and keeps only what the step persists, so every schedule
+//! includes a crash between any two steps.
 //!
-//! What it does not do: liveness. `eventually` is unreliable on cyclic paths, so progress
-//! is checked as reachability (`sometimes`).
+//! Liveness is not checked. Stateright's `eventually` is unreliable on cyclic paths, so progress is
+//! checked as reachability (`sometimes`).
 #![allow(dead_code, unused_imports, reason = "each test binary uses its own part")]
 #![allow(unreachable_pub, reason = "a test binary exports nothing")]
 
@@ -19,31 +19,30 @@ use protocol::machine::{Effect, Effects, Machine};
 use protocol::trace::TraceKind;
 use stateright::{Checker, Model};
 
-/// What one input of one machine led to.
-pub struct Stepped<M: Machine> {
-    /// The record after it, as far as the machine asked to persist it.
+/// The result of applying one input to a state machine.
+pub struct StepResult<M: Machine> {
+    /// The durable record after the step.
     pub record: M::Record,
-    /// The answer.
     pub reply: Option<M::Reply>,
-    /// What the log would show.
+    /// The events that the step logged.
     pub events: Vec<TraceKind>,
-    /// The second half of the step, with an `atomic_…` rule off.
+    /// The second half of the step, if an `atomic_…` rule is off.
     pub deferred: Option<M::Input>,
-    /// When the alarm would ring next.
+    /// When the alarm fires next.
     pub next_deadline: Option<u64>,
 }
 
-/// Restores the machine, gives it one input and keeps what it persists.
+/// Restores a state machine from `record`, applies one input and collects the effects.
 pub fn step<M: Machine>(
     record: &M::Record,
     rules: M::Rules,
     now_ms: u64,
     input: M::Input,
-) -> Stepped<M> {
+) -> StepResult<M> {
     let mut machine = M::restore(Some(record.clone()), rules);
     let mut effects = Effects::<M>::new();
     machine.step(now_ms, input, &mut effects);
-    let mut stepped = Stepped {
+    let mut result = StepResult {
         record: record.clone(),
         reply: None,
         events: Vec::new(),
@@ -53,30 +52,30 @@ pub fn step<M: Machine>(
     for effect in effects {
         match effect {
             Effect::Persist(record) => {
-                let is_first = stepped.reply.is_none() && stepped.events.is_empty();
-                assert!(is_first, "a step persists before it tells anybody");
-                stepped.record = record;
+                let is_first = result.reply.is_none() && result.events.is_empty();
+                assert!(is_first, "a step must persist before it replies or logs");
+                result.record = record;
             }
             Effect::Keep { .. } => {}
-            Effect::Reply(reply) => stepped.reply = Some(reply),
-            Effect::Record(kind, _) => stepped.events.push(kind),
-            Effect::Defer(input) | Effect::DeferFor(_, input) => stepped.deferred = Some(input),
+            Effect::Reply(reply) => result.reply = Some(reply),
+            Effect::Record(kind, _) => result.events.push(kind),
+            Effect::Defer(input) | Effect::DeferFor(_, input) => result.deferred = Some(input),
             Effect::Send { .. } | Effect::Withdraw | Effect::Await(_) | Effect::Answer(..) => {
-                panic!("it talks to nobody and answers at once")
+                panic!("the state machine must send nothing and reply immediately")
             }
         }
     }
-    assert!(stepped.record == *machine.record(), "a step keeps nothing that it did not persist");
-    stepped
+    assert!(result.record == *machine.record(), "a step must persist every change");
+    result
 }
 
-/// Shown when a test fails: what was found, as it would be pinned.
+/// Prints a result that the harness shows if the test fails, to help update the expected value.
 #[allow(clippy::print_stdout, reason = "captured by the test harness")]
-pub fn show(found: &str) {
-    println!("{found}");
+pub fn print_on_failure(text: &str) {
+    println!("{text}");
 }
 
-/// Explores every state. The names of the discoveries, and how many states there are.
+/// Explores every state. Returns the names of the discovered properties and the number of states.
 pub fn explore<M>(model: M) -> (BTreeSet<&'static str>, usize)
 where
     M: Model + Send + Sync + 'static,
@@ -87,12 +86,11 @@ where
     (checker.discoveries().into_keys().collect(), checker.unique_state_count())
 }
 
-/// The shortest schedule that leads to a discovery of the model's only property; `None`
-/// when every state was explored and there is none.
+/// Returns the shortest counterexample to the model's only property, or `None` if it holds.
 ///
-/// One property at a time, since a checker keeps the last discovery of each, not the
-/// first; one thread, since only then is the first the shortest.
-pub fn shortest<M>(model: M) -> Option<Vec<String>>
+/// The model must have one property, because stateright keeps the last discovery of each property,
+/// not the first. The search uses one thread, because only then is the first path the shortest.
+pub fn shortest_counterexample<M>(model: M) -> Option<Vec<String>>
 where
     M: Model + Send + Sync + 'static,
     M::State: Clone + PartialEq + std::hash::Hash + Send + Sync,

@@ -1,11 +1,11 @@
-//! Two shards, two clients and a mover, as a state space: the keys move from the old shard
-//! to the new one while clients with the old map and clients with the new one write.
+//! A model of a shard migration with two shards, two clients and a mover. Clients write while the
+//! keys move, some using the old shard map and some the new one.
 //!
-//! The mover seals the old shard, and opens the new one with what the seal answered. A
-//! client learns of the new map at any time, before the seal or long after, or when the
-//! old shard tells it. It asks about an operation where it sent it, until it is refused
-//! there, unless it moves blindly. It sends one operation at a time, or numbers them and
-//! sends all at once.
+//! The mover seals the old shard, then opens the new one with the state that the seal returned. A
+//! client may learn the new map at any time: before the seal, long after it, or from the old
+//! shard's response. A client retries an operation at the same shard until that shard rejects it,
+//! unless `retries_at_new_shard` is set. It either sends one operation at a time, or numbers its
+//! operations and pipelines them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,143 +19,144 @@ use protocol::shard::{
 use protocol::trace::TraceKind;
 use stateright::{Model, Property};
 
-use super::claims::claims;
+use super::claims::properties;
 use super::step;
 
-claims! {
-    Move, Shards;
-    /// A number has one operation and an operation one number.
+properties! {
+    MigrationModel, MigrationState;
+    /// Sequence numbers and operations correspond one to one.
     OneOperationPerNumber: always "one operation per number",
-    /// Effects land in the order of their numbers.
+    /// Effects are applied in sequence number order.
     EffectsInNumberOrder: always "effects in number order",
-    /// No number is given out whose operation never happens.
+    /// Every assigned sequence number belongs to an operation that is applied.
     NoLostNumber: always "no lost number",
-    /// The operations of a client that numbers them land in its order.
+    /// A client's numbered operations are applied in the client's order.
     EffectsInClientOrder: always "effects in the client's order",
-    /// An operation id has one effect, wherever it is sent.
+    /// An operation ID has at most one effect across both shards.
     OneEffectPerOpId: always "one effect per operation",
-    /// Whoever asks again where it sent an operation is told that it was applied.
-    OutcomeLearnt: always "the outcome is learnt",
+    /// A client that retries an applied operation at the same shard learns that it was applied.
+    OutcomeLearned: always "the outcome is learned",
     /// No key is written at two shards at the same time.
     OneShardPerKey: always "one shard per key",
-    /// Nothing is written at a shard that has said that it is sealed.
+    /// A shard applies no writes after it has acknowledged the seal.
     NoEffectAfterSeal: always "no effect after the seal",
-    /// The new shard goes on from all that the old one has done.
+    /// The new shard's state includes every operation that the old shard applied.
     NothingLost: always "nothing is lost in the move",
-    /// Every operation of both clients is done, some at each shard.
+    /// Both clients finish, and each shard applies at least one operation.
     DoneAtBoth: sometimes "all done, some at each shard",
-    /// An operation is answered with its first number.
-    Duplicate: sometimes "a duplicate is told",
-    /// An operation is refused by a shard that is sealed.
-    SealedTold: sometimes "a sealed shard is met",
-    /// An operation has overtaken an earlier one of its client, and is told which to send.
-    Gap: sometimes "a gap is told",
-    /// An operation comes to the new shard before the keys do.
-    TooEarly: sometimes "a client comes too early",
+    /// A duplicate operation gets its original sequence number.
+    Duplicate: sometimes "a duplicate is detected",
+    /// A sealed shard rejects an operation.
+    RejectedBySealed: sometimes "a sealed shard rejects an operation",
+    /// A shard rejects an out-of-order operation and names the one that it expects.
+    Gap: sometimes "a sequence gap is detected",
+    /// An operation reaches the new shard before the keys do.
+    TooEarly: sometimes "an operation arrives before the keys",
 }
 
 /// One of the two shards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Place {
+pub enum ShardId {
     Old,
     New,
 }
 
-/// What is explored: a plan under some rules, and which claims are looked at.
+/// The rules, workload and fault bounds to explore, and the properties to check.
 #[derive(Clone, Debug)]
-pub struct Move {
+pub struct MigrationModel {
     pub rules: ShardRules,
-    /// Operations of each client; each adds 1 to the same key.
+    /// Operations per client. Each adds 1 to the same key.
     pub n_ops: u8,
-    /// Requests sent once more, by whomever.
+    /// The maximum number of retries, shared by the clients and the mover.
     pub n_resends: u8,
     pub n_crashes: u8,
-    /// Shards that lose all that they have stored.
+    /// The maximum number of times that a shard loses its storage.
     pub n_losses: u8,
-    /// A client that learns of the new map sends what is unanswered there, without asking
-    /// the old shard first.
-    pub moves_blindly: bool,
-    /// Clients number their operations and do not wait in between.
+    /// Whether a client that learns the new map sends its unanswered operations to the new shard
+    /// without first retrying at the old one.
+    pub retries_at_new_shard: bool,
+    /// Whether clients number their operations and send them without waiting for responses.
     pub pipelines: bool,
-    pub claims: Vec<Claim>,
+    pub properties: Vec<ShardProperty>,
 }
 
-/// A request on its way.
+/// A request in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Message {
     Apply {
         client: u8,
         n: u8,
-        at: Place,
+        at: ShardId,
     },
     Seal,
-    /// With what the seal answered.
-    Open(Handed),
+    /// Carries the state that the seal returned.
+    Open(Handoff),
 }
 
-/// What a shard hands on when it is sealed.
+/// The state that a sealed shard transfers to its successor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Handed {
+pub struct Handoff {
     value: Option<i64>,
-    /// The position at which each client goes on; 0 for one that has no operation there.
-    next: [u64; 2],
-    /// The numbers of the operations that it has applied; 0 for one that it has not.
-    known: [[u64; 2]; 2],
+    /// Each client's next sequence number, or 0 if the shard has no operation from that client.
+    next_seqs: [u64; 2],
+    /// The sequence number of each operation, indexed by client and operation. 0 means not applied.
+    applied_seqs: [[u64; 2]; 2],
 }
 
-/// A number whose effect is not stored yet, at a shard that may crash.
+/// An operation that a shard has assigned a sequence number to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Storing {
+pub struct NumberedOp {
     number: u64,
     client: u8,
     n: u8,
-    at: Place,
+    at: ShardId,
 }
 
-/// One client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     has_new_map: bool,
-    ops: [Progress; 2],
+    ops: [OpStatus; 2],
 }
 
-/// What a client knows of one of its operations.
+/// The status of an operation, as its client sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Progress {
-    /// Not sent, or refused.
+pub enum OpStatus {
+    /// Not sent yet, or rejected.
     ToSend,
-    /// Sent there, and not answered.
-    Sent(Place),
+    /// Sent to this shard and not yet answered.
+    Sent(ShardId),
     Done,
 }
 
-/// What the mover has got done.
+/// The mover's progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Mover {
     Idle,
     Sealing,
-    Sealed(Handed),
-    Opening(Handed),
+    Sealed(Handoff),
+    Opening(Handoff),
     Done,
 }
 
-/// The state.
+/// The global state of the model.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Shards {
+pub struct MigrationState {
     records: [ShardRecord; 2],
-    storing: Vec<Storing>,
+    /// Operations that have a sequence number but no stored effect yet. A crash loses them.
+    unpersisted: Vec<NumberedOp>,
     clients: [Client; 2],
     mover: Mover,
     network: Vec<Message>,
     n_resends: u8,
     n_crashes: u8,
     n_losses: u8,
-    // What the claims are about: every effect, in order.
-    effects: Vec<Storing>,
-    told: u32,
+    /// Every applied operation, in order. The properties are checked against this history.
+    effects: Vec<NumberedOp>,
+    /// One bit per property, set if the last step violated or witnessed it.
+    flags: u32,
 }
 
-/// One step of the world.
+/// One transition. A `bool` says whether the response reaches the sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     Send(u8, u8),
@@ -163,17 +164,17 @@ pub enum Action {
     Seal,
     Open,
     Resend(Message),
-    Arrive(Message, bool),
-    Land(Storing, bool),
-    Crash(Place),
-    LoseStorage(Place),
+    Deliver(Message, bool),
+    Persist(NumberedOp, bool),
+    Crash(ShardId),
+    LoseStorage(ShardId),
 }
 
-fn who(client: u8) -> &'static str {
+fn client_name(client: u8) -> &'static str {
     if client == 0 { "A" } else { "B" }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for ShardId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(if *self == Self::Old { "old" } else { "new" })
     }
@@ -182,28 +183,28 @@ impl fmt::Display for Place {
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Apply { client, n, at } => write!(f, "{} op {} at {at}", who(*client), n + 1),
+            Self::Apply { client, n, at } => write!(f, "{} op {} at {at}", client_name(*client), n + 1),
             Self::Seal => f.write_str("seal"),
-            Self::Open(handed) => write!(f, "open with {}", handed.value.unwrap_or(0)),
+            Self::Open(handoff) => write!(f, "open with {}", handoff.value.unwrap_or(0)),
         }
     }
 }
 
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let lost = |is_heard: bool| if is_heard { "" } else { ", unheard" };
+        let suffix = |delivers_reply: bool| if delivers_reply { "" } else { " (response not received)" };
         match self {
-            Self::Send(client, n) => write!(f, "{} sends op {}", who(*client), n + 1),
-            Self::Learn(client) => write!(f, "{} learns the new map", who(*client)),
+            Self::Send(client, n) => write!(f, "{} sends op {}", client_name(*client), n + 1),
+            Self::Learn(client) => write!(f, "{} learns the new map", client_name(*client)),
             Self::Seal => f.write_str("the mover seals"),
             Self::Open => f.write_str("the mover opens"),
-            Self::Resend(message) => write!(f, "again: {message}"),
-            Self::Arrive(message, is_heard) => {
-                write!(f, "arrives: {message}{}", lost(*is_heard))
+            Self::Resend(message) => write!(f, "retry sent: {message}"),
+            Self::Deliver(message, delivers_reply) => {
+                write!(f, "delivered: {message}{}", suffix(*delivers_reply))
             }
-            Self::Land(Storing { number, client, n, at }, is_heard) => {
-                let who = who(*client);
-                write!(f, "lands: {who} op {} at {at} as {number}{}", n + 1, lost(*is_heard))
+            Self::Persist(NumberedOp { number, client, n, at }, delivers_reply) => {
+                let name = client_name(*client);
+                write!(f, "persisted: {name} op {} at {at} as {number}{}", n + 1, suffix(*delivers_reply))
             }
             Self::Crash(at) => write!(f, "the {at} shard crashes"),
             Self::LoseStorage(at) => write!(f, "the {at} shard loses its storage"),
@@ -211,15 +212,15 @@ impl fmt::Display for Action {
     }
 }
 
-impl Model for Move {
-    type State = Shards;
+impl Model for MigrationModel {
+    type State = MigrationState;
     type Action = Action;
 
-    fn init_states(&self) -> Vec<Shards> {
-        let client = Client { has_new_map: false, ops: [Progress::ToSend; 2] };
-        vec![Shards {
+    fn init_states(&self) -> Vec<MigrationState> {
+        let client = Client { has_new_map: false, ops: [OpStatus::ToSend; 2] };
+        vec![MigrationState {
             records: [ShardRecord::default(), ShardRecord::default()],
-            storing: Vec::new(),
+            unpersisted: Vec::new(),
             clients: [client.clone(), client],
             mover: Mover::Idle,
             network: Vec::new(),
@@ -227,11 +228,11 @@ impl Model for Move {
             n_crashes: 0,
             n_losses: 0,
             effects: Vec::new(),
-            told: 0,
+            flags: 0,
         }]
     }
 
-    fn actions(&self, state: &Shards, actions: &mut Vec<Action>) {
+    fn actions(&self, state: &MigrationState, actions: &mut Vec<Action>) {
         for (id, client) in (0..).zip(&state.clients) {
             actions.extend(self.next_op(client).map(|n| Action::Send(id, n)));
             if !client.has_new_map {
@@ -253,90 +254,90 @@ impl Model for Move {
                 continue;
             }
             let is_awaited = state.unanswered().contains(message);
-            let heard = [true, false].into_iter().filter(|heard| match heard {
+            let reply_outcomes = [true, false].into_iter().filter(|delivers| match delivers {
                 true => is_awaited,
                 false => !is_awaited || may_resend,
             });
-            actions.extend(heard.map(|is_heard| Action::Arrive(*message, is_heard)));
+            actions.extend(reply_outcomes.map(|delivers_reply| Action::Deliver(*message, delivers_reply)));
         }
-        for storing in &state.storing {
-            actions.push(Action::Land(*storing, true));
+        for op in &state.unpersisted {
+            actions.push(Action::Persist(*op, true));
             if may_resend {
-                actions.push(Action::Land(*storing, false));
+                actions.push(Action::Persist(*op, false));
             }
         }
-        for at in [Place::Old, Place::New] {
-            let loses = state.storing.iter().any(|storing| storing.at == at);
-            if loses && state.n_crashes < self.n_crashes {
+        for at in [ShardId::Old, ShardId::New] {
+            let has_unpersisted = state.unpersisted.iter().any(|op| op.at == at);
+            if has_unpersisted && state.n_crashes < self.n_crashes {
                 actions.push(Action::Crash(at));
             }
-            let has_some = state.records[at as usize] != ShardRecord::default();
-            if has_some && state.n_losses < self.n_losses {
+            let has_data = state.records[at as usize] != ShardRecord::default();
+            if has_data && state.n_losses < self.n_losses {
                 actions.push(Action::LoseStorage(at));
             }
         }
     }
 
-    fn next_state(&self, last: &Shards, action: Action) -> Option<Shards> {
+    fn next_state(&self, last: &MigrationState, action: Action) -> Option<MigrationState> {
         let mut state = last.clone();
-        state.told = 0;
+        state.flags = 0;
         match action {
             Action::Send(id, n) => {
                 let client = &mut state.clients[usize::from(id)];
-                let at = if client.has_new_map { Place::New } else { Place::Old };
-                client.ops[usize::from(n)] = Progress::Sent(at);
-                state.post(Message::Apply { client: id, n, at });
+                let at = if client.has_new_map { ShardId::New } else { ShardId::Old };
+                client.ops[usize::from(n)] = OpStatus::Sent(at);
+                state.send(Message::Apply { client: id, n, at });
             }
             Action::Learn(id) => {
                 let client = &mut state.clients[usize::from(id)];
                 client.has_new_map = true;
-                if self.moves_blindly {
-                    let unanswered = client.ops.iter_mut().filter(|op| **op != Progress::Done);
-                    unanswered.for_each(|op| *op = Progress::ToSend);
+                if self.retries_at_new_shard {
+                    let unanswered = client.ops.iter_mut().filter(|op| **op != OpStatus::Done);
+                    unanswered.for_each(|op| *op = OpStatus::ToSend);
                 }
             }
             Action::Seal => {
                 state.mover = Mover::Sealing;
-                state.post(Message::Seal);
+                state.send(Message::Seal);
             }
             Action::Open => {
-                let Mover::Sealed(handed) = state.mover else { return None };
-                state.mover = Mover::Opening(handed);
-                state.post(Message::Open(handed));
+                let Mover::Sealed(handoff) = state.mover else { return None };
+                state.mover = Mover::Opening(handoff);
+                state.send(Message::Open(handoff));
             }
             Action::Resend(message) => {
                 state.n_resends += 1;
-                state.post(message);
+                state.send(message);
             }
-            Action::Arrive(message, is_heard) => {
-                let index = state.network.iter().position(|one| *one == message)?;
+            Action::Deliver(message, delivers_reply) => {
+                let index = state.network.iter().position(|other| *other == message)?;
                 state.network.remove(index);
-                state.arrive(message, is_heard, self);
+                state.deliver(message, delivers_reply, self);
             }
-            Action::Land(storing, is_heard) => {
-                let index = state.storing.iter().position(|one| *one == storing)?;
-                state.storing.remove(index);
-                let Storing { number, client, n, at } = storing;
+            Action::Persist(op, delivers_reply) => {
+                let index = state.unpersisted.iter().position(|other| *other == op)?;
+                state.unpersisted.remove(index);
+                let NumberedOp { number, client, n, at } = op;
                 let input = ShardInput::StoreOperation { number, apply: self.apply(client, n, at) };
-                state.step(Message::Apply { client, n, at }, input, is_heard, self);
+                state.step(Message::Apply { client, n, at }, input, delivers_reply, self);
             }
             Action::Crash(at) => {
                 state.n_crashes += 1;
-                state.storing.retain(|storing| storing.at != at);
-                state.tell_if(true, Claim::NoLostNumber);
+                state.unpersisted.retain(|op| op.at != at);
+                state.flag_if(true, ShardProperty::NoLostNumber);
             }
             Action::LoseStorage(at) => {
                 state.n_losses += 1;
-                state.storing.retain(|storing| storing.at != at);
-                let left = ShardCoordinator::after_loss(self.rules, state.n_losses.into());
-                state.records[at as usize] = left;
+                state.unpersisted.retain(|op| op.at != at);
+                let record = ShardCoordinator::after_loss(self.rules, state.n_losses.into());
+                state.records[at as usize] = record;
             }
         }
         Some(state)
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        self.claims.iter().map(|claim| claim.property()).collect()
+        self.properties.iter().map(|property| property.to_stateright()).collect()
     }
 }
 
@@ -344,7 +345,7 @@ fn key() -> Label {
     "k".try_into().expect("a valid key")
 }
 
-fn epoch(at: Place) -> Count {
+fn epoch(at: ShardId) -> Count {
     Count::try_from(at as u64).expect("a valid epoch")
 }
 
@@ -353,185 +354,185 @@ fn label(text: &str) -> Label {
 }
 
 fn op_id(client: u8, n: u8) -> Label {
-    label(&format!("{}.{n}", who(client)))
+    label(&format!("{}.{n}", client_name(client)))
 }
 
-fn operations(known: [[u64; 2]; 2]) -> BTreeMap<Label, MovedOperation> {
+fn operations(applied_seqs: [[u64; 2]; 2]) -> BTreeMap<Label, MovedOperation> {
     let all = (0..)
-        .zip(known)
+        .zip(applied_seqs)
         .flat_map(|(client, ops)| (0..).zip(ops).map(move |(n, seq)| (op_id(client, n), seq)));
     let summary = || "add k + 1".to_owned();
     let applied = all.filter(|(_, seq)| *seq > 0);
     applied.map(|(id, seq)| (id, MovedOperation { seq, summary: summary(), value: None })).collect()
 }
 
-impl Move {
-    /// The operation that a client may send now.
+impl MigrationModel {
+    /// Returns the index of the operation that the client may send next, if any.
     fn next_op(&self, client: &Client) -> Option<u8> {
         let ops = &client.ops[..usize::from(self.n_ops)];
-        let n = ops.iter().position(|op| *op == Progress::ToSend)?;
-        let has_to_wait = ops[..n].iter().any(|op| *op != Progress::Done);
+        let n = ops.iter().position(|op| *op == OpStatus::ToSend)?;
+        let has_to_wait = ops[..n].iter().any(|op| *op != OpStatus::Done);
         (self.pipelines || !has_to_wait).then_some(n as u8)
     }
 
     fn is_done(&self, client: &Client) -> bool {
-        client.ops[..usize::from(self.n_ops)].iter().all(|op| *op == Progress::Done)
+        client.ops[..usize::from(self.n_ops)].iter().all(|op| *op == OpStatus::Done)
     }
 
-    fn apply(&self, client: u8, n: u8, at: Place) -> Apply {
+    fn apply(&self, client: u8, n: u8, at: ShardId) -> Apply {
         let seq = Count::try_from(u64::from(n) + 1).expect("a valid position");
         Apply {
             op: Op::Add { key: key(), amount: Value::try_from(1).expect("a valid amount") },
             op_id: Some(op_id(client, n)),
             map_epoch: Some(epoch(at)),
-            client: self.pipelines.then(|| label(who(client))),
+            client: self.pipelines.then(|| label(client_name(client))),
             seq: self.pipelines.then_some(seq),
         }
     }
 }
 
-impl Shards {
-    /// Whether the last step broke or showed this.
-    pub fn told(&self, claim: Claim) -> bool {
-        self.told & (1 << claim as u32) != 0
+impl MigrationState {
+    /// Whether the last step violated or witnessed `property`.
+    pub fn is_flagged(&self, property: ShardProperty) -> bool {
+        self.flags & (1 << property as u32) != 0
     }
 
-    fn tell_if(&mut self, is_so: bool, claim: Claim) {
-        self.told |= u32::from(is_so) << claim as u32;
+    fn flag_if(&mut self, condition: bool, property: ShardProperty) {
+        self.flags |= u32::from(condition) << property as u32;
     }
 
-    fn post(&mut self, message: Message) {
-        let index = self.network.partition_point(|one| *one < message);
+    fn send(&mut self, message: Message) {
+        let index = self.network.partition_point(|other| *other < message);
         self.network.insert(index, message);
     }
 
     fn unanswered(&self) -> Vec<Message> {
-        let waits = |(id, client): (u8, &Client)| {
+        let sent_by = |(id, client): (u8, &Client)| {
             (0..).zip(client.ops).filter_map(move |(n, op)| match op {
-                Progress::Sent(at) => Some(Message::Apply { client: id, n, at }),
-                Progress::ToSend | Progress::Done => None,
+                OpStatus::Sent(at) => Some(Message::Apply { client: id, n, at }),
+                OpStatus::ToSend | OpStatus::Done => None,
             })
         };
         let mover = match self.mover {
             Mover::Sealing => Some(Message::Seal),
-            Mover::Opening(handed) => Some(Message::Open(handed)),
+            Mover::Opening(handoff) => Some(Message::Open(handoff)),
             _ => None,
         };
-        (0..).zip(&self.clients).flat_map(waits).chain(mover).collect()
+        (0..).zip(&self.clients).flat_map(sent_by).chain(mover).collect()
     }
 
-    fn arrive(&mut self, message: Message, is_heard: bool, plan: &Move) {
+    fn deliver(&mut self, message: Message, delivers_reply: bool, model: &MigrationModel) {
         let input = match message {
-            Message::Apply { client, n, at } => ShardInput::Apply(plan.apply(client, n, at)),
-            Message::Seal => ShardInput::Seal(Seal { map_epoch: epoch(Place::New) }),
-            Message::Open(Handed { value, next, known }) => {
-                let clients = (0..).zip(next).filter(|(_, seq)| *seq > 0);
+            Message::Apply { client, n, at } => ShardInput::Apply(model.apply(client, n, at)),
+            Message::Seal => ShardInput::Seal(Seal { map_epoch: epoch(ShardId::New) }),
+            Message::Open(Handoff { value, next_seqs, applied_seqs }) => {
+                let clients = (0..).zip(next_seqs).filter(|(_, seq)| *seq > 0);
                 let sequence = |(client, seq): (u8, u64)| {
-                    (label(who(client)), Count::try_from(seq).expect("a valid position"))
+                    (label(client_name(client)), Count::try_from(seq).expect("a valid position"))
                 };
                 let value = value.map(|value| Value::try_from(value).expect("a valid value"));
                 ShardInput::Open(Open {
-                    map_epoch: epoch(Place::New),
+                    map_epoch: epoch(ShardId::New),
                     state: value.map(|value| (key(), value)).into_iter().collect(),
                     sequences: clients.map(sequence).collect(),
-                    operations: operations(known),
+                    operations: operations(applied_seqs),
                     after_loss: None,
                 })
             }
         };
-        self.step(message, input, is_heard, plan);
+        self.step(message, input, delivers_reply, model);
     }
 
-    fn step(&mut self, message: Message, input: ShardInput, is_heard: bool, plan: &Move) {
+    fn step(&mut self, message: Message, input: ShardInput, delivers_reply: bool, model: &MigrationModel) {
         let at = match message {
             Message::Apply { at, .. } => at,
-            Message::Seal => Place::Old,
-            Message::Open(..) => Place::New,
+            Message::Seal => ShardId::Old,
+            Message::Open(..) => ShardId::New,
         };
-        let stepped = step::<ShardCoordinator>(&self.records[at as usize], plan.rules, 0, input);
-        self.records[at as usize] = stepped.record;
-        for event in &stepped.events {
+        let result = step::<ShardCoordinator>(&self.records[at as usize], model.rules, 0, input);
+        self.records[at as usize] = result.record;
+        for event in &result.events {
             self.observe(message, event);
         }
         if let (Some(ShardInput::StoreOperation { number, .. }), Message::Apply { client, n, .. }) =
-            (stepped.deferred, message)
+            (result.deferred, message)
         {
-            self.storing.push(Storing { number, client, n, at });
-            self.storing.sort();
+            self.unpersisted.push(NumberedOp { number, client, n, at });
+            self.unpersisted.sort();
         }
         let is_awaited = self.unanswered().contains(&message);
-        if let (Some(reply), true) = (stepped.reply, is_heard && is_awaited) {
-            self.hear(message, &reply);
+        if let (Some(reply), true) = (result.reply, delivers_reply && is_awaited) {
+            self.handle_reply(message, &reply);
         }
-        let is_done = self.clients.iter().all(|client| plan.is_done(client));
-        let is_at_both = self.effects.iter().any(|effect| effect.at == Place::Old)
-            && self.effects.iter().any(|effect| effect.at == Place::New);
-        self.tell_if(is_done && is_at_both, Claim::DoneAtBoth);
+        let is_done = self.clients.iter().all(|client| model.is_done(client));
+        let is_at_both = self.effects.iter().any(|effect| effect.at == ShardId::Old)
+            && self.effects.iter().any(|effect| effect.at == ShardId::New);
+        self.flag_if(is_done && is_at_both, ShardProperty::DoneAtBoth);
     }
 
     fn observe(&mut self, message: Message, event: &TraceKind) {
         let Message::Apply { client, n, at } = message else { return };
         match event {
             TraceKind::OperationApplied { number, .. } => {
-                self.observe_effect(Storing { number: *number, client, n, at });
+                self.observe_effect(NumberedOp { number: *number, client, n, at });
             }
-            TraceKind::OperationMisplaced { .. } => self.tell_if(true, Claim::Gap),
-            TraceKind::OperationRepeated { .. } => self.tell_if(true, Claim::Duplicate),
+            TraceKind::OperationMisplaced { .. } => self.flag_if(true, ShardProperty::Gap),
+            TraceKind::OperationRepeated { .. } => self.flag_if(true, ShardProperty::Duplicate),
             TraceKind::OperationRefused { outcome, .. } => {
-                self.tell_if(outcome == "sealed", Claim::SealedTold);
-                self.tell_if(outcome == "wrong_epoch" && at == Place::New, Claim::TooEarly);
+                self.flag_if(outcome == "sealed", ShardProperty::RejectedBySealed);
+                self.flag_if(outcome == "wrong_epoch" && at == ShardId::New, ShardProperty::TooEarly);
             }
             _ => {}
         }
     }
 
-    fn observe_effect(&mut self, effect: Storing) {
-        let is_same_op = |one: &&Storing| (one.client, one.n) == (effect.client, effect.n);
-        let here = || self.effects.iter().filter(|one| one.at == effect.at);
-        let is_second_number = here().filter(is_same_op).any(|one| one.number != effect.number);
-        let is_taken = here().any(|one| one.number == effect.number && !is_same_op(&one));
-        let is_earlier = here().any(|one| one.number > effect.number);
-        let is_second = self.effects.iter().any(|one| is_same_op(&one));
+    fn observe_effect(&mut self, effect: NumberedOp) {
+        let is_same_op = |other: &&NumberedOp| (other.client, other.n) == (effect.client, effect.n);
+        let at_same_shard = || self.effects.iter().filter(|other| other.at == effect.at);
+        let is_second_number = at_same_shard().filter(is_same_op).any(|other| other.number != effect.number);
+        let is_taken = at_same_shard().any(|other| other.number == effect.number && !is_same_op(&other));
+        let is_earlier = at_same_shard().any(|other| other.number > effect.number);
+        let is_second = self.effects.iter().any(|other| is_same_op(&other));
         let [old, new] = &self.records;
         let has_overtaken = effect.n > 0
-            && !self.effects.iter().any(|one| (one.client, one.n) == (effect.client, effect.n - 1));
-        let is_after_seal = effect.at == Place::Old && old.sealed;
-        let is_elsewhere = here().count() < self.effects.len();
-        let is_served_elsewhere = is_elsewhere && (effect.at == Place::Old || !old.sealed);
+            && !self.effects.iter().any(|other| (other.client, other.n) == (effect.client, effect.n - 1));
+        let is_after_seal = effect.at == ShardId::Old && old.sealed;
+        let is_elsewhere = at_same_shard().count() < self.effects.len();
+        let is_served_elsewhere = is_elsewhere && (effect.at == ShardId::Old || !old.sealed);
         let value = new.state.get("k").copied().unwrap_or(0);
-        // What stood on a lost disk is lost.
+        // After a storage loss, missing data is expected.
         let is_lost =
-            effect.at == Place::New && self.n_losses == 0 && value != self.effects.len() as i64 + 1;
-        self.tell_if(is_second_number || is_taken, Claim::OneOperationPerNumber);
-        self.tell_if(is_earlier, Claim::EffectsInNumberOrder);
-        self.tell_if(has_overtaken, Claim::EffectsInClientOrder);
-        self.tell_if(is_second, Claim::OneEffectPerOpId);
-        self.tell_if(is_after_seal, Claim::NoEffectAfterSeal);
-        self.tell_if(is_served_elsewhere, Claim::OneShardPerKey);
-        self.tell_if(is_lost, Claim::NothingLost);
+            effect.at == ShardId::New && self.n_losses == 0 && value != self.effects.len() as i64 + 1;
+        self.flag_if(is_second_number || is_taken, ShardProperty::OneOperationPerNumber);
+        self.flag_if(is_earlier, ShardProperty::EffectsInNumberOrder);
+        self.flag_if(has_overtaken, ShardProperty::EffectsInClientOrder);
+        self.flag_if(is_second, ShardProperty::OneEffectPerOpId);
+        self.flag_if(is_after_seal, ShardProperty::NoEffectAfterSeal);
+        self.flag_if(is_served_elsewhere, ShardProperty::OneShardPerKey);
+        self.flag_if(is_lost, ShardProperty::NothingLost);
         self.effects.push(effect);
     }
 
-    fn hear(&mut self, message: Message, reply: &ShardReply) {
+    fn handle_reply(&mut self, message: Message, reply: &ShardReply) {
         match (message, reply) {
             (Message::Seal, ShardReply::Sealed { state, sequences, operations, .. }) => {
-                let next = [0, 1].map(|client| sequences.get(who(client)).copied().unwrap_or(0));
-                let known = [0, 1].map(|client| {
+                let next_seqs = [0, 1].map(|client| sequences.get(client_name(client)).copied().unwrap_or(0));
+                let applied_seqs = [0, 1].map(|client| {
                     [0, 1]
-                        .map(|n| operations.get(op_id(client, n).as_str()).map_or(0, |one| one.seq))
+                        .map(|n| operations.get(op_id(client, n).as_str()).map_or(0, |op| op.seq))
                 });
-                self.mover = Mover::Sealed(Handed { value: state.get("k").copied(), next, known });
+                self.mover = Mover::Sealed(Handoff { value: state.get("k").copied(), next_seqs, applied_seqs });
             }
             (Message::Open(..), ShardReply::Opened { .. }) => self.mover = Mover::Done,
             (Message::Apply { client, n, at }, _) => {
                 let is_done =
                     matches!(reply, ShardReply::Applied { .. } | ShardReply::Duplicate { .. });
-                let is_here = |one: &Storing| (one.client, one.n, one.at) == (client, n, at);
+                let is_here = |other: &NumberedOp| (other.client, other.n, other.at) == (client, n, at);
                 let is_applied = self.effects.iter().any(is_here);
-                self.tell_if(is_applied && !is_done, Claim::OutcomeLearnt);
+                self.flag_if(is_applied && !is_done, ShardProperty::OutcomeLearned);
                 let client = &mut self.clients[usize::from(client)];
                 client.ops[usize::from(n)] =
-                    if is_done { Progress::Done } else { Progress::ToSend };
+                    if is_done { OpStatus::Done } else { OpStatus::ToSend };
                 client.has_new_map |= matches!(reply, ShardReply::Sealed { .. });
             }
             _ => {}

@@ -1,9 +1,9 @@
-//! Chance, drawn from a seed.
+//! A seeded random number generator for reproducible schedules.
 
-/// Random numbers from a seed (SplitMix64).
-pub struct Draw(u64);
+/// A SplitMix64 generator.
+pub struct Rng(u64);
 
-impl Draw {
+impl Rng {
     pub fn new(seed: u64) -> Self {
         Self(seed)
     }
@@ -15,12 +15,12 @@ impl Draw {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below this one.
+    /// Returns a number in `0..end`.
     pub fn below(&mut self, end: u64) -> u64 {
         self.next() % end
     }
 
-    /// True this often in a hundred.
+    /// Returns `true` with a probability of `percent` percent.
     pub fn chance(&mut self, percent: u64) -> bool {
         self.below(100) < percent
     }

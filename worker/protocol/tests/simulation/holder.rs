@@ -1,8 +1,8 @@
 //! A client that works under a lease: acquire, claim, read, write twice, release.
 //!
-//! With the paper's code it does not claim, and a write that is refused as stale is sent
-//! again under a fresh token. It never looks at a clock. It sends again what is not answered, with the same ids, and
-//! gives up what it believes only when it is told.
+//! Under the paper's rules, the client sends no claim, and it retries a fenced write with a fresh
+//! token. It never checks for expiry: it assumes that it holds the lease until a response says
+//! otherwise. It retries unanswered requests with the same idempotency keys.
 
 use protocol::fence::{Claim, FenceReply, Read, Write};
 use protocol::ids::{FencingToken, Label, NodeId, ObjectKind, TtlMs, WaitMs};
@@ -10,65 +10,66 @@ use protocol::lease::{Acquire, LeaseReply, Release, Renew};
 use protocol::object::{Reply, Request};
 use protocol::sim::Answer;
 
-use super::draw::Draw;
+use super::draw::Rng;
 use super::network::Actor;
 
-/// One process of one name.
+/// One client process. Several processes may share a `holder` name.
 pub struct Holder {
     name: String,
     holder: Label,
-    /// Claims before it reads, as a client of the repaired resource does.
-    claims: bool,
+    /// Whether to claim the resource before reading, as the repaired rules require.
+    sends_claims: bool,
     round: u64,
     token: Option<FencingToken>,
     has_claimed: bool,
     has_read: bool,
     n_written: u64,
-    /// It was told that its write is stale, and cannot tell that from one that was done.
-    doubts: bool,
-    waits_for: Option<(u64, Request)>,
-    sleeps_until_ms: u64,
-    /// What the resource has told it of its storage before it asked for its grant.
-    n_losses_heard: u64,
+    /// The last write was fenced, which the client cannot distinguish from a duplicate.
+    needs_renewal: bool,
+    /// The unanswered request and when it was last sent.
+    pending: Option<(u64, Request)>,
+    paused_until_ms: u64,
+    /// The resource's storage loss count, as reported before the client requested its grant.
+    n_losses_seen: u64,
 }
 
 impl Holder {
-    pub fn new(name: &str, holder: &str, claims: bool) -> Self {
+    pub fn new(name: &str, holder: &str, sends_claims: bool) -> Self {
         Self {
             name: name.to_owned(),
             holder: label(holder),
-            claims,
+            sends_claims,
             round: 0,
             token: None,
             has_claimed: false,
             has_read: false,
             n_written: 0,
-            doubts: false,
-            waits_for: None,
-            sleeps_until_ms: 0,
-            n_losses_heard: 0,
+            needs_renewal: false,
+            pending: None,
+            paused_until_ms: 0,
+            n_losses_seen: 0,
         }
     }
 
-    fn begin_anew(&mut self) {
-        let Self { name, round, sleeps_until_ms, n_losses_heard, .. } = &*self;
-        let (round, sleeps_until_ms, n_losses_heard) =
-            (round + 1, *sleeps_until_ms, *n_losses_heard);
-        let anew = Self::new(name, self.holder.as_str(), self.claims);
-        *self = Self { round, sleeps_until_ms, n_losses_heard, ..anew };
+    fn start_next_round(&mut self) {
+        let Self { name, round, paused_until_ms, n_losses_seen, .. } = &*self;
+        let (round, paused_until_ms, n_losses_seen) =
+            (round + 1, *paused_until_ms, *n_losses_seen);
+        let fresh = Self::new(name, self.holder.as_str(), self.sends_claims);
+        *self = Self { round, paused_until_ms, n_losses_seen, ..fresh };
     }
 
     fn key(&self) -> Label {
         label(if self.round.is_multiple_of(3) { "stock" } else { "balance" })
     }
 
-    fn next(&self, draw: &mut Draw) -> Request {
+    fn new_request(&self, rng: &mut Rng) -> Request {
         let nonce = Some(label(&self.name));
         let ttl_ms = TtlMs::try_from(300).expect("a ttl");
         let lease = "orders".try_into().expect("a lease");
         let Some(token) = self.token else {
             let request_id = Some(label(&format!("{}.{}", self.name, self.round)));
-            let wait_ms = draw.chance(50).then(|| WaitMs::try_from(200).expect("a wait"));
+            let wait_ms = rng.chance(50).then(|| WaitMs::try_from(200).expect("a wait"));
             let holder = self.holder.clone();
             let not_after_ms = None;
             return Request::Acquire(Acquire {
@@ -81,15 +82,15 @@ impl Holder {
                 lock_delay_ms: None,
             });
         };
-        if self.claims && !self.has_claimed {
-            let after_loss = (self.n_losses_heard > 0)
-                .then(|| self.n_losses_heard.try_into().expect("a small number"));
+        if self.sends_claims && !self.has_claimed {
+            let after_loss = (self.n_losses_seen > 0)
+                .then(|| self.n_losses_seen.try_into().expect("a small number"));
             return Request::Claim(Claim { lease, token, after_loss });
         }
         if !self.has_read {
             return Request::Read(Read { lease: Some(lease), token: Some(token), key: self.key() });
         }
-        if self.doubts || draw.chance(20) {
+        if self.needs_renewal || rng.chance(20) {
             let holder = self.holder.clone();
             return Request::Renew(Renew { holder, nonce, token, ttl_ms, request_id: None });
         }
@@ -108,29 +109,29 @@ impl Holder {
         })
     }
 
-    fn hear_lease(&mut self, reply: &LeaseReply) {
+    fn handle_lease_reply(&mut self, reply: &LeaseReply) {
         match reply {
             LeaseReply::Granted { token, .. } => {
-                self.doubts = false;
+                self.needs_renewal = false;
                 self.has_claimed &= self.token == Some(*token);
                 self.token = Some(*token);
             }
             LeaseReply::Refused { .. } if self.token.is_none() => {}
-            _ => self.begin_anew(),
+            _ => self.start_next_round(),
         }
     }
 
-    fn hear_resource(&mut self, reply: &FenceReply) {
+    fn handle_resource_reply(&mut self, reply: &FenceReply) {
         match reply {
             FenceReply::Claimed { .. } => self.has_claimed = true,
             FenceReply::Value { .. } => self.has_read = true,
             FenceReply::Applied { .. } | FenceReply::Duplicate { .. } => self.n_written += 1,
-            FenceReply::Fenced { .. } if !self.claims => self.doubts = true,
+            FenceReply::Fenced { .. } if !self.sends_claims => self.needs_renewal = true,
             FenceReply::StorageLost { n_losses } => {
-                self.begin_anew();
-                self.n_losses_heard = *n_losses;
+                self.start_next_round();
+                self.n_losses_seen = *n_losses;
             }
-            _ => self.begin_anew(),
+            _ => self.start_next_round(),
         }
     }
 }
@@ -140,39 +141,39 @@ impl Actor for Holder {
         &self.name
     }
 
-    fn act(&mut self, now_ms: u64, draw: &mut Draw) -> Option<(NodeId, Request)> {
-        if now_ms < self.sleeps_until_ms {
+    fn next_request(&mut self, now_ms: u64, rng: &mut Rng) -> Option<(NodeId, Request)> {
+        if now_ms < self.paused_until_ms {
             return None;
         }
-        if draw.chance(6) {
-            self.sleeps_until_ms = now_ms + draw.below(1_500);
+        if rng.chance(6) {
+            self.paused_until_ms = now_ms + rng.below(1_500);
             return None;
         }
-        let request = match &self.waits_for {
-            Some((since_ms, _)) if now_ms < since_ms + 60 => return None,
+        let request = match &self.pending {
+            Some((sent_at_ms, _)) if now_ms < sent_at_ms + 60 => return None,
             Some((_, request)) => request.clone(),
-            None => self.next(draw),
+            None => self.new_request(rng),
         };
-        self.waits_for = Some((now_ms, request.clone()));
+        self.pending = Some((now_ms, request.clone()));
         let node =
             if request.kind() == ObjectKind::Resource { "resource/ledger" } else { "lease/orders" };
         Some((node.to_owned().try_into().expect("a node"), request))
     }
 
-    fn hear(&mut self, _node: &NodeId, request: &Request, answer: &Answer) {
-        if self.waits_for.as_ref().is_none_or(|(_, awaited)| awaited != request) {
+    fn handle_response(&mut self, _node: &NodeId, request: &Request, response: &Answer) {
+        if self.pending.as_ref().is_none_or(|(_, awaited)| awaited != request) {
             return;
         }
-        match answer {
-            // It asks again, as it does after a silence.
+        match response {
+            // Retry, as after a timeout.
             Answer::Unavailable(_)
             | Answer::Reply { reply: Reply::Lease(LeaseReply::Queued { .. }), .. } => return,
-            Answer::Reply { reply: Reply::Lease(reply), .. } => self.hear_lease(reply),
-            Answer::Reply { reply: Reply::Resource(reply), .. } => self.hear_resource(reply),
-            // From an object that a holder never asks.
+            Answer::Reply { reply: Reply::Lease(reply), .. } => self.handle_lease_reply(reply),
+            Answer::Reply { reply: Reply::Resource(reply), .. } => self.handle_resource_reply(reply),
+            // A holder sends no requests to other kinds of object.
             Answer::Reply { .. } => {}
         }
-        self.waits_for = None;
+        self.pending = None;
     }
 }
 

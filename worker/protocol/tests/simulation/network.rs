@@ -1,6 +1,5 @@
-//! The lab of a simulation: the world, a network that loses, delays and repeats, and a
-//! hand that crashes objects, moves clocks and holds alarms. Everything is drawn from one
-//! seed.
+//! The simulation harness: a network that drops, delays and duplicates messages, and a fault
+//! injector that crashes objects, skews clocks and suppresses alarms. One seed determines the run.
 
 use protocol::control::{Alarm, AlarmAction, Clock, Control, Crash, Fault, FaultAction};
 use protocol::host::Envelope;
@@ -10,21 +9,21 @@ use protocol::rules::Preset;
 use protocol::sim::{Answer, Ticket, World};
 use protocol::trace::{CrashPoint, Storage, TraceEvent};
 
-use super::draw::Draw;
+use super::draw::Rng;
 
-/// A client of the lab.
+/// A simulated client.
 pub trait Actor {
-    /// Its name in the log.
+    /// The client's name in the log.
     fn name(&self) -> &str;
-    /// What it sends now, if anything.
-    fn act(&mut self, now_ms: u64, draw: &mut Draw) -> Option<(NodeId, Request)>;
-    /// The answer to a request of its own, perhaps an old one.
-    fn hear(&mut self, node: &NodeId, request: &Request, answer: &Answer);
+    /// Returns the request to send now, if any, and its destination.
+    fn next_request(&mut self, now_ms: u64, rng: &mut Rng) -> Option<(NodeId, Request)>;
+    /// Handles the response to one of this client's requests, which may not be the latest.
+    fn handle_response(&mut self, node: &NodeId, request: &Request, response: &Answer);
 }
 
-/// A request on its way, or at its object and not yet answered.
+/// A request that is in transit, or delivered and not yet answered.
 #[derive(Clone)]
-struct Flight {
+struct InFlight {
     at_ms: u64,
     actor: usize,
     node: NodeId,
@@ -33,13 +32,13 @@ struct Flight {
     ticket: Option<Ticket>,
 }
 
-/// The lab.
+/// The simulated objects, their clients and the network between them.
 pub struct Lab {
     pub world: World,
-    pub draw: Draw,
+    pub rng: Rng,
     actors: Vec<Box<dyn Actor>>,
     objects: Vec<NodeId>,
-    flights: Vec<Flight>,
+    in_flight: Vec<InFlight>,
     n_sent: u64,
 }
 
@@ -48,25 +47,25 @@ impl Lab {
         let node = |text: &&str| NodeId::try_from((*text).to_owned()).expect("a node");
         Self {
             world: World::new(1_000_000, preset),
-            draw: Draw::new(seed),
+            rng: Rng::new(seed),
             actors,
             objects: objects.iter().map(node).collect(),
-            flights: Vec::new(),
+            in_flight: Vec::new(),
             n_sent: 0,
         }
     }
 
-    /// Lets everybody act for so many turns, with faults.
+    /// Runs `n_turns` turns, injecting faults at random.
     pub fn run(&mut self, n_turns: u64) {
         for _ in 0..n_turns {
-            if self.draw.chance(3) {
-                self.break_something();
+            if self.rng.chance(3) {
+                self.inject_fault();
             }
             self.turn();
         }
     }
 
-    /// Puts everything right and lets everybody act a while longer.
+    /// Restarts the objects, resets their clocks, resumes their alarms and runs `n_turns` turns.
     pub fn heal(&mut self, n_turns: u64) {
         for node in self.objects.clone() {
             let offset_ms = 0.try_into().expect("no offset");
@@ -76,14 +75,14 @@ impl Lab {
                 Control::Clock(Clock { offset_ms }),
                 Control::Alarm(Alarm { action }),
             ] {
-                self.world.control(&node, control).expect("a control that fits");
+                self.world.control(&node, control).expect("a valid control request");
             }
         }
-        for nth in 0..n_turns {
-            // A crash that was set before may come only now, and last.
-            if nth % 100 == 99 {
+        for turn in 0..n_turns {
+            // A crash that was armed earlier may trigger only now and keep its object down.
+            if turn % 100 == 99 {
                 for node in self.objects.clone() {
-                    self.world.control(&node, Control::Restart).expect("a control that fits");
+                    self.world.control(&node, Control::Restart).expect("a valid control request");
                 }
             }
             self.turn();
@@ -91,14 +90,14 @@ impl Lab {
     }
 
     fn turn(&mut self) {
-        let actor = self.draw.below(self.actors.len() as u64) as usize;
+        let actor = self.rng.below(self.actors.len() as u64) as usize;
         let now_ms = self.world.now_ms();
-        if let Some((node, request)) = self.actors[actor].act(now_ms, &mut self.draw) {
+        if let Some((node, request)) = self.actors[actor].next_request(now_ms, &mut self.rng) {
             self.send(actor, node, request);
         }
-        let is_long = self.draw.chance(4);
-        let ms = 1 + self.draw.below(if is_long { 600 } else { 30 });
-        self.let_pass(now_ms + ms);
+        let is_long = self.rng.chance(4);
+        let ms = 1 + self.rng.below(if is_long { 600 } else { 30 });
+        self.advance_to(now_ms + ms);
     }
 
     fn send(&mut self, actor: usize, node: NodeId, request: Request) {
@@ -119,49 +118,49 @@ impl Lab {
             changes: None,
         }]);
         let envelope = Envelope { request: Some(id), from: Some(from), ..Envelope::default() };
-        let n_copies = match self.draw.below(100) {
+        let n_copies = match self.rng.below(100) {
             0..6 => 0,
             6..14 => 2,
             _ => 1,
         };
         for _ in 0..n_copies {
-            let is_slow = self.draw.chance(10);
-            let at_ms = now_ms + self.draw.below(if is_slow { 2_000 } else { 20 });
+            let is_slow = self.rng.chance(10);
+            let at_ms = now_ms + self.rng.below(if is_slow { 2_000 } else { 20 });
             let (node, request, envelope) = (node.clone(), request.clone(), envelope.clone());
-            self.flights.push(Flight { at_ms, actor, node, request, envelope, ticket: None });
+            self.in_flight.push(InFlight { at_ms, actor, node, request, envelope, ticket: None });
         }
     }
 
-    /// Lets time pass; what is due arrives, in order, and answers are heard or lost.
-    fn let_pass(&mut self, until_ms: u64) {
-        self.flights.sort_by_key(|flight| flight.at_ms);
+    /// Advances time, delivers due requests in order, and delivers or drops their responses.
+    fn advance_to(&mut self, until_ms: u64) {
+        self.in_flight.sort_by_key(|message| message.at_ms);
         let mut waiting = Vec::new();
-        for mut flight in std::mem::take(&mut self.flights) {
-            if flight.ticket.is_none() && flight.at_ms <= until_ms {
-                self.world.advance_to(flight.at_ms);
-                let Flight { node, envelope, request, .. } = &flight;
-                flight.ticket = Some(self.world.submit(node, envelope, request.clone()));
+        for mut message in std::mem::take(&mut self.in_flight) {
+            if message.ticket.is_none() && message.at_ms <= until_ms {
+                self.world.advance_to(message.at_ms);
+                let InFlight { node, envelope, request, .. } = &message;
+                message.ticket = Some(self.world.submit(node, envelope, request.clone()));
             }
-            waiting.push(flight);
+            waiting.push(message);
         }
         self.world.advance_to(until_ms);
-        for flight in waiting {
-            let answer = flight.ticket.and_then(|ticket| self.world.answer(ticket));
-            match answer {
-                None => self.flights.push(flight),
-                Some(_) if self.draw.chance(8) => {}
-                Some(answer) => {
-                    self.actors[flight.actor].hear(&flight.node, &flight.request, &answer);
+        for message in waiting {
+            let response = message.ticket.and_then(|ticket| self.world.answer(ticket));
+            match response {
+                None => self.in_flight.push(message),
+                Some(_) if self.rng.chance(8) => {}
+                Some(response) => {
+                    self.actors[message.actor].handle_response(&message.node, &message.request, &response);
                 }
             }
         }
     }
 
-    fn break_something(&mut self) {
-        let node = self.objects[self.draw.below(self.objects.len() as u64) as usize].clone();
-        let can_lose = matches!(node.object_kind(), Some(ObjectKind::Lease | ObjectKind::Resource));
-        let control = match self.draw.below(7) {
-            6 if can_lose => {
+    fn inject_fault(&mut self) {
+        let node = self.objects[self.rng.below(self.objects.len() as u64) as usize].clone();
+        let can_lose_storage = matches!(node.object_kind(), Some(ObjectKind::Lease | ObjectKind::Resource));
+        let control = match self.rng.below(7) {
+            6 if can_lose_storage => {
                 let mut crash = Crash::new(CrashPoint::Now, false);
                 crash.storage = Some(Storage::Lost);
                 Control::Crash(crash)
@@ -177,21 +176,21 @@ impl Lab {
                 then: None,
             }]),
             0 | 1 => {
-                let at = CrashPoint::ALL[self.draw.below(4) as usize];
-                Control::Crash(Crash::new(at, self.draw.chance(20)))
+                let at = CrashPoint::ALL[self.rng.below(4) as usize];
+                Control::Crash(Crash::new(at, self.rng.chance(20)))
             }
             2 => Control::Restart,
             3 => {
-                let offset_ms = self.draw.below(4_000) as i64 - 2_000;
+                let offset_ms = self.rng.below(4_000) as i64 - 2_000;
                 let offset_ms = offset_ms.try_into().expect("a small offset");
                 Control::Clock(Clock { offset_ms })
             }
             _ => {
-                let suppress = self.draw.chance(50);
+                let suppress = self.rng.chance(50);
                 let action = if suppress { AlarmAction::Suppress } else { AlarmAction::Resume };
                 Control::Alarm(Alarm { action })
             }
         };
-        self.world.control(&node, control).expect("a control that fits");
+        self.world.control(&node, control).expect("a valid control request");
     }
 }

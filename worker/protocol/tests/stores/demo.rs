@@ -21,7 +21,7 @@ fn run_steps(server: &Postgres, user: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_step_does_what_its_caption_says() {
+fn every_step_produces_its_expected_output() {
     let server = Postgres::start("CREATE ROLE unprivileged LOGIN;");
     assert_eq!(run_steps(&server, "unprivileged"), EXPECTED.lines().collect::<Vec<_>>());
 }
@@ -45,7 +45,7 @@ fn the_script_never_accesses_existing_tables_with_the_same_names() {
         .query("SELECT string_agg(tablename, ',') FROM pg_tables WHERE schemaname = 'public'");
     // The exclusive locks make any access fail, even a read or a write that is rolled back.
     let mut owner = server.connect();
-    assert_eq!(owner.ask(&format!("BEGIN; LOCK {tables};")), "BEGIN LOCK TABLE");
+    assert_eq!(owner.query(&format!("BEGIN; LOCK {tables};")), "BEGIN LOCK TABLE");
     server.query("ALTER ROLE test SET lock_timeout = '5s'");
     assert_eq!(run_steps(&server, "test"), EXPECTED.lines().collect::<Vec<_>>());
 }

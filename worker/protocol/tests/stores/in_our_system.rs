@@ -1,7 +1,7 @@
-//! The SQL of the page "Production recipes".
+//! Runs the SQL in the article "Production recipes".
 
 use crate::postgres::Postgres;
-use crate::printed::{bound, said, statements};
+use crate::printed::{bind, documented_output, statements};
 use crate::schema::create_table;
 
 const PAGE: &str = include_str!("../../../../lessons/articles/in-our-system.md");
@@ -14,34 +14,34 @@ fn assumed_tables() -> String {
            INSERT INTO orders VALUES (1, 'new');"
 }
 
-/// The statements of the page, by what they are for.
+/// The article's SQL statements.
 struct Sql {
     create_runs: &'static str,
     run: &'static str,
     create_lease: &'static str,
-    take: &'static str,
+    acquire: &'static str,
     pay: &'static str,
     renew: &'static str,
     alter_jobs: &'static str,
     next_job: &'static str,
-    longer: &'static str,
+    extend_job: &'static str,
     finish: &'static str,
     withdraw: &'static str,
     order: &'static str,
 }
 
 impl Sql {
-    fn of_the_page() -> Self {
+    fn from_page() -> Self {
         let [
             create_runs,
             run,
             create_lease,
-            take,
+            acquire,
             pay,
             renew,
             alter_jobs,
             next_job,
-            longer,
+            extend_job,
             finish,
             withdraw,
             order,
@@ -50,19 +50,19 @@ impl Sql {
             create_runs,
             run,
             create_lease,
-            take,
+            acquire,
             pay,
             renew,
             alter_jobs,
             next_job,
-            longer,
+            extend_job,
             finish,
             withdraw,
             order,
         }
     }
 
-    /// A server with everything that the page creates.
+    /// Starts a server with every table that the article uses.
     fn start(&self) -> Postgres {
         let Self { create_runs, create_lease, alter_jobs, .. } = self;
         Postgres::start(&format!("{}{create_runs}{create_lease}{alter_jobs}", assumed_tables()))
@@ -70,210 +70,210 @@ impl Sql {
 
     fn pay(&self, token: &str, account: u32) -> String {
         let account = account.to_string();
-        bound(self.pay, &[("mine", token), ("account", &account), ("day", "2026-12-21")])
+        bind(self.pay, &[("mine", token), ("account", &account), ("day", "2026-12-21")])
     }
 
     fn renew(&self, token: &str) -> String {
-        bound(self.renew, &[("mine", token)])
+        bind(self.renew, &[("mine", token)])
     }
 }
 
 #[test]
-fn a_short_job_is_done_by_one_machine() {
-    let sql = Sql::of_the_page();
+fn short_job_runs_on_exactly_one_node() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let (mut a, mut b) = (server.connect(), server.connect());
-    let run = bound(sql.run, &[("day", "2026-12-21")]);
+    let run = bind(sql.run, &[("day", "2026-12-21")]);
 
     // A fails, so B takes over.
-    assert_eq!(a.ask(&format!("BEGIN; {run}")), "BEGIN INSERT 0 1");
+    assert_eq!(a.query(&format!("BEGIN; {run}")), "BEGIN INSERT 0 1");
     b.send(&format!("BEGIN; {run}"));
-    server.await_waiting();
-    assert_eq!(a.ask("ROLLBACK;"), "ROLLBACK");
-    assert_eq!(b.hear(), "BEGIN INSERT 0 1");
+    server.wait_until_blocked();
+    assert_eq!(a.query("ROLLBACK;"), "ROLLBACK");
+    assert_eq!(b.receive(), "BEGIN INSERT 0 1");
 
-    // B does not, so nothing is left to do.
+    // B commits, so A's insert has no effect.
     a.send(&run);
-    server.await_waiting();
-    assert_eq!(b.ask("COMMIT;"), "COMMIT");
-    assert_eq!(a.hear(), "INSERT 0 0");
-    assert_eq!(a.ask(&bound(sql.run, &[("day", "2026-12-22")])), "INSERT 0 1", "the next day");
+    server.wait_until_blocked();
+    assert_eq!(b.query("COMMIT;"), "COMMIT");
+    assert_eq!(a.receive(), "INSERT 0 0");
+    assert_eq!(a.query(&bind(sql.run, &[("day", "2026-12-22")])), "INSERT 0 1", "the next day");
 }
 
 #[test]
-fn a_job_of_forty_minutes_pays_every_account_once() {
-    let sql = Sql::of_the_page();
+fn long_job_pays_every_account_once_across_a_takeover() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let (mut a, mut b) = (server.connect(), server.connect());
     let mut clock = server.connect();
-    let mut pass = |seconds: u32| {
-        clock.ask(&format!("UPDATE lease SET until = until - interval '{seconds} seconds';"))
+    let mut elapse = |seconds: u32| {
+        clock.query(&format!("UPDATE lease SET until = until - interval '{seconds} seconds';"))
     };
-    assert_eq!(a.ask(sql.take), "1 UPDATE 1");
+    assert_eq!(a.query(sql.acquire), "1 UPDATE 1");
     for account in 1..=60 {
-        assert_eq!(a.ask(&sql.pay("1", account)), "UPDATE 1");
-        pass(40);
-        assert_eq!(b.ask(sql.take), "UPDATE 0", "A has asked for more in time");
-        assert_eq!(a.ask(&sql.renew("1")), "UPDATE 1");
+        assert_eq!(a.query(&sql.pay("1", account)), "UPDATE 1");
+        elapse(40);
+        assert_eq!(b.query(sql.acquire), "UPDATE 0", "A has renewed in time");
+        assert_eq!(a.query(&sql.renew("1")), "UPDATE 1");
     }
-    // A reply got lost, so A pays again: it still has the lease, so this was done before.
-    assert_eq!(a.ask(&sql.pay("1", 60)), "UPDATE 0");
-    assert_eq!(a.ask(&sql.renew("1")), "UPDATE 1");
+    // A retries after a lost response. It still holds the lease, so zero rows means a duplicate.
+    assert_eq!(a.query(&sql.pay("1", 60)), "UPDATE 0");
+    assert_eq!(a.query(&sql.renew("1")), "UPDATE 1");
 
-    // A is paused for longer than its minute.
-    pass(61);
-    assert_eq!(b.ask(sql.take), "2 UPDATE 1");
-    assert_eq!(a.ask(&sql.pay("1", 61)), "UPDATE 0", "B has paid nobody yet");
-    assert_eq!(a.ask(&sql.renew("1")), "UPDATE 0", "fenced");
+    // A pauses for longer than its one-minute lease.
+    elapse(61);
+    assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
+    assert_eq!(a.query(&sql.pay("1", 61)), "UPDATE 0", "fenced before B's first payment");
+    assert_eq!(a.query(&sql.renew("1")), "UPDATE 0", "fenced");
     for account in 1..=100 {
         let expected = if account <= 60 { "UPDATE 0" } else { "UPDATE 1" };
-        assert_eq!(b.ask(&sql.pay("2", account)), expected, "account {account}");
+        assert_eq!(b.query(&sql.pay("2", account)), expected, "account {account}");
     }
     assert_eq!(server.query("SELECT DISTINCT balance FROM accounts").trim(), "10");
 }
 
-/// Beside it the page shows what the lab's own table says.
+/// The article shows this output next to the output of the lab's own table.
 #[test]
-fn the_page_says_what_a_late_payment_came_to() {
-    let sql = Sql::of_the_page();
+fn stale_payment_output_matches_the_article() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let (mut a, mut b) = (server.connect(), server.connect());
-    assert_eq!(a.ask(sql.take), "1 UPDATE 1");
-    let pays = a.ask(&sql.pay("1", 1));
+    assert_eq!(a.query(sql.acquire), "1 UPDATE 1");
+    let first_payment = a.query(&sql.pay("1", 1));
     server.query("UPDATE lease SET until = now()");
-    assert_eq!(b.ask(sql.take), "2 UPDATE 1");
-    let takes_over = b.ask(&sql.pay("2", 2));
-    let wakes = a.ask(&sql.pay("1", 2));
-    assert_eq!([pays, takes_over, wakes], *said(PAGE, "late-payday"));
-    assert_eq!(a.ask(&sql.pay("1", 3)), "UPDATE 0", "nor where nobody has been paid yet");
+    assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
+    let new_holder_payment = b.query(&sql.pay("2", 2));
+    let stale_payment = a.query(&sql.pay("1", 2));
+    assert_eq!([first_payment, new_holder_payment, stale_payment], *documented_output(PAGE, "late-payday"));
+    assert_eq!(a.query(&sql.pay("1", 3)), "UPDATE 0", "also fenced at an unpaid account");
 }
 
 #[test]
-fn who_stops_in_the_middle_of_a_payment_is_cut_off() {
-    let sql = Sql::of_the_page();
+fn idle_timeout_rolls_back_a_stalled_payment() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let (mut a, mut b) = (server.connect(), server.connect());
-    assert_eq!(a.ask(sql.take), "1 UPDATE 1");
+    assert_eq!(a.query(sql.acquire), "1 UPDATE 1");
     server.query("UPDATE lease SET until = now()");
-    assert_eq!(a.ask("SET idle_in_transaction_session_timeout = '1s';"), "SET");
-    assert_eq!(a.ask(&format!("BEGIN; {}", sql.pay("1", 1))), "BEGIN UPDATE 1");
-    // It waits for A, and no longer than that.
-    assert_eq!(b.ask(sql.take), "2 UPDATE 1");
-    assert_eq!(b.ask(&sql.pay("2", 1)), "UPDATE 1", "A's payment was undone");
+    assert_eq!(a.query("SET idle_in_transaction_session_timeout = '1s';"), "SET");
+    assert_eq!(a.query(&format!("BEGIN; {}", sql.pay("1", 1))), "BEGIN UPDATE 1");
+    // B blocks until A's idle transaction times out.
+    assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
+    assert_eq!(b.query(&sql.pay("2", 1)), "UPDATE 1", "A's payment was rolled back");
 }
 
 #[test]
-fn a_payment_under_way_and_a_new_holder_wait_for_each_other() {
-    let sql = Sql::of_the_page();
+fn concurrent_payments_and_acquisitions_are_serialized() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let (mut a, mut b) = (server.connect(), server.connect());
 
-    // Two machines want the lease at once.
-    assert_eq!(a.ask(&format!("BEGIN; {}", sql.take)), "BEGIN 1 UPDATE 1");
-    b.send(sql.take);
-    server.await_waiting();
-    assert_eq!(a.ask("COMMIT;"), "COMMIT");
-    assert_eq!(b.hear(), "UPDATE 0");
+    // A and B try to acquire the lease concurrently.
+    assert_eq!(a.query(&format!("BEGIN; {}", sql.acquire)), "BEGIN 1 UPDATE 1");
+    b.send(sql.acquire);
+    server.wait_until_blocked();
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(b.receive(), "UPDATE 0");
 
-    // B is about to take it when A pays.
+    // A pays while B's acquisition is uncommitted.
     server.query("UPDATE lease SET until = now()");
-    assert_eq!(b.ask(&format!("BEGIN; {}", sql.take)), "BEGIN 2 UPDATE 1");
+    assert_eq!(b.query(&format!("BEGIN; {}", sql.acquire)), "BEGIN 2 UPDATE 1");
     a.send(&sql.pay("1", 1));
-    server.await_waiting();
-    assert_eq!(b.ask("COMMIT;"), "COMMIT");
-    assert_eq!(a.hear(), "UPDATE 0");
+    server.wait_until_blocked();
+    assert_eq!(b.query("COMMIT;"), "COMMIT");
+    assert_eq!(a.receive(), "UPDATE 0");
 
-    // Somebody else changes the account meanwhile: neither change gets lost.
-    assert_eq!(a.ask("BEGIN; UPDATE accounts SET balance = 7 WHERE id = 1;"), "BEGIN UPDATE 1");
+    // Another transaction updates the account concurrently. Neither update is lost.
+    assert_eq!(a.query("BEGIN; UPDATE accounts SET balance = 7 WHERE id = 1;"), "BEGIN UPDATE 1");
     b.send(&sql.pay("2", 1));
-    server.await_waiting();
-    assert_eq!(a.ask("COMMIT;"), "COMMIT");
-    assert_eq!(b.hear(), "UPDATE 1");
+    server.wait_until_blocked();
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(b.receive(), "UPDATE 1");
     assert_eq!(server.query("SELECT balance FROM accounts WHERE id = 1").trim(), "17");
 }
 
 #[test]
-fn a_job_of_the_queue_is_finished_by_whoever_took_it_last() {
-    let sql = Sql::of_the_page();
+fn only_the_latest_attempt_can_finish_a_queued_job() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let (mut a, mut b) = (server.connect(), server.connect());
-    let longer = |attempt| bound(sql.longer, &[("id", "1"), ("attempt", attempt)]);
+    let extend_job = |attempt| bind(sql.extend_job, &[("id", "1"), ("attempt", attempt)]);
     let finish = |attempt, result| {
-        bound(sql.finish, &[("id", "1"), ("attempt", attempt), ("result", result)])
+        bind(sql.finish, &[("id", "1"), ("attempt", attempt), ("result", result)])
     };
 
-    // Nobody waits for a job that another worker is about to take.
-    assert_eq!(a.ask(&format!("BEGIN; {}", sql.next_job)), "BEGIN 1|1 UPDATE 1");
-    assert_eq!(b.ask(sql.next_job), "2|1 UPDATE 1");
-    assert_eq!(a.ask("COMMIT;"), "COMMIT");
-    assert_eq!(a.ask(&longer("1")), "UPDATE 1");
+    // A worker skips a job that another worker has locked.
+    assert_eq!(a.query(&format!("BEGIN; {}", sql.next_job)), "BEGIN 1|1 UPDATE 1");
+    assert_eq!(b.query(sql.next_job), "2|1 UPDATE 1");
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(a.query(&extend_job("1")), "UPDATE 1");
 
     server.query("UPDATE jobs SET until = now() WHERE id = 1");
-    assert_eq!(b.ask(sql.next_job), "1|2 UPDATE 1");
-    assert_eq!(a.ask(&longer("1")), "UPDATE 0");
-    assert_eq!(a.ask(&finish("1", "old")), "UPDATE 0");
-    assert_eq!(b.ask(&finish("2", "new")), "UPDATE 1");
-    assert_eq!(b.ask(&finish("2", "new")), "UPDATE 0", "it had arrived");
+    assert_eq!(b.query(sql.next_job), "1|2 UPDATE 1");
+    assert_eq!(a.query(&extend_job("1")), "UPDATE 0");
+    assert_eq!(a.query(&finish("1", "old")), "UPDATE 0");
+    assert_eq!(b.query(&finish("2", "new")), "UPDATE 1");
+    assert_eq!(b.query(&finish("2", "new")), "UPDATE 0", "a duplicate");
     assert_eq!(server.query("SELECT result FROM jobs WHERE id = 1").trim(), "new");
 }
 
 #[test]
-fn money_leaves_once_and_only_if_it_is_there() {
-    let sql = Sql::of_the_page();
+fn conditional_updates_prevent_overdrafts_and_duplicate_payments() {
+    let sql = Sql::from_page();
     let server = sql.start();
     let mut a = server.connect();
-    let withdraw = bound(sql.withdraw, &[("payer", "1"), ("amount", "30")]);
-    assert_eq!(a.ask(&withdraw), "UPDATE 0");
+    let withdraw = bind(sql.withdraw, &[("payer", "1"), ("amount", "30")]);
+    assert_eq!(a.query(&withdraw), "UPDATE 0");
     server.query("UPDATE accounts SET balance = 50 WHERE id = 1");
-    assert_eq!(a.ask(&withdraw), "UPDATE 1");
-    assert_eq!(a.ask(&withdraw), "UPDATE 0");
+    assert_eq!(a.query(&withdraw), "UPDATE 1");
+    assert_eq!(a.query(&withdraw), "UPDATE 0");
 
     let order = |payment| {
-        bound(sql.order, &[("order", "1"), ("payment", payment), ("message", "charge 30")])
+        bind(sql.order, &[("order", "1"), ("payment", payment), ("message", "charge 30")])
     };
-    assert_eq!(a.ask(&order("p1")), "INSERT 0 1");
-    assert_eq!(a.ask(&order("p2")), "INSERT 0 0", "somebody has begun to pay");
+    assert_eq!(a.query(&order("p1")), "INSERT 0 1");
+    assert_eq!(a.query(&order("p2")), "INSERT 0 0", "a payment has already started");
     assert_eq!(server.query("SELECT id FROM outbox").trim(), "p1");
 }
 
-/// The lesson "Fencing an external database" says so.
+/// Verifies a statement in the lesson "Fencing an external database".
 #[test]
-fn a_transaction_alone_does_not_protect_what_it_has_read() {
+fn read_committed_allows_lost_updates() {
     let server = Postgres::start(&assumed_tables());
     let (mut a, mut b) = (server.connect(), server.connect());
     let write = |balance| format!("UPDATE accounts SET balance = {balance} WHERE id = 1;");
-    assert_eq!(a.ask("SHOW transaction_isolation;"), "read committed");
-    assert_eq!(a.ask("BEGIN; SELECT balance FROM accounts WHERE id = 1;"), "BEGIN 0");
-    assert_eq!(b.ask(&write(120)), "UPDATE 1", "reading has locked nothing");
-    assert_eq!(a.ask(&format!("{} COMMIT;", write(95))), "UPDATE 1 COMMIT");
-    assert_eq!(b.ask("SELECT balance FROM accounts WHERE id = 1;"), "95");
+    assert_eq!(a.query("SHOW transaction_isolation;"), "read committed");
+    assert_eq!(a.query("BEGIN; SELECT balance FROM accounts WHERE id = 1;"), "BEGIN 0");
+    assert_eq!(b.query(&write(120)), "UPDATE 1", "the read took no lock");
+    assert_eq!(a.query(&format!("{} COMMIT;", write(95))), "UPDATE 1 COMMIT");
+    assert_eq!(b.query("SELECT balance FROM accounts WHERE id = 1;"), "95");
 }
 
-/// What the page says about the locks that come with the database.
+/// Verifies the article's description of row locks and advisory locks.
 #[test]
-fn a_lock_of_the_database_protects_for_as_long_as_it_is_held() {
+fn database_locks_protect_only_while_held() {
     let server = Postgres::start(&assumed_tables());
     let (mut a, mut b) = (server.connect(), server.connect());
     let read = "SELECT balance FROM accounts WHERE id = 1";
     let write = |balance| format!("UPDATE accounts SET balance = {balance} WHERE id = 1;");
 
-    assert_eq!(a.ask(&format!("BEGIN; {read} FOR UPDATE;")), "BEGIN 0");
-    assert_eq!(b.ask(&format!("{read};")), "0", "who only reads does not wait");
+    assert_eq!(a.query(&format!("BEGIN; {read} FOR UPDATE;")), "BEGIN 0");
+    assert_eq!(b.query(&format!("{read};")), "0", "a plain read does not block");
     b.send(&write(120));
-    server.await_waiting();
-    assert_eq!(a.ask("COMMIT;"), "COMMIT");
-    assert_eq!(b.hear(), "UPDATE 1");
-    assert_eq!(a.ask(&write(95)), "UPDATE 1", "what A had read is old, and nothing says so");
+    server.wait_until_blocked();
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(b.receive(), "UPDATE 1");
+    assert_eq!(a.query(&write(95)), "UPDATE 1", "A's stale write is accepted");
 
     let lock = "SELECT pg_try_advisory_lock(1);";
-    assert_eq!(a.ask(&format!("BEGIN; {lock} COMMIT;")), "BEGIN t COMMIT");
-    assert_eq!(b.ask(lock), "f", "it outlives the transaction");
-    assert_eq!(b.ask(&write(120)), "UPDATE 1", "no row is locked");
+    assert_eq!(a.query(&format!("BEGIN; {lock} COMMIT;")), "BEGIN t COMMIT");
+    assert_eq!(b.query(lock), "f", "the lock outlives the transaction");
+    assert_eq!(b.query(&write(120)), "UPDATE 1", "no row is locked");
     server
         .query("SELECT pg_terminate_backend(pid, 10000) FROM pg_locks WHERE locktype = 'advisory'");
-    assert_eq!(b.ask(lock), "t");
-    let said = a.ask(&write(95));
-    assert!(said.ends_with("connection to server was lost (end)"), "{said}");
+    assert_eq!(b.query(lock), "t");
+    let error = a.query(&write(95));
+    assert!(error.ends_with("connection to server was lost (end)"), "{error}");
     let mut a = server.connect();
-    assert_eq!(a.ask(&write(95)), "UPDATE 1", "over a new connection");
+    assert_eq!(a.query(&write(95)), "UPDATE 1", "over a new connection");
 }

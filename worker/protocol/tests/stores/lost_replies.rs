@@ -1,49 +1,49 @@
-//! The SQL at the end of the lesson "Lost replies".
+//! Runs the SQL at the end of the lesson `lost-replies`.
 
 use crate::postgres::Postgres;
-use crate::printed::{bound, statements};
+use crate::printed::{bind, statements};
 use crate::session::Session;
 
 const PAGE: &str = include_str!("../../../../lessons/content/lost-replies.md");
 
-/// What makes a lease of a minute run out.
-const A_MINUTE_PASSES: &str = "UPDATE lease SET until = until - interval '61 seconds'";
+/// Expires a one-minute lease by moving its deadline back.
+const EXPIRE_LEASE: &str = "UPDATE lease SET until = until - interval '61 seconds'";
 
-/// The statements of the page, by what they are for.
+/// The lesson's SQL statements.
 struct Sql {
     create: &'static str,
-    take: &'static str,
+    acquire: &'static str,
     write: &'static str,
-    was_it_done: &'static str,
+    find_write: &'static str,
     renew: &'static str,
     claim: &'static str,
 }
 
 impl Sql {
-    fn of_the_page() -> Self {
-        let [create, take, write, was_it_done, renew, claim] = statements(PAGE);
-        Self { create, take, write, was_it_done, renew, claim }
+    fn from_page() -> Self {
+        let [create, acquire, write, find_write, renew, claim] = statements(PAGE);
+        Self { create, acquire, write, find_write, renew, claim }
     }
 
     fn write(&self, token: &str, id: &str, balance: &str) -> String {
-        bound(self.write, &[("mine", token), ("write_id", id), ("balance", balance)])
+        bind(self.write, &[("mine", token), ("write_id", id), ("balance", balance)])
     }
 
-    fn was_it_done(&self, id: &str) -> String {
-        bound(self.was_it_done, &[("write_id", id)])
+    fn find_write(&self, id: &str) -> String {
+        bind(self.find_write, &[("write_id", id)])
     }
 
     fn renew(&self, token: &str) -> String {
-        bound(self.renew, &[("mine", token)])
+        bind(self.renew, &[("mine", token)])
     }
 
     fn claim(&self, token: &str) -> String {
-        bound(self.claim, &[("mine", token)])
+        bind(self.claim, &[("mine", token)])
     }
 }
 
-/// A server with the tables, and two connections.
-fn begin(sql: &Sql) -> (Postgres, Session, Session) {
+/// Starts a server with the lesson's tables and opens two connections.
+fn setup(sql: &Sql) -> (Postgres, Session, Session) {
     let server = Postgres::start(sql.create);
     let (a, b) = (server.connect(), server.connect());
     (server, a, b)
@@ -54,78 +54,78 @@ fn balance(server: &Postgres) -> String {
 }
 
 #[test]
-fn a_late_holder_changes_nothing_and_can_tell_why() {
-    let sql = Sql::of_the_page();
-    let (server, mut a, mut b) = begin(&sql);
-    assert_eq!(a.ask(sql.take), "1 UPDATE 1");
-    assert_eq!(b.ask(sql.take), "UPDATE 0", "A has it");
-    assert_eq!(a.ask(&sql.write("1", "w1", "110")), "UPDATE 1");
-    assert_eq!(a.ask(&sql.write("1", "w1", "110")), "UPDATE 0", "the same write again");
-    assert_eq!(a.ask(&sql.was_it_done("w1")), "w1");
+fn stale_write_is_rejected_and_distinguishable_from_a_duplicate() {
+    let sql = Sql::from_page();
+    let (server, mut a, mut b) = setup(&sql);
+    assert_eq!(a.query(sql.acquire), "1 UPDATE 1");
+    assert_eq!(b.query(sql.acquire), "UPDATE 0", "A holds the lease");
+    assert_eq!(a.query(&sql.write("1", "w1", "110")), "UPDATE 1");
+    assert_eq!(a.query(&sql.write("1", "w1", "110")), "UPDATE 0", "a duplicate write");
+    assert_eq!(a.query(&sql.find_write("w1")), "w1");
 
-    server.query(A_MINUTE_PASSES);
-    assert_eq!(b.ask(sql.take), "2 UPDATE 1");
-    assert_eq!(a.ask(&sql.write("1", "w2", "95")), "UPDATE 0", "B has not written yet");
-    assert_eq!(b.ask(&sql.write("2", "w3", "120")), "UPDATE 1");
-    assert_eq!(a.ask(&sql.write("1", "w2", "95")), "UPDATE 0");
-    assert_eq!(a.ask(&sql.was_it_done("w2")), "", "fenced");
-    assert_eq!(a.ask(&sql.was_it_done("w1")), "w1", "the past may be asked about");
-    assert_eq!(a.ask(&sql.renew("1")), "UPDATE 0");
-    assert_eq!(b.ask(&sql.renew("2")), "UPDATE 1");
+    server.query(EXPIRE_LEASE);
+    assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
+    assert_eq!(a.query(&sql.write("1", "w2", "95")), "UPDATE 0", "fenced before B's first write");
+    assert_eq!(b.query(&sql.write("2", "w3", "120")), "UPDATE 1");
+    assert_eq!(a.query(&sql.write("1", "w2", "95")), "UPDATE 0");
+    assert_eq!(a.query(&sql.find_write("w2")), "", "fenced");
+    assert_eq!(a.query(&sql.find_write("w1")), "w1", "a fenced client can look up its writes");
+    assert_eq!(a.query(&sql.renew("1")), "UPDATE 0");
+    assert_eq!(b.query(&sql.renew("2")), "UPDATE 1");
     assert_eq!(balance(&server), "120");
 }
 
 #[test]
-fn a_write_and_a_new_holder_wait_for_each_other() {
-    let sql = Sql::of_the_page();
-    let (server, mut a, mut b) = begin(&sql);
+fn concurrent_writes_and_acquisitions_are_serialized() {
+    let sql = Sql::from_page();
+    let (server, mut a, mut b) = setup(&sql);
 
-    // Both want the lease at once.
-    assert_eq!(a.ask(&format!("BEGIN; {}", sql.take)), "BEGIN 1 UPDATE 1");
-    b.send(sql.take);
-    server.await_waiting();
-    assert_eq!(a.ask("COMMIT;"), "COMMIT");
-    assert_eq!(b.hear(), "UPDATE 0");
+    // A and B try to acquire the lease concurrently.
+    assert_eq!(a.query(&format!("BEGIN; {}", sql.acquire)), "BEGIN 1 UPDATE 1");
+    b.send(sql.acquire);
+    server.wait_until_blocked();
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(b.receive(), "UPDATE 0");
 
-    // B is about to take it when A writes.
-    server.query(A_MINUTE_PASSES);
-    assert_eq!(b.ask(&format!("BEGIN; {}", sql.take)), "BEGIN 2 UPDATE 1");
+    // A writes while B's acquisition is uncommitted.
+    server.query(EXPIRE_LEASE);
+    assert_eq!(b.query(&format!("BEGIN; {}", sql.acquire)), "BEGIN 2 UPDATE 1");
     a.send(&sql.write("1", "w1", "95"));
-    server.await_waiting();
-    assert_eq!(b.ask("COMMIT;"), "COMMIT");
-    assert_eq!(a.hear(), "UPDATE 0");
+    server.wait_until_blocked();
+    assert_eq!(b.query("COMMIT;"), "COMMIT");
+    assert_eq!(a.receive(), "UPDATE 0");
     assert_eq!(balance(&server), "100");
 
-    // B's write is under way when A takes it: A reads what B has written.
-    server.query(A_MINUTE_PASSES);
+    // A acquires the lease while B's write is uncommitted, and then sees that write.
+    server.query(EXPIRE_LEASE);
     let write = sql.write("2", "w2", "120");
-    assert_eq!(b.ask(&format!("BEGIN; {write}")), "BEGIN UPDATE 1");
-    a.send(sql.take);
-    server.await_waiting();
-    assert_eq!(b.ask("COMMIT;"), "COMMIT");
-    assert_eq!(a.hear(), "3 UPDATE 1");
+    assert_eq!(b.query(&format!("BEGIN; {write}")), "BEGIN UPDATE 1");
+    a.send(sql.acquire);
+    server.wait_until_blocked();
+    assert_eq!(b.query("COMMIT;"), "COMMIT");
+    assert_eq!(a.receive(), "3 UPDATE 1");
     assert_eq!(balance(&server), "120");
 
-    // The same write comes twice, the second while the first is under way.
+    // A duplicate write arrives while the original is uncommitted.
     let write = sql.write("3", "w3", "130");
-    assert_eq!(a.ask(&format!("BEGIN; {write}")), "BEGIN UPDATE 1");
+    assert_eq!(a.query(&format!("BEGIN; {write}")), "BEGIN UPDATE 1");
     b.send(&write);
-    server.await_waiting();
-    assert_eq!(a.ask("COMMIT;"), "COMMIT");
-    assert_eq!(b.hear(), "UPDATE 0");
-    assert_eq!(b.ask(&sql.was_it_done("w3")), "w3");
+    server.wait_until_blocked();
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(b.receive(), "UPDATE 0");
+    assert_eq!(b.query(&sql.find_write("w3")), "w3");
 }
 
 #[test]
-fn a_token_from_elsewhere_is_claimed() {
-    let sql = Sql::of_the_page();
-    let (server, mut a, mut b) = begin(&sql);
-    assert_eq!(a.ask(&sql.claim("33")), "UPDATE 1");
-    assert_eq!(a.ask(&sql.write("33", "w1", "110")), "UPDATE 1");
-    assert_eq!(b.ask(&sql.claim("34")), "UPDATE 1");
-    assert_eq!(a.ask(&sql.write("33", "w2", "95")), "UPDATE 0", "B has not written yet");
-    assert_eq!(a.ask(&sql.claim("33")), "UPDATE 0");
-    assert_eq!(b.ask(&sql.claim("34")), "UPDATE 1", "asked again after a lost reply");
-    assert_eq!(b.ask(&sql.write("34", "w3", "120")), "UPDATE 1");
+fn claiming_an_external_token_fences_the_previous_holder() {
+    let sql = Sql::from_page();
+    let (server, mut a, mut b) = setup(&sql);
+    assert_eq!(a.query(&sql.claim("33")), "UPDATE 1");
+    assert_eq!(a.query(&sql.write("33", "w1", "110")), "UPDATE 1");
+    assert_eq!(b.query(&sql.claim("34")), "UPDATE 1");
+    assert_eq!(a.query(&sql.write("33", "w2", "95")), "UPDATE 0", "fenced before B's first write");
+    assert_eq!(a.query(&sql.claim("33")), "UPDATE 0");
+    assert_eq!(b.query(&sql.claim("34")), "UPDATE 1", "a claim can be retried");
+    assert_eq!(b.query(&sql.write("34", "w3", "120")), "UPDATE 1");
     assert_eq!(balance(&server), "120");
 }

@@ -1,6 +1,6 @@
-//! A PostgreSQL of the test's own, in a folder that goes with it.
+//! A private PostgreSQL server in a temporary directory, which is removed on drop.
 //!
-//! It listens on a socket in that folder and nowhere else.
+//! The server listens only on a Unix socket in that directory.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -17,59 +17,59 @@ use protocol::fence::{Read, Write};
 
 use crate::session::Session;
 
-/// `nobody`: PostgreSQL refuses to run as root.
-const NOBODY: u32 = 65534;
+/// The UID and GID of the unprivileged user. PostgreSQL refuses to run as root.
+const UNPRIVILEGED_ID: u32 = 65534;
 
-/// Tests run side by side, each with a server of its own.
+/// Gives each server a unique directory, because tests run in parallel.
 static N_STARTED: AtomicU32 = AtomicU32::new(0);
 
-/// Plain answers, and an end at the first error.
-const PSQL: [&str; 4] = ["--no-psqlrc", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1"];
+/// `psql` options: print unformatted rows and exit on the first error.
+const PSQL_OPTIONS: [&str; 4] = ["--no-psqlrc", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1"];
 
-/// How long a statement may take to reach the lock that it has to wait for.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// How long to wait for a statement to block on a lock.
+const BLOCK_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) struct Postgres {
-    programs: PathBuf,
-    folder: PathBuf,
+    bin_dir: PathBuf,
+    dir: PathBuf,
     is_root: bool,
 }
 
 impl Postgres {
-    /// Starts a server, and makes these tables.
+    /// Starts a server and runs the SQL in `tables`.
     pub(crate) fn start(tables: &str) -> Self {
         let number = N_STARTED.fetch_add(1, Ordering::Relaxed);
         let name = format!("fencepost-{}-{number}", std::process::id());
-        let folder = std::env::temp_dir().join(name);
-        fs::create_dir(&folder).expect("a folder of our own");
-        let is_root = fs::metadata(&folder).expect("just made").uid() == 0;
+        let dir = std::env::temp_dir().join(name);
+        fs::create_dir(&dir).expect("the directory can be created");
+        let is_root = fs::metadata(&dir).expect("the directory exists").uid() == 0;
         if is_root {
-            chown(&folder, Some(NOBODY), Some(NOBODY)).expect("root may give folders away");
+            chown(&dir, Some(UNPRIVILEGED_ID), Some(UNPRIVILEGED_ID)).expect("root can change the owner");
         }
-        let server = Self { programs: programs(), folder, is_root };
+        let server = Self { bin_dir: bin_dir(), dir, is_root };
         server.run("initdb", &["--username=test", "--auth=trust", "--no-sync"], "");
-        let options = format!("-F -c listen_addresses='' -k '{}'", server.folder.display());
+        let options = format!("-F -c listen_addresses='' -k '{}'", server.dir.display());
         server.run("pg_ctl", &["start", "--wait", "--log=log", "--options", &options], "");
         server.query(tables);
         server
     }
 
-    /// A connection that stays open.
+    /// Opens a persistent connection.
     pub(crate) fn connect(&self) -> Session {
         let mut command = self.command("psql");
-        command.args(PSQL);
+        command.args(PSQL_OPTIONS);
         Session::start(command)
     }
 
-    /// Returns once a statement waits for another transaction.
-    pub(crate) fn await_waiting(&self) {
-        let since = Instant::now();
+    /// Waits until a statement is blocked by another transaction's lock.
+    pub(crate) fn wait_until_blocked(&self) {
+        let started = Instant::now();
         while self.query("SELECT 1 FROM pg_locks WHERE NOT granted").is_empty() {
-            assert!(since.elapsed() < PATIENCE, "nobody waits");
+            assert!(started.elapsed() < BLOCK_TIMEOUT, "no statement is blocked");
         }
     }
 
-    /// Does what is asked, with the statement that D1 gets.
+    /// Executes a store operation with the same SQL that the Worker sends to D1.
     pub(crate) fn perform(&mut self, owner: &str, statement: &Statement) -> Said {
         match &statement.asked {
             Asked::Read(Read { key, .. }) => Said::Row(self.row(owner, key.as_str())),
@@ -78,10 +78,10 @@ impl Postgres {
                 let Write { key, value, token, .. } = write;
                 let mut values = format!("'{owner}', '{key}', {value}, {token}");
                 if let Some(version) = write.if_version {
-                    write!(values, ", {version}").expect("a string takes all");
+                    write!(values, ", {version}").expect("writing to a string cannot fail");
                 }
                 self.execute(&sql, &values).map_or_else(
-                    || Said::Refused(self.row(owner, key.as_str()).expect("what was in the way")),
+                    || Said::Refused(self.row(owner, key.as_str()).expect("the conflicting row")),
                     |row| Said::Row(Some(row)),
                 )
             }
@@ -93,8 +93,8 @@ impl Postgres {
     }
 
     fn execute(&self, sql: &str, values: &str) -> Option<Row> {
-        let answer = self.query(&format!("PREPARE it AS {sql}; EXECUTE it ({values});"));
-        let mut columns = answer.trim().split('|');
+        let output = self.query(&format!("PREPARE it AS {sql}; EXECUTE it ({values});"));
+        let mut columns = output.trim().split('|');
         let mut next = || columns.next().filter(|column| !column.is_empty());
         Some(Row {
             value: next()?.parse().expect("a value"),
@@ -103,25 +103,25 @@ impl Postgres {
         })
     }
 
-    /// What a connection of its own is told.
+    /// Runs `sql` on a new connection and returns its output.
     pub(crate) fn query(&self, sql: &str) -> String {
-        self.run("psql", &[&PSQL[..], &["--quiet"]].concat(), sql)
+        self.run("psql", &[&PSQL_OPTIONS[..], &["--quiet"]].concat(), sql)
     }
 
     /// Runs a script with `psql -f`, and returns its combined stdout and stderr.
     pub(crate) fn run_file(&self, script: &str, options: &[&str]) -> String {
         // `psql` may run as a user who cannot read the repository.
-        fs::write(self.folder.join("script.sql"), script).expect("the folder is writable");
+        fs::write(self.dir.join("script.sql"), script).expect("the folder is writable");
         self.run("psql", &[options, &["--no-psqlrc", "-f", "script.sql"]].concat(), "")
     }
 
-    /// One of PostgreSQL's programs, as somebody whom it serves.
+    /// Builds a command for a PostgreSQL binary. Drops privileges if the test runs as root.
     fn command(&self, program: &str) -> Command {
-        let mut command = Command::new(self.programs.join(program));
-        command.current_dir(&self.folder).env("PGDATA", self.folder.join("data"));
-        command.env("PGHOST", &self.folder).env("PGUSER", "test").env("PGDATABASE", "postgres");
+        let mut command = Command::new(self.bin_dir.join(program));
+        command.current_dir(&self.dir).env("PGDATA", self.dir.join("data"));
+        command.env("PGHOST", &self.dir).env("PGUSER", "test").env("PGDATABASE", "postgres");
         if self.is_root {
-            command.uid(NOBODY).gid(NOBODY);
+            command.uid(UNPRIVILEGED_ID).gid(UNPRIVILEGED_ID);
         }
         command
     }
@@ -129,8 +129,8 @@ impl Postgres {
     fn run(&self, program: &str, args: &[&str], input: &str) -> String {
         let mut command = self.command(program);
         command.args(args);
-        // The server would keep a pipe of `pg_ctl` open for as long as it runs.
-        let output = fs::File::create(self.folder.join("output")).expect("a file");
+        // Write to a file. The server would inherit a pipe from `pg_ctl` and keep it open.
+        let output = fs::File::create(self.dir.join("output")).expect("a file");
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(output.try_clone().expect("a second handle"))
@@ -138,32 +138,32 @@ impl Postgres {
             .spawn()
             .unwrap_or_else(|error| panic!("{program}: {error}"));
         let mut stdin = child.stdin.take().expect("a pipe");
-        stdin.write_all(input.as_bytes()).expect("it reads");
+        stdin.write_all(input.as_bytes()).expect("the process accepts input");
         drop(stdin);
-        let status = child.wait().expect("it ends");
-        let said = fs::read_to_string(self.folder.join("output")).expect("what it said");
-        assert!(status.success(), "{program}: {said}");
-        said
+        let status = child.wait().expect("the process exits");
+        let text = fs::read_to_string(self.dir.join("output")).expect("the output is readable");
+        assert!(status.success(), "{program}: {text}");
+        text
     }
 }
 
 impl Drop for Postgres {
     fn drop(&mut self) {
         self.run("pg_ctl", &["stop", "--mode=immediate"], "");
-        fs::remove_dir_all(&self.folder).expect("our own folder");
+        fs::remove_dir_all(&self.dir).expect("the directory can be removed");
     }
 }
 
-/// Where `initdb` is: `POSTGRES_BIN`, or where Debian puts it, or in the PATH.
-fn programs() -> PathBuf {
-    if let Some(chosen) = std::env::var_os("POSTGRES_BIN") {
-        return chosen.into();
+/// Finds the directory with `initdb`: `POSTGRES_BIN`, then Debian's location, then `PATH`.
+fn bin_dir() -> PathBuf {
+    if let Some(dir) = std::env::var_os("POSTGRES_BIN") {
+        return dir.into();
     }
     let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let path = std::env::var_os("PATH").unwrap_or_default();
     versions
         .map(|version| version.path().join("bin"))
         .chain(std::env::split_paths(&path))
-        .find(|folder: &PathBuf| Path::is_file(&folder.join("initdb")))
+        .find(|dir: &PathBuf| Path::is_file(&dir.join("initdb")))
         .expect("PostgreSQL (Debian: `sudo apt-get install postgresql`), or POSTGRES_BIN")
 }

@@ -1,4 +1,4 @@
-//! The SQL of a page, taken from its Markdown: what readers copy is what the tests run.
+//! Extracts SQL from a page's Markdown, so that the tests run exactly what readers copy.
 
 use std::fmt::Write as _;
 
@@ -8,31 +8,32 @@ pub(crate) fn sql_blocks(markdown: &str) -> Vec<&str> {
     blocks.map(|rest| rest.split_once("```").expect("the block is closed").0.trim_end()).collect()
 }
 
-/// Every block of SQL, in the order of the page.
-/// A test names them all, so a new one cannot be left out.
+/// Returns every SQL block in page order.
+///
+/// Panics unless there are exactly `N`, so a new block cannot go untested.
 pub(crate) fn statements<const N: usize>(markdown: &'static str) -> [&'static str; N] {
     let blocks = sql_blocks(markdown);
     let found = blocks.len();
     blocks.try_into().unwrap_or_else(|_| panic!("{found} blocks, and the test runs {N}"))
 }
 
-/// What the page says that PostgreSQL said in this experiment, a line for each step.
-pub(crate) fn said(markdown: &'static str, experiment: &str) -> Vec<&'static str> {
-    let begin = format!("\n```experiment {experiment}\n");
-    let (_, rest) = markdown.split_once(&begin).expect("the experiment");
+/// Returns the PostgreSQL output that the page shows for an experiment, one line per step.
+pub(crate) fn documented_output(markdown: &'static str, experiment: &str) -> Vec<&'static str> {
+    let opening = format!("\n```experiment {experiment}\n");
+    let (_, rest) = markdown.split_once(&opening).expect("the experiment");
     rest.split_once("\n```").expect("the end of the block").0.lines().collect()
 }
 
-/// The statement with its `:names` bound to these values, as a program's library does it.
-pub(crate) fn bound(statement: &str, values: &[(&str, &str)]) -> String {
+/// Binds the statement's `:name` parameters to `values`, as a client library would.
+pub(crate) fn bind(statement: &str, values: &[(&str, &str)]) -> String {
     let mut parts = statement.split(':');
     let mut sql = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let end = part.find(|letter: char| !letter.is_alphanumeric() && letter != '_');
+        let end = part.find(|c: char| !c.is_alphanumeric() && c != '_');
         let (name, rest) = part.split_at(end.unwrap_or(part.len()));
-        let index = values.iter().position(|(known, _)| *known == name);
+        let index = values.iter().position(|(param, _)| *param == name);
         let index = index.unwrap_or_else(|| panic!(":{name} has no value"));
-        write!(sql, "${}{rest}", index + 1).expect("a string takes all");
+        write!(sql, "${}{rest}", index + 1).expect("writing to a string cannot fail");
     }
     let values: Vec<_> = values.iter().map(|(_, value)| format!("'{value}'")).collect();
     format!("PREPARE it AS {sql} EXECUTE it ({}); DEALLOCATE it;", values.join(", "))

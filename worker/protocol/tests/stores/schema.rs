@@ -7,7 +7,7 @@ use protocol::fence::outside::CREATE;
 
 use crate::demo::SCRIPT;
 use crate::postgres::Postgres;
-use crate::printed::{bound, sql_blocks, statements};
+use crate::printed::{bind, sql_blocks, statements};
 
 /// The section of the script that creates the tables and the sample data.
 pub(crate) fn schema() -> &'static str {
@@ -90,6 +90,6 @@ fn both_lessons_can_be_pasted_into_one_database() {
     server.query(&format!("PREPARE upsert AS {upsert} EXECUTE upsert ('shop', 'balance', 95, 1);"));
     server.query(create_tables);
     server.query(acquire);
-    server.query(&bound(write, &[("mine", "1"), ("write_id", "w1"), ("balance", "120")]));
+    server.query(&bind(write, &[("mine", "1"), ("write_id", "w1"), ("balance", "120")]));
     assert_eq!(server.query("SELECT * FROM ledger").trim(), "shop|balance|120|1|2");
 }

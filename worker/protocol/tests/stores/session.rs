@@ -1,9 +1,9 @@
-//! A connection that stays open, so that a transaction can be left half done.
+//! A persistent `psql` connection, which lets a test keep a transaction open.
 
 use std::io::{BufRead as _, BufReader, PipeReader, Read as _, Write as _, pipe};
 use std::process::{Child, ChildStdin, Command, Stdio};
 
-/// Stands behind each answer.
+/// Marks the end of each response in the output.
 const END: &str = "--";
 
 pub(crate) struct Session {
@@ -14,53 +14,53 @@ pub(crate) struct Session {
 
 impl Session {
     pub(crate) fn start(mut command: Command) -> Self {
-        // Errors are answers, too.
-        let (output, answers) = pipe().expect("a pipe");
+        // Read stdout and stderr from one pipe, so that tests can assert on errors.
+        let (output, writer) = pipe().expect("a pipe");
         let mut psql = command
             .stdin(Stdio::piped())
-            .stdout(answers.try_clone().expect("a second handle"))
-            .stderr(answers)
+            .stdout(writer.try_clone().expect("a second handle"))
+            .stderr(writer)
             .spawn()
             .unwrap_or_else(|error| panic!("psql: {error}"));
         let input = psql.stdin.take().expect("a pipe");
         Self { psql, input, output: BufReader::new(output) }
     }
 
-    /// The rows and what became of them, such as `7 UPDATE 1`.
-    pub(crate) fn ask(&mut self, sql: &str) -> String {
+    /// Runs `sql` and returns its rows and command tag, such as `7 UPDATE 1`.
+    pub(crate) fn query(&mut self, sql: &str) -> String {
         self.send(sql);
-        self.hear()
+        self.receive()
     }
 
-    /// Sends a statement that may have to wait.
+    /// Sends a statement that may block. Call `receive` for its result.
     pub(crate) fn send(&mut self, sql: &str) {
-        // In one piece: `psql` may end at the first line.
+        // Use a single write, because `psql` may exit after the first line.
         let text = format!("{sql}\n\\echo {END}\n");
-        self.input.write_all(text.as_bytes()).expect("it reads");
+        self.input.write_all(text.as_bytes()).expect("psql accepts input");
     }
 
-    /// The answer to what was sent. After an error nothing more can be asked.
-    pub(crate) fn hear(&mut self) -> String {
-        let mut said = Vec::new();
+    /// Waits for the result of the last `send`. An error ends the session, shown as `(end)`.
+    pub(crate) fn receive(&mut self) -> String {
+        let mut lines = Vec::new();
         for line in self.output.by_ref().lines() {
             let line = line.expect("text");
             if line == END {
-                return said.join(" ");
+                return lines.join(" ");
             }
-            // How the values were bound is no part of the answer.
+            // Skip the command tags that parameter binding adds.
             if !["PREPARE", "DEALLOCATE"].contains(&line.as_str()) {
-                said.push(line);
+                lines.push(line);
             }
         }
-        said.push("(end)".to_owned());
-        said.join(" ")
+        lines.push("(end)".to_owned());
+        lines.join(" ")
     }
 }
 
 impl Drop for Session {
-    /// It may still wait for a lock, so it is not asked.
+    /// Kills `psql` rather than asking it to quit, because it may be blocked on a lock.
     fn drop(&mut self) {
-        self.psql.kill().expect("it is ours");
-        self.psql.wait().expect("it ends");
+        self.psql.kill().expect("psql can be killed");
+        self.psql.wait().expect("psql exits");
     }
 }

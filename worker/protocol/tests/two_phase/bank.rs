@@ -1,4 +1,5 @@
-//! Accounts and coordinators in the simulated lab, with every message in our hands.
+//! A test fixture with simulated accounts and coordinators. Tests can deliver, drop or duplicate
+//! each message individually.
 
 use protocol::control::{
     Alarm, AlarmAction, Control, ControlReply, Crash, Fault, FaultAction, OutboxAction,
@@ -26,7 +27,8 @@ pub fn body<T: DeserializeOwned>(json: &str) -> T {
     serde_json::from_str(json).unwrap_or_else(|error| panic!("{json}: {error}"))
 }
 
-/// Transactions are called `t…`, acceptors `x`, `y` and `z`, and accounts by other letters.
+/// Infers an object's kind from its name: `t…` is a transaction, `x`, `y` and `z` are acceptors,
+/// and anything else is an account.
 fn kind_of(name: &str) -> &'static str {
     match &name[..1] {
         "t" => "transaction",
@@ -36,15 +38,15 @@ fn kind_of(name: &str) -> &'static str {
 }
 
 impl Bank {
-    /// Accounts `a`, `b` and `c` with 100 each. Messages wait to be delivered.
+    /// Opens accounts `a`, `b` and `c` with $100 each. Messages are held for manual delivery.
     pub fn new(preset: Preset) -> Self {
-        let mut bank = Self::opened(preset);
+        let mut bank = Self::with_auto_delivery(preset);
         bank.world.set_delivery(DeliveryMode::Manual);
         bank
     }
 
-    /// The same, and messages leave at once.
-    pub fn opened(preset: Preset) -> Self {
+    /// Like `new`, but messages are delivered automatically.
+    pub fn with_auto_delivery(preset: Preset) -> Self {
         let mut bank = Self { world: World::new(1_000_000, preset) };
         for account in ["a", "b", "c"] {
             bank.open(account, 100);
@@ -54,20 +56,20 @@ impl Bank {
 
     pub fn open(&mut self, account: &str, balance: i64) {
         let open = Request::OpenAccount(body(&format!(r#"{{"balance":{balance}}}"#)));
-        self.ask(&format!("account/{account}"), open);
+        self.submit(&format!("account/{account}"), open);
     }
 
-    pub fn ask(&mut self, to: &str, request: Request) -> Ticket {
+    pub fn submit(&mut self, to: &str, request: Request) -> Ticket {
         self.world.submit(&node(to), &Envelope::default(), request)
     }
 
-    /// `legs` as `a-50 b+50`.
+    /// Starts a transfer. `legs` has the form `a-50 b+50`.
     pub fn run(&mut self, txn: &str, legs: &str) -> Ticket {
-        self.run_by(txn, legs, "")
+        self.run_with(txn, legs, "")
     }
 
-    /// The same with more members of the request: `,"three_phase":true`.
-    pub fn run_by(&mut self, txn: &str, legs: &str, more: &str) -> Ticket {
+    /// Like `run`, with extra JSON fields in the request, such as `,"three_phase":true`.
+    pub fn run_with(&mut self, txn: &str, legs: &str, extra_fields: &str) -> Ticket {
         let legs: Vec<_> = legs
             .split(' ')
             .map(|leg| {
@@ -76,16 +78,16 @@ impl Bank {
                 format!(r#"{{"account":"{account}","delta":{delta}}}"#)
             })
             .collect();
-        let run = Request::Run(body(&format!(r#"{{"legs":[{}]{more}}}"#, legs.join(","))));
-        self.ask(&format!("transaction/{txn}"), run)
+        let run = Request::Run(body(&format!(r#"{{"legs":[{}]{extra_fields}}}"#, legs.join(","))));
+        self.submit(&format!("transaction/{txn}"), run)
     }
 
-    /// What was answered: the outcome's word, `waits`, or why not.
-    pub fn told(&self, ticket: Ticket) -> String {
+    /// Returns the response's outcome, the reason that the request failed, or `pending`.
+    pub fn outcome(&self, ticket: Ticket) -> String {
         match self.world.answer(ticket) {
-            None => "waits".to_owned(),
+            None => "pending".to_owned(),
             Some(Answer::Reply { reply, .. }) => reply.outcome().to_owned(),
-            Some(Answer::Unavailable(why)) => why.as_str().to_owned(),
+            Some(Answer::Unavailable(reason)) => reason.as_str().to_owned(),
         }
     }
 
@@ -96,52 +98,52 @@ impl Bank {
         }
     }
 
-    /// The message that waits at `from` and reads like this: `t1 > a: PREPARE -$50`; with
-    /// ` @2` the second that does.
+    /// Finds a held message by a description such as `t1 > a: PREPARE -$50`, and returns its sender
+    /// and ID. The suffix ` @2` selects the second match.
     fn find(&self, line: &str) -> (NodeId, u64) {
-        let (ends, summary) = line.split_once(": ").expect("ends: summary");
-        let (summary, which) = summary.split_once(" @").unwrap_or((summary, "1"));
-        let which: usize = which.parse().expect("a number");
-        let (from, to) = ends.split_once(" > ").expect("from > to");
-        let place = |name: &str| node(&format!("{}/{name}", kind_of(name)));
-        let waiting = self.world.outbox(&place(from));
-        let is_it = |one: &&protocol::host::Outgoing| {
-            one.held && one.to == place(to) && one.body.summary() == summary
+        let (route, summary) = line.split_once(": ").expect("route: summary");
+        let (summary, nth) = summary.split_once(" @").unwrap_or((summary, "1"));
+        let nth: usize = nth.parse().expect("a number");
+        let (from, to) = route.split_once(" > ").expect("from > to");
+        let node_id = |name: &str| node(&format!("{}/{name}", kind_of(name)));
+        let outbox = self.world.outbox(&node_id(from));
+        let predicate = |message: &&protocol::host::Outgoing| {
+            message.held && message.to == node_id(to) && message.body.summary() == summary
         };
-        let found = waiting.iter().filter(is_it).nth(which - 1);
-        let lines: Vec<_> = waiting.iter().map(|one| format!("{}: {}", one.to, one.body)).collect();
+        let found = outbox.iter().filter(predicate).nth(nth - 1);
+        let lines: Vec<_> = outbox.iter().map(|message| format!("{}: {}", message.to, message.body)).collect();
         let found = found.unwrap_or_else(|| panic!("no {line:?} in {lines:?}"));
-        (place(from), found.id)
+        (node_id(from), found.id)
     }
 
-    fn act(&mut self, line: &str, action: OutboxAction) {
+    fn apply_outbox_action(&mut self, line: &str, action: OutboxAction) {
         let (from, id) = self.find(line);
-        let done = self.world.control(&from, Control::Outbox { id, action }).expect("it waits");
-        assert_ne!(done, ControlReply::NoSuchMessage { id });
+        let reply = self.world.control(&from, Control::Outbox { id, action }).expect("the message is held");
+        assert_ne!(reply, ControlReply::NoSuchMessage { id });
     }
 
-    /// Each line arrives before the next one leaves.
+    /// Delivers the described messages in order. Each arrives before the next is released.
     pub fn deliver(&mut self, lines: &[&str]) {
         for line in lines {
-            self.act(line, OutboxAction::Deliver);
+            self.apply_outbox_action(line, OutboxAction::Deliver);
             self.world.advance(30);
         }
     }
 
     pub fn lose(&mut self, line: &str) {
-        self.act(line, OutboxAction::Drop);
+        self.apply_outbox_action(line, OutboxAction::Drop);
     }
 
     pub fn duplicate(&mut self, line: &str) {
-        self.act(line, OutboxAction::Duplicate);
+        self.apply_outbox_action(line, OutboxAction::Duplicate);
     }
 
-    /// The message meets an error that its sender sees, as an RPC does.
+    /// Fails the delivery with an error that the sender sees, like a failed RPC.
     pub fn fail(&mut self, line: &str) {
         let (_, to) = line
             .split_once(": ")
-            .map(|(ends, _)| ends)
-            .and_then(|ends| ends.split_once(" > "))
+            .map(|(route, _)| route)
+            .and_then(|route| route.split_once(" > "))
             .expect("from > to");
         let kind = kind_of(to);
         let fault = Fault {
@@ -159,29 +161,29 @@ impl Bank {
     }
 
     pub fn control(&mut self, to: &str, control: Control) -> ControlReply {
-        self.world.control(&node(to), control).expect("a control that fits")
+        self.world.control(&node(to), control).expect("a valid control request")
     }
 
     pub fn crash(&mut self, to: &str, at: CrashPoint, stay_down: bool) {
         self.control(to, Control::Crash(Crash::new(at, stay_down)));
     }
 
-    pub fn ring(&mut self, to: &str) {
+    pub fn fire_alarm(&mut self, to: &str) {
         self.control(to, Control::Alarm(Alarm { action: AlarmAction::Fire }));
         self.world.advance(0);
     }
 
-    pub fn suppress(&mut self, to: &str) {
+    pub fn suppress_alarm(&mut self, to: &str) {
         self.control(to, Control::Alarm(Alarm { action: AlarmAction::Suppress }));
     }
 
-    /// Sets one rule at an object.
-    pub fn rule(&mut self, to: &str, rule: &str, on: bool) {
+    /// Turns one rule on or off at an object.
+    pub fn set_rule(&mut self, to: &str, rule: &str, on: bool) {
         let set = [(rule.to_owned(), RuleValue::Switch(on))].into();
         self.control(to, Control::Rules(RulesUpdate { preset: None, set }));
     }
 
-    /// Everything reachable and running, messages on their way, and time to recover.
+    /// Clears faults, restarts `nodes`, enables automatic delivery and allows time for recovery.
     pub fn heal(&mut self, nodes: &[&str]) {
         self.world.set_delivery(DeliveryMode::Auto);
         for to in nodes {
@@ -208,10 +210,11 @@ impl Bank {
 
     /// Balances of `a`, `b` and `c`.
     pub fn balances(&self) -> [i64; 3] {
-        ["a", "b", "c"].map(|name| self.account(name).balance.expect("it is open"))
+        ["a", "b", "c"].map(|name| self.account(name).balance.expect("the account is open"))
     }
 
-    /// `prepared`, `committed`, `aborted` or `-` at `a` and `b`.
+    /// The state of the transaction's hold at `a` and `b`: `prepared`, `committed`, `aborted` or
+    /// `-` for none.
     pub fn holds(&self, txn: &str) -> [&'static str; 2] {
         let txn = txn.try_into().expect("a name");
         ["a", "b"]
@@ -222,16 +225,16 @@ impl Bank {
         self.txn(txn).phase.as_str()
     }
 
-    /// What the log breaks, in the order of the strip.
-    pub fn broken(&self) -> Vec<Invariant> {
-        let mut broken: Vec<_> =
-            check(self.world.log()).into_iter().map(|one| one.invariant).collect();
-        broken.sort();
-        broken.dedup();
-        broken
+    /// Returns the invariants that the log violates, in the order that the UI lists them.
+    pub fn violations(&self) -> Vec<Invariant> {
+        let mut violations: Vec<_> =
+            check(self.world.log()).into_iter().map(|violation| violation.invariant).collect();
+        violations.sort();
+        violations.dedup();
+        violations
     }
 
-    pub fn count(&self, is_it: impl Fn(&TraceKind) -> bool) -> usize {
-        self.world.log().iter().filter(|event| is_it(&event.kind)).count()
+    pub fn count(&self, predicate: impl Fn(&TraceKind) -> bool) -> usize {
+        self.world.log().iter().filter(|event| predicate(&event.kind)).count()
     }
 }
