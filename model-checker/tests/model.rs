@@ -1,7 +1,7 @@
-//! Small worlds, every schedule explored: with every rule on nothing breaks, and with one off
-//! exactly what that rule is there for.
+//! Exhaustive checks of small models. All invariants hold with every rule on. Turning one rule off
+//! violates exactly the invariants that the rule protects.
 //!
-//! One binary, not one for each world: the tests share the cores until the last of them ends.
+//! All models share one test binary, so that every core stays busy until the last test finishes.
 #![allow(unreachable_pub, reason = "a test binary exports nothing")]
 
 #[path = "model/checker.rs"]

@@ -1,4 +1,4 @@
-//! What the search finds, done to a whole lab in the simulator: the same comes of it.
+//! Replays the model checker's schedules in the full simulator and checks that the results match.
 #![allow(unreachable_pub, reason = "a test binary exports nothing")]
 
 #[path = "replay/cause.rs"]

@@ -1,120 +1,127 @@
-//! Every state of a world, by the search of the page, and the second opinion: stateright explores the
-//! same worlds, as long as they are small.
+//! Explores models with the project's model checker, and cross-checks small ones with stateright.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use search::{Claims, Explorer, World};
-use stateright::{Checker, Model, Property};
+use stateright::{Checker, Model as _};
 
-/// Up to so many states a world is explored twice. To explore the few larger ones again takes longer
-/// than all else that is tested here, and whoever counts wrong does so in a small one, too.
-const SECOND_OPINION_STATES: usize = 110_000;
+/// The largest state space that stateright explores again. Cross-checking the few larger models
+/// would take longer than all other tests here, and a counting bug also shows up in small ones.
+const CROSS_CHECK_STATES_MAX: usize = 110_000;
 
-/// A world, and which of its claims are checked.
-struct Claimed<W: World> {
-    world: W,
-    claims: Vec<W::Claim>,
+/// Adapts a model, and the properties to check, to stateright.
+struct StaterightAdapter<M: World> {
+    model: M,
+    properties: Vec<M::Claim>,
 }
 
-impl<W> Model for Claimed<W>
+impl<M> stateright::Model for StaterightAdapter<M>
 where
-    W: World + 'static,
-    W::State: Clone + Debug + PartialEq,
-    W::Action: Clone + Debug + PartialEq,
+    M: World + 'static,
+    M::State: Clone + Debug + PartialEq,
+    M::Action: Clone + Debug + PartialEq,
 {
-    type State = W::State;
-    type Action = W::Action;
+    type State = M::State;
+    type Action = M::Action;
 
-    fn init_states(&self) -> Vec<W::State> {
-        vec![self.world.start()]
+    fn init_states(&self) -> Vec<M::State> {
+        vec![self.model.start()]
     }
 
-    fn actions(&self, state: &W::State, actions: &mut Vec<W::Action>) {
-        actions.extend(self.world.actions(state));
+    fn actions(&self, state: &M::State, actions: &mut Vec<M::Action>) {
+        actions.extend(self.model.actions(state));
     }
 
-    fn next_state(&self, last: &W::State, action: W::Action) -> Option<W::State> {
-        self.world.next(last, &action)
+    fn next_state(&self, last: &M::State, action: M::Action) -> Option<M::State> {
+        self.model.next(last, &action)
     }
 
-    fn properties(&self) -> Vec<Property<Self>> {
-        self.claims.iter().map(|claim| property::<W>(*claim)).collect()
+    fn properties(&self) -> Vec<stateright::Property<Self>> {
+        self.properties.iter().map(|property| to_stateright::<M>(*property)).collect()
     }
 }
 
-/// As stateright wants it: a function without anything captured, one for each bit.
-fn property<W>(claim: W::Claim) -> Property<Claimed<W>>
+/// Converts a property for stateright, which takes function pointers. Those cannot capture the
+/// property's bit, so the macro generates a closure for each bit.
+fn to_stateright<M>(property: M::Claim) -> stateright::Property<StaterightAdapter<M>>
 where
-    W: World + 'static,
-    W::State: Clone + Debug + PartialEq,
-    W::Action: Clone + Debug + PartialEq,
+    M: World + 'static,
+    M::State: Clone + Debug + PartialEq,
+    M::Action: Clone + Debug + PartialEq,
 {
-    macro_rules! each {
+    macro_rules! match_bits {
         ($($bit:literal)+) => {
-            match claim.bit().trailing_zeros() {
-                $($bit if claim.is_always() => {
-                    Property::always(claim.words(), |_, state| W::told_bits(state) & 1 << $bit == 0)
+            match property.bit().trailing_zeros() {
+                $($bit if property.is_always() => {
+                    stateright::Property::always(property.words(), |_, state| {
+                        M::told_bits(state) & 1 << $bit == 0
+                    })
                 })+
                 $($bit => {
-                    Property::sometimes(claim.words(), |_, state| W::told_bits(state) & 1 << $bit != 0)
+                    stateright::Property::sometimes(property.words(), |_, state| {
+                        M::told_bits(state) & 1 << $bit != 0
+                    })
                 })+
                 _ => unreachable!("32 bits"),
             }
         };
     }
-    each! { 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31 }
+    match_bits! {
+        0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31
+    }
 }
 
-/// Explores every state. What was broken or shown, and how many states there are.
-pub fn explore<W>(world: W) -> (BTreeSet<W::Claim>, usize)
+/// Explores every state. Returns the violated or witnessed properties and the number of states.
+pub fn explore<M>(model: M) -> (BTreeSet<M::Claim>, usize)
 where
-    W: World + Copy + Send + Sync + 'static,
-    W::State: Clone + Debug + PartialEq + Send + Sync,
-    W::Action: Clone + Debug + PartialEq,
-    W::Claim: Debug + Ord + Send + Sync,
+    M: World + Copy + Send + Sync + 'static,
+    M::State: Clone + Debug + PartialEq + Send + Sync,
+    M::Action: Clone + Debug + PartialEq,
+    M::Claim: Debug + Ord + Send + Sync,
 {
-    let (found, n_states) = Explorer::new(world).exhaust();
+    let (found, n_states) = Explorer::new(model).exhaust();
     let explored = (found.into_iter().collect(), n_states);
-    if n_states <= SECOND_OPINION_STATES {
-        assert_eq!(explored, explore_by_stateright(world), "two opinions");
+    if n_states <= CROSS_CHECK_STATES_MAX {
+        assert_eq!(explored, explore_with_stateright(model), "stateright disagrees");
     }
     explored
 }
 
-fn explore_by_stateright<W>(world: W) -> (BTreeSet<W::Claim>, usize)
+fn explore_with_stateright<M>(model: M) -> (BTreeSet<M::Claim>, usize)
 where
-    W: World + Send + Sync + 'static,
-    W::State: Clone + Debug + PartialEq + Send + Sync,
-    W::Action: Clone + Debug + PartialEq,
-    W::Claim: Ord + Send + Sync,
+    M: World + Send + Sync + 'static,
+    M::State: Clone + Debug + PartialEq + Send + Sync,
+    M::Action: Clone + Debug + PartialEq,
+    M::Claim: Ord + Send + Sync,
 {
-    let model = Claimed { world, claims: W::Claim::ALL.to_vec() };
-    let checker = model.checker().threads(2).spawn_bfs().join();
+    let adapter = StaterightAdapter { model, properties: M::Claim::ALL.to_vec() };
+    let checker = adapter.checker().threads(2).spawn_bfs().join();
     let found = checker.discoveries().into_keys();
-    let claim = |words: &str| W::Claim::ALL.iter().copied().find(|claim| claim.words() == words);
-    (found.filter_map(claim).collect(), checker.unique_state_count())
+    let from_label =
+        |label: &str| M::Claim::ALL.iter().copied().find(|property| property.words() == label);
+    (found.filter_map(from_label).collect(), checker.unique_state_count())
 }
 
-/// The shortest schedule that breaks this; `None` when every state was explored and none does.
+/// Returns the shortest counterexample to `property`, or `None` if it holds in every state.
 ///
-/// One claim at a time, since a checker keeps the last discovery of each, not the first; one
-/// thread, since only then is the first the shortest.
-pub fn shortest<W>(world: W, claim: W::Claim) -> Option<Vec<String>>
+/// Checks one property at a time, because stateright keeps the last discovery of each property, not
+/// the first. Uses one thread, because only then is the first path the shortest.
+pub fn shortest_counterexample<M>(model: M, property: M::Claim) -> Option<Vec<String>>
 where
-    W: World + Send + Sync + 'static,
-    W::State: Clone + Debug + PartialEq + Send + Sync,
-    W::Action: Clone + Debug + PartialEq,
-    W::Claim: Send + Sync,
+    M: World + Send + Sync + 'static,
+    M::State: Clone + Debug + PartialEq + Send + Sync,
+    M::Action: Clone + Debug + PartialEq,
+    M::Claim: Send + Sync,
 {
-    let model = Claimed { world, claims: vec![claim] };
-    let checker = model.checker().threads(1).spawn_bfs().join();
-    let path = checker.discovery(claim.words())?;
+    let adapter = StaterightAdapter { model, properties: vec![property] };
+    let checker = adapter.checker().threads(1).spawn_bfs().join();
+    let path = checker.discovery(property.words())?;
     Some(path.into_actions().iter().map(ToString::to_string).collect())
 }
 
-/// Shown when a test fails: what was found, as it would be pinned.
+/// Prints a result that the harness shows if the test fails, to help update the expected value.
 #[allow(clippy::print_stdout, reason = "captured by the test harness")]
-pub fn show(found: &str) {
-    println!("{found}");
+pub fn print_on_failure(text: &str) {
+    println!("{text}");
 }

@@ -1,40 +1,40 @@
-//! The fenced resource behind a lease authority, every schedule explored.
+//! Model checks the rules of a fenced resource that is used with a lease authority.
 //!
-//! The guard, alone, with everything else on. A client that claims does so before it
-//! reads:
+//! The first table varies the guard, with all other rules on. A client that sends a claim does so
+//! before it reads.
 //!
-//! | guard | client | broken |
+//! | Guard | Client | Violated invariants |
 //! |---|---|---|
 //! | `none` | does not claim | no lost update, no older effect, no older read |
-//! | `none` | claims | no older effect: a claim that nobody compares with |
-//! | `at_least` | neither claims nor has its reads fenced | no lost update, no older effect, no older read (C1) |
-//! | `at_least`, `claimed` | claims, or has its reads fenced | nothing |
-//! | `strict` | does not claim | the same as `at_least`, to the last step (C1, C9) |
-//! | `strict` | claims | nothing, since nothing is ever written: the claim is the one use of the token |
+//! | `none` | claims | no older effect, because writes are not compared with the claim |
+//! | `at_least` | does not claim, and reads are not fenced | no lost update, no older effect, no older read (C1) |
+//! | `at_least`, `claimed` | claims, or reads are fenced | none |
+//! | `strict` | does not claim | as for `at_least`, with the same counterexample (C1, C9) |
+//! | `strict` | claims | none, but no write succeeds, because the claim uses up the token |
 //!
-//! What closes the gap before the first write is the claim, not the comparison. A read
-//! under a new token is such a claim (`fence_reads`), except where the guard is `strict`.
-//! The other rules, each off alone:
+//! The claim, not the comparison operator, closes the gap before the new holder's first write. With
+//! `fence_reads`, a read with a new token acts as a claim, unless the guard is `strict`.
 //!
-//! | off | broken | in words |
+//! The second table turns off one other rule at a time.
+//!
+//! | Rule off | Violated invariants | Cause |
 //! |---|---|---|
-//! | `fence_per_lease` | no older effect, no older read, no lost update | C5: a claim covers the lease, and a fence per key does not hear of it |
-//! | `atomic_write` | no older effect, each key in token order, all or nothing, … | C4: the payload lands after a newer claim, or never |
-//! | `remember_write_ids` | the outcome is learnt | C2: applied, and told "gap"; where writes are not numbered, one effect per write |
+//! | `fence_per_lease` | no older effect, no older read, no lost update | C5: a claim covers the lease, but does not raise the high-water marks of other keys |
+//! | `atomic_write` | no older effect, each key in token order, all or nothing, … | C4: the value is stored after a newer claim, or never |
+//! | `remember_write_ids` | the outcome is learned; with unnumbered writes, also one effect per write | C2: the retry of an applied write is rejected as a sequence gap, or applied again |
 //! | `check_sequence` | writes in sequence | C3: the second write overtakes the first |
-//! | `fence_reads` | no older read | C8: the deposed holder is served |
-//! | `check_version` | no lost update | E1: read before the lease was there, written under it |
+//! | `fence_reads` | no older read | C8: a stale holder's read succeeds |
+//! | `check_version` | no lost update | E1: a client reads before acquiring the lease and writes under it |
 
 use crate::verdicts::{
-    check_all_broken, check_broken, check_clean, published, repaired, repaired_without, verdict,
+    assert_violations, assert_counterexample, assert_safe, published, repaired, repaired_without, verdict,
 };
 use protocol::fence::Guard;
 use search::lease::client::Plan;
 use search::lease::property::Claim;
 use search::lease::system::Lab;
 
-/// Each writes both keys under one grant without waiting in between; the resource may
-/// crash.
+/// Each client pipelines writes to both keys under one grant. The resource may crash.
 fn two_keys() -> Plan {
     Plan { keys: [&[0, 1], &[0, 1]], n_resends: 0, n_crashes: 1, ..Plan::simple() }
 }
@@ -44,57 +44,59 @@ fn one_key_each() -> Plan {
     Plan { keys: [&[1], &[0]], n_crashes: 1, ..Plan::simple() }
 }
 
-/// Each writes one key twice without waiting in between.
+/// Each client pipelines two writes to the same key.
 fn pipelined() -> Plan {
     Plan { keys: [&[0, 0], &[0, 0]], ..Plan::simple() }
 }
 
-/// Each reads, then takes the lease, then writes what it made of the reading.
+/// Each client reads, acquires the lease, and then writes a value based on that read.
 fn reads_first() -> Plan {
     Plan { reads_first: true, ..Plan::simple() }
 }
 
 fn with_guard(guard: Guard, claims: bool) -> Lab {
-    let mut lab = repaired(Plan { claims, ..Plan::simple() });
-    lab.fence.guard = guard;
-    lab
+    let mut model = repaired(Plan { claims, ..Plan::simple() });
+    model.fence.guard = guard;
+    model
 }
 
-fn check_without(rule: &str, plan: Plan, broken: &[Claim], schedule: &str) {
-    let lab = Lab { fence: repaired_without(rule), ..repaired(plan) };
-    check_broken(lab, broken, schedule);
+/// Asserts the violations and the shortest counterexample with one resource rule off.
+fn assert_counterexample_without(rule: &str, plan: Plan, violated: &[Claim], schedule: &str) {
+    let model = Lab { fence: repaired_without(rule), ..repaired(plan) };
+    assert_counterexample(model, violated, schedule);
 }
 
-const SIMPLE: [Claim; 5] =
+/// The reachability properties that `Plan::simple` witnesses.
+const REACHABLE: [Claim; 5] =
     [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Duplicate, Claim::Repeated];
 
 #[test]
-fn everything_on_one_key() {
-    check_clean(repaired(Plan::simple()), &SIMPLE, 22_936);
+fn repaired_rules_are_safe_with_one_key() {
+    assert_safe(repaired(Plan::simple()), &REACHABLE, 22_936);
 }
 
 #[test]
-fn everything_on_one_key_each() {
-    check_clean(repaired(one_key_each()), &SIMPLE, 22_936);
+fn repaired_rules_are_safe_with_one_key_per_client() {
+    assert_safe(repaired(one_key_each()), &REACHABLE, 22_936);
 }
 
 #[test]
-fn everything_on_pipelined() {
-    check_clean(repaired(pipelined()), &[&SIMPLE[..], &[Claim::Gap]].concat(), 83_578);
+fn repaired_rules_are_safe_with_pipelining() {
+    assert_safe(repaired(pipelined()), &[&REACHABLE[..], &[Claim::Gap]].concat(), 83_578);
 }
 
 #[test]
-fn everything_on_two_keys() {
-    let possible = [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Gap];
-    check_clean(repaired(two_keys()), &possible, 3_514);
+fn repaired_rules_are_safe_with_two_keys() {
+    let reachable = [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Gap];
+    assert_safe(repaired(two_keys()), &reachable, 3_514);
 }
 
 #[test]
-fn guard_none() {
-    let broken = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
-    check_broken(
+fn guard_none_loses_updates() {
+    let violated = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
+    assert_counterexample(
         with_guard(Guard::None, false),
-        &broken,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -114,8 +116,8 @@ fn guard_none() {
 }
 
 #[test]
-fn guard_none_with_claims() {
-    check_broken(
+fn guard_none_accepts_stale_writes_despite_claims() {
+    assert_counterexample(
         with_guard(Guard::None, true),
         &[Claim::NoOlderEffect],
         "
@@ -137,13 +139,13 @@ fn guard_none_with_claims() {
 }
 
 #[test]
-fn guard_at_least() {
-    let broken = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
-    let mut plan = with_guard(Guard::AtLeast, false);
-    plan.fence.fence_reads = false;
-    check_broken(
-        plan,
-        &broken,
+fn guard_at_least_loses_updates_without_claims() {
+    let violated = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
+    let mut model = with_guard(Guard::AtLeast, false);
+    model.fence.fence_reads = false;
+    assert_counterexample(
+        model,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -163,22 +165,22 @@ fn guard_at_least() {
 }
 
 #[test]
-fn a_fenced_read_closes_the_fence_as_a_claim_does() {
-    check_clean(with_guard(Guard::AtLeast, false), &SIMPLE, 14_304);
-    check_clean(with_guard(Guard::Claimed, false), &SIMPLE, 14_304);
+fn fenced_read_acts_as_a_claim() {
+    assert_safe(with_guard(Guard::AtLeast, false), &REACHABLE, 14_304);
+    assert_safe(with_guard(Guard::Claimed, false), &REACHABLE, 14_304);
 }
 
 #[test]
-fn guard_at_least_with_claims_is_as_good_as_claimed() {
-    check_clean(with_guard(Guard::AtLeast, true), &SIMPLE, 22_936);
+fn guard_at_least_is_safe_with_claims() {
+    assert_safe(with_guard(Guard::AtLeast, true), &REACHABLE, 22_936);
 }
 
 #[test]
-fn guard_strict() {
-    let broken = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
-    check_broken(
+fn guard_strict_loses_updates_without_claims() {
+    let violated = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
+    assert_counterexample(
         with_guard(Guard::Strict, false),
-        &broken,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -197,21 +199,21 @@ fn guard_strict() {
     );
 }
 
-/// A claim raises the mark to the holder's own token, which a strict guard then refuses.
+/// A claim raises the high-water mark to the holder's token, which a strict guard then rejects.
 #[test]
-fn a_guard_that_does_not_fit_the_client_lets_nothing_through() {
-    let (broken, shown, _) = verdict(with_guard(Guard::Strict, true));
-    assert_eq!(broken, []);
-    assert_eq!(shown, [Claim::Fenced, Claim::Repeated, Claim::ReadFenced], "nothing is written");
+fn guard_strict_rejects_every_write_after_a_claim() {
+    let (violated, witnessed, _) = verdict(with_guard(Guard::Strict, true));
+    assert_eq!(violated, []);
+    assert_eq!(witnessed, [Claim::Fenced, Claim::Repeated, Claim::ReadFenced], "nothing is written");
 }
 
 #[test]
-fn fence_per_lease_off_lets_the_other_key_be_written() {
-    let broken = [Claim::NoOlderEffect, Claim::NoOlderRead];
-    check_without(
+fn fence_per_lease_off_accepts_a_stale_write_to_another_key() {
+    let violated = [Claim::NoOlderEffect, Claim::NoOlderRead];
+    assert_counterexample_without(
         "fence_per_lease",
         one_key_each(),
-        &broken,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -231,18 +233,18 @@ fn fence_per_lease_off_lets_the_other_key_be_written() {
 }
 
 #[test]
-fn atomic_write_off_lands_late_or_never() {
-    let broken = [
+fn atomic_write_off_stores_values_late_or_never() {
+    let violated = [
         Claim::NoOlderEffect,
         Claim::EffectsInTokenOrder,
         Claim::NoLostUpdate,
         Claim::AllOrNothing,
         Claim::WritesInSequence,
     ];
-    check_without(
+    assert_counterexample_without(
         "atomic_write",
         two_keys(),
-        &broken,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -264,7 +266,7 @@ fn atomic_write_off_lands_late_or_never() {
 
 #[test]
 fn remember_write_ids_off_hides_the_outcome() {
-    check_without(
+    assert_counterexample_without(
         "remember_write_ids",
         Plan::simple(),
         &[Claim::OutcomeLearnt],
@@ -284,9 +286,9 @@ fn remember_write_ids_off_hides_the_outcome() {
 }
 
 #[test]
-fn remember_write_ids_off_applies_twice_where_writes_are_not_numbered() {
+fn remember_write_ids_off_applies_unnumbered_writes_twice() {
     let plan = Plan { numbers_writes: false, ..Plan::simple() };
-    check_without(
+    assert_counterexample_without(
         "remember_write_ids",
         plan,
         &[Claim::OneEffectPerWriteId, Claim::OutcomeLearnt],
@@ -306,8 +308,8 @@ fn remember_write_ids_off_applies_twice_where_writes_are_not_numbered() {
 }
 
 #[test]
-fn check_sequence_off_lets_writes_overtake() {
-    check_without(
+fn check_sequence_off_reorders_writes() {
+    assert_counterexample_without(
         "check_sequence",
         two_keys(),
         &[Claim::WritesInSequence],
@@ -325,8 +327,8 @@ fn check_sequence_off_lets_writes_overtake() {
 }
 
 #[test]
-fn fence_reads_off_serves_the_deposed_holder() {
-    check_without(
+fn fence_reads_off_serves_a_stale_holder() {
+    assert_counterexample_without(
         "fence_reads",
         Plan::simple(),
         &[Claim::NoOlderRead],
@@ -346,32 +348,31 @@ fn fence_reads_off_serves_the_deposed_holder() {
     );
 }
 
-/// The paper's code: all that breaks, under each plan.
 #[test]
-fn published_breaks() {
+fn published_rules_violate_invariants_in_every_workload() {
     use Claim::*;
-    let always = [NoOlderEffect, NoOlderRead];
-    let same_key = [&always[..], &[EffectsInTokenOrder, NoLostUpdate]].concat();
-    let resent = [OneGrantPerRequest, OutcomeLearnt];
-    let crashed = [AllOrNothing];
-    check_all_broken(published(Plan::simple()), &[&same_key[..], &resent].concat());
-    check_all_broken(published(one_key_each()), &[&always[..], &resent, &crashed].concat());
-    let pipelined_breaks = [&same_key[..], &resent, &[WritesInSequence]].concat();
-    check_all_broken(published(pipelined()), &pipelined_breaks);
-    let two_keys_break = [&same_key[..], &crashed, &[WritesInSequence]].concat();
-    check_all_broken(published(two_keys()), &two_keys_break);
+    let common = [NoOlderEffect, NoOlderRead];
+    let same_key = [&common[..], &[EffectsInTokenOrder, NoLostUpdate]].concat();
+    let with_retries = [OneGrantPerRequest, OutcomeLearnt];
+    let with_crashes = [AllOrNothing];
+    assert_violations(published(Plan::simple()), &[&same_key[..], &with_retries].concat());
+    assert_violations(published(one_key_each()), &[&common[..], &with_retries, &with_crashes].concat());
+    let with_pipelining = [&same_key[..], &with_retries, &[WritesInSequence]].concat();
+    assert_violations(published(pipelined()), &with_pipelining);
+    let with_two_keys = [&same_key[..], &with_crashes, &[WritesInSequence]].concat();
+    assert_violations(published(two_keys()), &with_two_keys);
 }
 
 #[test]
-fn everything_on_reads_first() {
-    let possible = [Claim::BothWrite, Claim::Fenced, Claim::Duplicate, Claim::Repeated];
-    check_clean(repaired(reads_first()), &possible, 25_330);
+fn repaired_rules_are_safe_when_clients_read_before_acquiring() {
+    let reachable = [Claim::BothWrite, Claim::Fenced, Claim::Duplicate, Claim::Repeated];
+    assert_safe(repaired(reads_first()), &reachable, 25_330);
 }
 
-/// No token tells of this: each of the two holds the lease while it writes.
+/// Fencing tokens cannot detect this lost update, because each client holds the lease as it writes.
 #[test]
-fn check_version_off_overwrites_what_was_never_seen() {
-    check_without(
+fn check_version_off_loses_an_update_made_after_the_read() {
+    assert_counterexample_without(
         "check_version",
         reads_first(),
         &[Claim::NoLostUpdate],

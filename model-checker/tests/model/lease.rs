@@ -1,55 +1,55 @@
-//! The lease authority in front of a fenced resource, every schedule explored.
+//! Model checks the rules of a lease authority that is used with a fenced resource.
 //!
-//! Two clients, one lease, one resource; requests are late, lost, repeated or overtake one
-//! another, replies are lost, clients pause anywhere, the alarm is late or never rings.
-//! With everything on nothing breaks; with one rule off:
+//! The model has two clients, one lease and one resource. Requests may be delayed, lost, duplicated
+//! or reordered, and responses may be lost. Clients may pause at any point, and the alarm may fire
+//! late or never. All invariants hold with every rule on. With one rule off:
 //!
-//! | off | broken | in words |
+//! | Rule off | Violated invariants | Cause |
 //! |---|---|---|
-//! | `renew_proves_grant` | no lost update | B1: the zombie renews, gets a fresh token, and writes what it computed long ago |
-//! | `holder_has_nonce` | one holder | B2: the twin asks and has it too |
-//! | `remember_requests` | one grant per request | B4: the second copy of a request is granted to nobody |
-//! | `check_not_after` | no late grant | FC-04: the request arrives when nobody wants it any more |
-//! | `fifo_queue` | first come, first served | B10: whoever asks just when the lease comes free overtakes |
-//! | `check_waiter_deadline` | no grant to the gone | the queue grants to one who has given up |
-//! | `keep_lock_delay` | the lock delay is kept | E5: the next holder begins while the last one's writes are still on their way |
-//! | `monotonic_clock` | one holder, on paper only | B7: a grant that is over looks alive again; a belt, see its test |
-//! | `keep_token` | tokens rise, no older effect | B3, B8: the stale write carries the newer grant's number |
-//! | `notice_lost_storage` | the same | FC-27: a lease without its disk counts from the beginning |
+//! | `renew_proves_grant` | no lost update | B1: an expired holder renews, gets a fresh token and writes a stale value |
+//! | `holder_has_nonce` | one holder | B2: a second process with the same name also gets the lease |
+//! | `remember_requests` | one grant per request | B4: a duplicate request creates a grant that no client is waiting for |
+//! | `check_not_after` | no late grant | FC-04: a request is granted after its deadline |
+//! | `fifo_queue` | first come, first served | B10: a request that arrives just as the lease is released skips the queue |
+//! | `check_waiter_deadline` | no grant to a departed waiter | The queue grants the lease to a client that has timed out |
+//! | `keep_lock_delay` | the lock delay is kept | E5: the next holder starts while the previous holder's writes are in flight |
+//! | `monotonic_clock` | one holder, only by the authority's clock | B7: an expired grant appears valid again (a redundant safeguard; see its test) |
+//! | `keep_token` | tokens rise, no older effect | B3, B8: a stale write carries the same token as the newer grant |
+//! | `notice_lost_storage` | tokens rise, no older effect | FC-27: an authority that lost its storage restarts its token counter |
 //!
-//! Four of the ten carry the safety of what is written: `renew_proves_grant`, `keep_token`,
-//! `notice_lost_storage`, and at the resource the guard. The others decide who gets the lease and
-//! when, which the fence does not depend on.
+//! Write safety depends on `renew_proves_grant`, `keep_token`, `notice_lost_storage` and the
+//! resource's guard. The other rules decide who gets the lease and when, which fencing does not
+//! depend on.
 
-use crate::checker::show;
+use crate::checker::print_on_failure;
 use crate::verdicts::{
-    check_all_broken, check_broken, check_clean, published, repaired, repaired_without, verdict,
+    assert_violations, assert_counterexample, assert_safe, published, repaired, repaired_without, verdict,
 };
 use search::lease::client::Plan;
 use search::lease::property::Claim;
 use search::lease::system::Lab;
 
-/// Each renews once between reading and writing.
+/// Each client renews once between reading and writing.
 fn renewing() -> Plan {
     Plan { n_renewals: 1, ..Plan::simple() }
 }
 
-/// Two processes of one name.
-fn twins() -> Plan {
+/// Two processes use the same holder name.
+fn shared_name() -> Plan {
     Plan { names: ["A", "A"], ..Plan::simple() }
 }
 
-/// They wait in the queue for as long as a lease lasts, and say until when they care.
+/// Clients queue for up to one TTL, and their requests carry a deadline.
 fn queueing() -> Plan {
     Plan { wait_ticks: Some(1), not_after_ticks: Some(1), ..Plan::simple() }
 }
 
-/// They wait in the queue and come back for a second grant.
-fn returning() -> Plan {
+/// Clients queue, and each acquires the lease twice.
+fn two_rounds() -> Plan {
     Plan { wait_ticks: Some(1), n_rounds: 2, n_resends: 0, ..Plan::simple() }
 }
 
-/// Each asks for a pause after a grant that lapses.
+/// Each client requests a lock delay, which applies if its grant expires.
 fn with_lock_delay() -> Plan {
     Plan { lock_delay_ticks: Some(1), ..Plan::simple() }
 }
@@ -59,35 +59,36 @@ fn clock_steps_back() -> Plan {
     Plan { n_steps_back: 1, ..Plan::simple() }
 }
 
-/// What the plan breaks with one of the lease's rules off.
-fn check_without(rule: &str, plan: Plan, broken: &[Claim], schedule: &str) {
-    let lab = Lab { lease: repaired_without(rule), ..repaired(plan) };
-    check_broken(lab, broken, schedule);
+/// Asserts the violations and the shortest counterexample with one lease rule off.
+fn assert_counterexample_without(rule: &str, plan: Plan, violated: &[Claim], schedule: &str) {
+    let model = Lab { lease: repaired_without(rule), ..repaired(plan) };
+    assert_counterexample(model, violated, schedule);
 }
 
-const SIMPLE: [Claim; 5] =
+/// The reachability properties that `Plan::simple` witnesses.
+const REACHABLE: [Claim; 5] =
     [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Duplicate, Claim::Repeated];
 
 #[test]
-fn everything_on_renewing() {
-    let possible = [&SIMPLE[..], &[Claim::Renewed, Claim::RenewalLost]].concat();
-    check_clean(repaired(renewing()), &possible, 52_184);
+fn repaired_rules_are_safe_with_renewals() {
+    let reachable = [&REACHABLE[..], &[Claim::Renewed, Claim::RenewalLost]].concat();
+    assert_safe(repaired(renewing()), &reachable, 52_184);
 }
 
 #[test]
-fn everything_on_twins() {
-    check_clean(repaired(twins()), &SIMPLE, 22_936);
+fn repaired_rules_are_safe_with_a_shared_holder_name() {
+    assert_safe(repaired(shared_name()), &REACHABLE, 22_936);
 }
 
 #[test]
-fn everything_on_queueing() {
+fn repaired_rules_are_safe_with_queueing() {
     let queue = [Claim::QueueGrants, Claim::WaiterTimesOut, Claim::Late];
-    check_clean(repaired(queueing()), &[&SIMPLE[..], &queue].concat(), 60_545);
+    assert_safe(repaired(queueing()), &[&REACHABLE[..], &queue].concat(), 60_545);
 }
 
 #[test]
-fn everything_on_returning() {
-    let possible = [
+fn repaired_rules_are_safe_with_two_rounds() {
+    let reachable = [
         Claim::BothWrite,
         Claim::Fenced,
         Claim::ReadFenced,
@@ -95,17 +96,17 @@ fn everything_on_returning() {
         Claim::WaiterTimesOut,
         Claim::Repeated,
     ];
-    check_clean(repaired(returning()), &possible, 217_574);
+    assert_safe(repaired(two_rounds()), &reachable, 217_574);
 }
 
 #[test]
-fn everything_on_clock_steps_back() {
-    check_clean(repaired(clock_steps_back()), &SIMPLE, 87_948);
+fn repaired_rules_are_safe_when_the_clock_steps_back() {
+    assert_safe(repaired(clock_steps_back()), &REACHABLE, 87_948);
 }
 
 #[test]
-fn renew_proves_grant_off_lets_the_zombie_renew() {
-    check_without(
+fn renew_proves_grant_off_lets_an_expired_holder_renew() {
+    assert_counterexample_without(
         "renew_proves_grant",
         renewing(),
         &[Claim::NoLostUpdate],
@@ -137,10 +138,10 @@ fn renew_proves_grant_off_lets_the_zombie_renew() {
 }
 
 #[test]
-fn holder_has_nonce_off_lets_the_twin_in() {
-    check_without(
+fn holder_has_nonce_off_grants_to_two_processes_with_one_name() {
+    assert_counterexample_without(
         "holder_has_nonce",
-        twins(),
+        shared_name(),
         &[Claim::OneHolder],
         "
         A sends a request
@@ -152,8 +153,8 @@ fn holder_has_nonce_off_lets_the_twin_in() {
 }
 
 #[test]
-fn remember_requests_off_grants_a_ghost() {
-    check_without(
+fn remember_requests_off_grants_a_duplicate_request() {
+    assert_counterexample_without(
         "remember_requests",
         Plan::simple(),
         &[Claim::OneGrantPerRequest],
@@ -168,8 +169,8 @@ fn remember_requests_off_grants_a_ghost() {
 }
 
 #[test]
-fn check_not_after_off_grants_late() {
-    check_without(
+fn check_not_after_off_grants_after_the_deadline() {
+    assert_counterexample_without(
         "check_not_after",
         queueing(),
         &[Claim::NoLateGrant],
@@ -183,10 +184,10 @@ fn check_not_after_off_grants_late() {
 }
 
 #[test]
-fn fifo_queue_off_lets_whoever_comes_at_the_right_time_overtake() {
-    check_without(
+fn fifo_queue_off_lets_a_new_request_skip_the_queue() {
+    assert_counterexample_without(
         "fifo_queue",
-        returning(),
+        two_rounds(),
         &[Claim::FirstComeFirstServed],
         "
         A sends a request
@@ -208,12 +209,12 @@ fn fifo_queue_off_lets_whoever_comes_at_the_right_time_overtake() {
 }
 
 #[test]
-fn check_waiter_deadline_off_grants_to_the_gone() {
-    let broken = [Claim::NoGrantToTheGone, Claim::NoLateGrant];
-    check_without(
+fn check_waiter_deadline_off_grants_to_a_timed_out_waiter() {
+    let violated = [Claim::NoGrantToTheGone, Claim::NoLateGrant];
+    assert_counterexample_without(
         "check_waiter_deadline",
         queueing(),
-        &broken,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -226,25 +227,25 @@ fn check_waiter_deadline_off_grants_to_the_gone() {
     );
 }
 
-/// The lease or the resource loses its disk, once, and whoever hears of it comes back.
-fn with_a_lost_disk() -> Plan {
+/// The lease authority or the resource loses its storage once. Clients can then acquire again.
+fn with_storage_loss() -> Plan {
     Plan { n_losses: 1, n_rounds: 2, n_resends: 0, n_ticks: 1, ..Plan::simple() }
 }
 
 #[test]
-fn everything_on_with_a_lost_disk() {
-    let (broken, shown, n_states) = verdict(repaired(with_a_lost_disk()));
-    show(&format!("clean: {n_states} states"));
-    assert_eq!((broken, shown.contains(&Claim::BothWrite)), (vec![], true));
+fn repaired_rules_are_safe_with_storage_loss() {
+    let (violated, witnessed, n_states) = verdict(repaired(with_storage_loss()));
+    print_on_failure(&format!("clean: {n_states} states"));
+    assert_eq!((violated, witnessed.contains(&Claim::BothWrite)), (vec![], true));
 }
 
 #[test]
-fn notice_lost_storage_off_starts_the_numbers_again() {
-    let broken = [Claim::TokensRise, Claim::NoOlderEffect, Claim::NoOlderRead];
-    check_without(
+fn notice_lost_storage_off_reissues_tokens() {
+    let violated = [Claim::TokensRise, Claim::NoOlderEffect, Claim::NoOlderRead];
+    assert_counterexample_without(
         "notice_lost_storage",
-        with_a_lost_disk(),
-        &broken,
+        with_storage_loss(),
+        &violated,
         "
         A sends a request
         B sends a request
@@ -256,13 +257,13 @@ fn notice_lost_storage_off_starts_the_numbers_again() {
 }
 
 #[test]
-fn everything_on_with_lock_delay() {
-    check_clean(repaired(with_lock_delay()), &SIMPLE, 10_862);
+fn repaired_rules_are_safe_with_a_lock_delay() {
+    assert_safe(repaired(with_lock_delay()), &REACHABLE, 10_862);
 }
 
 #[test]
-fn keep_lock_delay_off_grants_at_once() {
-    check_without(
+fn keep_lock_delay_off_grants_immediately_after_expiry() {
+    assert_counterexample_without(
         "keep_lock_delay",
         with_lock_delay(),
         &[Claim::LockDelayKept],
@@ -276,13 +277,13 @@ fn keep_lock_delay_off_grants_at_once() {
     );
 }
 
-/// A belt. The authority records that a grant is over, and a record does not come back to
-/// life with the clock: nobody is let in twice, and nothing breaks at the resource. What
-/// breaks is the promise on paper, since by the clock as it now is the old grant still has
-/// time left. With the rule on what is left of a grant stays what it was.
+/// This rule is a redundant safeguard. The authority records each expiry, and a backward clock jump
+/// does not undo that record. So two clients are never admitted together, and the resource stays
+/// safe. The invariant fails only by the authority's new clock reading, at which the old grant
+/// still has time left. With the rule on, the jump does not change a grant's remaining time.
 #[test]
-fn monotonic_clock_off_breaks_the_promise_only() {
-    check_without(
+fn monotonic_clock_off_violates_only_the_one_holder_invariant() {
+    assert_counterexample_without(
         "monotonic_clock",
         clock_steps_back(),
         &[Claim::OneHolder],
@@ -299,12 +300,12 @@ fn monotonic_clock_off_breaks_the_promise_only() {
 }
 
 #[test]
-fn keep_token_off_starts_the_numbers_again() {
-    let broken = [Claim::NoOlderEffect, Claim::TokensRise, Claim::NoOlderRead];
-    check_without(
+fn keep_token_off_reissues_tokens() {
+    let violated = [Claim::NoOlderEffect, Claim::TokensRise, Claim::NoOlderRead];
+    assert_counterexample_without(
         "keep_token",
         renewing(),
-        &broken,
+        &violated,
         "
         A sends a request
         B sends a request
@@ -323,35 +324,34 @@ fn keep_token_off_starts_the_numbers_again() {
     );
 }
 
-/// A stale holder is stopped by the fence whoever else was let in: with every rule off that
-/// decides only about who gets the lease and when, nothing breaks at the resource.
+/// The fence stops a stale holder no matter who else holds the lease. So the resource stays safe
+/// without the rules that only decide who gets the lease and when.
 #[test]
-fn six_rules_off_at_once_and_the_resource_is_safe() {
-    for plan in [renewing(), twins(), queueing(), clock_steps_back()] {
-        let mut lab = repaired(plan);
-        lab.lease.holder_has_nonce = false;
-        lab.lease.remember_requests = false;
-        lab.lease.check_not_after = false;
-        lab.lease.fifo_queue = false;
-        lab.lease.check_waiter_deadline = false;
-        lab.lease.monotonic_clock = false;
-        let (broken, ..) = verdict(lab);
-        let at_the_resource =
-            broken.into_iter().filter(|claim| *claim >= Claim::EffectsInTokenOrder);
-        assert_eq!(at_the_resource.collect::<Vec<_>>(), []);
+fn resource_is_safe_with_six_lease_rules_off() {
+    for plan in [renewing(), shared_name(), queueing(), clock_steps_back()] {
+        let mut model = repaired(plan);
+        model.lease.holder_has_nonce = false;
+        model.lease.remember_requests = false;
+        model.lease.check_not_after = false;
+        model.lease.fifo_queue = false;
+        model.lease.check_waiter_deadline = false;
+        model.lease.monotonic_clock = false;
+        let (violated, ..) = verdict(model);
+        let resource_violations =
+            violated.into_iter().filter(|property| *property >= Claim::EffectsInTokenOrder);
+        assert_eq!(resource_violations.collect::<Vec<_>>(), []);
     }
 }
 
-/// The paper's code: all that breaks, under each plan.
 #[test]
-fn published_breaks() {
+fn published_rules_violate_invariants_in_every_workload() {
     use Claim::*;
-    let always = [EffectsInTokenOrder, NoOlderEffect, NoOlderRead, NoLostUpdate];
-    let resent = [&always[..], &[OneGrantPerRequest, OutcomeLearnt]].concat();
-    let late = [FirstComeFirstServed, NoLateGrant];
-    check_all_broken(published(renewing()), &resent);
-    check_all_broken(published(twins()), &[&resent[..], &[OneHolder]].concat());
-    check_all_broken(published(queueing()), &[&resent[..], &late].concat());
-    check_all_broken(published(returning()), &[&always[..], &[FirstComeFirstServed]].concat());
-    check_all_broken(published(clock_steps_back()), &[&resent[..], &[OneHolder]].concat());
+    let common = [EffectsInTokenOrder, NoOlderEffect, NoOlderRead, NoLostUpdate];
+    let with_retries = [&common[..], &[OneGrantPerRequest, OutcomeLearnt]].concat();
+    let with_queue = [FirstComeFirstServed, NoLateGrant];
+    assert_violations(published(renewing()), &with_retries);
+    assert_violations(published(shared_name()), &[&with_retries[..], &[OneHolder]].concat());
+    assert_violations(published(queueing()), &[&with_retries[..], &with_queue].concat());
+    assert_violations(published(two_rounds()), &[&common[..], &[FirstComeFirstServed]].concat());
+    assert_violations(published(clock_steps_back()), &[&with_retries[..], &[OneHolder]].concat());
 }

@@ -1,20 +1,20 @@
-//! Three-phase commit and Paxos Commit, every schedule explored.
+//! Model checks three-phase commit and Paxos Commit.
 //!
-//! Two accounts have said yes, and their coordinator is gone or late.
+//! Two participants vote yes, and their coordinator crashes or is slow.
 //!
-//! | | what the others need | without it |
+//! | Protocol | Requirement | If it is not met |
 //! |---|---|---|
-//! | three-phase commit | every message arrives before an alarm rings | one commits what another aborts |
-//! | Paxos Commit | two of three acceptors | it waits, and nothing breaks |
-//! | its `keep_promise` | | a late vote undoes what a later ballot has decided |
+//! | Three-phase commit | Every message arrives before an alarm fires | One participant commits and the other aborts |
+//! | Paxos Commit | Two of three acceptors are available | The protocol blocks but stays safe |
+//! | Paxos Commit | `keep_promise` is on | A late vote overturns the decision of a higher ballot |
 
 use std::collections::BTreeSet;
 
-use crate::checker::{explore, shortest, show};
+use crate::checker::{explore, shortest_counterexample, print_on_failure};
 use search::Claim;
 use search::nonblocking::{Protocol, Silence, Times};
 
-/// Nothing that is too late, and both may go on alone.
+/// No message is late, and both participants may run the termination protocol.
 fn three_phase(times: Times) -> Silence {
     let times = Times { alone: 2, ..times };
     Silence {
@@ -26,7 +26,7 @@ fn three_phase(times: Times) -> Silence {
     }
 }
 
-/// Any message may be late, and one of the two may go on alone.
+/// Any message may be late, and one participant may start its own ballot.
 fn paxos() -> Silence {
     let times = Times { alone: 1, ..Times::default() };
     Silence {
@@ -38,25 +38,26 @@ fn paxos() -> Silence {
     }
 }
 
-/// Everything found over all states.
-fn verdict(plan: Silence) -> (Vec<Claim>, BTreeSet<Claim>, usize) {
-    let (found, n_states) = explore(plan);
-    show(&format!("{n_states} states"));
-    let (broken, shown): (BTreeSet<_>, _) = found.into_iter().partition(|claim| claim.is_always());
-    (broken.into_iter().collect(), shown, n_states)
+/// Explores every state. Returns the violated invariants, the witnessed reachability properties and
+/// the number of states.
+fn verdict(model: Silence) -> (Vec<Claim>, BTreeSet<Claim>, usize) {
+    let (found, n_states) = explore(model);
+    print_on_failure(&format!("{n_states} states"));
+    let (violated, witnessed): (BTreeSet<_>, _) = found.into_iter().partition(|property| property.is_always());
+    (violated.into_iter().collect(), witnessed, n_states)
 }
 
 #[test]
-fn three_phase_commit_ends_without_its_coordinator() {
-    let plan = three_phase(Times { crashes: 1, account_crashes: 1, ..Times::default() });
-    let possible = BTreeSet::from([Claim::Commits, Claim::Aborts, Claim::InDoubt]);
-    assert_eq!(verdict(plan), (vec![], possible, 12_864));
+fn three_phase_commit_terminates_without_its_coordinator() {
+    let model = three_phase(Times { crashes: 1, account_crashes: 1, ..Times::default() });
+    let reachable = BTreeSet::from([Claim::Commits, Claim::Aborts, Claim::InDoubt]);
+    assert_eq!(verdict(model), (vec![], reachable, 12_864));
 }
 
 #[test]
-fn one_lost_message_splits_three_phase_commit() {
-    let plan = three_phase(Times { crashes: 1, losses: 1, ..Times::default() });
-    let schedule = shortest(plan, Claim::MoneyConserved).expect("it is broken");
+fn three_phase_commit_is_unsafe_with_one_lost_message() {
+    let model = three_phase(Times { crashes: 1, losses: 1, ..Times::default() });
+    let schedule = shortest_counterexample(model, Claim::MoneyConserved).expect("a counterexample");
     assert_eq!(
         schedule,
         &[
@@ -79,9 +80,9 @@ fn one_lost_message_splits_three_phase_commit() {
 }
 
 #[test]
-fn one_late_message_splits_three_phase_commit() {
-    let plan = Silence { is_timely: false, ..three_phase(Times::default()) };
-    let schedule = shortest(plan, Claim::MoneyConserved).expect("it is broken");
+fn three_phase_commit_is_unsafe_with_one_late_message() {
+    let model = Silence { is_timely: false, ..three_phase(Times::default()) };
+    let schedule = shortest_counterexample(model, Claim::MoneyConserved).expect("a counterexample");
     assert_eq!(
         schedule,
         &[
@@ -100,31 +101,32 @@ fn one_late_message_splits_three_phase_commit() {
 }
 
 #[test]
-fn paxos_commit_holds_however_late_a_message_is() {
-    // Who goes on alone and aborts leaves the other in doubt, until its own alarm rings.
+fn paxos_commit_is_safe_with_arbitrary_delays() {
+    // A participant that aborts through its own ballot leaves the other in doubt until that one's
+    // alarm fires.
     assert_eq!(verdict(paxos()), (vec![], BTreeSet::from([Claim::Commits]), 300_630));
 }
 
-/// One of three may lose its disk, as one may be gone.
+/// One of three acceptors may lose its storage, just as one may be down.
 #[test]
-fn an_acceptor_without_its_disk_breaks_nothing() {
+fn paxos_commit_is_safe_when_an_acceptor_loses_its_storage() {
     let times = Times { alone: 1, disks: 1, ..Times::default() };
-    let (broken, ..) = verdict(Silence { times, is_timely: true, ..paxos() });
-    assert_eq!(broken, []);
+    let (violated, ..) = verdict(Silence { times, is_timely: true, ..paxos() });
+    assert_eq!(violated, []);
 }
 
 #[test]
-fn an_account_without_its_disk_splits_nothing() {
-    let plan = three_phase(Times { crashes: 1, disks: 1, ..Times::default() });
-    let (broken, ..) = verdict(plan);
-    assert_eq!(broken, []);
+fn three_phase_commit_is_safe_when_a_participant_loses_its_storage() {
+    let model = three_phase(Times { crashes: 1, disks: 1, ..Times::default() });
+    let (violated, ..) = verdict(model);
+    assert_eq!(violated, []);
 }
 
 #[test]
-fn an_acceptor_that_forgets_its_promise_splits_paxos_commit() {
-    let schedule = shortest(Silence { keep_promise: false, ..paxos() }, Claim::Agreement);
+fn keep_promise_off_violates_agreement() {
+    let schedule = shortest_counterexample(Silence { keep_promise: false, ..paxos() }, Claim::Agreement);
     assert_eq!(
-        schedule.expect("it is broken"),
+        schedule.expect("a counterexample"),
         &[
             "a client starts the transfer",
             "delivered: PREPARE -$10 from t to alice",

@@ -1,33 +1,34 @@
-//! Two-phase commit, every schedule explored.
+//! Model checks two-phase commit.
 //!
-//! Callers that come twice, calls that fail before or after they took effect, messages that
-//! overtake, are lost or repeated, an alarm that rings when it likes, crashes of the
-//! coordinator. With everything on nothing breaks; with one rule off:
+//! Clients may retry, and calls may fail before or after they take effect. Messages may be
+//! reordered, lost or duplicated. The alarm may fire at any time, and the coordinator may crash.
+//! All invariants hold with every rule on. With one rule off:
 //!
-//! | off | broken | in words |
+//! | Rule off | Violated invariants | Cause |
 //! |---|---|---|
-//! | `write_once_decision` | agreement, validity, stability, the same is told, money conserved | K1 to K3: whoever comes later decides anew |
-//! | `alarm_records_abort_first` | the same | K4: the alarm aborts and leaves the decision open |
-//! | `alarm_with_preparing` | nobody is stuck | K6: a crash before the decision, and nobody goes on |
-//! | `abort_tombstone` | nothing held after the end | N7: the prepare comes after the abort |
-//! | `typed_acks` | nothing | participants obey here; a person does not (P3) |
-//! | `raise_fence` | nothing | a decision that is written once needs no fence (K15) |
-//! | `atomic_phase_and_alarm` | nothing | the alarm was set with PREPARING |
-//! | `notice_lost_log` | agreement, … | E4: an empty log passes for one in which nothing was ever run |
+//! | `write_once_decision` | agreement, validity, stability, consistent responses, money conserved | K1 to K3: a later request decides again |
+//! | `alarm_records_abort_first` | as for `write_once_decision` | K4: the alarm sends ABORT without logging the decision |
+//! | `alarm_with_preparing` | termination | K6: after a crash before the decision, nothing triggers recovery |
+//! | `abort_tombstone` | no hold is left at the end | N7: PREPARE arrives after ABORT |
+//! | `typed_acks` | none | Participants follow the decision in this model, but an operator may not (P3) |
+//! | `raise_fence` | none | A write-once decision needs no fencing (K15) |
+//! | `atomic_phase_and_alarm` | none | The alarm is already set with PREPARING |
+//! | `notice_lost_log` | agreement, … | E4: a lost log looks like a transaction that never ran |
 //!
-//! Four rules carry safety and three are belts, as the review's own model says (§1.7). The
-//! remaining four are about money, legs and asking, of which one transaction with honest
-//! callers shows nothing: `replay/transfer.rs` breaks three of them with what else can be asked,
-//! and `two_phase.rs` of the machines has a schedule for each.
+//! The first four rules are required for correctness, and the next three are redundant safeguards.
+//! The four rules that are not listed concern balances, legs and inquiries, and make no difference
+//! to a single transaction with well-behaved clients. `replay/transfer.rs` finds violations for
+//! three of them by adding extra requests, and the protocol crate's `tests/two_phase.rs` has a
+//! schedule for each.
 
 use std::collections::BTreeSet;
 
-use crate::checker::{explore, shortest, show};
+use crate::checker::{explore, shortest_counterexample, print_on_failure};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
 use search::{Also, Bounds, Claim, Transfer};
 
-/// Two callers, one crash, one alarm, one failed call, as in the review's model.
+/// The repaired rules with two client requests, one crash, one alarm and one failed call.
 fn repaired(n_accounts: u8) -> Transfer {
     let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
     Transfer {
@@ -39,89 +40,93 @@ fn repaired(n_accounts: u8) -> Transfer {
     }
 }
 
-/// One caller and no failed call, to make room for other faults.
+/// Allows one request and no failed calls, which keeps the state space small with other faults.
 fn one_run(n_accounts: u8) -> Transfer {
     bounded(repaired(n_accounts), |bounds| Bounds { runs: 1, failures: 0, ..bounds })
 }
 
-/// For what breaks without any failed call: those only make more states of it.
-fn unfailing(plan: Transfer) -> Transfer {
-    bounded(plan, |bounds| Bounds { failures: 0, ..bounds })
+/// Disables failed calls, which only add states when a violation does not need them.
+fn without_failed_calls(model: Transfer) -> Transfer {
+    bounded(model, |bounds| Bounds { failures: 0, ..bounds })
 }
 
-fn bounded(plan: Transfer, change: impl Fn(Bounds) -> Bounds) -> Transfer {
-    Transfer { bounds: change(plan.bounds), ..plan }
+fn bounded(model: Transfer, change: impl Fn(Bounds) -> Bounds) -> Transfer {
+    Transfer { bounds: change(model.bounds), ..model }
 }
 
-fn without(rule: &str, plan: Transfer) -> Transfer {
-    let mut plan = plan;
-    plan.rules.set(rule, &RuleValue::Switch(false)).expect("a rule of two-phase commit");
-    plan
+fn without(rule: &str, model: Transfer) -> Transfer {
+    let mut model = model;
+    model.rules.set(rule, &RuleValue::Switch(false)).expect("a rule of two-phase commit");
+    model
 }
 
-fn check_clean(plan: Transfer, impossible: &[Claim], n_states: usize) {
-    let (found, n_explored) = explore(plan);
-    show(&format!("clean: {n_explored} states"));
-    let is_possible = |one: &Claim| !one.is_always() && !impossible.contains(one);
-    let possible: BTreeSet<_> = Claim::ALL.into_iter().filter(is_possible).collect();
-    assert_eq!(found, possible, "nothing may break, and all this must be possible");
+/// Asserts that all invariants hold, and that every reachability property except `unreachable` is
+/// witnessed. Also checks the state count.
+fn assert_safe(model: Transfer, unreachable: &[Claim], n_states: usize) {
+    let (found, n_explored) = explore(model);
+    print_on_failure(&format!("clean: {n_explored} states"));
+    let is_reachable = |property: &Claim| !property.is_always() && !unreachable.contains(property);
+    let reachable: BTreeSet<_> = Claim::ALL.into_iter().filter(is_reachable).collect();
+    assert_eq!(found, reachable, "only the reachability properties are found");
     assert_eq!(n_explored, n_states, "the number of states");
 }
 
-fn check_broken(plan: Transfer, broken: &[Claim], n_states: usize) {
-    let (found, n_explored) = explore(plan);
-    show(&format!("broken: {n_explored} states"));
-    let all: Vec<_> = found.into_iter().filter(|claim| claim.is_always()).collect();
-    assert_eq!(all, broken, "what is broken");
+/// Asserts that exactly these invariants are violated, and checks the state count.
+fn assert_violations(model: Transfer, violated: &[Claim], n_states: usize) {
+    let (found, n_explored) = explore(model);
+    print_on_failure(&format!("broken: {n_explored} states"));
+    let actual: Vec<_> = found.into_iter().filter(|property| property.is_always()).collect();
+    assert_eq!(actual, violated, "violated invariants");
     assert_eq!(n_explored, n_states, "the number of states");
 }
 
-fn check_schedule(plan: Transfer, claim: Claim, schedule: &str) {
-    let trace = shortest(plan, claim).expect("it is broken");
+/// Asserts that `schedule` is the shortest counterexample to `property`.
+fn assert_counterexample(model: Transfer, property: Claim, schedule: &str) {
+    let trace = shortest_counterexample(model, property).expect("a counterexample");
     let trace = trace.join("\n");
-    show(&format!("{}:\n{trace}", claim.words()));
+    print_on_failure(&format!("{}:\n{trace}", property.words()));
     let expected: Vec<_> = schedule.trim().lines().map(str::trim).collect();
     assert_eq!(trace, expected.join("\n"), "the shortest schedule");
 }
 
 #[test]
-fn everything_on() {
-    check_clean(repaired(2), &[], 298_310);
+fn repaired_rules_are_safe() {
+    assert_safe(repaired(2), &[], 298_310);
 }
 
 #[test]
-fn everything_on_and_one_says_no() {
-    let plan = Transfer { says_no: true, ..repaired(2) };
-    check_clean(plan, &[Claim::Commits], 224_147);
+fn repaired_rules_are_safe_with_a_no_vote() {
+    let model = Transfer { says_no: true, ..repaired(2) };
+    assert_safe(model, &[Claim::Commits], 224_147);
 }
 
 #[test]
-fn everything_on_with_loss_and_duplicates() {
-    let plan = bounded(one_run(2), |bounds| Bounds { losses: 1, duplicates: 1, ..bounds });
-    check_clean(plan, &[Claim::TwoTold], 49_485);
+fn repaired_rules_are_safe_with_lost_and_duplicate_messages() {
+    let model = bounded(one_run(2), |bounds| Bounds { losses: 1, duplicates: 1, ..bounds });
+    assert_safe(model, &[Claim::TwoTold], 49_485);
 }
 
 #[test]
-fn everything_on_with_inquiries() {
-    let plan = bounded(one_run(2), |bounds| Bounds { inquiries: 1, failures: 1, ..bounds });
-    check_clean(plan, &[Claim::TwoTold], 105_451);
+fn repaired_rules_are_safe_with_inquiries() {
+    let model = bounded(one_run(2), |bounds| Bounds { inquiries: 1, failures: 1, ..bounds });
+    assert_safe(model, &[Claim::TwoTold], 105_451);
 }
 
-/// What stood on a lost disk is lost, and nobody else ends it otherwise.
+/// The lost data is not recovered, but no other node reaches a different outcome.
 #[test]
-fn everything_on_with_a_lost_disk() {
-    let plan = bounded(one_run(2), |bounds| Bounds { disks: 1, inquiries: 1, ..bounds });
-    let (found, n_states) = explore(plan);
-    show(&format!("clean: {n_states} states"));
-    assert!(found.iter().all(|claim| !claim.is_always()), "{found:?}");
+fn repaired_rules_are_safe_with_storage_loss() {
+    let model = bounded(one_run(2), |bounds| Bounds { disks: 1, inquiries: 1, ..bounds });
+    let (found, n_states) = explore(model);
+    print_on_failure(&format!("clean: {n_states} states"));
+    assert!(found.iter().all(|property| !property.is_always()), "{found:?}");
 }
 
 #[test]
-fn notice_lost_log_off_aborts_what_was_committed() {
+fn notice_lost_log_off_aborts_a_committed_transaction() {
     let bounds = Bounds { runs: 1, disks: 1, inquiries: 1, ..Bounds::default() };
-    let plan = without("notice_lost_log", Transfer { bounds, ..repaired(2) });
-    check_schedule(
-        plan,
+    let model = without("notice_lost_log", Transfer { bounds, ..repaired(2) });
+    assert_counterexample(
+        model,
         Claim::Agreement,
         "
         a client starts the transfer
@@ -138,39 +143,39 @@ fn notice_lost_log_off_aborts_what_was_committed() {
 }
 
 #[test]
-fn everything_on_three_accounts() {
-    check_clean(one_run(3), &[Claim::TwoTold], 21_905);
+fn repaired_rules_are_safe_with_three_participants() {
+    assert_safe(one_run(3), &[Claim::TwoTold], 21_905);
 }
 
 #[test]
-fn everything_on_three_accounts_with_loss() {
-    let plan = bounded(one_run(3), |bounds| Bounds { losses: 1, ..bounds });
-    check_clean(plan, &[Claim::TwoTold], 75_081);
+fn repaired_rules_are_safe_with_three_participants_and_message_loss() {
+    let model = bounded(one_run(3), |bounds| Bounds { losses: 1, ..bounds });
+    assert_safe(model, &[Claim::TwoTold], 75_081);
 }
 
 #[test]
-fn everything_on_three_accounts_with_failures() {
-    let plan = bounded(one_run(3), |bounds| Bounds { failures: 1, crashes: 0, ..bounds });
-    check_clean(plan, &[Claim::TwoTold, Claim::InDoubt], 53_167);
+fn repaired_rules_are_safe_with_three_participants_and_failed_calls() {
+    let model = bounded(one_run(3), |bounds| Bounds { failures: 1, crashes: 0, ..bounds });
+    assert_safe(model, &[Claim::TwoTold, Claim::InDoubt], 53_167);
 }
 
 #[test]
-fn everything_on_three_accounts_two_runs() {
-    let plan = bounded(one_run(3), |bounds| Bounds { runs: 2, crashes: 0, rings: 0, ..bounds });
-    check_clean(plan, &[Claim::Aborts, Claim::LateVote, Claim::InDoubt], 4_222);
+fn repaired_rules_are_safe_with_three_participants_and_two_requests() {
+    let model = bounded(one_run(3), |bounds| Bounds { runs: 2, crashes: 0, rings: 0, ..bounds });
+    assert_safe(model, &[Claim::Aborts, Claim::LateVote, Claim::InDoubt], 4_222);
 }
 
-/// Agreement, validity, stability, one answer, money: what deciding twice costs.
+/// The invariants that a second decision violates.
 const DECIDED_TWICE: [Claim; 5] =
     [Claim::Agreement, Claim::Validity, Claim::Stability, Claim::SameTold, Claim::MoneyConserved];
 
 #[test]
 fn write_once_decision_off_decides_twice() {
-    let plan = bounded(repaired(2), |bounds| Bounds { crashes: 0, rings: 0, ..bounds });
-    let plan = without("write_once_decision", plan);
-    check_broken(plan, &DECIDED_TWICE, 14_793);
-    check_schedule(
-        plan,
+    let model = bounded(repaired(2), |bounds| Bounds { crashes: 0, rings: 0, ..bounds });
+    let model = without("write_once_decision", model);
+    assert_violations(model, &DECIDED_TWICE, 14_793);
+    assert_counterexample(
+        model,
         Claim::SameTold,
         "
         a client starts the transfer
@@ -187,11 +192,11 @@ fn write_once_decision_off_decides_twice() {
 }
 
 #[test]
-fn alarm_records_abort_first_off_splits() {
-    let plan = without("alarm_records_abort_first", unfailing(repaired(2)));
-    check_broken(plan, &DECIDED_TWICE, 113_485);
-    check_schedule(
-        plan,
+fn alarm_records_abort_first_off_violates_agreement() {
+    let model = without("alarm_records_abort_first", without_failed_calls(repaired(2)));
+    assert_violations(model, &DECIDED_TWICE, 113_485);
+    assert_counterexample(
+        model,
         Claim::Agreement,
         "
         a client starts the transfer
@@ -206,11 +211,11 @@ fn alarm_records_abort_first_off_splits() {
 }
 
 #[test]
-fn alarm_with_preparing_off_is_stuck() {
-    let plan = without("alarm_with_preparing", repaired(2));
-    check_broken(plan, &[Claim::NobodyStuck], 165_043);
-    check_schedule(
-        plan,
+fn alarm_with_preparing_off_violates_termination() {
+    let model = without("alarm_with_preparing", repaired(2));
+    assert_violations(model, &[Claim::NobodyStuck], 165_043);
+    assert_counterexample(
+        model,
         Claim::NobodyStuck,
         "
         a client starts the transfer
@@ -224,10 +229,10 @@ fn alarm_with_preparing_off_is_stuck() {
 
 #[test]
 fn abort_tombstone_off_leaves_a_hold() {
-    let plan = without("abort_tombstone", repaired(2));
-    check_broken(plan, &[Claim::NothingLeft], 272_101);
-    check_schedule(
-        plan,
+    let model = without("abort_tombstone", repaired(2));
+    assert_violations(model, &[Claim::NothingLeft], 272_101);
+    assert_counterexample(
+        model,
         Claim::NothingLeft,
         "
         a client starts the transfer
@@ -242,49 +247,49 @@ fn abort_tombstone_off_leaves_a_hold() {
 }
 
 #[test]
-fn typed_acks_off_breaks_nothing_here() {
-    check_broken(without("typed_acks", repaired(2)), &[], 221_818);
+fn typed_acks_off_is_safe_without_heuristic_decisions() {
+    assert_violations(without("typed_acks", repaired(2)), &[], 221_818);
 }
 
 #[test]
-fn raise_fence_off_breaks_nothing() {
-    check_broken(without("raise_fence", repaired(2)), &[], 207_554);
+fn raise_fence_off_is_safe() {
+    assert_violations(without("raise_fence", repaired(2)), &[], 207_554);
 }
 
 #[test]
-fn atomic_phase_and_alarm_off_breaks_nothing_more() {
-    check_broken(without("atomic_phase_and_alarm", repaired(2)), &[], 908_905);
+fn atomic_phase_and_alarm_off_is_safe() {
+    assert_violations(without("atomic_phase_and_alarm", repaired(2)), &[], 908_905);
 }
 
-/// K7: without the other alarm it is this rule that keeps everybody from being stuck.
+/// K7: without `alarm_with_preparing`, termination depends on `atomic_phase_and_alarm`.
 #[test]
-fn neither_alarm_nor_atomic_is_stuck_after_the_decision() {
-    let plan = without("atomic_phase_and_alarm", one_run(2));
-    let plan = bounded(without("alarm_with_preparing", plan), |bounds| Bounds {
+fn both_alarm_rules_off_violates_termination() {
+    let model = without("atomic_phase_and_alarm", one_run(2));
+    let model = bounded(without("alarm_with_preparing", model), |bounds| Bounds {
         crashes: 1,
         rings: 0,
         ..bounds
     });
-    check_broken(plan, &[Claim::NobodyStuck], 45);
+    assert_violations(model, &[Claim::NobodyStuck], 45);
 }
 
-/// N12: with one caller and no crash the paper's code is safe under failed calls.
+/// N12: with one request and no crash, the paper's code is safe no matter which calls fail.
 #[test]
-fn published_is_safe_with_one_run_and_no_crash() {
+fn published_rules_are_safe_with_one_request_and_no_crash() {
     let rules = TwoPhaseRules::published();
-    let plan = Transfer {
+    let model = Transfer {
         rules,
         ..bounded(one_run(2), |bounds| Bounds { crashes: 0, rings: 0, failures: 2, ..bounds })
     };
-    check_broken(plan, &[], 180);
+    assert_violations(model, &[], 180);
 }
 
 #[test]
-fn published_breaks_nearly_everything() {
+fn published_rules_violate_most_invariants() {
     let rules = TwoPhaseRules::published();
-    let plan = bounded(unfailing(repaired(2)), |bounds| Bounds { crashes: 0, ..bounds });
-    let plan = Transfer { rules, ..plan };
-    let broken = [
+    let model = bounded(without_failed_calls(repaired(2)), |bounds| Bounds { crashes: 0, ..bounds });
+    let model = Transfer { rules, ..model };
+    let violated = [
         Claim::Agreement,
         Claim::Validity,
         Claim::Stability,
@@ -293,10 +298,10 @@ fn published_breaks_nearly_everything() {
         Claim::ToldWhatIsDecided,
         Claim::MoneyConserved,
     ];
-    check_broken(plan, &broken, 101_485);
-    let plan = Transfer { rules, ..one_run(2) };
-    check_schedule(
-        plan,
+    assert_violations(model, &violated, 101_485);
+    let model = Transfer { rules, ..one_run(2) };
+    assert_counterexample(
+        model,
         Claim::NobodyStuck,
         "
         a client starts the transfer

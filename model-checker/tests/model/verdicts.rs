@@ -1,4 +1,5 @@
-//! The two verdicts of a model test: clean, or broken in exactly these ways.
+//! Assertions for the lease and fence models: either all invariants hold, or exactly the expected
+//! ones are violated.
 
 use std::collections::BTreeSet;
 
@@ -11,9 +12,9 @@ use search::lease::client::Plan;
 use search::lease::property::Claim;
 use search::lease::system::Lab;
 
-use crate::checker::{explore, shortest, show};
+use crate::checker::{explore, shortest_counterexample, print_on_failure};
 
-/// Everything on, with one rule off or none (`""`).
+/// Returns the repaired rules with `rule` turned off. An empty name turns nothing off.
 pub fn repaired_without<R: Rules>(rule: &str) -> R {
     let mut rules = R::repaired();
     if !rule.is_empty() {
@@ -22,54 +23,55 @@ pub fn repaired_without<R: Rules>(rule: &str) -> R {
     rules
 }
 
-/// A plan with every measure on.
+/// Builds a model of `plan` under the repaired rules.
 pub fn repaired(plan: Plan) -> Lab {
     Lab { plan, lease: LeaseRules::repaired(), fence: FenceRules::repaired() }
 }
 
-/// The paper's code, and the paper's client, which knows of no claim.
+/// Builds a model of `plan` under the paper's rules. The paper's client sends no claims.
 pub fn published(plan: Plan) -> Lab {
     let plan = Plan { claims: false, ..plan };
     Lab { lease: LeaseRules::published(), fence: FenceRules::published(), ..repaired(plan) }
 }
 
-/// Explores every state: what is broken, what was shown to be possible, how many states.
-pub fn verdict(lab: Lab) -> (Vec<Claim>, Vec<Claim>, usize) {
-    let (found, n_states) = explore(lab);
-    let (broken, shown) = found.into_iter().partition(|claim| claim.is_always());
-    (broken, shown, n_states)
+/// Explores every state. Returns the violated invariants, the witnessed reachability properties and
+/// the number of states.
+pub fn verdict(model: Lab) -> (Vec<Claim>, Vec<Claim>, usize) {
+    let (found, n_states) = explore(model);
+    let (violated, witnessed) = found.into_iter().partition(|property| property.is_always());
+    (violated, witnessed, n_states)
 }
 
-/// Nothing is broken in any state, all this is possible, and there are so many states.
-pub fn check_clean(lab: Lab, possible: &[Claim], n_states: usize) {
-    let (broken, shown, n_explored) = verdict(lab);
-    let shown: BTreeSet<_> = shown.into_iter().collect();
-    show(&format!("clean: {n_explored} states"));
-    assert_eq!(broken, [], "nothing may break");
-    assert_eq!(shown, possible.iter().copied().collect(), "what is possible");
+/// Asserts that all invariants hold, exactly `reachable` is witnessed, and the state count matches.
+pub fn assert_safe(model: Lab, reachable: &[Claim], n_states: usize) {
+    let (violated, witnessed, n_explored) = verdict(model);
+    let witnessed: BTreeSet<_> = witnessed.into_iter().collect();
+    print_on_failure(&format!("clean: {n_explored} states"));
+    assert_eq!(violated, [], "all invariants must hold");
+    assert_eq!(witnessed, reachable.iter().copied().collect(), "reachable properties");
     assert_eq!(n_explored, n_states, "the number of states");
 }
 
-/// Exactly this is broken over all states.
-pub fn check_all_broken(lab: Lab, broken: &[Claim]) {
-    let (all_broken, ..) = verdict(lab);
-    let all: BTreeSet<_> = all_broken.into_iter().collect();
-    assert_eq!(all, broken.iter().copied().collect(), "what is broken");
+/// Asserts that exactly these invariants are violated.
+pub fn assert_violations(model: Lab, violated: &[Claim]) {
+    let (found, ..) = verdict(model);
+    let actual: BTreeSet<_> = found.into_iter().collect();
+    assert_eq!(actual, violated.iter().copied().collect(), "violated invariants");
 }
 
-/// Exactly this is broken over all states, and the shortest schedule that breaks the first
-/// of them is this one.
-pub fn check_broken(lab: Lab, broken: &[Claim], schedule: &str) {
-    check_all_broken(lab, broken);
-    let trace = shortest_schedule(lab, broken[0]).expect("what is broken has a schedule");
+/// Asserts that exactly these invariants are violated, and that `schedule` is the shortest
+/// counterexample to the first of them.
+pub fn assert_counterexample(model: Lab, violated: &[Claim], schedule: &str) {
+    assert_violations(model, violated);
+    let trace = shortest_schedule(model, violated[0]).expect("a counterexample");
     let n_steps = trace.matches('\n').count() + 1;
-    show(&format!("{}: {n_steps} steps\n{trace}", broken[0].words()));
+    print_on_failure(&format!("{}: {n_steps} steps\n{trace}", violated[0].words()));
     assert_eq!(trace, unindented(schedule), "the shortest schedule");
 }
 
-/// The shortest schedule that breaks this, one action a line.
-pub fn shortest_schedule(lab: Lab, claim: Claim) -> Option<String> {
-    Some(shortest(lab, claim)?.join("\n"))
+/// Returns the shortest counterexample to `property`, one action per line.
+pub fn shortest_schedule(model: Lab, property: Claim) -> Option<String> {
+    Some(shortest_counterexample(model, property)?.join("\n"))
 }
 
 fn unindented(text: &str) -> String {

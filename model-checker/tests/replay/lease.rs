@@ -1,8 +1,8 @@
-//! What the search finds about a lease, done to a whole lab.
+//! Replays lease schedules in the simulator.
 
-use crate::draw::Draw;
-use crate::playing::{must_play, play};
-use crate::schedules::{search, walk};
+use crate::draw::Rng;
+use crate::playing::{assert_script_passes, run_script};
+use crate::schedules::{search, random_walk};
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
@@ -12,7 +12,7 @@ use search::lease::schedule::replay;
 use search::replay::Unplayable;
 use search::report::{Found, Report, advance, explorer};
 
-const STORIES: [Story; 8] = [
+const WORKLOADS: [Story; 8] = [
     Story::Write,
     Story::Renew,
     Story::Queue,
@@ -23,7 +23,7 @@ const STORIES: [Story; 8] = [
     Story::ReadFirst,
 ];
 
-pub fn contest(story: Story) -> Contest {
+pub fn repaired_model(story: Story) -> Contest {
     Contest {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
@@ -39,103 +39,103 @@ fn without<R: Rules>(rule: &str) -> R {
     rules
 }
 
-/// Searches, replays, and compares what is broken.
+/// Finds a counterexample, checks which invariants it violates, and replays it.
 #[track_caller]
-fn check_broken(contest: Contest, expected: &str) {
-    let (claims, schedule) = search(contest).0.expect("something breaks");
-    let words: Vec<_> = claims.iter().map(|claim| claim.words()).collect();
-    assert_eq!(words.join(", "), expected);
-    let script = replay(&contest, &claims, &schedule).expect("it can be replayed").script;
-    must_play(&script);
+fn assert_replayable_violation(model: Contest, expected: &str) {
+    let (violated, schedule) = search(model).0.expect("a counterexample");
+    let labels: Vec<_> = violated.iter().map(|property| property.words()).collect();
+    assert_eq!(labels.join(", "), expected);
+    let script = replay(&model, &violated, &schedule).expect("the schedule is replayable").script;
+    assert_script_passes(&script);
 }
 
 #[test]
-fn each_rule_is_broken_and_replayed() {
-    let lease = |rule, story| Contest { lease: without(rule), ..contest(story) };
-    let fence = |rule, story| Contest { fence: without(rule), ..contest(story) };
-    check_broken(lease("renew_proves_grant", Story::Renew), "no lost updates");
-    check_broken(lease("remember_requests", Story::Write), "one grant per request");
-    check_broken(lease("check_not_after", Story::Queue), "no late grant");
-    check_broken(lease("fifo_queue", Story::Return), "first come, first served");
-    check_broken(lease("keep_lock_delay", Story::LockDelay), "lock delay respected");
-    check_broken(lease("keep_token", Story::Renew), "monotonic tokens");
-    check_broken(fence("fence_per_lease", Story::OwnKeys), "no stale reads");
-    check_broken(fence("check_sequence", Story::TwoKeys), "writes in sequence");
-    check_broken(fence("fence_reads", Story::Write), "no stale reads");
-    check_broken(fence("check_version", Story::ReadFirst), "no lost updates");
-    let times = Times { losses: 1, ..contest(Story::Write).times };
-    check_broken(
+fn disabling_each_rule_yields_a_replayable_counterexample() {
+    let lease = |rule, story| Contest { lease: without(rule), ..repaired_model(story) };
+    let fence = |rule, story| Contest { fence: without(rule), ..repaired_model(story) };
+    assert_replayable_violation(lease("renew_proves_grant", Story::Renew), "no lost updates");
+    assert_replayable_violation(lease("remember_requests", Story::Write), "one grant per request");
+    assert_replayable_violation(lease("check_not_after", Story::Queue), "no late grant");
+    assert_replayable_violation(lease("fifo_queue", Story::Return), "first come, first served");
+    assert_replayable_violation(lease("keep_lock_delay", Story::LockDelay), "lock delay respected");
+    assert_replayable_violation(lease("keep_token", Story::Renew), "monotonic tokens");
+    assert_replayable_violation(fence("fence_per_lease", Story::OwnKeys), "no stale reads");
+    assert_replayable_violation(fence("check_sequence", Story::TwoKeys), "writes in sequence");
+    assert_replayable_violation(fence("fence_reads", Story::Write), "no stale reads");
+    assert_replayable_violation(fence("check_version", Story::ReadFirst), "no lost updates");
+    let times = Times { losses: 1, ..repaired_model(Story::Write).times };
+    assert_replayable_violation(
         Contest { times, ..lease("notice_lost_storage", Story::Write) },
         "monotonic tokens",
     );
-    check_broken(Contest { times, ..fence("notice_lost_storage", Story::Write) }, "no stale reads");
-    let mut open = contest(Story::Write);
-    open.fence.guard = Guard::None;
-    check_broken(open, "no stale writes");
+    assert_replayable_violation(Contest { times, ..fence("notice_lost_storage", Story::Write) }, "no stale reads");
+    let mut unguarded = repaired_model(Story::Write);
+    unguarded.fence.guard = Guard::None;
+    assert_replayable_violation(unguarded, "no stale writes");
 }
 
-/// As the page is told it: with the words and the steps of the replay.
-fn found(contest: Contest, promise: Option<&str>) -> Found {
-    let mut explorer = explorer(contest, promise);
+/// Returns the counterexample as the UI receives it, with labels and replay steps.
+fn find_counterexample(model: Contest, invariant: Option<&str>) -> Found {
+    let mut explorer = explorer(model, invariant);
     loop {
-        match advance(&mut explorer, &contest, 10_000) {
+        match advance(&mut explorer, &model, 10_000) {
             Report::Searching(_) => {}
-            Report::Broken(found) => return found,
+            Report::Broken(counterexample) => return counterexample,
             report => panic!("{report:?}"),
         }
     }
 }
 
 #[test]
-fn one_promise_can_be_asked_for() {
+fn search_can_target_one_invariant() {
     let published = Contest {
         lease: LeaseRules::published(),
         fence: FenceRules { atomic_write: true, ..FenceRules::published() },
         claims: false,
-        ..contest(Story::Write)
+        ..repaired_model(Story::Write)
     };
-    let first = found(published, None);
+    let first = find_counterexample(published, None);
     assert_eq!(first.claims, ["one grant per request"]);
     assert_eq!(first.steps, ["A requests the lease", "Retry: A requests the lease"]);
-    let lost = found(published, Some("no lost updates"));
+    let lost = find_counterexample(published, Some("no lost updates"));
     assert_eq!(lost.claims, ["no lost updates"]);
-    assert_eq!(found(published, Some("no lost update")), lost, "the stable name also works");
-    for one in [first, lost] {
-        let replay = one.replay.expect("it can be replayed");
+    assert_eq!(find_counterexample(published, Some("no lost update")), lost, "the stable name also works");
+    for counterexample in [first, lost] {
+        let replay = counterexample.replay.expect("the schedule is replayable");
         let titles: Vec<_> = replay.steps.into_iter().map(|step| step.title).collect();
-        assert_eq!(titles, one.steps);
-        must_play(&replay.script);
+        assert_eq!(titles, counterexample.steps);
+        assert_script_passes(&replay.script);
     }
 }
 
-/// Schedules of every kind of step, drawn at random: each object ends as the search says.
+/// Replays random schedules. Each object must end in the state that the model predicts.
 #[test]
-fn any_schedule_can_be_replayed() {
+fn random_schedules_replay_in_the_simulator() {
     let (mut n_played, mut problems) = (0, Vec::new());
     for seed in 0..400 {
-        let mut draw = Draw::new(seed);
-        let mut contest = contest(STORIES[draw.below(8) as usize]);
-        for (rule, value) in contest.lease.entries() {
-            if value == RuleValue::Switch(true) && draw.chance(15) {
-                contest.lease.set(rule, &RuleValue::Switch(false)).unwrap();
+        let mut rng = Rng::new(seed);
+        let mut model = repaired_model(WORKLOADS[rng.below(8) as usize]);
+        for (rule, value) in model.lease.entries() {
+            if value == RuleValue::Switch(true) && rng.chance(15) {
+                model.lease.set(rule, &RuleValue::Switch(false)).unwrap();
             }
         }
-        for (rule, value) in contest.fence.entries() {
-            if value == RuleValue::Switch(true) && rule != "token_in_file" && draw.chance(15) {
-                contest.fence.set(rule, &RuleValue::Switch(false)).unwrap();
+        for (rule, value) in model.fence.entries() {
+            if value == RuleValue::Switch(true) && rule != "token_in_file" && rng.chance(15) {
+                model.fence.set(rule, &RuleValue::Switch(false)).unwrap();
             }
         }
-        contest.times = Times { ticks: 3, steps_back: 1, resends: 2, crashes: 1, losses: 1 };
-        let schedule = walk(&contest, 24, &mut draw);
-        match replay(&contest, &[], &schedule) {
-            Ok(found) => {
+        model.times = Times { ticks: 3, steps_back: 1, resends: 2, crashes: 1, losses: 1 };
+        let schedule = random_walk(&model, 24, &mut rng);
+        match replay(&model, &[], &schedule) {
+            Ok(replayed) => {
                 n_played += 1;
-                if let Err(problem) = play(&found.script) {
-                    problems.push(format!("seed {seed}: {problem}\n{}", found.script));
+                if let Err(problem) = run_script(&replayed.script) {
+                    problems.push(format!("seed {seed}: {problem}\n{}", replayed.script));
                 }
             }
             Err(Unplayable::BetweenTwoWrites) => {}
-            Err(why) => panic!("seed {seed}: {why}"),
+            Err(reason) => panic!("seed {seed}: {reason}"),
         }
     }
     let n_problems = problems.len();

@@ -1,4 +1,4 @@
-//! A script, played in the simulator.
+//! Runs scripts in the simulator.
 
 use std::rc::Rc;
 
@@ -7,8 +7,8 @@ use lessons::script::parse;
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 
-/// Runs it; how it differs from what it says, if it does.
-pub fn play(text: &str) -> Result<(), String> {
+/// Runs a script. Returns a parse error, a run error or the first failed assertion as text.
+pub fn run_script(text: &str) -> Result<(), String> {
     let parsed = parse(text).map_err(|error| error.to_string())?;
     let driver = Rc::new(SimDriver::new(1_700_000_000_000, Preset::Repaired));
     let mut runner = Runner::new(parsed, driver);
@@ -29,10 +29,10 @@ pub fn play(text: &str) -> Result<(), String> {
     }
 }
 
-/// Runs it, and shows all of it when it differs.
+/// Runs a script. On failure, panics with the error and the whole script.
 #[track_caller]
-pub fn must_play(text: &str) {
-    if let Err(problem) = play(text) {
+pub fn assert_script_passes(text: &str) {
+    if let Err(problem) = run_script(text) {
         panic!("{problem}\n{text}");
     }
 }

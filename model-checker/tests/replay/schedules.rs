@@ -1,15 +1,15 @@
-//! Where schedules come from: a search, or chance.
+//! Produces schedules by exhaustive search or by random walk.
 
 use search::{Explorer, Verdict, World};
 
-use crate::draw::Draw;
+use crate::draw::Rng;
 
-/// What is broken, and the schedule that breaks it.
-pub type Found<W> = (Vec<<W as World>::Claim>, Vec<<W as World>::Action>);
+/// The violated invariants and the schedule that violates them.
+pub type Violation<M> = (Vec<<M as World>::Claim>, Vec<<M as World>::Action>);
 
-/// The shortest schedule that breaks anything, if one does, and how many states were seen.
-pub fn search<W: World>(world: W) -> (Option<Found<W>>, usize) {
-    let mut explorer = Explorer::new(world);
+/// Returns the shortest counterexample to any invariant, if any, and the number of states explored.
+pub fn search<M: World>(model: M) -> (Option<Violation<M>>, usize) {
+    let mut explorer = Explorer::new(model);
     let verdict = loop {
         if let Some(verdict) = explorer.advance(10_000) {
             break verdict;
@@ -22,16 +22,16 @@ pub fn search<W: World>(world: W) -> (Option<Found<W>>, usize) {
     }
 }
 
-/// So many steps at most, each drawn from what can happen then.
-pub fn walk<W: World>(world: &W, n_steps: usize, draw: &mut Draw) -> Vec<W::Action> {
-    let (mut state, mut schedule) = (world.start(), Vec::new());
+/// Returns a schedule of up to `n_steps` actions, each chosen at random from those enabled.
+pub fn random_walk<M: World>(model: &M, n_steps: usize, rng: &mut Rng) -> Vec<M::Action> {
+    let (mut state, mut schedule) = (model.start(), Vec::new());
     for _ in 0..n_steps {
-        let mut actions = world.actions(&state);
+        let mut actions = model.actions(&state);
         if actions.is_empty() {
             break;
         }
-        let action = actions.swap_remove(draw.below(actions.len() as u64) as usize);
-        let Some(next) = world.next(&state, &action) else { break };
+        let action = actions.swap_remove(rng.below(actions.len() as u64) as usize);
+        let Some(next) = model.next(&state, &action) else { break };
         schedule.push(action);
         state = next;
     }

@@ -1,63 +1,63 @@
-//! What the search finds about a silent coordinator, done to a whole lab.
+//! Replays three-phase commit and Paxos Commit schedules in the simulator.
 
-use crate::draw::Draw;
-use crate::playing::{must_play, play};
-use crate::schedules::{search, walk};
+use crate::draw::Rng;
+use crate::playing::{assert_script_passes, run_script};
+use crate::schedules::{search, random_walk};
 use search::nonblocking::schedule::replay;
 use search::nonblocking::{Protocol, Silence, Times};
 
-const USUAL: Times =
+const DEFAULT_BOUNDS: Times =
     Times { crashes: 1, rings: 0, alone: 2, account_crashes: 0, losses: 0, disks: 0 };
 
-fn plan(protocol: Protocol) -> Silence {
+fn repaired_model(protocol: Protocol) -> Silence {
     Silence {
         protocol,
         keep_promise: true,
         notice_lost_storage: true,
         is_timely: true,
-        times: USUAL,
+        times: DEFAULT_BOUNDS,
     }
 }
 
-/// Searches, replays, and compares what is broken.
+/// Finds a counterexample, checks which invariants it violates, and replays it.
 #[track_caller]
-fn check_broken(plan: Silence, expected: &str) {
-    let (claims, schedule) = search(plan).0.expect("something breaks");
-    let words: Vec<_> = claims.iter().map(|claim| claim.words()).collect();
-    assert_eq!(words.join(", "), expected);
-    let script = replay(&plan, &claims, &schedule).expect("it can be replayed").script;
-    must_play(&script);
+fn assert_replayable_violation(model: Silence, expected: &str) {
+    let (violated, schedule) = search(model).0.expect("a counterexample");
+    let labels: Vec<_> = violated.iter().map(|property| property.words()).collect();
+    assert_eq!(labels.join(", "), expected);
+    let script = replay(&model, &violated, &schedule).expect("the schedule is replayable").script;
+    assert_script_passes(&script);
 }
 
 #[test]
-fn what_breaks_is_replayed() {
-    let three_phase = plan(Protocol::ThreePhase);
-    check_broken(Silence { is_timely: false, ..three_phase }, "agreement, money conserved");
-    let times = Times { losses: 1, ..USUAL };
-    check_broken(Silence { times, ..three_phase }, "agreement, money conserved");
-    let times = Times { crashes: 0, alone: 1, ..USUAL };
-    let paxos = Silence { keep_promise: false, is_timely: false, times, ..plan(Protocol::Paxos) };
-    check_broken(paxos, "agreement");
+fn counterexamples_replay_in_the_simulator() {
+    let three_phase = repaired_model(Protocol::ThreePhase);
+    assert_replayable_violation(Silence { is_timely: false, ..three_phase }, "agreement, money conserved");
+    let times = Times { losses: 1, ..DEFAULT_BOUNDS };
+    assert_replayable_violation(Silence { times, ..three_phase }, "agreement, money conserved");
+    let times = Times { crashes: 0, alone: 1, ..DEFAULT_BOUNDS };
+    let paxos = Silence { keep_promise: false, is_timely: false, times, ..repaired_model(Protocol::Paxos) };
+    assert_replayable_violation(paxos, "agreement");
     let times = Times { disks: 1, ..times };
     let forgetful = Silence { keep_promise: true, notice_lost_storage: false, times, ..paxos };
-    check_broken(forgetful, "agreement");
+    assert_replayable_violation(forgetful, "agreement");
 }
 
-/// Schedules of every kind of step, drawn at random: each object ends as the search says.
+/// Replays random schedules. Each object must end in the state that the model predicts.
 #[test]
-fn any_schedule_can_be_replayed() {
+fn random_schedules_replay_in_the_simulator() {
     let mut problems = Vec::new();
     for seed in 0..400 {
-        let mut draw = Draw::new(seed);
-        let protocol = if draw.chance(50) { Protocol::Paxos } else { Protocol::ThreePhase };
+        let mut rng = Rng::new(seed);
+        let protocol = if rng.chance(50) { Protocol::Paxos } else { Protocol::ThreePhase };
         let times =
             Times { crashes: 2, rings: 2, alone: 2, account_crashes: 2, losses: 2, disks: 2 };
-        let keep_promise = !draw.chance(30);
-        let (notice_lost_storage, is_timely) = (!draw.chance(30), draw.chance(30));
-        let plan = Silence { protocol, keep_promise, notice_lost_storage, is_timely, times };
-        let found = replay(&plan, &[], &walk(&plan, 30, &mut draw)).expect("it can be replayed");
-        if let Err(problem) = play(&found.script) {
-            problems.push(format!("seed {seed}: {problem}\n{}", found.script));
+        let keep_promise = !rng.chance(30);
+        let (notice_lost_storage, is_timely) = (!rng.chance(30), rng.chance(30));
+        let model = Silence { protocol, keep_promise, notice_lost_storage, is_timely, times };
+        let replayed = replay(&model, &[], &random_walk(&model, 30, &mut rng)).expect("the schedule is replayable");
+        if let Err(problem) = run_script(&replayed.script) {
+            problems.push(format!("seed {seed}: {problem}\n{}", replayed.script));
         }
     }
     let n_problems = problems.len();

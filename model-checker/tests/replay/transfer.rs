@@ -1,15 +1,15 @@
-//! What the search finds about a transfer, done to a whole lab.
+//! Replays two-phase commit schedules in the simulator.
 
-use crate::draw::Draw;
-use crate::playing::{must_play, play};
-use crate::schedules::{search, walk};
+use crate::draw::Rng;
+use crate::playing::{assert_script_passes, run_script};
+use crate::schedules::{search, random_walk};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
 use search::{Action, Also, Bounds, Claim, Transfer};
 use search::{replay::Unplayable, transfer::schedule::replay};
 
-/// What the page begins with.
-const USUAL: Bounds = Bounds {
+/// The UI's default bounds.
+const DEFAULT_BOUNDS: Bounds = Bounds {
     runs: 2,
     crashes: 1,
     rings: 1,
@@ -26,78 +26,79 @@ fn without(rule: &str) -> TwoPhaseRules {
     rules
 }
 
-fn plan(rules: TwoPhaseRules) -> Transfer {
-    Transfer { rules, n_accounts: 2, says_no: false, also: Also::Nothing, bounds: USUAL }
+fn two_accounts(rules: TwoPhaseRules) -> Transfer {
+    Transfer { rules, n_accounts: 2, says_no: false, also: Also::Nothing, bounds: DEFAULT_BOUNDS }
 }
 
+/// Finds a counterexample, checks its violations, length and state count, and replays it.
 #[track_caller]
-fn check_broken(plan: Transfer, claims: &[Claim], n_steps: usize, n_states: usize) {
-    let (found, n_seen) = search(plan);
-    let (broken, schedule) = found.expect("something breaks");
-    let script = replay(&plan, &broken, &schedule).expect("it can be replayed").script;
-    assert_eq!((&broken[..], schedule.len(), n_seen), (claims, n_steps, n_states), "{script}");
-    must_play(&script);
+fn assert_replayable_violation(model: Transfer, expected: &[Claim], n_steps: usize, n_states: usize) {
+    let (found, n_seen) = search(model);
+    let (violated, schedule) = found.expect("a counterexample");
+    let script = replay(&model, &violated, &schedule).expect("the schedule is replayable").script;
+    assert_eq!((&violated[..], schedule.len(), n_seen), (expected, n_steps, n_states), "{script}");
+    assert_script_passes(&script);
 }
 
 #[test]
-fn each_rule_that_carries_safety_is_broken_and_replayed() {
+fn disabling_each_required_rule_yields_a_replayable_counterexample() {
     use Claim::{Agreement, NobodyStuck, NothingLeft, Stability, Validity};
-    check_broken(plan(without("write_once_decision")), &[Stability], 6, 1_903);
-    check_broken(plan(without("alarm_with_preparing")), &[NobodyStuck], 5, 119);
+    assert_replayable_violation(two_accounts(without("write_once_decision")), &[Stability], 6, 1_903);
+    assert_replayable_violation(two_accounts(without("alarm_with_preparing")), &[NobodyStuck], 5, 119);
     let both = [Agreement, Validity];
-    check_broken(plan(without("alarm_records_abort_first")), &both, 7, 2_276);
-    check_broken(plan(without("abort_tombstone")), &[NothingLeft], 7, 6_178);
-    check_broken(plan(TwoPhaseRules::published()), &[NobodyStuck], 5, 281);
+    assert_replayable_violation(two_accounts(without("alarm_records_abort_first")), &both, 7, 2_276);
+    assert_replayable_violation(two_accounts(without("abort_tombstone")), &[NothingLeft], 7, 6_178);
+    assert_replayable_violation(two_accounts(TwoPhaseRules::published()), &[NobodyStuck], 5, 281);
     let bounds = Bounds { runs: 1, disks: 1, inquiries: 1, ..Bounds::default() };
-    let lost = Transfer { bounds, ..plan(without("notice_lost_log")) };
-    check_broken(lost, &[Agreement], 9, 353);
+    let lost = Transfer { bounds, ..two_accounts(without("notice_lost_log")) };
+    assert_replayable_violation(lost, &[Agreement], 9, 353);
 }
 
-/// The rules of which one transfer with honest callers shows nothing.
+/// These rules make no difference to a single transfer, so each case adds an extra request.
 #[test]
-fn the_rules_about_legs_and_money_are_broken_and_replayed() {
-    let also = |also, rules| Transfer { also, ..plan(rules) };
+fn disabling_leg_and_balance_rules_yields_replayable_counterexamples() {
+    let with_extra = |also, rules| Transfer { also, ..two_accounts(rules) };
     let bounds = Bounds { runs: 1, ..Bounds::default() };
-    let plain = |one: Transfer| Transfer { bounds, ..one };
-    check_broken(
-        plain(also(Also::SecondTransfer, without("reserve_holds"))),
+    let without_faults = |model: Transfer| Transfer { bounds, ..model };
+    assert_replayable_violation(
+        without_faults(with_extra(Also::SecondTransfer, without("reserve_holds"))),
         &[Claim::NoOverdraft],
         12,
         288,
     );
-    check_broken(
-        plain(also(Also::OtherLegs, without("compare_legs"))),
+    assert_replayable_violation(
+        without_faults(with_extra(Also::OtherLegs, without("compare_legs"))),
         &[Claim::ToldOfItsOwnLegs],
         6,
         36,
     );
     let mut rules = without("reject_duplicate_legs");
     rules.set("compare_legs", &RuleValue::Switch(false)).unwrap();
-    check_broken(plain(also(Also::TwiceNamed, rules)), &[Claim::MoneyConserved], 10, 55);
-    for clean in [Also::SecondTransfer, Also::OtherLegs, Also::TwiceNamed] {
-        assert_eq!(search(plain(also(clean, TwoPhaseRules::repaired()))).0, None, "{clean:?}");
+    assert_replayable_violation(without_faults(with_extra(Also::TwiceNamed, rules)), &[Claim::MoneyConserved], 10, 55);
+    for extra in [Also::SecondTransfer, Also::OtherLegs, Also::TwiceNamed] {
+        assert_eq!(search(without_faults(with_extra(extra, TwoPhaseRules::repaired()))).0, None, "{extra:?}");
     }
-    // With the other rule on, the second of the two legs is refused: nothing is lost.
-    let alone = plain(also(Also::TwiceNamed, without("reject_duplicate_legs")));
-    assert_eq!(search(alone).0, None);
+    // With `compare_legs` on, the participant rejects the second leg, so money is conserved.
+    let one_rule_off = without_faults(with_extra(Also::TwiceNamed, without("reject_duplicate_legs")));
+    assert_eq!(search(one_rule_off).0, None);
 }
 
 #[test]
-fn with_every_rule_on_nothing_is_found_and_every_state_is_seen() {
-    assert_eq!(search(plan(TwoPhaseRules::repaired())), (None, 298_310));
+fn repaired_rules_have_no_counterexample() {
+    assert_eq!(search(two_accounts(TwoPhaseRules::repaired())), (None, 298_310));
 }
 
-/// Schedules of every kind of step, drawn at random: real or not, each object ends as the
-/// search says.
+/// Replays random schedules that cover every kind of action, whether or not they violate an
+/// invariant. Each object must end in the state that the model predicts.
 #[test]
-fn any_schedule_can_be_replayed() {
+fn random_schedules_replay_in_the_simulator() {
     let (mut n_played, mut n_unplayable, mut problems) = (0, 0, Vec::new());
     let mut kinds = [0; 12];
     for seed in 0..400 {
-        let mut draw = Draw::new(seed);
+        let mut rng = Rng::new(seed);
         let mut rules = TwoPhaseRules::repaired();
         for (rule, _) in TwoPhaseRules::repaired().entries() {
-            if draw.chance(20) {
+            if rng.chance(20) {
                 rules.set(rule, &RuleValue::Switch(false)).unwrap();
             }
         }
@@ -111,21 +112,21 @@ fn any_schedule_can_be_replayed() {
             inquiries: 1,
             disks: 1,
         };
-        let n_accounts = 2 + draw.below(2) as u8;
+        let n_accounts = 2 + rng.below(2) as u8;
         let also = [Also::Nothing, Also::OtherLegs, Also::SecondTransfer, Also::TwiceNamed];
-        let also = also[draw.below(4) as usize];
-        let plan = Transfer { rules, n_accounts, says_no: draw.chance(20), also, bounds };
-        let schedule = walk(&plan, 16, &mut draw);
-        schedule.iter().for_each(|action| kinds[kind(action)] += 1);
-        match replay(&plan, &[], &schedule) {
-            Ok(found) => {
+        let also = also[rng.below(4) as usize];
+        let model = Transfer { rules, n_accounts, says_no: rng.chance(20), also, bounds };
+        let schedule = random_walk(&model, 16, &mut rng);
+        schedule.iter().for_each(|action| kinds[kind_index(action)] += 1);
+        match replay(&model, &[], &schedule) {
+            Ok(replayed) => {
                 n_played += 1;
-                if let Err(problem) = play(&found.script) {
-                    problems.push(format!("seed {seed}: {problem}\n{}", found.script));
+                if let Err(problem) = run_script(&replayed.script) {
+                    problems.push(format!("seed {seed}: {problem}\n{}", replayed.script));
                 }
             }
             Err(Unplayable::BetweenTwoWrites) => n_unplayable += 1,
-            Err(why) => panic!("seed {seed}: {why}"),
+            Err(reason) => panic!("seed {seed}: {reason}"),
         }
     }
     let n_problems = problems.len();
@@ -134,7 +135,7 @@ fn any_schedule_can_be_replayed() {
     assert!(kinds.iter().all(|n| *n > 0), "every kind of step: {kinds:?}");
 }
 
-fn kind(action: &Action) -> usize {
+fn kind_index(action: &Action) -> usize {
     match action {
         Action::Run(_) => 0,
         Action::Arrive(_) => 1,
