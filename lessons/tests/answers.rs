@@ -1,5 +1,5 @@
-//! What answers a question: the build proves it when the step is over, and the page reads it from
-//! the log whenever somebody looks back.
+//! Checks that a prediction question gets the same answer in both places that compute it: the build
+//! when the step ends, and the UI from the log at any later time.
 
 use std::fs;
 use std::path::Path;
@@ -20,51 +20,51 @@ fn scripts() -> Vec<(String, Script)> {
     files.map(read).collect()
 }
 
-/// Plays a script for a reader who thinks for this long after each step. For every question its id,
-/// what answered it at the end of its step, and what the whole log says later.
-fn answers(script: &Script, variant: &str, thinks_ms: u64) -> Vec<(String, [Option<String>; 2])> {
+/// Runs a script with a pause of `pause_ms` after each step. For each question, returns its ID, its
+/// answer at the end of the step, and its answer as computed later from the log.
+fn answers(script: &Script, variant: &str, pause_ms: u64) -> Vec<(String, [Option<String>; 2])> {
     let driver = Rc::new(SimDriver::new(1_700_000_000_000, script.preset(variant)));
     let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
     let mut reports = Vec::new();
     while let Some(report) = block_on(runner.run_step()).unwrap() {
         reports.push(report);
-        block_on(runner.perform(Command::Wait(thinks_ms))).unwrap();
+        block_on(runner.perform(Command::Wait(pause_ms))).unwrap();
     }
     let log = driver.world().log().to_vec();
-    let begins = |id: &str| log.iter().position(|event| event.kind.step() == Some(id));
-    let mut found = Vec::new();
+    let step_start = |id: &str| log.iter().position(|event| event.kind.step() == Some(id));
+    let mut results = Vec::new();
     for (index, report) in reports.iter().enumerate() {
         let step = script.steps.iter().find(|step| step.id == report.step).unwrap();
-        let Some(asked) = step.prediction(variant) else { continue };
-        let next = reports.get(index + 1).and_then(|next| begins(&next.step));
-        let later = answer(asked, log[..next.unwrap_or(log.len())].iter().rev());
-        found.push((asked.id.clone(), [report.answer.clone(), later]));
+        let Some(prediction) = step.prediction(variant) else { continue };
+        let next = reports.get(index + 1).and_then(|next| step_start(&next.step));
+        let later = answer(prediction, log[..next.unwrap_or(log.len())].iter().rev());
+        results.push((prediction.id.clone(), [report.answer.clone(), later]));
     }
-    found
+    results
 }
 
 #[test]
-fn an_answer_is_the_same_at_once_and_later() {
-    let mut n_asked = 0;
+fn answer_from_the_log_matches_answer_at_end_of_step() {
+    let mut n_questions = 0;
     for (name, script) in scripts() {
         for variant in &script.variants {
-            for thinks_ms in [0, 20_000] {
-                for (id, [at_once, later]) in answers(&script, &variant.id, thinks_ms) {
-                    n_asked += 1;
-                    assert!(at_once.is_some(), "{name} [{}] {id}", variant.id);
-                    assert_eq!(at_once, later, "{name} [{}] {id}, {thinks_ms}", variant.id);
+            for pause_ms in [0, 20_000] {
+                for (id, [immediate, later]) in answers(&script, &variant.id, pause_ms) {
+                    n_questions += 1;
+                    assert!(immediate.is_some(), "{name} [{}] {id}", variant.id);
+                    assert_eq!(immediate, later, "{name} [{}] {id}, {pause_ms}", variant.id);
                 }
             }
         }
     }
-    assert!(n_asked > 100, "{n_asked}");
+    assert!(n_questions > 100, "{n_questions}");
 }
 
 #[test]
-fn who_is_not_let_through_has_its_answer_from_the_gateway() {
+fn unrouted_request_takes_its_answer_from_the_gateway() {
     let (_, script) =
         scripts().into_iter().find(|(name, _)| name == "the-bootstrap-cycle").unwrap();
-    let found = answers(&script, "cycle", 0);
-    let rollback = found.iter().find(|(id, _)| id == "rollback").unwrap();
+    let results = answers(&script, "cycle", 0);
+    let rollback = results.iter().find(|(id, _)| id == "rollback").unwrap();
     assert_eq!(rollback.1, [Some("no_route".to_owned()), Some("no_route".to_owned())]);
 }

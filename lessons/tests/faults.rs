@@ -1,4 +1,4 @@
-//! What clients and networks can do to each other, as short scripts in the simulator.
+//! Tests client, network and object faults with short scripts in the simulator.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -15,11 +15,11 @@ use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
 
-const HEAD: &str = "clients A B\nlease orders\nresource ledger\nshard stock\nstep one \"One\"\n";
+const PREAMBLE: &str = "clients A B\nlease orders\nresource ledger\nshard stock\nstep one \"One\"\n";
 
 fn run(text: &str) -> Result<Rc<SimDriver>, RunError> {
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let script = parse(&format!("{HEAD}{text}")).unwrap_or_else(|error| panic!("{error}"));
+    let script = parse(&format!("{PREAMBLE}{text}")).unwrap_or_else(|error| panic!("{error}"));
     let mut runner = Runner::new(script, Rc::clone(&driver));
     for report in block_on(runner.run_to_end())? {
         for check in report.checks() {
@@ -34,8 +34,8 @@ fn check(text: &str) -> Rc<SimDriver> {
 }
 
 #[test]
-fn two_writes_of_one_client_can_be_on_their_way_at_once() {
-    // Case C4: the mark first, the payload later, so the older value lands last.
+fn client_can_have_two_writes_in_flight() {
+    // Case C4: the high-water mark is raised before the value is stored, so the older value wins.
     check(
         "rules orders published\nrules ledger published\nslow ledger write 600ms times=1\n\
          A acquire orders ttl=1h\nstart A write ledger balance=1\nA renew orders ttl=1h\n\
@@ -51,23 +51,23 @@ fn a_paused_client_reads_its_reply_when_it_resumes() {
          finish A\n-> granted token=1\n",
     );
     let world = driver.world();
-    let at = |wanted: &str| {
+    let position = |wanted: &str| {
         let is_wanted = |kind: &TraceKind| format!("{kind:?}").starts_with(wanted);
         world.log().iter().position(|event| is_wanted(&event.kind)).expect(wanted)
     };
-    assert!(at("LeaseGranted") < at("ClientResumed"));
-    assert!(at("ClientResumed") < at("ReplyReceived"));
+    assert!(position("LeaseGranted") < position("ClientResumed"));
+    assert!(position("ClientResumed") < position("ReplyReceived"));
 }
 
 #[test]
-fn a_paused_client_does_nothing() {
+fn command_for_a_paused_client_is_an_error() {
     let error = run("pause A\nA acquire orders ttl=1h\n").err().unwrap();
     assert_eq!(error.line, 7);
     assert!(error.problem.contains("resume it first"), "{error}");
 }
 
 #[test]
-fn who_is_told_that_another_holds_the_lease_stops_believing_in_its_own() {
+fn client_drops_its_lease_on_learning_of_another_holder() {
     check(
         "A acquire orders ttl=1h\n-> granted token=1\nA acquire orders ttl=1h\n\
          -> refused holder=A\nA check orders\n-> valid\nclock orders +2h\n\
@@ -77,7 +77,7 @@ fn who_is_told_that_another_holds_the_lease_stops_believing_in_its_own() {
 }
 
 #[test]
-fn a_value_that_nobody_knows_yet_is_reported_with_what_to_do() {
+fn missing_value_or_token_is_reported_with_its_cause() {
     let error = run("A acquire orders ttl=1h\nA write ledger balance=A.balance+1\n").err().unwrap();
     assert!(error.problem.contains("A.balance is not known yet"), "{error}");
     let error = run("A write ledger balance=1\n").err().unwrap();
@@ -85,7 +85,7 @@ fn a_value_that_nobody_knows_yet_is_reported_with_what_to_do() {
 }
 
 #[test]
-fn a_queued_client_asks_again_until_it_is_its_turn() {
+fn queued_client_retries_until_granted() {
     check(
         "A acquire orders ttl=1s\nB await orders ttl=1s request=r1 wait=5s\n-> granted token=2\n\
          A acquire orders ttl=1s request=r2 wait=2s\n-> queued position=1\n\
@@ -106,7 +106,7 @@ fn messages_are_dropped_delayed_and_duplicated() {
          A apply stock apples+=3 id=o1\n-> applied seq=1 value=3\nexpect stock.apples=6\n\
          expect broken one_effect_per_op_id\n",
     );
-    // The paper's fence, and a write that was slow on its way (case C1).
+    // The paper's fence accepts a stale write that was delayed in transit (case C1).
     check(
         "rules ledger published atomic_write=on\nA acquire orders ttl=1s\n\
          delay request from A 1500ms\nstart A write ledger balance=1\n\
@@ -120,7 +120,7 @@ fn messages_are_dropped_delayed_and_duplicated() {
 }
 
 #[test]
-fn objects_are_cut_off_crashed_and_put_right() {
+fn objects_recover_from_partitions_and_crashes() {
     check(
         "unreachable orders acquire from=A times=1\nA acquire orders ttl=1h\n-> unreachable\n\
          A acquire orders ttl=1h\n-> granted token=1\n\
@@ -133,9 +133,9 @@ fn objects_are_cut_off_crashed_and_put_right() {
 }
 
 #[test]
-fn a_single_command_can_be_played_outside_a_script() {
+fn single_command_runs_outside_a_script() {
     let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
-    let script = parse(HEAD).unwrap();
+    let script = parse(PREAMBLE).unwrap();
     let command = lessons::script::parse_command(&script.cast, "A acquire orders ttl=1s").unwrap();
     let mut runner = Runner::new(script, driver);
     let report = block_on(runner.perform(command)).unwrap();
@@ -153,7 +153,7 @@ fn a_client_is_rebuilt_from_the_log() {
     let client = Client::restore(name, world.now_ms(), world.log());
     let lease = "orders".try_into().unwrap();
     assert_eq!(client.token(&lease).unwrap().get(), 1);
-    // Counted from the moment of sending, which was the first of all.
+    // The client counts the TTL from when it sent the request, at the start of the simulation.
     assert_eq!(client.belief(&lease).unwrap().until_ms, 1_000_000 + 3_600_000);
     assert_eq!(
         client.known(&lessons::script::Value::parse("A.balance").unwrap().terms[0].1),
@@ -164,20 +164,21 @@ fn a_client_is_rebuilt_from_the_log() {
     assert!(client.unreported().is_empty());
 }
 
-/// A simulated lab that cannot be reached for one report, the `n`th, or for one request.
-struct OneReportLost {
-    lab: SimDriver,
-    reports_until_lost: Cell<u32>,
-    requests_until_lost: Cell<u32>,
+/// A simulator driver that fails one report or one request. Each counter is the number of calls
+/// that succeed before the failure.
+struct FlakyDriver {
+    inner: SimDriver,
+    reports_until_failure: Cell<u32>,
+    requests_until_failure: Cell<u32>,
 }
 
-impl Driver for OneReportLost {
+impl Driver for FlakyDriver {
     fn now_ms(&self) -> u64 {
-        self.lab.now_ms()
+        self.inner.now_ms()
     }
 
     async fn sleep(&self, ms: u64) {
-        self.lab.sleep(ms).await;
+        self.inner.sleep(ms).await;
     }
 
     async fn send(
@@ -186,50 +187,50 @@ impl Driver for OneReportLost {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        let left = self.requests_until_lost.get();
-        self.requests_until_lost.set(left.wrapping_sub(1));
-        if left == 0 {
+        let remaining = self.requests_until_failure.get();
+        self.requests_until_failure.set(remaining.wrapping_sub(1));
+        if remaining == 0 {
             return Err(DriverError("the lab is busy".to_owned()));
         }
-        self.lab.send(to, envelope, request).await
+        self.inner.send(to, envelope, request).await
     }
 
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
-        self.lab.control(to, control).await
+        self.inner.control(to, control).await
     }
 
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {
-        let left = self.reports_until_lost.get();
-        self.reports_until_lost.set(left.wrapping_sub(1));
-        if left == 0 {
+        let remaining = self.reports_until_failure.get();
+        self.reports_until_failure.set(remaining.wrapping_sub(1));
+        if remaining == 0 {
             return Err(DriverError("no connection".to_owned()));
         }
-        self.lab.report(events).await
+        self.inner.report(events).await
     }
 
     async fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>, DriverError> {
-        self.lab.log_after(seq).await
+        self.inner.log_after(seq).await
     }
 
     fn idle(&self) -> bool {
-        self.lab.idle()
+        self.inner.idle()
     }
 }
 
 #[test]
-fn a_step_that_could_not_begin_is_still_the_next_one() {
+fn step_is_retried_if_reporting_its_start_fails() {
     let text = format!(
-        "{HEAD}wait 1ms\nA acquire orders ttl=1h\n-> granted token=1\nstep two \"Two\"\nwait 1ms\n\
+        "{PREAMBLE}wait 1ms\nA acquire orders ttl=1h\n-> granted token=1\nstep two \"Two\"\nwait 1ms\n\
          A release orders\n"
     );
-    // The variant's remark, which goes with the next report, step one's and step two's; the third
-    // report is what step one did.
-    for (lost, n_errors) in [(0, 0), (1, 1), (3, 1)] {
+    // Report 0 announces the variant and is resent with the next report if it fails. Reports 1 and
+    // 3 start the two steps. Report 2 carries the events of step one.
+    for (failing_report, n_errors) in [(0, 0), (1, 1), (3, 1)] {
         let script = parse(&text).expect("a script");
-        let driver = Rc::new(OneReportLost {
-            lab: SimDriver::new(1_000_000, Preset::Repaired),
-            reports_until_lost: Cell::new(lost),
-            requests_until_lost: Cell::new(u32::MAX),
+        let driver = Rc::new(FlakyDriver {
+            inner: SimDriver::new(1_000_000, Preset::Repaired),
+            reports_until_failure: Cell::new(failing_report),
+            requests_until_failure: Cell::new(u32::MAX),
         });
         let mut runner = Runner::new(script, Rc::clone(&driver));
         let mut ran = Vec::new();
@@ -242,26 +243,26 @@ fn a_step_that_could_not_begin_is_still_the_next_one() {
             }
         }
         let steps = vec!["one".to_owned(), "two".to_owned()];
-        assert_eq!((ran, n_failed), (steps, n_errors), "{lost}");
+        assert_eq!((ran, n_failed), (steps, n_errors), "{failing_report}");
     }
 }
 
 #[test]
-fn a_step_whose_first_request_is_refused_is_still_the_next_one() {
-    let text = format!("{HEAD}A acquire orders ttl=1h\n-> granted token=1\n");
-    let driver = Rc::new(OneReportLost {
-        lab: SimDriver::new(1_000_000, Preset::Repaired),
-        reports_until_lost: Cell::new(u32::MAX),
-        requests_until_lost: Cell::new(0),
+fn step_is_retried_if_its_first_request_fails() {
+    let text = format!("{PREAMBLE}A acquire orders ttl=1h\n-> granted token=1\n");
+    let driver = Rc::new(FlakyDriver {
+        inner: SimDriver::new(1_000_000, Preset::Repaired),
+        reports_until_failure: Cell::new(u32::MAX),
+        requests_until_failure: Cell::new(0),
     });
     let mut runner = Runner::new(parse(&text).expect("a script"), driver);
-    block_on(runner.run_step()).expect_err("the refusal");
-    let report = block_on(runner.run_step()).expect("an answer").expect("the same step");
+    block_on(runner.run_step()).expect_err("the injected failure");
+    let report = block_on(runner.run_step()).expect("the step runs").expect("the same step");
     assert_eq!((report.step.as_str(), report.is_as_expected()), ("one", true));
 }
 
 #[test]
-fn the_oldest_message_of_a_full_outbox_gives_way_and_the_log_says_so() {
+fn eviction_from_a_full_outbox_is_logged() {
     let names: Vec<_> = (1..=16).map(|n| format!("a{n}")).collect();
     let mut text = format!(
         "clients App\naccount {}\ntransaction t\nstep one \"One\"\ndelivery manual\nalarm t suppress\n",
@@ -282,13 +283,13 @@ fn the_oldest_message_of_a_full_outbox_gives_way_and_the_log_says_so() {
     let waiting = lessons::runner::delivery::waiting(world.log());
     assert_eq!(outbox.len(), protocol::host::OUTBOX_MAX);
     assert_eq!(
-        waiting.iter().map(|one| one.number).collect::<Vec<_>>(),
-        outbox.iter().map(|one| one.id).collect::<Vec<_>>()
+        waiting.iter().map(|message| message.number).collect::<Vec<_>>(),
+        outbox.iter().map(|message| message.id).collect::<Vec<_>>()
     );
 }
 
 #[test]
-fn a_fault_that_is_used_up_does_not_come_back_with_the_next_one() {
+fn adding_a_fault_does_not_restore_an_exhausted_one() {
     check(
         "unreachable orders times=1\nA acquire orders ttl=1h\n-> unreachable\n\
          unreachable orders from=B times=1\nA acquire orders ttl=1h\n-> granted token=1\n\
@@ -297,25 +298,25 @@ fn a_fault_that_is_used_up_does_not_come_back_with_the_next_one() {
 }
 
 #[test]
-fn a_letter_that_a_person_has_delivered_is_not_asked_for_again() {
+fn step_skips_a_manually_delivered_message_but_fails_on_a_dropped_one() {
     let text = "clients App\naccount a b\ntransaction t\nstep one \"One\"\n\
                 App open a balance=100\nApp open b balance=100\ndelivery manual\n\
                 start App run t a-30 b+30 within=10min\nwait 300ms\n\
                 step two \"Two\"\ndeliver t prepare to=a\nexpect a.t=prepared\n\
                 deliver t prepare to=b\nexpect b.t=prepared\n";
-    for (by_hand, goes_on) in
+    for (manual_command, should_continue) in
         [("deliver t prepare to=b", true), ("drop waiting t prepare to=b", false)]
     {
         let script = parse(text).expect("a script");
         let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-        let command = lessons::script::parse_command(&script.cast, by_hand).expect("a command");
+        let command = lessons::script::parse_command(&script.cast, manual_command).expect("a command");
         let mut runner = Runner::new(script, driver);
         block_on(runner.run_step()).expect("the first step");
-        block_on(runner.perform(command)).expect("it waits");
+        block_on(runner.perform(command)).expect("the message is held");
         match block_on(runner.run_step()) {
-            Ok(report) => assert!(goes_on && report.is_some_and(|one| one.is_as_expected())),
+            Ok(report) => assert!(should_continue && report.is_some_and(|report| report.is_as_expected())),
             Err(error) => assert!(
-                !goes_on && error.problem.contains("already delivered or dropped"),
+                !should_continue && error.problem.contains("already delivered or dropped"),
                 "{error}"
             ),
         }
@@ -323,11 +324,11 @@ fn a_letter_that_a_person_has_delivered_is_not_asked_for_again() {
 }
 
 #[test]
-fn a_majority_whose_answers_come_too_late_is_asked_for_longer_locks() {
+fn redlock_retries_with_a_longer_ttl_after_slow_responses() {
     let text = "clients A\nserver one two three\nstep one \"One\"\n\
                 delay reply to A 800ms\nA redlock ttl=500ms\n-> majority n_locked=3\n";
     let script = parse(text).expect("a script");
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let report = block_on(Runner::new(script, driver).run_step()).expect("an answer");
+    let report = block_on(Runner::new(script, driver).run_step()).expect("the step runs");
     assert!(report.expect("a step").is_as_expected());
 }

@@ -1,8 +1,8 @@
-//! Every script, in the simulator: its expectations, its recorded transcript, and a reader
-//! who takes her time.
+//! Runs every script in the simulator and checks its assertions and golden transcript. The
+//! assertions must also pass with long pauses, random latency and reloads between steps.
 //!
-//! `UPDATE_GOLDEN=1 cargo test -p lessons` rewrites `golden/*.txt`; read the difference
-//! before you commit it.
+//! `UPDATE_GOLDEN=1 cargo test -p lessons` rewrites `golden/*.txt`. Review the diff before you
+//! commit it.
 
 mod transcript;
 
@@ -25,13 +25,13 @@ fn folder(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
 }
 
-/// Those of the lessons, and of the kinds of object that no lesson has yet.
+/// Loads the lesson scripts, and the test scripts for object kinds that no lesson covers.
 fn scripts() -> Vec<(String, Script)> {
     let mut found: Vec<_> = ["scripts", "tests/scripts"]
         .into_iter()
         .flat_map(|name| fs::read_dir(folder(name)).unwrap())
         .map(|entry| entry.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|one| one == "txt"))
+        .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
         .collect();
     found.sort();
     let read = |path: PathBuf| {
@@ -46,16 +46,16 @@ fn variants(script: &Script) -> Vec<String> {
     script.variants.iter().map(|variant| variant.id.clone()).collect()
 }
 
-fn complaints(name: &str, variant: &str, reports: &[StepReport]) -> Vec<String> {
+fn failed_assertions(name: &str, variant: &str, reports: &[StepReport]) -> Vec<String> {
     let unmet = reports.iter().flat_map(StepReport::checks).filter(|check| !check.met);
     unmet.map(|check| format!("{name} [{variant}] {check}")).collect()
 }
 
-/// Plays a script; between steps the reader thinks for this long.
+/// Runs a script with a pause of `pause_ms` after each step, to simulate a reader.
 fn play(
     script: &Script,
     variant: &str,
-    thinks_ms: u64,
+    pause_ms: u64,
 ) -> Result<(Vec<StepReport>, Rc<SimDriver>), String> {
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
     let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
@@ -63,53 +63,53 @@ fn play(
         let mut reports = Vec::new();
         while let Some(report) = runner.run_step().await.map_err(|error| error.to_string())? {
             reports.push(report);
-            runner.perform(Command::Wait(thinks_ms)).await.map_err(|error| error.to_string())?;
+            runner.perform(Command::Wait(pause_ms)).await.map_err(|error| error.to_string())?;
         }
         Ok(reports)
     };
     block_on(run).map(|reports| (reports, driver))
 }
 
-/// Objects tell their record once, and then what is new in it.
+/// An object logs its full record once, and only the changes after that.
 #[test]
-fn a_log_of_changes_reads_like_one_of_whole_records() {
+fn delta_encoded_records_round_trip() {
     let mut n_changes = 0;
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let (_, driver) = play(&script, &variant, 0).unwrap();
-            let (mut told, mut records) = (BTreeMap::<_, Told>::new(), Records::default());
+            let (mut encoders, mut records) = (BTreeMap::<_, Told>::new(), Records::default());
             for event in driver.world().log().to_vec() {
-                let written = told.entry(event.node.clone()).or_default().write(&event);
-                n_changes += usize::from(written.changes.is_some());
-                let json = serde_json::to_string(&written).unwrap();
-                let mut read: TraceEvent = serde_json::from_str(&json).unwrap();
-                records.read(&mut read);
-                assert_eq!(read, event, "{name} [{variant}]: {json}");
+                let encoded = encoders.entry(event.node.clone()).or_default().write(&event);
+                n_changes += usize::from(encoded.changes.is_some());
+                let json = serde_json::to_string(&encoded).unwrap();
+                let mut decoded: TraceEvent = serde_json::from_str(&json).unwrap();
+                records.read(&mut decoded);
+                assert_eq!(decoded, event, "{name} [{variant}]: {json}");
             }
         }
     }
     assert!(n_changes > 500, "{n_changes}");
 }
 
-/// The simulator hands events over as they are. The Worker sends them as JSON, where the
-/// fields of an event and of its kind share one object: none may hide another.
+/// The simulator passes events in memory, but the Worker sends them as JSON. There, an event's
+/// fields and its kind's fields are flattened into one object, so their names must not collide.
 #[test]
-fn every_event_arrives_as_it_was_sent() {
+fn every_event_round_trips_through_json() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let (_, driver) = play(&script, &variant, 0).unwrap();
             for sent in driver.world().log().to_vec() {
                 let json = serde_json::to_string(&sent).unwrap();
-                let arrived = serde_json::from_str(&json);
-                let arrived = arrived.unwrap_or_else(|error| panic!("{name}: {error} in {json}"));
-                assert_eq!(sent, arrived, "{name} [{variant}]: {json}");
+                let received = serde_json::from_str(&json);
+                let received = received.unwrap_or_else(|error| panic!("{name}: {error} in {json}"));
+                assert_eq!(sent, received, "{name} [{variant}]: {json}");
             }
         }
     }
 }
 
 #[test]
-fn every_script_does_what_it_expects_as_it_was_recorded() {
+fn scripts_pass_and_match_their_golden_transcripts() {
     let update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut problems = Vec::new();
     for (name, script) in scripts() {
@@ -117,7 +117,7 @@ fn every_script_does_what_it_expects_as_it_was_recorded() {
         for variant in variants(&script) {
             match play(&script, &variant, 0) {
                 Ok((reports, driver)) => {
-                    problems.extend(complaints(&name, &variant, &reports));
+                    problems.extend(failed_assertions(&name, &variant, &reports));
                     let events = driver.world().log().to_vec();
                     text += &transcript::section(&variant, &events, START_MS);
                 }
@@ -129,7 +129,7 @@ fn every_script_does_what_it_expects_as_it_was_recorded() {
             fs::write(&path, &text).unwrap();
         } else if fs::read_to_string(&path).unwrap_or_default() != text {
             problems.push(format!(
-                "{name}: the transcript differs from golden/{name}.txt: run with UPDATE_GOLDEN=1 and read the difference"
+                "{name}: the transcript differs from golden/{name}.txt: run with UPDATE_GOLDEN=1 and review the diff"
             ));
         }
     }
@@ -137,11 +137,11 @@ fn every_script_does_what_it_expects_as_it_was_recorded() {
 }
 
 #[test]
-fn a_reader_may_think_as_long_as_she_likes() {
+fn scripts_pass_with_long_pauses_between_steps() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let (reports, _) = play(&script, &variant, 180_000).unwrap();
-            let problems = complaints(&name, &variant, &reports);
+            let problems = failed_assertions(&name, &variant, &reports);
             assert!(problems.is_empty(), "\n{}", problems.join("\n"));
         }
     }
@@ -166,7 +166,7 @@ fn no_script_depends_on_message_order_or_latency() {
                 let driver = Rc::new(driver.with_jitter(jitter(seed, max_ms)));
                 let mut runner = Runner::with_variant(script.clone(), &variant, driver);
                 let first_problem = match block_on(runner.run_to_end()) {
-                    Ok(reports) => complaints(&name, &variant, &reports).into_iter().next(),
+                    Ok(reports) => failed_assertions(&name, &variant, &reports).into_iter().next(),
                     Err(error) => Some(format!("{name} [{variant}] {error}")),
                 };
                 if let Some(problem) = first_problem {
@@ -179,7 +179,7 @@ fn no_script_depends_on_message_order_or_latency() {
 }
 
 #[test]
-fn live_waiting_is_short() {
+fn every_variant_finishes_within_six_seconds() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let (_, driver) = play(&script, &variant, 0).unwrap();
@@ -190,7 +190,7 @@ fn live_waiting_is_short() {
 }
 
 #[test]
-fn a_page_that_is_reloaded_goes_on_where_it_was() {
+fn scripts_resume_after_a_reload_between_steps() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant)));
@@ -202,7 +202,7 @@ fn a_page_that_is_reloaded_goes_on_where_it_was() {
                 runner = Runner::restore(script.clone(), Rc::clone(&driver), &log);
             }
             assert_eq!(reports.len(), script.steps_of(&variant).count());
-            let problems = complaints(&name, &variant, &reports);
+            let problems = failed_assertions(&name, &variant, &reports);
             assert!(problems.is_empty(), "\n{}", problems.join("\n"));
         }
     }
@@ -221,12 +221,12 @@ fn a_short_lease_still_allows_for_a_slow_connection_after_a_reload() {
     assert_eq!((report.step.as_str(), report.is_as_expected()), ("two", true));
 }
 
-/// Whoever reloads the page while it opens the accounts finds them all opened.
+/// Reloading the page partway through setup must still open every account.
 #[test]
-fn a_lab_that_was_left_at_its_beginning_has_what_it_lacks() {
-    let text = |two: &str| {
+fn interrupted_setup_is_completed_after_a_reload() {
+    let text = |open_second: &str| {
         format!(
-            "clients A\naccount one two\nA open one balance=5\n{two}step look \"Look\"\nexpect two.balance=7\n"
+            "clients A\naccount one two\nA open one balance=5\n{open_second}step look \"Look\"\nexpect two.balance=7\n"
         )
     };
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired));
@@ -237,9 +237,9 @@ fn a_lab_that_was_left_at_its_beginning_has_what_it_lacks() {
     assert!(block_on(runner.run_step()).unwrap().unwrap().is_as_expected());
 }
 
-/// A lab outlives the release in which it was made.
+/// A lab can outlive the release that created it, so its log may name a step that has been removed.
 #[test]
-fn a_run_goes_on_behind_a_step_that_there_is_no_more() {
+fn run_resumes_after_a_step_that_was_removed() {
     let text = |old: &str| {
         let (one, two) = ("A acquire orders ttl=1h", "A release orders\n-> released");
         format!("clients A\nlease orders\nstep one \"1\"\n{one}\n{old}step two \"2\"\n{two}\n")
@@ -257,7 +257,7 @@ fn a_run_goes_on_behind_a_step_that_there_is_no_more() {
 }
 
 #[test]
-fn a_wrong_expectation_fails() {
+fn failed_assertions_report_their_line_and_actual_value() {
     let text = "clients A\nlease orders\nresource ledger\nstep one \"One\"\n\
         A acquire orders ttl=1h\n  -> granted token=2\n  -> refused\n  -> granted tokens=1\n\
         expect orders.token=7\nexpect broken tokens_rise\n";

@@ -1,4 +1,4 @@
-//! What is published is whole: prose, questions, answers and links against the scripts.
+//! Checks that the published prose, questions, answers and links are consistent with the scripts.
 #![cfg(feature = "publish")]
 
 use lessons::{former_names, publish};
@@ -16,7 +16,7 @@ fn every_lesson_can_be_published() {
 }
 
 #[test]
-fn the_page_reads_what_is_written() {
+fn every_published_file_deserializes() {
     for (path, text) in publish::all().unwrap() {
         if path == "lessons/index.json" {
             let entries: Vec<lessons::catalogue::Entry> = serde_json::from_str(&text).unwrap();
@@ -47,12 +47,12 @@ fn the_page_reads_what_is_written() {
     }
 }
 
-/// For somebody with a database and a job; the page "And in our system?" comes after it.
+/// The one-hour path is for backend engineers. It ends with the article "Production recipes".
 #[test]
-fn the_way_for_an_hour_takes_no_longer() {
+fn one_hour_path_fits_in_an_hour() {
     let lessons = publish::lessons().unwrap();
-    let way: Vec<_> = lessons.iter().map(|one| &one.entry).filter(|one| one.in_an_hour).collect();
-    let slugs: Vec<_> = way.iter().map(|entry| entry.slug.as_str()).collect();
+    let path: Vec<_> = lessons.iter().map(|lesson| &lesson.entry).filter(|entry| entry.in_an_hour).collect();
+    let slugs: Vec<_> = path.iter().map(|entry| entry.slug.as_str()).collect();
     let expected = [
         "the-paused-holder",
         "before-the-first-write",
@@ -61,8 +61,8 @@ fn the_way_for_an_hour_takes_no_longer() {
         "a-transfer-under-a-lease",
     ];
     assert_eq!(slugs, expected);
-    let minutes: u32 = way.iter().map(|entry| entry.minutes).sum();
-    assert!((40..=50).contains(&minutes), "{minutes} minutes, and ten more for the page");
+    let minutes: u32 = path.iter().map(|entry| entry.minutes).sum();
+    assert!((40..=50).contains(&minutes), "{minutes} minutes, plus ten for the article");
 }
 
 #[test]
@@ -71,47 +71,47 @@ fn every_script_has_its_lesson() {
     assert_eq!(std::fs::read_dir(folder).unwrap().count(), publish::SOURCES.len());
 }
 
-/// Links and bookmarks of earlier releases lead there.
+/// Links and bookmarks from earlier releases use the former slugs.
 #[test]
-fn every_former_name_is_that_of_a_lesson() {
-    for (former, today) in former_names::all() {
-        assert_eq!(source(today).slug, former_names::today(former));
-        assert_eq!(former_names::today(today), today);
-        assert_eq!(former_names::before(today), Some(former));
+fn every_former_slug_resolves_to_a_lesson() {
+    for (former, current) in former_names::all() {
+        assert_eq!(source(current).slug, former_names::today(former));
+        assert_eq!(former_names::today(current), current);
+        assert_eq!(former_names::before(current), Some(former));
     }
     assert_eq!(former_names::all().count(), 24);
-    // A step that was in another lesson.
-    let today = former_names::lesson_with("somebody-elses-store", "file");
-    let script = lessons::script::parse(source(today).script).unwrap();
+    // Steps that moved to another lesson.
+    let current = former_names::lesson_with("somebody-elses-store", "file");
+    let script = lessons::script::parse(source(current).script).unwrap();
     assert_eq!(script.find_step("plain", "file"), Some(("plain", 2)));
-    let today = former_names::lesson_with("partition", "far");
-    let script = lessons::script::parse(source(today).script).unwrap();
+    let current = former_names::lesson_with("partition", "far");
+    let script = lessons::script::parse(source(current).script).unwrap();
     assert_eq!(script.find_step("adds", "far"), Some(("fenced", 5)));
     assert_eq!(former_names::lesson_with("the-fence", "file"), "the-fence");
     assert_eq!(former_names::today("99-the-fence"), "99-the-fence");
 }
 
-/// The order of the course stands in one list; a text that counts has to follow it.
+/// `SOURCES` defines the lesson order, so lesson numbers in the prose must match it.
 #[test]
-fn a_link_that_says_a_number_says_that_of_the_lesson() {
+fn lesson_numbers_in_links_match_their_targets() {
     for text in publish::SOURCES.iter().map(|source| source.markdown) {
-        for (said, link) in
+        for (number, link) in
             text.split("[lesson ").skip(1).filter_map(|rest| rest.split_once("](lesson:"))
         {
             let (slug, _) = link.split_once(')').unwrap();
-            assert_eq!(said, source(slug).number().to_string(), "{slug}");
+            assert_eq!(number, source(slug).number().to_string(), "{slug}");
         }
     }
 }
 
-/// The order changes, and what a lesson says of the one behind it has to follow.
+/// Catches "next lesson" links that reordering the course has made stale.
 #[test]
-fn what_is_called_the_next_lesson_is_the_next() {
+fn next_lesson_links_point_to_the_following_lesson() {
     let mut n_links = 0;
     for source in publish::SOURCES {
-        let says_next =
+        let mentions_next =
             |line: &&str| line.to_lowercase().contains("next lesson") || line.starts_with("Next");
-        for line in source.markdown.lines().filter(says_next) {
+        for line in source.markdown.lines().filter(mentions_next) {
             let Some((_, link)) = line.split_once("(lesson:") else { continue };
             let (slug, _) = link.split_once(')').unwrap();
             assert_eq!(self::source(slug).number(), source.number() + 1, "{}: {line}", source.slug);
@@ -122,20 +122,20 @@ fn what_is_called_the_next_lesson_is_the_next() {
 }
 
 #[test]
-fn prose_is_one_sentence_a_line_and_not_too_long() {
+fn prose_has_no_long_lines_or_exclamation_marks() {
     for source in publish::SOURCES {
         for (index, line) in source.markdown.lines().enumerate() {
-            let at = format!("{} line {}", source.slug, index + 1);
-            assert!(line.chars().count() <= 260, "{at}: split it");
-            assert!(!line.contains('!') || line.contains('`'), "{at}: no exclamations");
+            let location = format!("{} line {}", source.slug, index + 1);
+            assert!(line.chars().count() <= 260, "{location}: split it");
+            assert!(!line.contains('!') || line.contains('`'), "{location}: no exclamations");
         }
     }
 }
 
 #[test]
-fn a_broken_lesson_is_refused_with_everything_that_is_wrong() {
-    let good = source("the-paused-holder");
-    let markdown = good
+fn invalid_lesson_is_rejected_with_all_its_errors() {
+    let valid = source("the-paused-holder");
+    let markdown = valid
         .markdown
         .replace("## step others", "## step other")
         .replace("- [x] applied: It stores $95", "- [ ] applied: It stores $95")
@@ -143,7 +143,7 @@ fn a_broken_lesson_is_refused_with_everything_that_is_wrong() {
         .replace("fence.rs#admit", "fence.rs#admits")
         .replace("cases: FC-03", "cases: Z9");
     let markdown: &'static str = Box::leak(markdown.into_boxed_str());
-    let problems = publish::lesson(&publish::Source { markdown, ..good }).unwrap_err().join("\n");
+    let problems = publish::lesson(&publish::Source { markdown, ..valid }).unwrap_err().join("\n");
     for expected in [
         "the script has no step other",
         "add ## step others",
@@ -154,25 +154,25 @@ fn a_broken_lesson_is_refused_with_everything_that_is_wrong() {
     ] {
         assert!(problems.contains(expected), "{expected} is not in\n{problems}");
     }
-    let script = good.script.replace("-> fenced presented=2", "-> fenced presented=7");
+    let script = valid.script.replace("-> fenced presented=2", "-> fenced presented=7");
     let script: &'static str = Box::leak(script.into_boxed_str());
-    let problems = publish::lesson(&publish::Source { script, ..good }).unwrap_err().join("\n");
+    let problems = publish::lesson(&publish::Source { script, ..valid }).unwrap_err().join("\n");
     assert!(problems.contains("presented=7"), "{problems}");
-    let markdown = good.markdown.replace("- [x] fenced:", "- [x] applied:");
+    let markdown = valid.markdown.replace("- [x] fenced:", "- [x] applied:");
     let markdown: &'static str = Box::leak(markdown.into_boxed_str());
-    let problems = publish::lesson(&publish::Source { markdown, ..good }).unwrap_err().join("\n");
+    let problems = publish::lesson(&publish::Source { markdown, ..valid }).unwrap_err().join("\n");
     assert!(problems.contains("the right answer is applied, but: fenced"), "{problems}");
 }
 
 #[test]
-fn a_claim_that_is_shown_has_a_step_that_can_fail() {
+fn demonstrated_claim_requires_a_step_with_assertions() {
     let mut lessons = publish::lessons().unwrap();
     assert!(publish::claims(&lessons).is_ok());
-    let at = |lesson: &lessons::lesson::Lesson| lesson.entry.slug == "the-fencepost";
-    let fencepost = lessons.iter_mut().find(|lesson| at(lesson)).unwrap();
+    let is_fencepost = |lesson: &lessons::lesson::Lesson| lesson.entry.slug == "the-fencepost";
+    let fencepost = lessons.iter_mut().find(|lesson| is_fencepost(lesson)).unwrap();
     fencepost.claims.retain(|id| id != "L5.strict");
     fencepost.claims.push("L5.unheard".to_owned());
-    // A step that expects nothing shows nothing.
+    // A step without assertions cannot demonstrate a claim.
     let script = fencepost.script.lines().filter(|line| !line.contains("->"));
     fencepost.script = script.collect::<Vec<_>>().join("\n");
     let problems = publish::claims(&lessons).unwrap_err().0.join("\n");
@@ -185,25 +185,25 @@ fn a_claim_that_is_shown_has_a_step_that_can_fail() {
     }
 }
 
-/// Readers copy it.
+/// Readers copy this statement, so it must match the SQL that the resource runs.
 #[test]
-fn the_statement_of_the_lesson_is_the_one_that_runs() {
-    let in_one_line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+fn lesson_sql_matches_the_executed_statement() {
+    let normalize = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let lesson = source("somebody-elses-store");
-    let runs = protocol::fence::outside::store_sql(true, false);
-    assert!(in_one_line(lesson.markdown).contains(&in_one_line(&runs)), "{runs}");
+    let sql = protocol::fence::outside::store_sql(true, false);
+    assert!(normalize(lesson.markdown).contains(&normalize(&sql)), "{sql}");
 }
 
-/// Whoever has seen a few questions must not know where to look.
+/// Readers must not be able to guess the correct answer from its position.
 #[test]
-fn the_right_answer_has_no_place_of_its_own() {
+fn correct_answers_are_spread_across_positions() {
     let lessons = publish::lessons().unwrap();
     let steps = lessons.iter().flat_map(|lesson| &lesson.steps);
     let questions: Vec<_> = steps.flat_map(|step| &step.predictions).collect();
-    let mut n_at = [0_usize; 4];
+    let mut n_by_position = [0_usize; 4];
     for question in &questions {
-        let right = |index: &usize| question.options[*index].right;
-        n_at[question.shown_order().iter().position(right).unwrap()] += 1;
+        let is_correct = |index: &usize| question.options[*index].right;
+        n_by_position[question.shown_order().iter().position(is_correct).unwrap()] += 1;
     }
-    assert!(n_at[..3].iter().all(|n| n * 4 > questions.len()), "{n_at:?} of {}", questions.len());
+    assert!(n_by_position[..3].iter().all(|n| n * 4 > questions.len()), "{n_by_position:?} of {}", questions.len());
 }

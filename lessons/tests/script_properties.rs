@@ -35,7 +35,7 @@ proptest! {
         match parse(&text) {
             Ok(script) => {
                 let printed = script.to_string();
-                prop_assert_eq!(parse(&printed).map(|again| again.to_string()), Ok(printed));
+                prop_assert_eq!(parse(&printed).map(|reparsed| reparsed.to_string()), Ok(printed));
             }
             Err(error) => prop_assert!(error.line <= text.lines().count(), "{error}"),
         }

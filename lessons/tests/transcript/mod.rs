@@ -1,21 +1,21 @@
-//! A log as text, one event a line, without what changes from run to run or from edit to
-//! edit: absolute times, message numbers, line numbers.
+//! Formats a log as text, one event per line. Omits details that change between runs or edits:
+//! absolute times, message IDs and line numbers.
 
 use protocol::trace::TraceEvent;
 use serde_json::Value;
 
-/// One variant's log.
+/// Formats the log of one variant under a heading.
 pub(crate) fn section(variant: &str, events: &[TraceEvent], start_ms: u64) -> String {
     let mut text = format!("== {variant}\n");
     for event in events {
-        text += &line(event, start_ms);
+        text += &format_event(event, start_ms);
         text.push('\n');
     }
     text.push('\n');
     text
 }
 
-fn line(event: &TraceEvent, start_ms: u64) -> String {
+fn format_event(event: &TraceEvent, start_ms: u64) -> String {
     let json = serde_json::to_value(event).expect("an event is JSON");
     let kind = json["kind"].as_str().unwrap_or("?");
     let mut text = format!(
@@ -24,11 +24,11 @@ fn line(event: &TraceEvent, start_ms: u64) -> String {
         event.at_ms.saturating_sub(start_ms),
         event.node.to_string(),
     );
-    const SHOWN: [&str; 9] =
+    const COMMON_FIELDS: [&str; 9] =
         ["seq", "at_ms", "node", "lamport", "local_seq", "kind", "request", "decided_by", "record"];
     let fields = json.as_object().into_iter().flatten();
-    for (name, value) in fields.filter(|(name, _)| !SHOWN.contains(&name.as_str())) {
-        text += &format!(" {name}={}", plain(value, start_ms));
+    for (name, value) in fields.filter(|(name, _)| !COMMON_FIELDS.contains(&name.as_str())) {
+        text += &format!(" {name}={}", format_value(value, start_ms));
     }
     if let Some(request) = &event.request {
         let number = request.as_str().rsplit('.').next().unwrap_or("?");
@@ -41,7 +41,8 @@ fn line(event: &TraceEvent, start_ms: u64) -> String {
     text.trim_end().to_owned()
 }
 
-fn plain(value: &Value, start_ms: u64) -> String {
+/// Formats a field value. Timestamps are shown relative to `start_ms`.
+fn format_value(value: &Value, start_ms: u64) -> String {
     match value {
         Value::String(text) if text.contains(' ') => format!("{text:?}"),
         Value::String(text) => text.clone(),
