@@ -1,4 +1,4 @@
-//! How fast the search is on this machine: all states of the page's usual plan, timed.
+//! Benchmarks the model checker by exploring every state of the page's default transfer model.
 //!
 //! Prints one line of JSON, for `cargo xtask bench`.
 #![allow(clippy::print_stdout, reason = "a program: standard output is its interface")]
@@ -12,9 +12,9 @@ use search::{Also, Bounds, Explorer, Transfer};
 fn main() {
     let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
     let rules = TwoPhaseRules::repaired();
-    let plan = Transfer { rules, n_accounts: 2, says_no: false, also: Also::Nothing, bounds };
+    let model = Transfer { rules, n_accounts: 2, says_no: false, also: Also::Nothing, bounds };
     let started_at = Instant::now();
-    let (_, n_states) = Explorer::new(plan).exhaust();
+    let (_, n_states) = Explorer::new(model).exhaust();
     let seconds = started_at.elapsed().as_secs_f64();
     println!(r#"{{"n_states":{n_states},"seconds":{seconds:.3}}}"#);
 }

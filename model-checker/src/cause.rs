@@ -31,37 +31,37 @@ pub(crate) trait Repairable: World + Copy {
     fn is_second_write(action: &Self::Action) -> bool;
 }
 
-/// A minimal set of rules that must stay disabled for `schedule` to violate `claims`.
-pub(crate) fn relevant_rules<W: Repairable>(
-    mut world: W,
-    claims: &[W::Claim],
-    schedule: &[W::Action],
+/// A minimal set of rules that must stay disabled for `schedule` to violate `invariants`.
+pub(crate) fn relevant_rules<M: Repairable>(
+    mut model: M,
+    invariants: &[M::Claim],
+    schedule: &[M::Action],
 ) -> Vec<&'static str> {
-    let violation = claims.iter().map(|claim| claim.bit()).sum();
+    let violation = invariants.iter().map(|invariant| invariant.bit()).sum();
     loop {
-        let disabled = world.disabled_rules();
-        let mut candidates = disabled.iter().map(|rule| world.with_rule(rule));
+        let disabled = model.disabled_rules();
+        let mut candidates = disabled.iter().map(|rule| model.with_rule(rule));
         match candidates.find(|candidate| reproduces(candidate, violation, schedule)) {
-            Some(candidate) => world = candidate,
+            Some(candidate) => model = candidate,
             None => return disabled,
         }
     }
 }
 
-fn reproduces<W: Repairable>(world: &W, violation: u32, schedule: &[W::Action]) -> bool {
+fn reproduces<M: Repairable>(model: &M, violation: u32, schedule: &[M::Action]) -> bool {
     // A step can match several in-flight messages, so every match is followed.
-    let mut states = vec![world.start()];
+    let mut states = vec![model.start()];
     for step in schedule {
         let mut successors = Vec::new();
         for state in states {
-            let mut actions = world.actions(&state);
-            actions.retain(|action| W::is_same_step(action, step));
-            successors.extend(actions.iter().filter_map(|action| world.next(&state, action)));
-            if actions.is_empty() && W::is_second_write(step) {
+            let mut actions = model.actions(&state);
+            actions.retain(|action| M::is_same_step(action, step));
+            successors.extend(actions.iter().filter_map(|action| model.next(&state, action)));
+            if actions.is_empty() && M::is_second_write(step) {
                 successors.push(state);
             }
         }
-        if successors.iter().any(|state| W::told_bits(state) & violation == violation) {
+        if successors.iter().any(|state| M::told_bits(state) & violation == violation) {
             return true;
         }
         let mut seen = HashSet::new();
@@ -95,8 +95,8 @@ impl Repairable for Transfer {
 
     fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
         use crate::Action::{Arrive, Duplicate, Fail, Lose};
-        let key = |wire: &Wire| {
-            let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = wire;
+        let key = |in_flight: &Wire| {
+            let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = in_flight;
             (*txn, *account, discriminant(message))
         };
         match (a, b) {
@@ -135,12 +135,12 @@ impl Repairable for Contest {
         match (a, b) {
             (Resend(a), Resend(b)) => key(a) == key(b),
             (
-                Arrive { message: a, is_heard: a_heard },
-                Arrive { message: b, is_heard: b_heard },
+                Arrive { message: a, is_heard: a_received },
+                Arrive { message: b, is_heard: b_received },
             )
-            | (Land { message: a, is_heard: a_heard }, Land { message: b, is_heard: b_heard }) => {
+            | (Land { message: a, is_heard: a_received }, Land { message: b, is_heard: b_received }) => {
                 // `atomic_write` moves a write's response from one step to the other.
-                key(a) == key(b) && (a_heard == b_heard || matches!(a.ask, Ask::Write { .. }))
+                key(a) == key(b) && (a_received == b_received || matches!(a.ask, Ask::Write { .. }))
             }
             _ => a == b,
         }

@@ -1,7 +1,7 @@
-//! The search itself: breadth first, so that what it finds first is shortest.
+//! Breadth-first search, so the first counterexample found is a shortest one.
 //!
-//! Invariant: a state is known by its fingerprint alone. Two states that share one would be
-//! taken for one; with 64 bits and a million states the odds are one in thirty-seven million.
+//! States are identified only by a 64-bit fingerprint, so a hash collision would merge two states.
+//! With a million states, the probability of any collision is about 1 in 37 million.
 
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
@@ -10,74 +10,77 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{Claims as _, World, always, told};
 
-/// How far a search has come.
+/// A search's progress so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
-    /// Different states seen.
+    /// The number of distinct states visited.
     pub n_states: usize,
-    /// States that wait to be expanded.
+    /// The number of states queued for expansion.
     pub n_waiting: usize,
-    /// How many steps the state is away from the beginning that was expanded last.
+    /// The distance in steps from the initial state to the most recently expanded state.
     pub depth: u32,
 }
 
-/// How a search ended.
+/// The result of a completed search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict<Claim, Action> {
-    /// There is a schedule that breaks something; none is shorter.
+pub enum Verdict<P, A> {
+    /// A shortest counterexample.
     Broken {
-        /// What its last step breaks.
-        claims: Vec<Claim>,
+        /// The invariants that the last step violates.
+        claims: Vec<P>,
         /// The steps, in order.
-        schedule: Vec<Action>,
+        schedule: Vec<A>,
     },
-    /// Every state within the bounds was seen, and nothing is broken in any.
+    /// No state within the bounds violates a checked invariant.
     Clean,
 }
 
-/// One search.
+/// An incremental breadth-first search of a model.
 #[derive(Debug)]
-pub struct Explorer<W: World> {
-    world: W,
-    /// The bits of the claims that are looked at.
-    sought: u32,
-    /// Of every state seen, by its fingerprint: the fingerprint of the state before it.
-    seen: HashMap<u64, u64, BuildHasherDefault<Fingerprint>>,
-    waiting: VecDeque<(W::State, u32)>,
+pub struct Explorer<M: World> {
+    model: M,
+    /// The bits of the invariants to check.
+    checked_bits: u32,
+    /// Maps each visited state's fingerprint to its parent's. The initial state maps to itself.
+    seen: HashMap<u64, u64, BuildHasherDefault<IdentityHasher>>,
+    /// States to expand, with their depths.
+    queue: VecDeque<(M::State, u32)>,
     depth: u32,
-    told: u32,
-    first_broken: Option<u64>,
+    /// The union of the property bits of all visited states.
+    property_bits: u32,
+    /// The fingerprint of the first state that violated a checked invariant.
+    first_violation: Option<u64>,
 }
 
-impl<W: World> Explorer<W> {
-    /// A search that has not begun.
-    pub fn new(world: W) -> Self {
-        let start = world.start();
+impl<M: World> Explorer<M> {
+    /// Creates a search that checks every invariant.
+    pub fn new(model: M) -> Self {
+        let start = model.start();
         let mut seen = HashMap::default();
         let fingerprint = fingerprint(&start);
         seen.insert(fingerprint, fingerprint);
-        let waiting = VecDeque::from([(start, 0)]);
-        let sought = always::<W::Claim>().map(W::Claim::bit).sum();
-        Self { world, sought, seen, waiting, depth: 0, told: 0, first_broken: None }
+        let queue = VecDeque::from([(start, 0)]);
+        let checked_bits = always::<M::Claim>().map(M::Claim::bit).sum();
+        Self { model, checked_bits, seen, queue, depth: 0, property_bits: 0, first_violation: None }
     }
 
-    /// Looks for a schedule that breaks this, whatever else it breaks on the way.
+    /// Checks only `invariant`, and ignores violations of the others.
     #[must_use]
-    pub fn that_breaks(self, claim: W::Claim) -> Self {
-        Self { sought: claim.bit(), ..self }
+    pub fn that_breaks/*=>for_invariant*/(self, invariant: M::Claim) -> Self {
+        Self { checked_bits: invariant.bit(), ..self }
     }
 
-    /// How far it has come.
+    /// Returns the progress so far.
     pub fn progress(&self) -> Progress {
-        let (n_states, n_waiting) = (self.seen.len(), self.waiting.len());
+        let (n_states, n_waiting) = (self.seen.len(), self.queue.len());
         Progress { n_states, n_waiting, depth: self.depth }
     }
 
-    /// Expands so many states at most; the verdict, once there is one.
-    pub fn advance(&mut self, n_states: usize) -> Option<Verdict<W::Claim, W::Action>> {
+    /// Expands up to `n_states` states. Returns the verdict if the search has finished.
+    pub fn advance(&mut self, n_states: usize) -> Option<Verdict<M::Claim, M::Action>> {
         for _ in 0..n_states {
-            if let Some(broken) = self.first_broken {
-                return Some(self.broken(broken));
+            if let Some(target) = self.first_violation {
+                return Some(self.counterexample(target));
             }
             if !self.expand() {
                 return Some(Verdict::Clean);
@@ -86,72 +89,74 @@ impl<W: World> Explorer<W> {
         None
     }
 
-    /// Sees every state, whatever is broken on the way: all that was broken or shown.
-    pub fn exhaust(mut self) -> (Vec<W::Claim>, usize) {
+    /// Explores the whole state space without stopping at violations. Returns every property that
+    /// was violated or reached, and the number of states.
+    pub fn exhaust(mut self) -> (Vec<M::Claim>, usize) {
         while self.expand() {}
-        (told(self.told).collect(), self.seen.len())
+        (told(self.property_bits).collect(), self.seen.len())
     }
 
-    /// Expands the state that has waited longest; false when none waits.
+    /// Expands the oldest queued state. Returns `false` if the queue is empty.
     fn expand(&mut self) -> bool {
-        let Some((state, depth)) = self.waiting.pop_front() else { return false };
+        let Some((state, depth)) = self.queue.pop_front() else { return false };
         self.depth = depth;
-        let before = fingerprint(&state);
-        for action in self.world.actions(&state) {
-            let Some(next) = self.world.next(&state, &action) else { continue };
+        let parent = fingerprint(&state);
+        for action in self.model.actions(&state) {
+            let Some(next) = self.model.next(&state, &action) else { continue };
             let fingerprint = fingerprint(&next);
             if self.seen.contains_key(&fingerprint) {
                 continue;
             }
-            self.seen.insert(fingerprint, before);
-            let told = W::told_bits(&next);
-            self.told |= told;
-            if told & self.sought != 0 && self.first_broken.is_none() {
-                self.first_broken = Some(fingerprint);
+            self.seen.insert(fingerprint, parent);
+            let bits = M::told_bits(&next);
+            self.property_bits |= bits;
+            if bits & self.checked_bits != 0 && self.first_violation.is_none() {
+                self.first_violation = Some(fingerprint);
             }
-            self.waiting.push_back((next, depth + 1));
+            self.queue.push_back((next, depth + 1));
         }
         true
     }
 
-    /// The way to a state: back by fingerprints, then forward by the steps that lead along.
-    fn broken(&self, fingerprint_of_it: u64) -> Verdict<W::Claim, W::Action> {
-        let mut way = vec![fingerprint_of_it];
-        while let Some(before) = way.last().and_then(|last| self.seen.get(last)) {
-            if way.last() == Some(before) {
+    /// Reconstructs the schedule that reaches `target`: follows parent fingerprints back to the
+    /// initial state, then finds the action for each step forward.
+    fn counterexample(&self, target: u64) -> Verdict<M::Claim, M::Action> {
+        let mut path = vec![target];
+        while let Some(parent) = path.last().and_then(|last| self.seen.get(last)) {
+            if path.last() == Some(parent) {
                 break;
             }
-            way.push(*before);
+            path.push(*parent);
         }
-        let mut state = self.world.start();
+        let mut state = self.model.start();
         let mut schedule = Vec::new();
-        for expected in way.iter().rev().skip(1) {
-            let leads_on = self.world.actions(&state).into_iter().find_map(|action| {
-                let next = self.world.next(&state, &action)?;
+        for expected in path.iter().rev().skip(1) {
+            let transition = self.model.actions(&state).into_iter().find_map(|action| {
+                let next = self.model.next(&state, &action)?;
                 (fingerprint(&next) == *expected).then_some((action, next))
             });
-            let Some((action, next)) = leads_on else { break };
+            let Some((action, next)) = transition else { break };
             schedule.push(action);
             state = next;
         }
-        let claims = told(W::told_bits(&state) & self.sought).collect();
+        let claims = told(M::told_bits(&state) & self.checked_bits).collect();
         Verdict::Broken { claims, schedule }
     }
 }
 
-/// The same in every run of one build.
+/// Hashes a state. The result is stable across runs of the same build.
 pub(crate) fn fingerprint(state: &impl Hash) -> u64 {
-    // With its fixed keys.
+    // `DefaultHasher::new` uses fixed keys.
     let mut hasher = DefaultHasher::new();
     state.hash(&mut hasher);
     hasher.finish()
 }
 
-/// A fingerprint is a hash already.
+/// An identity hasher for keys that are already hashes.
 #[derive(Default)]
-struct Fingerprint(u64);
+struct IdentityHasher(u64);
 
-impl Hasher for Fingerprint {
+impl Hasher for IdentityHasher {
     fn finish(&self) -> u64 {
         self.0
     }

@@ -1,7 +1,8 @@
-//! Two clients, a lease and a resource behind its fence, as a state space.
+//! A model of two clients, a lease authority and a fenced resource.
 //!
-//! [`contest`] is what the page asks for, [`client`] what the clients do, [`system`] the state and
-//! its steps, [`schedule`] what was found, as a script for real objects.
+//! [`model`] holds the configuration, [`client`] the clients' behavior, [`system`] the states and
+//! transitions, and [`property`] the checked properties. [`schedule`] converts a counterexample to
+//! a script for Durable Objects.
 
 pub mod property;
 pub mod client;
@@ -9,5 +10,5 @@ pub mod model;
 pub mod schedule;
 pub mod system;
 
-/// How far one action moves the time; a lease lasts as long.
+/// The time that one tick advances the clock, and also the lease TTL.
 pub const TICK_MS: u64 = 100;

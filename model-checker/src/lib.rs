@@ -1,16 +1,19 @@
-//! The search for the shortest schedule that breaks two-phase commit, or a lease and its fence.
+//! A bounded model checker for atomic commit, and for leases with fencing tokens. It runs the
+//! Worker's own state machines and finds the shortest schedule that violates an invariant.
 //!
-//! Reading order: [`claim`] (what must hold), [`transfer`] (what is explored: the machines of the
-//! Worker in a network that overtakes, loses and repeats; in its folder, the state, its steps, and
-//! what was found as a script), [`explorer`] (the search, breadth first), [`replay`] (the script that
-//! real objects can run), [`report`] (what the page is told). [`lease`] has the same for a lease, [`silence`] for transfers whose coordinator
-//! is gone; [`world`] is what all have in common.
+//! - [`model`] defines the traits that every model implements.
+//! - [`transfer`] models two-phase commit on a network that reorders, loses and duplicates
+//!   messages. [`property`] lists the properties that it checks.
+//! - [`nonblocking`] models three-phase commit and Paxos Commit with an unresponsive coordinator.
+//! - [`lease`] models two clients, a lease authority and a fenced resource.
+//! - [`explorer`] searches a model breadth first.
+//! - [`replay`] represents a counterexample as a script that runs on Durable Objects.
+//! - [`report`] defines the messages between the page and the Web Worker that runs the search.
 //!
-//! Invariant: no clock, no randomness, no threads. The same plan is explored in the same
-//! order everywhere, so the page counts the states that the tests pin.
+//! The search is deterministic: it uses no clock, randomness or threads. A model is explored in the
+//! same order on every platform, so the page shows the state counts that the tests assert.
 //!
-//! What it does not do: liveness. That something happens in the end is checked as its
-//! opposite, a state from which nothing goes on.
+//! Liveness is not checked. Termination is checked as a safety property: no deadlock is reachable.
 
 mod cause;
 pub mod property;

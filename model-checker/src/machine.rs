@@ -1,47 +1,47 @@
-//! One step of a machine that is restored from its durable record, so that a crash between any two
-//! steps is part of every schedule.
+//! Steps a state machine from its durable record. Restoring it before each input means that every
+//! schedule includes a crash between any two steps.
 
 use protocol::machine::{Effect, Effects, Machine};
 use protocol::trace::TraceKind;
 
-/// What one input of one machine led to.
-pub(crate) struct Stepped<M: Machine> {
-    /// The record after it, as far as the machine asked to persist it.
+/// The result of applying one input to a state machine.
+pub(crate) struct StepOutput<M: Machine> {
+    /// The durable record after the step. Excludes changes that were not persisted.
     pub(crate) record: M::Record,
-    /// The answer.
+    /// The response to the caller.
     pub(crate) reply: Option<M::Reply>,
-    /// What the log would show.
+    /// The events that the step logged.
     pub(crate) events: Vec<TraceKind>,
-    /// Whether a second half follows, with an `atomic_…` rule off.
-    pub(crate) is_half_done: bool,
-    /// When the alarm would ring next.
+    /// Whether a second write is pending, which happens when an `atomic_*` rule is disabled.
+    pub(crate) has_deferred_write: bool,
+    /// When the alarm is next due.
     pub(crate) next_deadline: Option<u64>,
 }
 
-/// Restores the machine, gives it one input and keeps what it persists.
+/// Restores a state machine from `record`, applies `input` and collects the effects.
 pub(crate) fn step<M: Machine>(
     record: &M::Record,
     rules: M::Rules,
     now_ms: u64,
     input: M::Input,
-) -> Stepped<M> {
+) -> StepOutput<M> {
     let mut machine = M::restore(Some(record.clone()), rules);
     let mut effects = Effects::<M>::new();
     machine.step(now_ms, input, &mut effects);
-    let mut stepped = Stepped {
+    let mut output = StepOutput {
         record: record.clone(),
         reply: None,
         events: Vec::new(),
-        is_half_done: false,
+        has_deferred_write: false,
         next_deadline: machine.next_deadline(),
     };
     for effect in effects {
         match effect {
-            Effect::Persist(record) => stepped.record = record,
-            Effect::Reply(reply) => stepped.reply = Some(reply),
-            Effect::Record(kind, _) => stepped.events.push(kind),
-            Effect::Defer(_) | Effect::DeferFor(..) => stepped.is_half_done = true,
-            // Neither a lease nor a resource talks to others, and each answers at once.
+            Effect::Persist(record) => output.record = record,
+            Effect::Reply(reply) => output.reply = Some(reply),
+            Effect::Record(kind, _) => output.events.push(kind),
+            Effect::Defer(_) | Effect::DeferFor(..) => output.has_deferred_write = true,
+            // Lease authorities and resources send no messages and always respond immediately.
             Effect::Keep { .. }
             | Effect::Send { .. }
             | Effect::Withdraw
@@ -49,5 +49,5 @@ pub(crate) fn step<M: Machine>(
             | Effect::Answer(..) => {}
         }
     }
-    stepped
+    output
 }

@@ -1,54 +1,55 @@
-//! What can be searched: states, what can happen in each, and what must hold.
+//! The traits that a model implements: its states, transitions and properties.
 
 use core::fmt::Display;
 use core::hash::Hash;
 
-/// What must hold, and what must be possible.
-pub trait Claims: Copy + PartialEq + 'static {
-    /// All of them.
+/// A checked property: an invariant, or a condition that must be reachable.
+pub trait Claims/*=>Property*/: Copy + PartialEq + 'static {
+    /// Every property of this type.
     const ALL: &'static [Self];
 
-    /// Its words: those of the page's strip, where a log shows it, too.
+    /// The display label. Matches the page's label if the invariant is also checked on event logs.
     fn words(self) -> &'static str;
 
-    /// What is so when it is broken, in one sentence.
+    /// One sentence that describes a violation.
     fn meaning(self) -> &'static str;
 
-    /// Whether it must hold in every state, rather than be possible in some.
+    /// Whether this is an invariant (true in every state) rather than a reachability property.
     fn is_always(self) -> bool;
 
-    /// Its place among the bits of a state.
+    /// This property's mask in [`Model::told_bits`].
     fn bit(self) -> u32;
 }
 
-/// A state space.
-pub trait World {
-    /// One state.
+/// A transition system that can be explored.
+pub trait World/*=>Model*/ {
+    /// A global state.
     type State: Hash;
-    /// One step.
+    /// A transition between states.
     type Action: Display;
-    /// What is looked at.
+    /// The properties to check.
     type Claim: Claims;
 
-    /// The state in which everything begins.
+    /// Returns the initial state.
     fn start(&self) -> Self::State;
 
-    /// What can happen next, always in the same order.
+    /// Returns the enabled actions in a deterministic order.
     fn actions(&self, state: &Self::State) -> Vec<Self::Action>;
 
-    /// The state after it; nothing when it cannot happen.
+    /// Returns the successor state, or `None` if `action` is not enabled in `last`.
     fn next(&self, last: &Self::State, action: &Self::Action) -> Option<Self::State>;
 
-    /// What the last step broke or showed, by the bits of the claims.
+    /// Returns the property bits: the invariants that the last step violated, and the reachability
+    /// properties that it satisfied.
     fn told_bits(state: &Self::State) -> u32;
 }
 
-/// Those of the claims whose bits are set.
-pub fn told<C: Claims>(bits: u32) -> impl Iterator<Item = C> {
-    C::ALL.iter().copied().filter(move |claim| bits & claim.bit() != 0)
+/// Returns the properties whose bits are set in `bits`.
+pub fn told/*=>properties_in*/<P: Claims>(bits: u32) -> impl Iterator<Item = P> {
+    P::ALL.iter().copied().filter(move |property| bits & property.bit() != 0)
 }
 
-/// Everything that must hold.
-pub fn always<C: Claims>() -> impl Iterator<Item = C> {
-    C::ALL.iter().copied().filter(|claim| claim.is_always())
+/// Returns every invariant.
+pub fn always<P: Claims>() -> impl Iterator<Item = P> {
+    P::ALL.iter().copied().filter(|property| property.is_always())
 }

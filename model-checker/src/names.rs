@@ -24,7 +24,7 @@ const STABLE_NAMES: &[(&str, &str)] = &[
 
 /// Returns the stable name for a label. Any other text, including a stable name, is unchanged.
 pub fn stable_name(label: &str) -> &str {
-    STABLE_NAMES.iter().find(|(known, _)| *known == label).map_or(label, |(_, name)| name)
+    STABLE_NAMES.iter().find(|(candidate, _)| *candidate == label).map_or(label, |(_, name)| name)
 }
 
 #[cfg(test)]
@@ -34,7 +34,7 @@ mod tests {
 
     #[test]
     fn every_entry_has_the_current_label_of_an_invariant() {
-        let lease = always::<crate::lease::property::Claim>().map(|claim| claim.words());
+        let lease = always::<crate::lease::property::Claim>().map(|property| property.words());
         let labels: Vec<_> = always().map(crate::Claim::words).chain(lease).collect();
         for (label, _) in STABLE_NAMES {
             assert!(labels.contains(label), "{label}");

@@ -1,9 +1,9 @@
-//! Two accounts and a coordinator that falls silent, as a state space: what three-phase commit and
-//! Paxos Commit make of it.
+//! A model of three-phase commit and Paxos Commit: two participants and a coordinator that can
+//! crash or become unresponsive.
 //!
-//! [`system`] has the state and its steps, [`schedule`] what was found, as a script for real
-//! objects. The machines are the Worker's. Time stands still: an alarm may ring at any moment, or
-//! only when nothing is on its way any more, see [`Silence::is_timely`].
+//! [`system`] holds the states and transitions, which run the Worker's state machines. [`schedule`]
+//! converts a counterexample to a script for Durable Objects. The model has no clock: an alarm can
+//! fire at any step, or only when no message is in flight. See [`NonblockingModel::is_timely`].
 
 use protocol::ids::{Name, Value};
 use protocol::rules::Rules as _;
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 pub mod schedule;
 pub mod system;
 
-/// How the accounts end it without their coordinator.
+/// The protocol that lets participants finish without the coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Protocol {
@@ -25,39 +25,41 @@ pub enum Protocol {
     Paxos,
 }
 
-/// How often each thing may happen.
+/// The maximum number of each event in a schedule.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Times {
-    /// Crashes of the coordinator. It may come back.
+pub struct Times/*=>NonblockingBounds*/ {
+    /// Coordinator crashes. The coordinator may restart.
     pub crashes: u8,
-    /// Rings of its alarm.
+    /// Coordinator alarms.
     pub rings: u8,
-    /// Accounts whose alarm may ring: an account asks at first, and goes on alone the next time.
+    /// Participants that can time out. On its first timeout, a participant asks the coordinator for
+    /// the status. On its second, it runs the termination protocol.
     pub alone: u8,
-    /// Crashes of an account, which is back at once.
+    /// Participant crashes, each followed by an immediate restart.
     pub account_crashes: u8,
-    /// Messages lost without a word.
+    /// Messages dropped without an error.
     pub losses: u8,
-    /// Accounts and acceptors that lose all that they have stored.
+    /// Storage losses at participants or acceptors.
     #[serde(default)]
     pub disks: u8,
 }
 
-/// What is explored.
+/// A model of one transfer under a nonblocking commit protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Silence {
-    /// By which protocol.
+pub struct Silence/*=>NonblockingModel*/ {
+    /// The protocol to check.
     pub protocol: Protocol,
-    /// The rule of the acceptors.
+    /// Whether acceptors keep their Paxos promises.
     pub keep_promise: bool,
-    /// The rule of all who can lose their storage.
+    /// Whether nodes detect that they have lost their storage.
     #[serde(default = "yes")]
     pub notice_lost_storage: bool,
-    /// No alarm rings while a message can still arrive: what three-phase commit relies on.
+    /// Whether the network is synchronous: no alarm fires while a message is in flight. Three-phase
+    /// commit depends on this assumption.
     pub is_timely: bool,
-    /// How often each thing may happen.
+    /// The fault bounds.
     pub times: Times,
 }
 
@@ -65,7 +67,7 @@ const fn yes() -> bool {
     true
 }
 
-/// The accounts, the transaction and the acceptors, as scripts call them.
+/// The names of the participants, the transaction and the acceptors in scripts.
 pub(crate) const ACCOUNTS: [&str; 2] = ["alice", "bob"];
 pub(crate) const TRANSACTION: &str = "t";
 pub(crate) const ACCEPTORS: [&str; 3] = ["north", "south", "west"];
@@ -85,7 +87,7 @@ impl Silence {
         TwoPhaseRules { notice_lost_storage, ..TwoPhaseRules::repaired() }
     }
 
-    /// Those who keep the votes; nobody in three-phase commit.
+    /// The acceptors that store the votes. Empty for three-phase commit.
     pub(crate) const fn acceptors(&self) -> &'static [&'static str] {
         match self.protocol {
             Protocol::ThreePhase => &[],
@@ -93,7 +95,7 @@ impl Silence {
         }
     }
 
-    /// Alice gives Bob 10.
+    /// The client's request: Alice pays Bob $10.
     pub(crate) fn run(&self) -> Run {
         let leg = |account: &str, delta: i64| Leg {
             account: name(account),

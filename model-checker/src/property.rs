@@ -1,49 +1,49 @@
-//! What must hold, and what must be possible, in every state of a transfer: one bit each, set
-//! by the step that breaks or shows it.
+//! Invariants and reachability properties of the atomic commit models.
 //!
-//! The bits tell about the last step only, so that they do not multiply the states.
+//! Each property has one bit, set by the step that violates or satisfies it. The bits describe only
+//! the last step, because accumulating them would multiply the number of states.
 
 use core::fmt;
 
 use crate::model::Claims;
 
-/// One thing that must hold, or must be possible.
+/// An invariant or a reachability property of a transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Claim {
-    /// AC1: no leg ends otherwise than another, or than what is decided.
+pub enum Claim/*=>TransferProperty*/ {
+    /// AC1, agreement: no participant's outcome differs from another's or from the decision.
     Agreement,
-    /// AC2: it commits only when everybody holds its leg.
+    /// AC2, validity: the transaction commits only if every participant has prepared.
     Validity,
-    /// AC3: what was decided is never decided otherwise.
+    /// AC3, stability: a decision is never reversed.
     Stability,
-    /// AC4: whoever is in doubt has somebody to wait for.
+    /// AC4, termination: no in-doubt participant is deadlocked.
     NobodyStuck,
-    /// AC4: when it is over, nothing is held.
+    /// AC4: no reservation remains after the transaction has finished.
     NothingLeft,
-    /// Callers are told the same.
+    /// All clients receive the same outcome.
     SameTold,
-    /// A caller is told what is decided, and not before.
+    /// A client receives an outcome only after it is decided, and it matches the decision.
     ToldWhatIsDecided,
     /// No account is overdrawn.
     NoOverdraft,
-    /// When it is decided and everybody has been told, there is as much money as before.
+    /// The total balance is unchanged once every participant has learned the decision.
     MoneyConserved,
-    /// Whoever is told that it committed asked for what was committed.
+    /// A client receives "committed" only if the committed legs match its request.
     ToldOfItsOwnLegs,
-    /// It commits everywhere and is done.
+    /// Reachable: every participant commits and the transaction finishes.
     Commits,
-    /// It aborts and is done.
+    /// Reachable: the transaction aborts and finishes.
     Aborts,
-    /// A vote comes when nobody waits for it.
+    /// Reachable: a vote arrives after the coordinator has stopped waiting for it.
     LateVote,
-    /// An account is in doubt after the coordinator has crashed.
+    /// Reachable: a participant is in doubt after the coordinator has crashed.
     InDoubt,
-    /// Two callers are answered.
+    /// Reachable: two clients receive a response.
     TwoTold,
 }
 
 impl Claim {
-    /// All of them.
+    /// Every property, in declaration order.
     pub const ALL: [Self; 15] = [
         Self::Agreement,
         Self::Validity,
@@ -62,7 +62,7 @@ impl Claim {
         Self::TwoTold,
     ];
 
-    /// Whether it must hold in every state, rather than be possible in some.
+    /// Whether this is an invariant (true in every state) rather than a reachability property.
     pub const fn is_always(self) -> bool {
         matches!(
             self,
@@ -79,7 +79,7 @@ impl Claim {
         )
     }
 
-    /// Its words.
+    /// The display label.
     pub const fn words(self) -> &'static str {
         match self {
             Self::Agreement => "agreement",
@@ -100,7 +100,7 @@ impl Claim {
         }
     }
 
-    /// What is so when it is broken, or shown, in one sentence.
+    /// One sentence that describes the violation, or the state that was reached.
     pub const fn meaning(self) -> &'static str {
         match self {
             Self::Agreement => {

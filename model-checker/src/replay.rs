@@ -1,17 +1,17 @@
-//! A schedule that was found, as a script for real objects: what all searches write in the end.
+//! A counterexample as a script that runs on Durable Objects. Shared by all models.
 
 use core::fmt::Write as _;
 
 use serde::{Deserialize, Serialize};
 
-/// Why a schedule cannot be done to real objects.
+/// Why a schedule cannot be replayed on Durable Objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unplayable {
-    /// Something else happens between two writes of one step, for which nobody can wait.
+    /// An event occurs between two writes of one step, where a script cannot pause.
     BetweenTwoWrites,
-    /// It has more callers than there are names for.
+    /// The schedule needs more clients than a replay has names for.
     TooManyCallers,
-    /// It is about two processes that call themselves by one name.
+    /// The schedule needs two processes with the same holder name.
     OneName,
 }
 
@@ -34,28 +34,28 @@ impl core::fmt::Display for Unplayable {
     }
 }
 
-/// One step of the script, with what a reader is told about it.
+/// A step of the script, with its explanation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
-    /// As in the script.
+    /// The step's ID in the script.
     pub id: String,
-    /// As in the script.
+    /// The step's title in the script.
     pub title: String,
-    /// One or two sentences.
+    /// An explanation of one or two sentences.
     pub meaning: String,
 }
 
-/// A schedule that real objects can be put through.
+/// A schedule that can run on Durable Objects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replay {
-    /// In the script language of the lessons.
+    /// Source text in the lessons' script language.
     pub script: String,
-    /// Its steps, in order.
+    /// The script's steps, in order.
     pub steps: Vec<Step>,
 }
 
 impl Replay {
-    pub(crate) fn begin(&mut self, id: String, title: &str, meaning: &str) {
+    pub(crate) fn begin_step(&mut self, id: String, title: &str, meaning: &str) {
         self.line(format_args!("\nstep {id} \"{title}\""));
         self.steps.push(Step { id, title: title.to_owned(), meaning: meaning.to_owned() });
     }

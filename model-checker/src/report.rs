@@ -1,4 +1,4 @@
-//! What a search says of itself, from the Web Worker that runs it to the page.
+//! Messages between the page and the Web Worker that runs a search.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,73 +12,74 @@ use crate::nonblocking::{self, Silence};
 use crate::replay::{Replay, Unplayable, capitalized};
 use crate::transfer::{self, Transfer};
 
-/// A search is given up at so many states, which take some hundred megabytes.
+/// The search stops at this many states, which use a few hundred megabytes.
 pub const STATES_MAX: usize = 1_000_000;
 
-/// What a page can ask for.
+/// The model to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Plan {
-    /// What breaks two-phase commit.
+    /// Two-phase commit.
     Transfer(Transfer),
-    /// What breaks a lease and its fence.
+    /// A lease and a fenced resource.
     Lease(Contest),
-    /// What breaks three-phase commit, or Paxos Commit.
+    /// Nonblocking commit: three-phase commit or Paxos Commit.
     Silence(Silence),
 }
 
-/// What the page asks the searcher for.
+/// A request from the page to the Web Worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Asked {
-    /// What is searched.
+pub struct Asked/*=>SearchRequest*/ {
+    /// The model to check.
     pub plan: Plan,
-    /// The words of the one promise that is to be broken; without them, whichever breaks first.
+    /// The label or stable name of the only invariant to check. `None` checks all of them.
     pub promise: Option<String>,
 }
 
 impl Plan {
-    /// The words of everything that must hold.
-    pub fn promises(&self) -> Vec<&'static str> {
-        fn of<W: World>(_: &W) -> Vec<&'static str> {
-            always::<W::Claim>().map(W::Claim::words).collect()
+    /// Returns the labels of the model's invariants.
+    pub fn promises/*=>invariants*/(&self) -> Vec<&'static str> {
+        fn labels<M: World>(_: &M) -> Vec<&'static str> {
+            always::<M::Claim>().map(M::Claim::words).collect()
         }
         match self {
-            Self::Transfer(transfer) => of(transfer),
-            Self::Lease(contest) => of(contest),
-            Self::Silence(silence) => of(silence),
+            Self::Transfer(model) => labels(model),
+            Self::Lease(model) => labels(model),
+            Self::Silence(model) => labels(model),
         }
     }
 }
 
-/// A search that has not begun; for one promise, if these are the words of one.
-pub fn explorer<W: World>(world: W, promise: Option<&str>) -> Explorer<W> {
-    let explorer = Explorer::new(world);
-    match always::<W::Claim>()
-        .find(|claim| Some(stable_name(claim.words())) == promise.map(stable_name))
+/// Creates a search for the named invariant, or for all of them if `invariant` is `None` or
+/// unknown.
+pub fn explorer<M: World>(model: M, invariant: Option<&str>) -> Explorer<M> {
+    let explorer = Explorer::new(model);
+    match always::<M::Claim>()
+        .find(|property| Some(stable_name(property.words())) == invariant.map(stable_name))
     {
-        Some(claim) => explorer.that_breaks(claim),
+        Some(property) => explorer.that_breaks(property),
         None => explorer,
     }
 }
 
-/// A world whose schedules can be done to real objects.
-pub trait Replayed: World {
+/// A model whose schedules can be replayed on Durable Objects.
+pub trait Replayed/*=>Replayable*/: World {
     /// A minimal set of disabled rules that this counterexample needs, if the model can compute it.
     fn relevant_rules(
         &self,
-        _claims: &[Self::Claim],
+        _invariants: &[Self::Claim],
         _schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
         None
     }
 
-    /// The script that does this.
+    /// Converts a counterexample to a script.
     ///
     /// # Errors
-    /// Some moments cannot be held open, see [`Unplayable`].
+    /// Returns [`Unplayable`] if a script cannot express the schedule.
     fn replay(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable>;
 }
@@ -86,85 +87,85 @@ pub trait Replayed: World {
 impl Replayed for Transfer {
     fn relevant_rules(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
-        Some(cause::relevant_rules(*self, claims, schedule))
+        Some(cause::relevant_rules(*self, invariants, schedule))
     }
 
     fn replay(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
-        transfer::schedule::replay(self, claims, schedule)
+        transfer::schedule::replay(self, invariants, schedule)
     }
 }
 
 impl Replayed for Contest {
     fn relevant_rules(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
-        Some(cause::relevant_rules(*self, claims, schedule))
+        Some(cause::relevant_rules(*self, invariants, schedule))
     }
 
     fn replay(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
-        lease::schedule::replay(self, claims, schedule)
+        lease::schedule::replay(self, invariants, schedule)
     }
 }
 
 impl Replayed for Silence {
     fn relevant_rules(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
-        Some(cause::relevant_rules(*self, claims, schedule))
+        Some(cause::relevant_rules(*self, invariants, schedule))
     }
 
     fn replay(
         &self,
-        claims: &[Self::Claim],
+        invariants: &[Self::Claim],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
-        nonblocking::schedule::replay(self, claims, schedule)
+        nonblocking::schedule::replay(self, invariants, schedule)
     }
 }
 
-/// One message.
+/// A status message from the Web Worker to the page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "report", rename_all = "snake_case")]
 pub enum Report {
-    /// The searcher has been loaded and waits for a plan.
+    /// The Web Worker has loaded and is ready for a request.
     Ready,
-    /// The search goes on.
+    /// The search is still running.
     Searching(Progress),
-    /// Every state was seen, and nothing is broken in any.
+    /// The search explored every state and found no violation.
     Clean(Progress),
-    /// [`STATES_MAX`] states were seen, and nothing is broken in any.
+    /// The search reached [`STATES_MAX`] states without finding a violation.
     GaveUp(Progress),
-    /// Something is broken.
+    /// The search found a violation.
     Broken(Found),
 }
 
-/// The shortest schedule that breaks something.
+/// A shortest schedule that violates an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Found {
-    /// How far the search had come.
+pub struct Found/*=>Counterexample*/ {
+    /// The search's progress when it found the violation.
     pub progress: Progress,
-    /// The words of what its last step breaks.
+    /// The labels of the invariants that the last step violates.
     pub claims: Vec<String>,
-    /// The same in sentences.
+    /// A sentence that describes each violation, in the order of `claims`.
     pub meanings: Vec<String>,
-    /// The steps in words, in order: those of the replay, if there is one.
+    /// The step titles, in order. Taken from the replay if there is one.
     pub steps: Vec<String>,
-    /// The same for real objects.
+    /// The schedule as a script for Durable Objects.
     pub replay: Option<Replay>,
     /// Why there is no replay.
     pub why_not: Option<String>,
@@ -176,7 +177,7 @@ pub struct Found {
 pub struct ExplainedReport {
     /// The search's progress or verdict.
     pub report: Report,
-    /// See [`Replayed::relevant_rules`]. `None` unless the report is [`Report::Broken`].
+    /// See [`Replayable::relevant_rules`]. `None` unless the report is [`Report::Broken`].
     pub relevant_rules: Option<Vec<String>>,
 }
 
@@ -187,31 +188,31 @@ impl From<Report> for ExplainedReport {
 }
 
 /// Explores up to `n_states` more states, and reports the progress or the verdict.
-pub fn advance<W: Replayed>(explorer: &mut Explorer<W>, plan: &W, n_states: usize) -> Report {
+pub fn advance<M: Replayed>(explorer: &mut Explorer<M>, model: &M, n_states: usize) -> Report {
     let verdict = explorer.advance(n_states);
-    to_report(plan, verdict, explorer.progress())
+    to_report(model, verdict, explorer.progress())
 }
 
 /// Like [`advance`], but also identifies the disabled rules that cause a counterexample.
-pub fn advance_explained<W: Replayed>(
-    explorer: &mut Explorer<W>,
-    plan: &W,
+pub fn advance_explained<M: Replayed>(
+    explorer: &mut Explorer<M>,
+    model: &M,
     n_states: usize,
 ) -> ExplainedReport {
     let verdict = explorer.advance(n_states);
     let rules = match &verdict {
-        Some(Verdict::Broken { claims, schedule }) => plan.relevant_rules(claims, schedule),
+        Some(Verdict::Broken { claims, schedule }) => model.relevant_rules(claims, schedule),
         _ => None,
     };
     ExplainedReport {
-        report: to_report(plan, verdict, explorer.progress()),
+        report: to_report(model, verdict, explorer.progress()),
         relevant_rules: rules.map(|rules| rules.into_iter().map(str::to_owned).collect()),
     }
 }
 
-fn to_report<W: Replayed>(
-    plan: &W,
-    verdict: Option<Verdict<W::Claim, W::Action>>,
+fn to_report<M: Replayed>(
+    model: &M,
+    verdict: Option<Verdict<M::Claim, M::Action>>,
     progress: Progress,
 ) -> Report {
     match verdict {
@@ -219,9 +220,9 @@ fn to_report<W: Replayed>(
         None if progress.n_states >= STATES_MAX => Report::GaveUp(progress),
         None => Report::Searching(progress),
         Some(Verdict::Broken { claims, schedule }) => {
-            let (replay, why_not) = match plan.replay(&claims, &schedule) {
+            let (replay, why_not) = match model.replay(&claims, &schedule) {
                 Ok(replay) => (Some(replay), None),
-                Err(why) => (None, Some(why.to_string())),
+                Err(reason) => (None, Some(reason.to_string())),
             };
             let steps = match &replay {
                 Some(replay) => replay.steps.iter().map(|step| step.title.clone()).collect(),
@@ -229,8 +230,8 @@ fn to_report<W: Replayed>(
             };
             Report::Broken(Found {
                 progress,
-                claims: claims.iter().map(|claim| claim.words().to_owned()).collect(),
-                meanings: claims.iter().map(|claim| claim.meaning().to_owned()).collect(),
+                claims: claims.iter().map(|property| property.words().to_owned()).collect(),
+                meanings: claims.iter().map(|property| property.meaning().to_owned()).collect(),
                 steps,
                 replay,
                 why_not,

@@ -1,12 +1,11 @@
-//! A transfer over a few accounts, as a state space: a network that overtakes, loses, repeats
-//! and fails, callers that come twice, an alarm, crashes.
+//! A model of two-phase commit for a transfer between a few accounts. The network reorders, loses
+//! and duplicates messages, calls fail, clients retry, alarms fire and nodes crash.
 //!
-//! A coordinator is the machine itself with what it has in memory; a crash leaves its record.
-//! Accounts have nothing in memory, so their crashes are failures of calls: before the step,
-//! or after it. Time stands still: an alarm that is set may ring at any moment.
+//! A coordinator has in-memory state, and only its record survives a crash. Participants have no
+//! in-memory state, so their crashes are modeled as calls that fail before or after taking effect.
+//! The model has no clock: an alarm that is set can fire at any step.
 //!
-//! [`Also`] is what three of the rules are about, of which one transfer with honest callers
-//! shows nothing.
+//! [`ExtraRequest`] exercises three rules that a single valid transfer never needs.
 
 pub mod schedule;
 mod steps;
@@ -20,76 +19,76 @@ use protocol::transaction::message::Message;
 use protocol::transaction::{Leg, Legs, TwoPhaseRules};
 use serde::{Deserialize, Serialize};
 
-/// How many accounts can take part.
+/// The maximum number of participants.
 pub const ACCOUNTS_MAX: u8 = 4;
 
-/// How often each thing may happen; everything else happens as often as it can.
+/// The maximum number of each event in a schedule. Other events are unbounded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Bounds {
-    /// Callers that run the transaction.
+    /// Clients that run the transaction.
     pub runs: u8,
-    /// Crashes of the coordinator.
+    /// Coordinator crashes.
     pub crashes: u8,
-    /// The coordinator's alarm rings.
+    /// Coordinator alarms.
     pub rings: u8,
     /// Calls that fail, before or after they took effect.
     pub failures: u8,
-    /// Messages lost without a word.
+    /// Messages dropped without an error.
     pub losses: u8,
-    /// Messages that come twice.
+    /// Duplicated messages.
     pub duplicates: u8,
-    /// Inquiries of accounts in doubt.
+    /// Status requests from in-doubt participants.
     pub inquiries: u8,
-    /// Coordinators and accounts that lose all that they have stored.
+    /// Storage losses at coordinators or participants.
     #[serde(default)]
     pub disks: u8,
 }
 
-/// What is asked besides the transfer, by honest means or not.
+/// A concurrent or invalid request that is added to the workload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Also {
-    /// Nothing.
+pub enum Also/*=>ExtraRequest*/ {
+    /// No extra request.
     #[default]
     Nothing,
-    /// One more caller asks for the same transaction with twice the money (K10).
+    /// Another client reuses the transaction ID with double the amount (K10).
     OtherLegs,
-    /// Another transaction wants the same money, which is enough for one of them (P1).
+    /// A second transaction spends the same funds, which cover only one of the two (P1).
     SecondTransfer,
-    /// The transfer names its first account twice (K9).
+    /// The transfer lists its first account twice (K9).
     TwiceNamed,
 }
 
-/// What is explored.
+/// A model of a transfer under two-phase commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Transfer {
     /// The rules of the coordinator and of every account.
     pub rules: TwoPhaseRules,
-    /// 2 to [`ACCOUNTS_MAX`].
+    /// The number of participants, from 2 to [`ACCOUNTS_MAX`].
     pub n_accounts: u8,
-    /// The last account has not enough and votes No.
+    /// Whether the last participant has insufficient funds and votes no.
     pub says_no: bool,
-    /// What is asked besides.
+    /// The extra request, if any.
     #[serde(default)]
     pub also: Also,
-    /// How often each thing may happen.
+    /// The fault bounds.
     pub bounds: Bounds,
 }
 
-/// A message on its way, between the coordinator of this transaction and this account.
+/// A message in flight, with the index of its transaction and then the index of its participant.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Wire {
-    /// From the coordinator to the account.
+pub enum Wire/*=>InFlight*/ {
+    /// From the coordinator to the participant.
     To(u8, u8, Message),
-    /// From the account to the coordinator.
+    /// From the participant to the coordinator.
     From(u8, u8, Message),
 }
 
-/// What a caller asks for.
+/// A client's request to a coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ask {
+pub enum Ask/*=>ClientRequest*/ {
     /// The transfer.
     Usual,
     /// The same transaction with other legs.
@@ -98,37 +97,37 @@ pub enum Ask {
     Second,
 }
 
-/// One step of the world.
+/// A transition of the two-phase commit model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// A caller runs a transaction.
+    /// A client starts a transaction.
     Run(Ask),
-    /// A message arrives.
+    /// A message is delivered.
     Arrive(Wire),
-    /// A call fails; true: after it took effect.
+    /// A call fails. The flag is whether it took effect first.
     Fail(Wire, bool),
-    /// A message is lost, and nobody is told.
+    /// A message is dropped without an error.
     Lose(Wire),
-    /// A message is sent once more.
+    /// The network duplicates a message.
     Duplicate(Wire),
-    /// The alarm of this transaction's coordinator rings.
+    /// The alarm of this transaction's coordinator fires.
     Ring(u8),
-    /// An account in doubt asks.
+    /// An in-doubt participant asks for the outcome.
     Inquire(u8),
-    /// The second half of a step that is not one commit.
+    /// The coordinator persists the second write of a non-atomic step.
     Land(u8),
-    /// The coordinator of this transaction crashes, and comes back with its record.
+    /// This transaction's coordinator crashes and restarts from its log.
     Crash(u8),
-    /// It comes back without it.
+    /// This transaction's coordinator restarts with an empty log.
     LoseLog(u8),
-    /// An account comes back without anything.
+    /// A participant restarts with empty storage.
     LoseAccount(u8),
 }
 
-/// What the accounts are called.
+/// The account names, by index.
 pub const ACCOUNTS: [&str; ACCOUNTS_MAX as usize] = ["alice", "bob", "carol", "dave"];
 
-/// What the transactions are called.
+/// The transaction names, by index.
 pub const TRANSACTIONS: [&str; 2] = ["t", "u"];
 
 pub(crate) fn name(account: u8) -> Name {
@@ -139,8 +138,8 @@ pub(crate) fn txn(index: u8) -> Name {
     TRANSACTIONS[usize::from(index)].try_into().expect("a name")
 }
 
-/// ` of u`; nothing for the first transaction, which needs no name while it is alone.
-fn of(index: u8) -> &'static str {
+/// Names the transaction in a step title. Empty for the first, which is usually the only one.
+fn txn_suffix(index: u8) -> &'static str {
     if index == 0 { "" } else { " for transaction u" }
 }
 
@@ -148,17 +147,17 @@ impl fmt::Display for Wire {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::To(txn, account, message) => {
-                let (of, fence) = (of(*txn), fence(message));
-                write!(f, "{message}{of} to {} in epoch {fence}", name(*account))
+                let (suffix, epoch) = (txn_suffix(*txn), epoch(message));
+                write!(f, "{message}{suffix} to {} in epoch {epoch}", name(*account))
             }
             Self::From(txn, account, message) => {
-                write!(f, "{message}{} from {}", of(*txn), name(*account))
+                write!(f, "{message}{} from {}", txn_suffix(*txn), name(*account))
             }
         }
     }
 }
 
-fn fence(message: &Message) -> u64 {
+fn epoch(message: &Message) -> u64 {
     match message {
         Message::Prepare { fence, .. }
         | Message::Commit { fence, .. }
@@ -178,23 +177,23 @@ impl fmt::Display for Action {
             Self::Run(Ask::Second) => {
                 f.write_str("a client starts a second transfer, transaction u")
             }
-            Self::Arrive(wire) => write!(f, "delivered: {wire}"),
-            Self::Fail(wire, false) => write!(f, "call fails: {wire}"),
-            Self::Fail(wire, true) => write!(f, "call fails after taking effect: {wire}"),
-            Self::Lose(wire) => write!(f, "lost: {wire}"),
-            Self::Duplicate(wire) => write!(f, "duplicated: {wire}"),
-            Self::Ring(txn) => write!(f, "the alarm{} fires", of(*txn)),
+            Self::Arrive(in_flight) => write!(f, "delivered: {in_flight}"),
+            Self::Fail(in_flight, false) => write!(f, "call fails: {in_flight}"),
+            Self::Fail(in_flight, true) => write!(f, "call fails after taking effect: {in_flight}"),
+            Self::Lose(in_flight) => write!(f, "lost: {in_flight}"),
+            Self::Duplicate(in_flight) => write!(f, "duplicated: {in_flight}"),
+            Self::Ring(txn) => write!(f, "the alarm{} fires", txn_suffix(*txn)),
             Self::Inquire(account) => write!(f, "{} asks for the outcome", name(*account)),
-            Self::Land(txn) => write!(f, "the second write{} is persisted", of(*txn)),
-            Self::Crash(txn) => write!(f, "the coordinator{} crashes", of(*txn)),
-            Self::LoseLog(txn) => write!(f, "the coordinator{} loses its log", of(*txn)),
+            Self::Land(txn) => write!(f, "the second write{} is persisted", txn_suffix(*txn)),
+            Self::Crash(txn) => write!(f, "the coordinator{} crashes", txn_suffix(*txn)),
+            Self::LoseLog(txn) => write!(f, "the coordinator{} loses its log", txn_suffix(*txn)),
             Self::LoseAccount(account) => write!(f, "{} loses its storage", name(*account)),
         }
     }
 }
 
 impl Action {
-    /// What it is, for a reader who does it to real objects.
+    /// Explains the step to the user who replays it.
     pub const fn meaning(&self) -> &'static str {
         match self {
             Self::Run(Ask::Usual) => "A client asks the coordinator to run the transfer.",
@@ -233,40 +232,40 @@ impl Action {
 }
 
 impl Transfer {
-    /// How many transactions there are.
+    /// Returns the number of transactions.
     pub fn n_transactions(&self) -> u8 {
         if self.also == Also::SecondTransfer { 2 } else { 1 }
     }
 
-    /// What an account is opened with.
+    /// Returns an account's opening balance.
     pub fn balance(&self, account: u8) -> i64 {
-        let is_giver = account + 1 == self.n_accounts;
+        let is_payer = account + 1 == self.n_accounts;
         match self.also {
-            _ if is_giver && self.says_no => 0,
-            // Enough for one of the two.
-            Also::SecondTransfer if is_giver => 10 * self.n_takers() + 5,
+            _ if is_payer && self.says_no => 0,
+            // Covers only one of the two transfers.
+            Also::SecondTransfer if is_payer => 10 * self.n_payees() + 5,
             _ => 100,
         }
     }
 
-    fn n_takers(&self) -> i64 {
+    fn n_payees(&self) -> i64 {
         i64::from(self.n_accounts) - 1
     }
 
-    /// What a caller sends. The last account gives what all others get.
-    pub fn run(&self, ask: Ask) -> Run {
-        let times = if ask == Ask::OtherLegs { 20 } else { 10 };
+    /// Builds a client's request, in which the last account pays all the others.
+    pub fn run(&self, request: Ask) -> Run {
+        let amount = if request == Ask::OtherLegs { 20 } else { 10 };
         let leg = |account: u8, delta: i64| Leg {
             account: name(account),
             delta: Value::try_from(delta).expect("a small number"),
         };
-        let giver = self.n_accounts - 1;
-        let mut legs: Vec<Leg> = (0..giver).map(|index| leg(index, times)).collect();
+        let payer = self.n_accounts - 1;
+        let mut legs: Vec<Leg> = (0..payer).map(|index| leg(index, amount)).collect();
         if self.also == Also::TwiceNamed {
-            legs[0] = leg(0, times / 2);
-            legs.insert(0, leg(0, times / 2));
+            legs[0] = leg(0, amount / 2);
+            legs.insert(0, leg(0, amount / 2));
         }
-        legs.push(leg(giver, -times * self.n_takers()));
+        legs.push(leg(payer, -amount * self.n_payees()));
         let legs = Legs::try_from(legs).expect("they add up");
         Run::new(legs)
     }

@@ -1,52 +1,52 @@
-//! The clients of the lease and fence models: what each wants, knows and waits for.
+//! The clients of the lease model: their plans, requests and local state.
 //!
-//! A client never looks at a clock: it acts on what it was last told, however late. That
-//! is the worst that a pause can do, so a pause needs no action of its own; nor does a
-//! message that is lost, since one that never arrives is the same.
+//! A client never checks whether its lease has expired. It acts on its last response, however old.
+//! That covers the worst effect of a process pause, so pauses need no action of their own. Message
+//! loss needs none either, because it is equivalent to a message that is never delivered.
 
 use super::TICK_MS;
 
-/// What the two clients set out to do.
+/// The two clients' behavior, and the bounds on time and faults.
 #[derive(Clone, Copy, Debug)]
 pub struct Plan {
-    /// Their names as holders: equal for a process and its restarted twin.
+    /// The holder names. Equal names model a process and its restarted replacement.
     pub names: [&'static str; 2],
-    /// How often each asks for the lease.
+    /// How many times each client requests the lease.
     pub n_rounds: u8,
-    /// The keys that each writes under one grant, in this order; it reads the first one.
+    /// The keys that each client writes under one grant, in order. It reads the first one.
     pub keys: [&'static [u8]; 2],
-    /// Claim before reading.
+    /// Claim the resource before reading.
     pub claims: bool,
-    /// Read before asking for the lease, and base the write on it all the same.
+    /// Read before acquiring the lease, and base the write on that read.
     pub reads_first: bool,
-    /// Number the writes of a grant.
+    /// Attach sequence numbers to the writes under a grant.
     pub numbers_writes: bool,
     /// Renewals under one grant, between reading and writing.
     pub n_renewals: u8,
-    /// Give the lease back when the writes are done.
+    /// Release the lease after the last write.
     pub releases: bool,
-    /// Ready to wait in the queue for this long.
+    /// How long a client is willing to wait in the queue.
     pub wait_ticks: Option<u64>,
-    /// What they ask to be kept from others after a grant of theirs that lapses.
+    /// The lock delay: how long other clients are kept out after a grant expires.
     pub lock_delay_ticks: Option<u64>,
-    /// Requests carry a time after which they must not be granted, this far ahead.
+    /// The deadline for granting a request, relative to when it is sent.
     pub not_after_ticks: Option<u64>,
-    /// How much time passes in all.
+    /// The maximum number of clock ticks.
     pub n_ticks: u8,
-    /// How often the authority's clock steps back by a tick.
+    /// The maximum number of one-tick backward jumps of the authority's clock.
     pub n_steps_back: u8,
-    /// How often a request is sent again although nothing said so: by a client that has
-    /// lost patience, or by the network.
+    /// The maximum number of retries that no response asked for: client timeouts or network
+    /// duplicates.
     pub n_resends: u8,
-    /// How often the resource crashes.
+    /// The maximum number of resource crashes.
     pub n_crashes: u8,
-    /// How often the lease or the resource loses all that it has stored.
+    /// The maximum number of storage losses at the lease authority or the resource.
     pub n_losses: u8,
 }
 
 impl Plan {
-    /// Two clients, one grant each, one key; they claim, read, write and go. One request
-    /// is sent twice.
+    /// Each client acquires the lease once, claims, reads, writes one key and releases. One request
+    /// may be retried.
     pub fn simple() -> Self {
         Self {
             names: ["A", "B"],
@@ -69,9 +69,9 @@ impl Plan {
     }
 }
 
-/// What a request asks for.
+/// A request to the lease authority or the resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Ask {
+pub enum Ask/*=>Request*/ {
     Acquire { not_after_ms: Option<u64> },
     Renew { token: u64 },
     Claim { token: u64, after_loss: u64 },
@@ -80,58 +80,62 @@ pub enum Ask {
     Release { token: u64 },
 }
 
-/// A request on its way.
+/// A request in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Message {
-    /// Who sent it.
+    /// The sender's index.
     pub client: u8,
-    /// In which of its rounds.
+    /// The sender's round.
     pub round: u8,
-    /// Under which grant, counted over the whole history.
+    /// The sender's grant, as an index into the history of all grants.
     pub grant: u8,
-    /// What it asks for.
+    /// The request.
     pub ask: Ask,
 }
 
-/// What a client is about.
+/// A client's position in its workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Doing {
-    /// Has no lease and waits for nothing.
+pub enum Doing/*=>ClientPhase*/ {
+    /// Has no lease and no pending request.
     Idle,
-    /// Believes that it has the lease, and waits for nothing.
+    /// Believes that it holds the lease, and has no pending request.
     Holding,
-    /// Has written everything.
+    /// Has completed its writes.
     Written,
-    /// Waits for the answer to an acquire.
+    /// Awaits the response to an acquire request.
     Acquiring,
-    /// … to a renewal.
+    /// Awaits the response to a renewal.
     Renewing,
-    /// … to a claim.
+    /// Awaits the response to a claim.
     Claiming,
-    /// … to a read.
+    /// Awaits the response to a read.
     Reading,
-    /// … to the writes whose bits are set.
+    /// Awaits the responses to the writes whose bits are set.
     Writing(u8),
-    /// Has nothing left to do.
+    /// Has finished its last round.
     Gone,
 }
 
-/// One client.
+/// A client's local state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     pub id: u8,
     pub round: u8,
+    /// The current phase.
     pub doing: Doing,
-    /// The grant that it believes to hold, and its token.
+    /// The grant that the client believes it holds, as an index into the history of all grants.
     pub grant: u8,
+    /// That grant's fencing token, or 0 without a grant.
     pub token: u64,
     pub has_claimed: bool,
-    /// The version that it read.
+    /// The version that the client read.
     pub version_read: Option<u64>,
     pub n_renewals: u8,
-    /// It was told to ask again: its place in the queue, or a gap.
+    /// The last response (queued, or a sequence gap) asked for a retry. That retry does not count
+    /// toward [`Plan::n_resends`].
     pub may_ask_again: bool,
-    /// Of how many losses the resource had told it when it asked for its grant.
+    /// The number of the resource's storage losses that the client knew of when it requested its
+    /// grant.
     pub n_losses_heard: u64,
 }
 
@@ -164,7 +168,7 @@ impl Client {
         self.message(Ask::Claim { token: self.token, after_loss: self.n_losses_heard })
     }
 
-    /// Under its grant, if it has one.
+    /// Builds a read, which carries the token if the client has a grant.
     fn read(&self) -> Message {
         self.message(Ask::Read { token: self.has_grant().then_some(self.token) })
     }
@@ -177,7 +181,7 @@ impl Client {
         self.message(Ask::Write { n, token: self.token, based_on: self.version_read })
     }
 
-    /// What it sends of its own accord, and what it is about then.
+    /// Returns the requests that the client sends next, and its phase after sending them.
     pub fn next(&self, plan: &Plan, now_ms: u64) -> Option<(Vec<Message>, Doing)> {
         match self.doing {
             Doing::Idle if plan.reads_first && self.version_read.is_none() => {
@@ -202,16 +206,16 @@ impl Client {
         }
     }
 
-    /// The renewal that it may send instead: between reading and writing.
+    /// Returns the renewal that the client may send between its read and its writes.
     pub fn renewal(&self, plan: &Plan) -> Option<Message> {
-        let may = self.doing == Doing::Holding
+        let can_renew = self.doing == Doing::Holding
             && self.version_read.is_some()
             && self.n_renewals < plan.n_renewals;
-        may.then(|| self.message(Ask::Renew { token: self.token }))
+        can_renew.then(|| self.message(Ask::Renew { token: self.token }))
     }
 
-    /// The requests whose answers it waits for.
-    pub fn unanswered(&self, plan: &Plan, now_ms: u64) -> Vec<Message> {
+    /// Returns the requests that await a response.
+    pub fn unanswered/*=>pending_requests*/(&self, plan: &Plan, now_ms: u64) -> Vec<Message> {
         let token = self.token;
         match self.doing {
             Doing::Acquiring => vec![self.acquire(plan, now_ms)],
@@ -225,7 +229,7 @@ impl Client {
         }
     }
 
-    /// Whether it waits for the answer to this message.
+    /// Whether the client awaits the response to `message`.
     pub fn awaits(&self, message: &Message) -> bool {
         self.round == message.round
             && match message.ask {
@@ -240,8 +244,8 @@ impl Client {
             }
     }
 
-    /// It was granted the lease, or more time; a renewal may come with another token.
-    pub fn hear_granted(&mut self, grant: u8, token: u64) {
+    /// Handles a grant or a renewal. A renewal may carry a new token, which needs a new claim.
+    pub fn hear_granted/*=>handle_granted*/(&mut self, grant: u8, token: u64) {
         if self.token != token || self.grant != grant {
             self.has_claimed = false;
         }
@@ -250,23 +254,23 @@ impl Client {
         self.doing = Doing::Holding;
     }
 
-    /// It was told what is stored.
-    pub fn hear_value(&mut self, version: u64) {
+    /// Handles the response to a read.
+    pub fn hear_value/*=>handle_value*/(&mut self, version: u64) {
         self.version_read = Some(version);
         self.doing = if self.has_grant() { Doing::Holding } else { Doing::Idle };
     }
 
-    /// One of its writes is done.
-    pub fn hear_written(&mut self, n: u8, plan: &Plan) {
+    /// Handles the acknowledgment of write `n`.
+    pub fn hear_written/*=>handle_written*/(&mut self, n: u8, plan: &Plan) {
         let Doing::Writing(bits) = self.doing else { return };
-        let left = bits & !(1 << n);
-        self.doing = if left == 0 { Doing::Written } else { Doing::Writing(left) };
-        if left == 0 && !plan.releases {
+        let pending = bits & !(1 << n);
+        self.doing = if pending == 0 { Doing::Written } else { Doing::Writing(pending) };
+        if pending == 0 && !plan.releases {
             self.end_round(plan);
         }
     }
 
-    /// It gives up what it believed and begins anew, if it has a round left.
+    /// Forgets the grant and starts the next round, if any remains.
     pub fn end_round(&mut self, plan: &Plan) {
         let round = self.round + 1;
         let doing = if round < plan.n_rounds { Doing::Idle } else { Doing::Gone };

@@ -1,4 +1,4 @@
-//! What the page asks for: rules, what the clients are about, and what may go wrong.
+//! The lease model's configuration: rules, workload and fault bounds.
 
 use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
@@ -12,64 +12,64 @@ use crate::model::World;
 /// What the two clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Story {
-    /// Each takes the lease, claims, reads and writes.
+pub enum Story/*=>Workload*/ {
+    /// Each client acquires the lease, claims the resource, reads and writes.
     #[default]
     Write,
-    /// The same, and each renews before it writes.
+    /// Like `Write`, but each client may renew before it writes.
     Renew,
-    /// They are two processes of one name.
+    /// The clients are two processes with the same holder name.
     Twins,
-    /// They wait in the queue, and say until when they care.
+    /// The clients wait in the queue, and their requests have a deadline.
     Queue,
-    /// They wait in the queue, and each comes back for a second grant.
+    /// The clients wait in the queue, and each requests the lease twice.
     Return,
-    /// Each asks for a pause after a lease that lapses.
+    /// Each client requests a lock delay, which applies if its lease expires.
     LockDelay,
-    /// Each writes two keys under one grant.
+    /// Each client writes two keys under one grant.
     TwoKeys,
-    /// Each writes a key of its own.
+    /// Each client writes a different key.
     OwnKeys,
-    /// Each reads before it has the lease.
+    /// Each client reads before it acquires the lease.
     ReadFirst,
 }
 
-/// How often each thing may happen.
+/// The maximum number of each event in a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Times {
-    /// The time of one lease passes.
+pub struct Times/*=>LeaseBounds*/ {
+    /// Clock advances of one TTL.
     pub ticks: u8,
-    /// The lease's clock steps back by as much.
+    /// Backward jumps of the lease authority's clock, by one TTL each.
     pub steps_back: u8,
-    /// A request is sent again although nothing said so.
+    /// Retries that no response asked for.
     pub resends: u8,
-    /// The resource crashes.
+    /// Resource crashes.
     pub crashes: u8,
-    /// The lease or the resource loses all that it has stored.
+    /// Storage losses at the lease authority or the resource.
     #[serde(default)]
     pub losses: u8,
 }
 
-/// A search for what breaks a lease or a fence.
+/// A model of a lease and a fenced resource, as configured on the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Contest {
-    /// The rules of the lease.
+pub struct Contest/*=>LeaseModel*/ {
+    /// The lease authority's rules.
     pub lease: LeaseRules,
-    /// The rules of the resource.
+    /// The resource's rules.
     pub fence: FenceRules,
-    /// What the clients do.
+    /// The clients' workload.
     pub story: Story,
-    /// Whether they claim the fence before they read.
+    /// Whether clients claim the resource before they read.
     pub claims: bool,
-    /// What may go wrong.
+    /// The bounds on time and faults.
     pub times: Times,
 }
 
 impl Contest {
-    /// The state space.
-    pub fn lab(&self) -> Lab {
+    /// Expands the workload and bounds into a state space.
+    pub fn lab/*=>state_space*/(&self) -> Lab {
         let Times { ticks, steps_back, resends, crashes, losses } = self.times;
         let plan = Plan {
             claims: self.claims,
@@ -78,7 +78,7 @@ impl Contest {
             n_resends: resends,
             n_crashes: crashes,
             n_losses: losses,
-            // Whoever hears of a loss has to come back.
+            // A client that learns of a storage loss needs a second round to reacquire the lease.
             n_rounds: if losses > 0 { 2 } else { 1 },
             ..Plan::simple()
         };

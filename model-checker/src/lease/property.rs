@@ -1,21 +1,21 @@
-//! What must hold, and what must be possible, in every state of a lease and its resource: one
-//! bit each, set by the step that breaks or shows it.
+//! Invariants and reachability properties of the lease model.
 //!
-//! The bits tell about the last step only, so that they do not multiply the states.
+//! Each property has one bit, set by the step that violates or satisfies it. The bits describe only
+//! the last step, because accumulating them would multiply the number of states.
 
 use crate::model::Claims;
 
-macro_rules! claims {
-    ($($(#[$doc:meta])* $name:ident: $kind:ident $words:literal $meaning:literal,)+) => {
-        /// One thing that must hold (`always`) or must be possible (`sometimes`).
+macro_rules! properties {
+    ($($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $meaning:literal,)+) => {
+        /// An invariant (`always`) or a reachability property (`sometimes`).
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum Claim { $($(#[$doc])* $name,)+ }
+        pub enum Claim/*=>LeaseProperty*/ { $($(#[$doc])* $name,)+ }
 
         impl Claims for Claim {
             const ALL: &'static [Self] = &[$(Self::$name,)+];
 
             fn words(self) -> &'static str {
-                match self { $(Self::$name => $words,)+ }
+                match self { $(Self::$name => $label,)+ }
             }
 
             fn meaning(self) -> &'static str {
@@ -33,89 +33,89 @@ macro_rules! claims {
     };
 }
 
-claims! {
+properties! {
     /// Each grant has a higher token than every grant before it.
     TokensRise: always "monotonic tokens"
         "A grant's fencing token was not higher than that of an earlier grant.",
     /// No grant while another client's grant has time left by the authority's clock.
     OneHolder: always "mutual exclusion"
         "Two clients hold the lease at once, by the lease authority's own clock.",
-    /// After a grant that lapsed, nobody else's while the lock delay that it asked for runs.
+    /// After a grant expires, no other client is granted the lease during its lock delay.
     LockDelayKept: always "lock delay respected"
         "The lease was granted during the lock delay that the previous holder had requested.",
-    /// A request id leads to one grant at most, however often it arrives.
+    /// A request ID produces at most one grant, however often it is delivered.
     OneGrantPerRequest: always "one grant per request"
         "One request led to two grants.",
-    /// Nothing is granted after the time that the request itself set.
+    /// No request is granted after its own deadline.
     NoLateGrant: always "no late grant"
         "A request was granted after its deadline.",
-    /// Nobody is granted the lease ahead of one who asked before and still waits.
+    /// No client is granted the lease ahead of an earlier client that is still waiting.
     FirstComeFirstServed: always "first come, first served"
         "A client was granted the lease ahead of a client that had queued earlier.",
-    /// Nobody is granted the lease who has stopped waiting.
+    /// No client is granted the lease after its wait has expired.
     NoGrantToTheGone: always "no grant to expired waiters"
         "The lease was granted to a client that had stopped waiting.",
-    /// A reply that says "granted" and gives time is about the grant that is current.
+    /// A "granted" response with a nonzero TTL refers to the current grant.
     GrantedMeansHeld: always "no stale grant responses"
         "A client was told that it holds the lease, but that grant is no longer current.",
-    /// An alarm that has rung is not due again at the same moment.
+    /// An alarm that fires is not immediately due again.
     AlarmRests: always "no alarm loop"
         "The alarm fired and is immediately due again.",
-    /// Writes to one key land in the order of their tokens.
+    /// Writes to one key are applied in token order.
     EffectsInTokenOrder: always "writes in token order"
         "A write with an older token was applied after a write with a newer token.",
-    /// Once a newer holder has claimed, read or written, nothing of an older grant lands.
+    /// No stale write is applied once a newer holder has claimed, read or written.
     NoOlderEffect: always "no stale writes"
         "The resource applied a stale holder's write after a newer holder had accessed it.",
-    /// Nobody is served a read under a grant that a newer holder has ended by beginning.
+    /// No stale read is served once a newer holder has accessed the resource.
     NoOlderRead: always "no stale reads"
         "The resource served a stale holder's read after a newer holder had accessed it.",
-    /// Nobody overwrites another client's write that it has not seen.
+    /// No client overwrites another client's write without having read it.
     NoLostUpdate: always "no lost updates"
         "A client overwrote another client's write without having read it.",
-    /// A write id has one effect at most.
+    /// A write is applied at most once per idempotency key (`write_id`).
     OneEffectPerWriteId: always "no duplicate writes"
         "The same write was applied twice.",
-    /// Who asks again what became of an applied write is told that it was applied.
+    /// The response to a retry of an applied write reports that it was applied.
     OutcomeLearnt: always "retries report the outcome"
         "A write was applied, but the response to its retry didn't say so.",
-    /// The fence moved if and only if the payload is stored.
+    /// A write raises the high-water mark if and only if its value is stored.
     AllOrNothing: always "atomic writes"
         "A write passed the token check, but a crash lost its value.",
-    /// The writes of one grant land in the order in which it numbered them.
+    /// The writes under one grant are applied in sequence number order.
     WritesInSequence: always "writes in sequence"
         "Two writes under the same grant were applied out of order.",
-    /// Both clients get a write through.
+    /// Each client has a write applied.
     BothWrite: sometimes "both write"
         "",
-    /// A write is refused as older.
+    /// A write is rejected because its token is stale.
     Fenced: sometimes "a write is fenced"
         "",
     /// A queued candidate is granted the lease.
     QueueGrants: sometimes "the queue grants"
         "",
-    /// A queued candidate gives up.
+    /// A queued candidate times out.
     WaiterTimesOut: sometimes "a waiter times out"
         "",
-    /// A write is answered with its first result.
+    /// A duplicate write gets the original result.
     Duplicate: sometimes "a duplicate is reported"
         "",
     /// A renewal succeeds.
     Renewed: sometimes "a grant is renewed"
         "",
-    /// A renewal is refused.
+    /// A renewal is rejected.
     RenewalLost: sometimes "a renewal is rejected"
         "",
-    /// An acquire is answered with its first result.
+    /// A duplicate acquire request gets the original result.
     Repeated: sometimes "a request is repeated"
         "",
-    /// An acquire is refused because it is late.
+    /// An acquire request is rejected because its deadline has passed.
     Late: sometimes "a request is late"
         "",
-    /// A write is refused because one before it is missing.
+    /// A write is rejected because an earlier sequence number is missing.
     Gap: sometimes "a gap is seen"
         "",
-    /// A read is refused as older.
+    /// A read is rejected because its token is stale.
     ReadFenced: sometimes "a read is fenced"
         "",
 }

@@ -1,8 +1,8 @@
-//! What the search found about a lease, as a script for real objects.
+//! Converts a lease counterexample to a script for Durable Objects.
 //!
-//! A request counts from when it arrives: in the script each is sent in that moment, with the
-//! token and the numbers that it had when it left. Time passes by the clock of the lease, which is
-//! set forward, so that nobody has to wait.
+//! A request has no effect until it is delivered, so the script sends it at that step, with the
+//! token and sequence number that it had when it was created. Time passes by advancing the lease
+//! authority's clock, so a replay never waits for a TTL.
 
 use protocol::lease::LeaseRecord;
 use protocol::rules::{RuleValue, Rules};
@@ -15,28 +15,28 @@ use super::system::{Action, START_MS, System};
 use crate::model::World as _;
 use crate::replay::{Replay, Unplayable, capitalized};
 
-/// The script that does this to real objects.
+/// Builds the script that replays `schedule`.
 ///
 /// # Errors
-/// Some schedules cannot be played, see [`Unplayable`].
+/// Returns [`Unplayable`] if a script cannot express the schedule.
 pub fn replay(
-    contest: &Contest,
-    claims: &[Claim],
+    model: &Contest,
+    invariants: &[Claim],
     schedule: &[Action],
 ) -> Result<Replay, Unplayable> {
-    if contest.story == Story::Twins {
+    if model.story == Story::Twins {
         return Err(Unplayable::OneName);
     }
-    let lab = contest.lab();
+    let space = model.lab();
     let mut replay = Replay::default();
-    setup(&mut replay, contest);
-    let mut state = lab.start();
+    setup(&mut replay, model);
+    let mut state = space.start();
     let mut arrived = Vec::new();
-    let is_seen = |action: &&Action| {
+    let has_effect = |action: &&Action| {
         !matches!(action, Action::Send(..) | Action::Renew(_) | Action::Resend(_))
     };
     for (nth, action) in schedule.iter().enumerate() {
-        let Some(next) = lab.next(&state, action) else { break };
+        let Some(next) = space.next(&state, action) else { break };
         let id = (nth + 1).to_string();
         let title = match action {
             Action::Arrive { message, .. } if arrived.contains(message) => {
@@ -46,88 +46,88 @@ pub fn replay(
             _ => capitalized(&action.to_string()),
         };
         match action {
-            // On its way: nothing has come of it yet.
+            // The request has no effect until it is delivered.
             Action::Send(..) | Action::Renew(_) | Action::Resend(_) => {}
             Action::Arrive { message, is_heard } => {
-                replay.begin(id, &title, meaning(action));
+                replay.begin_step(id, &title, explanation(action));
                 arrived.push(*message);
-                let who = who(message);
+                let client = client_name(message);
                 if let Ask::Acquire { not_after_ms: Some(limit_ms) } = message.ask {
-                    let sent = (limit_ms - TICK_MS) as i64 - START_MS as i64;
-                    replay.line(format_args!("  clock {who} {}", contest.offset(sent)));
+                    let sent_ms = (limit_ms - TICK_MS) as i64 - START_MS as i64;
+                    replay.line(format_args!("  clock {client} {}", model.offset(sent_ms)));
                 }
                 if !is_heard {
-                    replay.line(format_args!("  drop reply to {who}"));
+                    replay.line(format_args!("  drop reply to {client}"));
                 }
                 if next.storing.len() > state.storing.len() {
-                    match schedule[nth + 1..].iter().find(is_seen) {
-                        // On real objects the second half follows at once.
+                    match schedule[nth + 1..].iter().find(has_effect) {
+                        // On a Durable Object, the second write follows immediately.
                         Some(Action::Land { message: landed, .. }) if landed == message => {}
-                        // The crash comes by itself, between the two.
+                        // Arm a crash point between the two writes.
                         Some(Action::Crash) => {
                             replay.line(format_args!("  crash ledger at after_persist"));
                         }
                         _ => return Err(Unplayable::BetweenTwoWrites),
                     }
                 }
-                replay.line(format_args!("  {who} {}", request(contest, message)));
+                replay.line(format_args!("  {client} {}", request(model, message)));
             }
             Action::Land { .. } => {}
             Action::Tick | Action::StepBack => {
-                replay.begin(id, &title, meaning(action));
-                let offset = contest.offset(next.now_ms as i64 - START_MS as i64);
+                replay.begin_step(id, &title, explanation(action));
+                let offset = model.offset(next.now_ms as i64 - START_MS as i64);
                 replay.line(format_args!("  clock orders {offset}"));
             }
             Action::Alarm => {
-                replay.begin(id, &title, meaning(action));
+                replay.begin_step(id, &title, explanation(action));
                 replay.line(format_args!("  alarm orders fire"));
             }
             Action::Crash => {}
             Action::LoseLease | Action::LoseResource => {
-                replay.begin(id, &title, meaning(action));
+                replay.begin_step(id, &title, explanation(action));
                 let object = if *action == Action::LoseLease { "orders" } else { "ledger" };
                 replay.line(format_args!("  crash {object} and lose storage"));
             }
         }
-        expect(&mut replay, &state, &next);
+        expect_changes(&mut replay, &state, &next);
         state = next;
     }
-    for claim in claims {
-        let invariant = match claim {
+    for invariant in invariants {
+        let name = match invariant {
             Claim::TokensRise => "tokens_rise",
             Claim::EffectsInTokenOrder => "effects_in_token_order",
             Claim::NoOlderEffect => "no_older_effect",
             Claim::NoLostUpdate => "no_lost_update",
             Claim::OneEffectPerWriteId => "one_effect_per_write_id",
-            // Seen by the search alone: the log has no line for it.
+            // The event log has no check for this invariant.
             _ => continue,
         };
-        replay.line(format_args!("  expect broken {invariant}"));
+        replay.line(format_args!("  expect broken {name}"));
     }
     Ok(replay)
 }
 
 impl Contest {
-    /// How long a lease lasts on real objects, in minutes. Whoever waits in a queue does so for ten
-    /// minutes at most.
-    fn lease_min(&self) -> i64 {
+    /// The TTL used in the replay, in minutes. Shorter for workloads that wait, because a wait is
+    /// limited to ten minutes.
+    fn ttl_minutes(&self) -> i64 {
         let waits = matches!(self.story, Story::Queue | Story::Return | Story::LockDelay);
         if waits { 6 } else { 60 }
     }
 
-    /// The model's time as an offset of a real clock: `+120min`.
+    /// Formats a model time as a clock offset, such as `+120min`.
     fn offset(&self, model_ms: i64) -> String {
-        // A clock that is behind and set forward is put right, and leaves every lease its time: so it
-        // begins ahead where it may be set back.
+        // Advancing a clock that is behind counts as a correction, so leases keep their remaining
+        // time. A clock that may jump back therefore starts ahead.
         let ahead_ms = i64::from(self.times.steps_back) * TICK_MS as i64;
-        match (model_ms + ahead_ms) / TICK_MS as i64 * self.lease_min() {
+        match (model_ms + ahead_ms) / TICK_MS as i64 * self.ttl_minutes() {
             0 => "0".to_owned(),
             minutes => format!("{minutes:+}min"),
         }
     }
 }
 
-fn setup(replay: &mut Replay, contest: &Contest) {
+fn setup(replay: &mut Replay, model: &Contest) {
     fn changed<R: Rules>(rules: R) -> String {
         let repaired = R::repaired().entries();
         let changed = rules.entries().into_iter().filter(|entry| !repaired.contains(entry));
@@ -135,72 +135,72 @@ fn setup(replay: &mut Replay, contest: &Contest) {
             .map(|(rule, value)| match value {
                 RuleValue::Switch(true) => format!(" {rule}=on"),
                 RuleValue::Switch(false) => format!(" {rule}=off"),
-                RuleValue::Choice(word) => format!(" {rule}={word}"),
+                RuleValue::Choice(choice) => format!(" {rule}={choice}"),
             })
             .collect()
     }
     replay.line(format_args!("clients A B\nlease orders\nresource ledger"));
-    replay.line(format_args!("rules orders repaired{}", changed(contest.lease)));
-    replay.line(format_args!("rules ledger repaired{}", changed(contest.fence)));
+    replay.line(format_args!("rules orders repaired{}", changed(model.lease)));
+    replay.line(format_args!("rules ledger repaired{}", changed(model.fence)));
     replay.line(format_args!("alarm orders suppress"));
-    if contest.times.steps_back > 0 {
-        replay.line(format_args!("clock orders {}", contest.offset(0)));
+    if model.times.steps_back > 0 {
+        replay.line(format_args!("clock orders {}", model.offset(0)));
     }
 }
 
-fn who(message: &Message) -> &'static str {
+fn client_name(message: &Message) -> &'static str {
     if message.client == 0 { "A" } else { "B" }
 }
 
-/// The request with all that it had when it left.
-fn request(contest: &Contest, message: &Message) -> String {
+/// Formats a request as a script command, with the values that it had when it was created.
+fn request(model: &Contest, message: &Message) -> String {
     let Message { round, ask, .. } = message;
-    let (plan, who) = (contest.lab().plan, who(message));
-    let lease_min = contest.lease_min();
-    // Whoever waits for the time of one lease still waits when it has just passed.
-    let longer_min = lease_min * 3 / 2;
+    let (plan, client) = (model.lab().plan, client_name(message));
+    let ttl_minutes = model.ttl_minutes();
+    // A wait of one tick must still be valid just after one TTL has elapsed.
+    let wait_minutes = ttl_minutes * 3 / 2;
     match ask {
         Ask::Acquire { not_after_ms } => {
-            let mut words = format!("acquire orders ttl={lease_min}min request={who}.{round}");
+            let mut command = format!("acquire orders ttl={ttl_minutes}min request={client}.{round}");
             if plan.wait_ticks.is_some() {
-                words += &format!(" wait={longer_min}min");
+                command += &format!(" wait={wait_minutes}min");
             }
             if plan.lock_delay_ticks.is_some() {
-                words += &format!(" delay={lease_min}min");
+                command += &format!(" delay={ttl_minutes}min");
             }
             if not_after_ms.is_some() {
-                words += &format!(" within={longer_min}min");
+                command += &format!(" within={wait_minutes}min");
             }
-            words
+            command
         }
-        Ask::Renew { token } => format!("renew orders ttl={lease_min}min token={token}"),
+        Ask::Renew { token } => format!("renew orders ttl={ttl_minutes}min token={token}"),
         Ask::Claim { token, .. } if plan.n_losses == 0 => format!("claim ledger token={token}"),
         Ask::Claim { token, after_loss } => {
             format!("claim ledger token={token} after-loss={after_loss}")
         }
         Ask::Read { token } => {
             let token = token.map_or("none".to_owned(), |token| token.to_string());
-            format!("read ledger {} token={token}", key(contest, message, 0))
+            format!("read ledger {} token={token}", key(model, message, 0))
         }
         Ask::Write { n, token, based_on } => {
-            let value = 1 << super::system::bit(message, *n);
-            let key = key(contest, message, *n);
+            let value = 1 << super::system::write_bit(message, *n);
+            let key = key(model, message, *n);
             let is_conditional = plan.reads_first && *n == 0 && based_on.is_some();
             let condition = if is_conditional { " if=read" } else { "" };
-            let (id, seq) = (format!("{who}.{round}.{n}"), n + 1);
+            let (id, seq) = (format!("{client}.{round}.{n}"), n + 1);
             format!("write ledger {key}={value} token={token} id={id} seq={seq}{condition}")
         }
         Ask::Release { token } => format!("release orders token={token}"),
     }
 }
 
-fn key(contest: &Contest, message: &Message, n: u8) -> &'static str {
-    let keys = contest.lab().plan.keys[usize::from(message.client)];
+fn key(model: &Contest, message: &Message, n: u8) -> &'static str {
+    let keys = model.lab().plan.keys[usize::from(message.client)];
     if keys[usize::from(n)] == 0 { "k1" } else { "k2" }
 }
 
-/// How the objects must stand now, where the step has changed them.
-fn expect(replay: &mut Replay, before: &System, after: &System) {
+/// Adds `expect` lines for the state that the step changed.
+fn expect_changes(replay: &mut Replay, before: &System, after: &System) {
     let LeaseRecord { token, holder, .. } = &after.lease;
     if *token != before.lease.token || *holder != before.lease.holder {
         let holder = holder.as_ref().map_or("nothing", |holder| holder.name.as_str());
@@ -214,8 +214,8 @@ fn expect(replay: &mut Replay, before: &System, after: &System) {
     }
 }
 
-/// What a step is, for a reader who does it to real objects.
-fn meaning(action: &Action) -> &'static str {
+/// Explains a step to the user who replays it.
+fn explanation(action: &Action) -> &'static str {
     match action {
         Action::Arrive { message, is_heard: false }
             if !matches!(message.ask, Ask::Release { .. }) =>
@@ -242,7 +242,7 @@ fn meaning(action: &Action) -> &'static str {
             "The lease authority loses its grants, its token counter and its queue."
         }
         Action::LoseResource => "The resource loses its stored values and its high-water mark.",
-        // They have no step of their own.
+        // These actions have no step in the script.
         Action::Land { .. }
         | Action::Crash
         | Action::Send(..)

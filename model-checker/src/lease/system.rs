@@ -1,10 +1,9 @@
-//! A lease authority, a fenced resource, two clients and the network between them, as a
-//! state space: the real machines, driven by their durable records.
+//! The lease model's states and transitions: a lease authority, a fenced resource, two clients and
+//! the network. The authority and the resource are the Worker's state machines, restored from their
+//! durable records at each step.
 //!
-//! Actions: a client sends what it would send next, renews, or sends something again; a
-//! request arrives, and its answer is heard or lost; time passes, the authority's clock
-//! steps back; the alarm rings, as late as it likes; the second half of a write lands;
-//! the resource crashes. Requests arrive in any order, at any time, or never.
+//! Requests can be delivered in any order, at any time, or never. The alarm can fire arbitrarily
+//! late. [`Action`] lists the transitions.
 
 use std::fmt;
 
@@ -22,103 +21,118 @@ use protocol::trace::{GrantedBy, TraceKind};
 use super::TICK_MS;
 use super::client::{Ask, Client, Doing, Message, Plan};
 use super::property::Claim;
-use crate::machine::{Stepped, step};
+use crate::machine::{StepOutput, step};
 use crate::model::{Claims as _, World};
 
-/// When it begins.
+/// The clock's initial value.
 pub(super) const START_MS: u64 = 1_000;
 
-/// What is explored: a plan under some rules.
+/// The state space of a client plan under a set of rules.
 #[derive(Clone, Copy, Debug)]
-pub struct Lab {
-    /// What the clients want, and what may go wrong.
+pub struct Lab/*=>LeaseStateSpace*/ {
+    /// The clients' behavior and the fault bounds.
     pub plan: Plan,
-    /// The rules of the lease.
+    /// The lease authority's rules.
     pub lease: LeaseRules,
-    /// The rules of the resource.
+    /// The resource's rules.
     pub fence: FenceRules,
 }
 
-/// One grant of the history.
+/// An entry in the history of grants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Grant {
     pub client: u8,
-    /// The round whose request led to it; none for a renewal that made a new grant.
+    /// The round whose request produced the grant. `None` if a renewal produced it, or if the
+    /// authority has since lost its storage.
     pub round: Option<u8>,
     pub token: u64,
     pub ends_at_ms: u64,
     pub is_released: bool,
-    /// How many of its writes have landed.
+    /// The number of writes applied under this grant.
     pub n_applied: u8,
 }
 
-/// One who asked, was not granted the lease and waits.
+/// A client that is waiting for the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Waiting {
+pub struct Waiting/*=>Waiter*/ {
     pub client: u8,
     pub round: u8,
     pub until_ms: u64,
     pub not_after_ms: Option<u64>,
 }
 
-/// The state.
+/// The global state of the lease model.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct System {
-    // Durable at the objects.
+pub struct System/*=>LeaseState*/ {
+    // Durable state.
     pub lease: LeaseRecord,
     pub fence: FenceRecord,
-    // Volatile at the resource: writes admitted whose payload is not stored.
+    /// Volatile state of the resource: writes that were admitted but whose value is not yet stored.
     pub storing: Vec<Message>,
     pub clients: [Client; 2],
     pub network: Vec<Message>,
     pub now_ms: u64,
-    // What is used up of the plan.
+    // How much of each bound has been used.
     pub n_ticks: u8,
     pub n_steps_back: u8,
     pub n_resends: u8,
     pub n_crashes: u8,
-    /// How often the lease, and the resource, has lost what it had stored.
+    /// Storage losses at the lease authority and at the resource, in that order.
     pub n_losses: [u8; 2],
-    // What the claims are about.
+    // History variables, used to check the properties.
     pub grants: Vec<Grant>,
     pub waiting: Vec<Waiting>,
+    /// The index of the newest grant that has accessed the resource.
     pub newest_begun: Option<u8>,
+    /// One bit for each write that has been applied.
     pub applied: u16,
+    /// The client that last wrote each key.
     pub last_writer: [Option<u8>; 2],
-    told: u32,
+    property_bits: u32,
 }
 
-/// One step of the world.
+/// A transition of the lease model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
+    /// A client in the given phase sends its next request.
     Send(u8, Doing),
+    /// A client sends a renewal.
     Renew(u8),
+    /// A client retries a pending request.
     Resend(Message),
+    /// A request is delivered. `is_heard` is whether the client receives the response.
     Arrive { message: Message, is_heard: bool },
+    /// The resource stores an admitted write's value: the second half of a non-atomic write.
     Land { message: Message, is_heard: bool },
+    /// The clock advances by one TTL.
     Tick,
+    /// The authority's clock jumps back by one TTL.
     StepBack,
+    /// The authority's alarm fires.
     Alarm,
+    /// The resource crashes between the two halves of a write.
     Crash,
+    /// The lease authority loses its storage.
     LoseLease,
+    /// The resource loses its storage.
     LoseResource,
 }
 
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let who = |client: u8| if client == 0 { "A" } else { "B" };
-        let lost = |is_heard: bool| if is_heard { "" } else { " (response not received)" };
+        let name = |client: u8| if client == 0 { "A" } else { "B" };
+        let suffix = |is_heard: bool| if is_heard { "" } else { " (response not received)" };
         match self {
-            Self::Send(client, Doing::Idle) => write!(f, "{} sends a request", who(*client)),
-            Self::Send(client, Doing::Written) => write!(f, "{} sends a release", who(*client)),
-            Self::Send(client, _) => write!(f, "{} sends its next request", who(*client)),
-            Self::Renew(client) => write!(f, "{} sends a renewal", who(*client)),
+            Self::Send(client, Doing::Idle) => write!(f, "{} sends a request", name(*client)),
+            Self::Send(client, Doing::Written) => write!(f, "{} sends a release", name(*client)),
+            Self::Send(client, _) => write!(f, "{} sends its next request", name(*client)),
+            Self::Renew(client) => write!(f, "{} sends a renewal", name(*client)),
             Self::Resend(message) => write!(f, "retry sent: {message}"),
             Self::Arrive { message, is_heard } => {
-                write!(f, "delivered: {message}{}", lost(*is_heard))
+                write!(f, "delivered: {message}{}", suffix(*is_heard))
             }
             Self::Land { message, is_heard } => {
-                write!(f, "persisted: {message}{}", lost(*is_heard))
+                write!(f, "persisted: {message}{}", suffix(*is_heard))
             }
             Self::Tick => f.write_str("one TTL elapses"),
             Self::StepBack => f.write_str("the clock jumps back"),
@@ -132,17 +146,17 @@ impl fmt::Display for Action {
 
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let who = if self.client == 0 { "A" } else { "B" };
+        let name = if self.client == 0 { "A" } else { "B" };
         match self.ask {
-            Ask::Acquire { .. } => write!(f, "{who} requests the lease"),
-            Ask::Renew { token } => write!(f, "{who} renews with token {token}"),
-            Ask::Claim { token, .. } => write!(f, "{who} claims with token {token}"),
-            Ask::Read { token: Some(token) } => write!(f, "{who} reads with token {token}"),
-            Ask::Read { token: None } => write!(f, "{who} reads without a token"),
+            Ask::Acquire { .. } => write!(f, "{name} requests the lease"),
+            Ask::Renew { token } => write!(f, "{name} renews with token {token}"),
+            Ask::Claim { token, .. } => write!(f, "{name} claims with token {token}"),
+            Ask::Read { token: Some(token) } => write!(f, "{name} reads with token {token}"),
+            Ask::Read { token: None } => write!(f, "{name} reads without a token"),
             Ask::Write { n, token, .. } => {
-                write!(f, "{who} writes with token {token} (write {})", n + 1)
+                write!(f, "{name} writes with token {token} (write {})", n + 1)
             }
-            Ask::Release { token } => write!(f, "{who} releases with token {token}"),
+            Ask::Release { token } => write!(f, "{name} releases with token {token}"),
         }
     }
 }
@@ -190,7 +204,7 @@ impl World for Lab {
             newest_begun: None,
             applied: 0,
             last_writer: [None; 2],
-            told: 0,
+            property_bits: 0,
         }
     }
 
@@ -205,13 +219,13 @@ impl World for Lab {
                 continue;
             }
             let message = *message;
-            self.heard_or_not(state, &message, &mut actions, |is_heard| Action::Arrive {
+            self.push_deliveries(state, &message, &mut actions, |is_heard| Action::Arrive {
                 message,
                 is_heard,
             });
         }
         for message in state.storing.iter().copied() {
-            self.heard_or_not(state, &message, &mut actions, |is_heard| Action::Land {
+            self.push_deliveries(state, &message, &mut actions, |is_heard| Action::Land {
                 message,
                 is_heard,
             });
@@ -230,7 +244,7 @@ impl World for Lab {
             actions.push(Action::Crash);
         }
         if state.n_losses.iter().sum::<u8>() < self.plan.n_losses {
-            // What has stored nothing has nothing to lose.
+            // Skip an object that has stored nothing.
             if state.lease != LeaseRecord::default() {
                 actions.push(Action::LoseLease);
             }
@@ -243,7 +257,7 @@ impl World for Lab {
 
     fn next(&self, last: &System, action: &Action) -> Option<System> {
         let mut state = last.clone();
-        state.told = 0;
+        state.property_bits = 0;
         match *action {
             Action::Send(id, _) => state.send(id, self),
             Action::Renew(id) => {
@@ -251,22 +265,22 @@ impl World for Lab {
                 let message = client.renewal(&self.plan)?;
                 client.n_renewals += 1;
                 client.doing = Doing::Renewing;
-                state.post(message);
+                state.enqueue(message);
             }
             Action::Resend(message) => {
                 let client = &mut state.clients[usize::from(message.client)];
                 if !std::mem::take(&mut client.may_ask_again) {
                     state.n_resends += 1;
                 }
-                state.post(message);
+                state.enqueue(message);
             }
             Action::Arrive { message, is_heard } => {
-                let index = state.network.iter().position(|one| *one == message)?;
+                let index = state.network.iter().position(|other| *other == message)?;
                 state.network.remove(index);
-                state.arrive(message, is_heard, self);
+                state.deliver(message, is_heard, self);
             }
             Action::Land { message, is_heard } => {
-                let index = state.storing.iter().position(|one| *one == message)?;
+                let index = state.storing.iter().position(|other| *other == message)?;
                 state.storing.remove(index);
                 let input = FenceInput::StorePayload(self.write(&message)?);
                 state.step_fence(message, input, is_heard, self);
@@ -281,14 +295,14 @@ impl World for Lab {
                 state.follow_clock(self);
             }
             Action::Alarm => {
-                let stepped = state.step_lease(None, LeaseInput::Tick, self);
-                let is_due = stepped.next_deadline.is_some_and(|at_ms| at_ms <= state.now_ms);
-                state.tell_if(is_due, Claim::AlarmRests);
+                let output = state.step_lease(None, LeaseInput::Tick, self);
+                let is_due = output.next_deadline.is_some_and(|at_ms| at_ms <= state.now_ms);
+                state.flag_if(is_due, Claim::AlarmRests);
             }
             Action::Crash => {
                 state.n_crashes += 1;
                 state.storing.clear();
-                state.tell_if(true, Claim::AllOrNothing);
+                state.flag_if(true, Claim::AllOrNothing);
             }
             Action::LoseLease => state.lose_lease(self),
             Action::LoseResource => state.lose_resource(self),
@@ -297,7 +311,7 @@ impl World for Lab {
     }
 
     fn told_bits(state: &System) -> u32 {
-        state.told
+        state.property_bits
     }
 }
 
@@ -309,19 +323,21 @@ impl Lab {
         if client.renewal(&self.plan).is_some() {
             actions.push(Action::Renew(client.id));
         }
-        let may_lose_patience = state.n_resends < self.plan.n_resends;
+        let can_retry = state.n_resends < self.plan.n_resends;
         for message in client.unanswered(&self.plan, state.now_ms) {
-            let is_on_its_way = state.network.contains(&message);
-            if may_lose_patience || client.may_ask_again && !is_on_its_way {
+            let is_in_flight = state.network.contains(&message);
+            if can_retry || client.may_ask_again && !is_in_flight {
                 actions.push(Action::Resend(message));
             }
         }
     }
 
-    /// An answer that nobody waits for is heard or lost alike. One that is lost matters
-    /// only if the request can be sent again: a client that never acts on an answer is in
-    /// the model anyway.
-    fn heard_or_not(
+    /// Adds the variants of a delivery in which the response is received or lost.
+    ///
+    /// If the client does not await the response, the two are equivalent. A lost response matters
+    /// only if the request can be retried, because the model already includes a client that never
+    /// acts on a response.
+    fn push_deliveries(
         &self,
         state: &System,
         message: &Message,
@@ -355,7 +371,7 @@ impl Lab {
     fn write(&self, message: &Message) -> Option<Write> {
         let Ask::Write { n, token, based_on } = message.ask else { return None };
         let Message { client, round, .. } = *message;
-        let value = i64::from(1 << bit(message, n));
+        let value = i64::from(1 << write_bit(message, n));
         Some(Write {
             lease: lease_name(),
             token: fencing_token(token),
@@ -366,7 +382,7 @@ impl Lab {
                 .plan
                 .numbers_writes
                 .then(|| Count::try_from(u64::from(n) + 1).expect("a valid seq")),
-            // Its own first write changes the version.
+            // Only the first write is conditional, because it changes the version.
             if_version: based_on
                 .filter(|_| self.plan.reads_first && n == 0)
                 .map(|version| Count::try_from(version).expect("a valid version")),
@@ -374,40 +390,42 @@ impl Lab {
     }
 }
 
-/// The bit of a write in [`System::applied`].
-pub(super) fn bit(message: &Message, n: u8) -> u8 {
+/// Returns the bit index of write `n` in [`LeaseState::applied`].
+pub(super) fn write_bit(message: &Message, n: u8) -> u8 {
     (message.client * 4 + message.round) * 2 + n
 }
 
 impl System {
-    fn tell_if(&mut self, is_so: bool, claim: Claim) {
-        self.told |= if is_so { claim.bit() } else { 0 };
+    /// Records that the current step violated or reached `property`, if `condition` is true.
+    fn flag_if(&mut self, condition: bool, property: Claim) {
+        self.property_bits |= if condition { property.bit() } else { 0 };
     }
 
-    fn post(&mut self, message: Message) {
-        let index = self.network.partition_point(|one| *one < message);
+    /// Adds a message to the network, which stays sorted so that equivalent states hash equally.
+    fn enqueue(&mut self, message: Message) {
+        let index = self.network.partition_point(|other| *other < message);
         self.network.insert(index, message);
     }
 
-    fn send(&mut self, id: u8, lab: &Lab) {
+    fn send(&mut self, id: u8, space: &Lab) {
         let client = &mut self.clients[usize::from(id)];
-        let Some((messages, doing)) = client.next(&lab.plan, self.now_ms) else { return };
+        let Some((messages, doing)) = client.next(&space.plan, self.now_ms) else { return };
         client.may_ask_again = false;
         if doing == Doing::Gone {
-            client.end_round(&lab.plan);
+            client.end_round(&space.plan);
         } else {
             client.doing = doing;
         }
-        messages.into_iter().for_each(|message| self.post(message));
+        messages.into_iter().for_each(|message| self.enqueue(message));
     }
 
-    fn arrive(&mut self, message: Message, is_heard: bool, lab: &Lab) {
+    fn deliver(&mut self, message: Message, is_heard: bool, space: &Lab) {
         let lease = |input| (Some(input), None);
         let fence = |input| (None, Some(input));
-        let holder = || label(lab.plan.names[usize::from(message.client)]);
+        let holder = || label(space.plan.names[usize::from(message.client)]);
         let (lease, fence) = match message.ask {
             Ask::Acquire { not_after_ms } => {
-                lease(LeaseInput::Acquire(lab.acquire(&message, not_after_ms)))
+                lease(LeaseInput::Acquire(space.acquire(&message, not_after_ms)))
             }
             Ask::Renew { token } => lease(LeaseInput::Renew(Renew {
                 holder: holder(),
@@ -428,23 +446,24 @@ impl System {
             Ask::Read { token } => fence(FenceInput::Read(Read {
                 lease: Some(lease_name()),
                 token: token.map(fencing_token),
-                key: key(lab.plan.keys[usize::from(message.client)][0]),
+                key: key(space.plan.keys[usize::from(message.client)][0]),
             })),
-            Ask::Write { .. } => (None, lab.write(&message).map(FenceInput::Write)),
+            Ask::Write { .. } => (None, space.write(&message).map(FenceInput::Write)),
         };
         if let Some(input) = lease {
-            let stepped = self.step_lease(Some(message), input, lab);
-            self.answer_lease(message, stepped.reply, is_heard, lab);
+            let output = self.step_lease(Some(message), input, space);
+            self.handle_lease_reply(message, output.reply, is_heard, space);
         }
         if let Some(input) = fence {
-            self.step_fence(message, input, is_heard, lab);
+            self.step_fence(message, input, is_heard, space);
         }
     }
 
-    /// What was left of each grant is left now, if the lease heeds its clock.
-    fn follow_clock(&mut self, lab: &Lab) {
+    /// Applies a backward clock jump. If the authority compensates for it, every grant keeps its
+    /// remaining time.
+    fn follow_clock(&mut self, space: &Lab) {
         let by_ms = -TICK_MS.cast_signed();
-        let mut authority = LeaseAuthority::restore(Some(self.lease.clone()), lab.lease);
+        let mut authority = LeaseAuthority::restore(Some(self.lease.clone()), space.lease);
         if authority.follow_clock(by_ms) {
             self.lease = authority.record().clone();
             for grant in &mut self.grants {
@@ -453,12 +472,13 @@ impl System {
         }
     }
 
-    // ---- what is lost --------------------------------------------------------------
+    // ---- Storage loss --------------------------------------------------------------
 
-    /// Who had the lease, who waits and what was answered is gone: nobody can be held to it.
-    fn lose_lease(&mut self, lab: &Lab) {
+    /// The authority loses its holder, queue and stored responses. The history is reset to match,
+    /// so that only token order is still checked against earlier grants.
+    fn lose_lease(&mut self, space: &Lab) {
         self.n_losses[0] += 1;
-        self.lease = LeaseAuthority::after_loss(lab.lease, self.n_losses[0].into());
+        self.lease = LeaseAuthority::after_loss(space.lease, self.n_losses[0].into());
         self.waiting.clear();
         for grant in &mut self.grants {
             grant.is_released = true;
@@ -466,10 +486,10 @@ impl System {
         }
     }
 
-    /// What was written is gone, and with it that it was.
-    fn lose_resource(&mut self, lab: &Lab) {
+    /// The resource loses its values, and the history forgets the writes that stored them.
+    fn lose_resource(&mut self, space: &Lab) {
         self.n_losses[1] += 1;
-        self.fence = FencedResource::after_loss(lab.fence, self.n_losses[1].into());
+        self.fence = FencedResource::after_loss(space.fence, self.n_losses[1].into());
         self.storing.clear();
         self.applied = 0;
         self.last_writer = [None; 2];
@@ -478,20 +498,20 @@ impl System {
         }
     }
 
-    // ---- the authority -------------------------------------------------------------
+    // ---- Lease authority -----------------------------------------------------------
 
     fn step_lease(
         &mut self,
         message: Option<Message>,
         input: LeaseInput,
-        lab: &Lab,
-    ) -> Stepped<LeaseAuthority> {
-        let stepped = step::<LeaseAuthority>(&self.lease, lab.lease, self.now_ms, input);
-        let before = std::mem::replace(&mut self.lease, stepped.record.clone());
-        for event in &stepped.events {
-            self.observe_lease(message, event, &before, lab);
+        space: &Lab,
+    ) -> StepOutput<LeaseAuthority> {
+        let output = step::<LeaseAuthority>(&self.lease, space.lease, self.now_ms, input);
+        let before = std::mem::replace(&mut self.lease, output.record.clone());
+        for event in &output.events {
+            self.observe_lease(message, event, &before, space);
         }
-        stepped
+        output
     }
 
     fn observe_lease(
@@ -499,7 +519,7 @@ impl System {
         message: Option<Message>,
         event: &TraceKind,
         before: &LeaseRecord,
-        lab: &Lab,
+        space: &Lab,
     ) {
         let newest = |grants: &mut Vec<Grant>, token: &FencingToken| {
             grants.iter().rposition(|grant| grant.token == token.get())
@@ -512,7 +532,7 @@ impl System {
                 let round = match by {
                     GrantedBy::Renewal => None,
                     GrantedBy::Queue => self.round_from_queue(client, before),
-                    GrantedBy::Acquire | GrantedBy::ReEntry => message.map(|one| one.round),
+                    GrantedBy::Acquire | GrantedBy::ReEntry => message.map(|message| message.round),
                 };
                 let grant = Grant {
                     client,
@@ -522,15 +542,15 @@ impl System {
                     is_released: false,
                     n_applied: 0,
                 };
-                let is_too_early = lab
+                let is_too_early = space
                     .plan
                     .lock_delay_ticks
-                    .is_some_and(|ticks| self.is_held(grant.client, *clock_ms, ticks * TICK_MS));
-                self.tell_if(is_too_early, Claim::LockDelayKept);
+                    .is_some_and(|ticks| self.is_held_by_other(grant.client, *clock_ms, ticks * TICK_MS));
+                self.flag_if(is_too_early, Claim::LockDelayKept);
                 self.observe_grant(message, grant, *clock_ms, *by == GrantedBy::Queue);
             }
             TraceKind::LeaseRenewed { token, expires_at_ms, .. } => {
-                self.tell_if(true, Claim::Renewed);
+                self.flag_if(true, Claim::Renewed);
                 if let Some(index) = newest(&mut self.grants, token) {
                     self.grants[index].ends_at_ms = *expires_at_ms;
                 }
@@ -541,21 +561,21 @@ impl System {
                 }
             }
             TraceKind::WaiterTimedOut { holder } => {
-                self.tell_if(true, Claim::WaiterTimesOut);
-                let client = u8::from(holder.as_str() != lab.plan.names[0]);
-                if let Some(index) = self.waiting.iter().position(|one| one.client == client) {
+                self.flag_if(true, Claim::WaiterTimesOut);
+                let client = u8::from(holder.as_str() != space.plan.names[0]);
+                if let Some(index) = self.waiting.iter().position(|waiter| waiter.client == client) {
                     self.waiting.remove(index);
                 }
             }
-            TraceKind::RenewalRefused { .. } => self.tell_if(true, Claim::RenewalLost),
-            TraceKind::RequestRepeated { .. } => self.tell_if(true, Claim::Repeated),
-            TraceKind::RequestExpired { .. } => self.tell_if(true, Claim::Late),
+            TraceKind::RenewalRefused { .. } => self.flag_if(true, Claim::RenewalLost),
+            TraceKind::RequestRepeated { .. } => self.flag_if(true, Claim::Repeated),
+            TraceKind::RequestExpired { .. } => self.flag_if(true, Claim::Late),
             _ => {}
         }
     }
 
-    /// Whether another one's grant has time left, or ended by itself less than this ago.
-    fn is_held(&self, client: u8, clock_ms: u64, delay_ms: u64) -> bool {
+    /// Whether another client's unreleased grant is unexpired, or expired less than `delay_ms` ago.
+    fn is_held_by_other(&self, client: u8, clock_ms: u64, delay_ms: u64) -> bool {
         self.grants.iter().any(|older| {
             older.client != client && !older.is_released && older.ends_at_ms + delay_ms > clock_ms
         })
@@ -564,9 +584,9 @@ impl System {
     /// The round of the waiter that has just left the queue with a grant.
     fn round_from_queue(&self, client: u8, before: &LeaseRecord) -> Option<u8> {
         let request_id = before.waiters.iter().find_map(|waiter| {
-            let is_its = waiter.holder.nonce == Some(nonce(client));
-            let has_left = !self.lease.waiters.iter().any(|one| one.ticket == waiter.ticket);
-            (is_its && has_left).then_some(&waiter.request_id)
+            let is_same_client = waiter.holder.nonce == Some(nonce(client));
+            let has_left = !self.lease.waiters.iter().any(|other| other.ticket == waiter.ticket);
+            (is_same_client && has_left).then_some(&waiter.request_id)
         })?;
         request_id.as_str().rsplit_once('.')?.1.parse().ok()
     }
@@ -578,16 +598,16 @@ impl System {
         clock_ms: u64,
         is_from_queue: bool,
     ) {
-        let falls = self.grants.iter().any(|older| older.token >= grant.token);
-        self.tell_if(falls, Claim::TokensRise);
-        self.tell_if(self.is_held(grant.client, clock_ms, 0), Claim::OneHolder);
-        let is_second = grant.round.is_some()
-            && self.grants.iter().any(|one| one.client == grant.client && one.round == grant.round);
-        self.tell_if(is_second, Claim::OneGrantPerRequest);
-        self.tell_if(is_from_queue, Claim::QueueGrants);
+        let is_not_higher = self.grants.iter().any(|older| older.token >= grant.token);
+        self.flag_if(is_not_higher, Claim::TokensRise);
+        self.flag_if(self.is_held_by_other(grant.client, clock_ms, 0), Claim::OneHolder);
+        let is_duplicate = grant.round.is_some()
+            && self.grants.iter().any(|older| older.client == grant.client && older.round == grant.round);
+        self.flag_if(is_duplicate, Claim::OneGrantPerRequest);
+        self.flag_if(is_from_queue, Claim::QueueGrants);
 
-        let is_it = |one: &Waiting| one.client == grant.client && Some(one.round) == grant.round;
-        let index = self.waiting.iter().position(is_it);
+        let is_grantee = |waiter: &Waiting| waiter.client == grant.client && Some(waiter.round) == grant.round;
+        let index = self.waiting.iter().position(is_grantee);
         let mut not_after_ms = index.and_then(|index| self.waiting[index].not_after_ms);
         if let (false, Some(Message { ask: Ask::Acquire { not_after_ms: limit }, .. })) =
             (is_from_queue, message)
@@ -595,34 +615,34 @@ impl System {
             not_after_ms = limit;
         }
         let is_late = not_after_ms.is_some_and(|limit_ms| limit_ms < clock_ms);
-        self.tell_if(is_late, Claim::NoLateGrant);
+        self.flag_if(is_late, Claim::NoLateGrant);
         let ahead = &self.waiting[..index.unwrap_or(self.waiting.len())];
-        let overtakes = ahead.iter().any(|one| !is_it(one) && one.until_ms >= clock_ms);
-        self.tell_if(overtakes, Claim::FirstComeFirstServed);
+        let overtakes = ahead.iter().any(|waiter| !is_grantee(waiter) && waiter.until_ms >= clock_ms);
+        self.flag_if(overtakes, Claim::FirstComeFirstServed);
         if let Some(index) = index {
-            let waited = self.waiting.remove(index);
-            let is_gone = is_from_queue && waited.until_ms < clock_ms;
-            self.tell_if(is_gone, Claim::NoGrantToTheGone);
+            let waiter = self.waiting.remove(index);
+            let has_expired = is_from_queue && waiter.until_ms < clock_ms;
+            self.flag_if(has_expired, Claim::NoGrantToTheGone);
         }
-        // Whoever is granted the lease anew gives up what it had.
+        // A new grant supersedes the client's earlier grants.
         let own = self.grants.iter_mut().filter(|older| older.client == grant.client);
         own.for_each(|older| older.is_released = true);
         self.grants.push(grant);
     }
 
-    fn answer_lease(
+    fn handle_lease_reply(
         &mut self,
         message: Message,
         reply: Option<LeaseReply>,
         is_heard: bool,
-        lab: &Lab,
+        space: &Lab,
     ) {
         let Some(reply) = reply else { return };
-        self.note_waiting(&message, &reply, lab);
+        self.track_waiter(&message, &reply, space);
         if let LeaseReply::Granted { token, ttl_ms, .. } = &reply {
             let holder = self.lease.holder.as_ref().and_then(|holder| holder.nonce.clone());
-            let is_held = self.lease.token == token.get() && holder == Some(nonce(message.client));
-            self.tell_if(*ttl_ms > 0 && !is_held, Claim::GrantedMeansHeld);
+            let is_current = self.lease.token == token.get() && holder == Some(nonce(message.client));
+            self.flag_if(*ttl_ms > 0 && !is_current, Claim::GrantedMeansHeld);
         }
         let client = &mut self.clients[usize::from(message.client)];
         if !is_heard || !client.awaits(&message) {
@@ -631,27 +651,27 @@ impl System {
         client.may_ask_again = matches!(reply, LeaseReply::Queued { .. });
         match reply {
             LeaseReply::Granted { token, .. } => {
-                let is_it =
+                let is_same_grant =
                     |grant: &Grant| grant.client == message.client && grant.token == token.get();
-                let Some(grant) = self.grants.iter().rposition(is_it) else { return };
+                let Some(grant) = self.grants.iter().rposition(is_same_grant) else { return };
                 client.hear_granted(grant as u8, token.get());
             }
             LeaseReply::Refused { .. } if matches!(message.ask, Ask::Acquire { .. }) => {
                 client.doing = Doing::Idle;
             }
             LeaseReply::Queued { .. } => {}
-            _ => client.end_round(&lab.plan),
+            _ => client.end_round(&space.plan),
         }
     }
 
-    /// Keeps book of who waits, whether or not the authority does.
-    fn note_waiting(&mut self, message: &Message, reply: &LeaseReply, lab: &Lab) {
-        let (Some(wait_ticks), Ask::Acquire { not_after_ms }) = (lab.plan.wait_ticks, message.ask)
+    /// Tracks waiting clients independently of the authority, which may not keep a queue.
+    fn track_waiter(&mut self, message: &Message, reply: &LeaseReply, space: &Lab) {
+        let (Some(wait_ticks), Ask::Acquire { not_after_ms }) = (space.plan.wait_ticks, message.ask)
         else {
             return;
         };
         let Message { client, round, .. } = *message;
-        let index = self.waiting.iter().position(|one| (one.client, one.round) == (client, round));
+        let index = self.waiting.iter().position(|waiter| (waiter.client, waiter.round) == (client, round));
         let waits = matches!(reply, LeaseReply::Queued { .. } | LeaseReply::Refused { .. });
         if let (true, None) = (waits, index) {
             let until_ms = self.now_ms + wait_ticks * TICK_MS;
@@ -662,77 +682,77 @@ impl System {
         }
     }
 
-    // ---- the resource --------------------------------------------------------------
+    // ---- Resource ------------------------------------------------------------------
 
-    fn step_fence(&mut self, message: Message, input: FenceInput, is_heard: bool, lab: &Lab) {
-        let stepped = step::<FencedResource>(&self.fence, lab.fence, self.now_ms, input);
-        let before = std::mem::replace(&mut self.fence, stepped.record);
-        for event in &stepped.events {
+    fn step_fence(&mut self, message: Message, input: FenceInput, is_heard: bool, space: &Lab) {
+        let output = step::<FencedResource>(&self.fence, space.fence, self.now_ms, input);
+        let before = std::mem::replace(&mut self.fence, output.record);
+        for event in &output.events {
             self.observe_fence(message, event, &before);
         }
-        if stepped.is_half_done {
-            let index = self.storing.partition_point(|one| *one < message);
+        if output.has_deferred_write {
+            let index = self.storing.partition_point(|other| *other < message);
             self.storing.insert(index, message);
         }
-        if let Some(reply) = stepped.reply {
-            self.answer_fence(message, &reply, is_heard, lab);
+        if let Some(reply) = output.reply {
+            self.handle_fence_reply(message, &reply, is_heard, space);
         }
     }
 
     fn observe_fence(&mut self, message: Message, event: &TraceKind, before: &FenceRecord) {
-        let is_older = self.newest_begun > Some(message.grant);
+        let is_stale = self.newest_begun > Some(message.grant);
         match event {
             TraceKind::Claimed { .. } | TraceKind::WriteAdmitted { .. } => {}
-            // Without a token nobody begins anything.
+            // A read without a token belongs to no grant.
             TraceKind::ValueRead { token: None, .. } => return,
-            TraceKind::ValueRead { .. } => self.tell_if(is_older, Claim::NoOlderRead),
+            TraceKind::ValueRead { .. } => self.flag_if(is_stale, Claim::NoOlderRead),
             TraceKind::WriteApplied { .. } => {
-                self.tell_if(is_older, Claim::NoOlderEffect);
+                self.flag_if(is_stale, Claim::NoOlderEffect);
                 self.observe_effect(message, event, before);
             }
             TraceKind::WriteRefused { outcome, .. } => {
-                self.tell_if(outcome == "fenced", Claim::Fenced);
-                self.tell_if(outcome == "gap", Claim::Gap);
+                self.flag_if(outcome == "fenced", Claim::Fenced);
+                self.flag_if(outcome == "gap", Claim::Gap);
                 return;
             }
-            TraceKind::WriteRepeated { .. } => return self.tell_if(true, Claim::Duplicate),
-            TraceKind::ReadRefused { .. } => return self.tell_if(true, Claim::ReadFenced),
+            TraceKind::WriteRepeated { .. } => return self.flag_if(true, Claim::Duplicate),
+            TraceKind::ReadRefused { .. } => return self.flag_if(true, Claim::ReadFenced),
             _ => return,
         }
         self.newest_begun = self.newest_begun.max(Some(message.grant));
     }
 
     fn observe_effect(&mut self, message: Message, event: &TraceKind, before: &FenceRecord) {
-        let (TraceKind::WriteApplied { key: at, token, .. }, Ask::Write { n, based_on, .. }) =
+        let (TraceKind::WriteApplied { key: written_key, token, .. }, Ask::Write { n, based_on, .. }) =
             (event, message.ask)
         else {
             return;
         };
-        let index = usize::from(*at == key(1));
-        let stored = before.values.get(at.as_str());
+        let index = usize::from(*written_key == key(1));
+        let stored = before.values.get(written_key.as_str());
         let is_lower = stored.is_some_and(|stored| stored.token > token.get());
-        self.tell_if(is_lower, Claim::EffectsInTokenOrder);
+        self.flag_if(is_lower, Claim::EffectsInTokenOrder);
 
-        let applied_bit = 1 << bit(&message, n);
-        let is_second = self.applied & applied_bit != 0;
-        self.tell_if(is_second, Claim::OneEffectPerWriteId);
+        let applied_bit = 1 << write_bit(&message, n);
+        let is_duplicate = self.applied & applied_bit != 0;
+        self.flag_if(is_duplicate, Claim::OneEffectPerWriteId);
         self.applied |= applied_bit;
 
-        let is_others = self.last_writer[index].is_some_and(|writer| writer != message.client);
-        let is_unseen = n == 0 && stored.map(|stored| stored.version) > based_on;
-        self.tell_if(is_others && is_unseen && !is_second, Claim::NoLostUpdate);
+        let is_other_writer = self.last_writer[index].is_some_and(|writer| writer != message.client);
+        let is_unread = n == 0 && stored.map(|stored| stored.version) > based_on;
+        self.flag_if(is_other_writer && is_unread && !is_duplicate, Claim::NoLostUpdate);
         self.last_writer[index] = Some(message.client);
 
         let grant = &mut self.grants[usize::from(message.grant)];
         let is_next = grant.n_applied == n;
-        grant.n_applied += u8::from(!is_second);
-        self.tell_if(!is_next && !is_second, Claim::WritesInSequence);
-        let others =
-            self.grants.iter().any(|one| one.client != message.client && one.n_applied > 0);
-        self.tell_if(others, Claim::BothWrite);
+        grant.n_applied += u8::from(!is_duplicate);
+        self.flag_if(!is_next && !is_duplicate, Claim::WritesInSequence);
+        let other_has_written =
+            self.grants.iter().any(|other| other.client != message.client && other.n_applied > 0);
+        self.flag_if(other_has_written, Claim::BothWrite);
     }
 
-    fn answer_fence(&mut self, message: Message, reply: &FenceReply, is_heard: bool, lab: &Lab) {
+    fn handle_fence_reply(&mut self, message: Message, reply: &FenceReply, is_heard: bool, space: &Lab) {
         let client = &mut self.clients[usize::from(message.client)];
         if !is_heard || !client.awaits(&message) {
             return;
@@ -747,19 +767,19 @@ impl System {
                 client.hear_value(*version);
             }
             (FenceReply::Applied { .. } | FenceReply::Duplicate { .. }, Ask::Write { n, .. }) => {
-                client.hear_written(n, &lab.plan);
+                client.hear_written(n, &space.plan);
                 return;
             }
             (FenceReply::Gap { .. }, _) => {}
             (FenceReply::StorageLost { n_losses }, _) => {
                 client.n_losses_heard = *n_losses;
-                client.end_round(&lab.plan);
+                client.end_round(&space.plan);
             }
-            _ => client.end_round(&lab.plan),
+            _ => client.end_round(&space.plan),
         }
         if let Ask::Write { n, .. } = message.ask {
-            let is_applied = self.applied & (1 << bit(&message, n)) != 0;
-            self.tell_if(is_applied, Claim::OutcomeLearnt);
+            let is_applied = self.applied & (1 << write_bit(&message, n)) != 0;
+            self.flag_if(is_applied, Claim::OutcomeLearnt);
         }
     }
 }

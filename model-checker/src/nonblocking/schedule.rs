@@ -1,86 +1,86 @@
-//! What the search found, as a script for real objects: every message waits for a person, and every
-//! alarm is held back.
+//! Converts a counterexample to a script for Durable Objects. The script delivers every message
+//! manually and suppresses every alarm.
 
 use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::coordinator::Phase;
 
-use super::system::{Action, Fate, Fates, Letter, State};
+use super::system::{Action, Delivery, Deliveries, Letter, State};
 use super::{ACCOUNTS, Protocol, Silence, TRANSACTION};
 use crate::model::World as _;
 use crate::property::Claim;
 use crate::replay::{Replay, Unplayable, capitalized};
 
-/// The script that does this to real objects.
+/// Builds the script that replays `schedule`.
 ///
 /// # Errors
-/// None so far: each of these moments can be held open.
-pub fn replay(plan: &Silence, claims: &[Claim], schedule: &[Action]) -> Result<Replay, Unplayable> {
+/// Never fails, because a script can express every schedule of this model.
+pub fn replay(model: &Silence, invariants: &[Claim], schedule: &[Action]) -> Result<Replay, Unplayable> {
     let mut replay = Replay::default();
-    setup(&mut replay, plan);
-    let mut state = plan.start();
-    let mut waiting: Vec<Letter> = Vec::new();
+    setup(&mut replay, model);
+    let mut state = model.start();
+    let mut held: Vec<Letter> = Vec::new();
     for (nth, action) in schedule.iter().enumerate() {
-        replay.begin((nth + 1).to_string(), &capitalized(&action.to_string()), meaning(action));
-        let mut fates = Fates::new();
-        let Some(next) = plan.step(&state, action, &mut fates) else { break };
-        // Nobody can take a message out of the hands of one who is down.
+        replay.begin_step((nth + 1).to_string(), &capitalized(&action.to_string()), explanation(action));
+        let mut deliveries = Deliveries::new();
+        let Some(next) = model.step(&state, action, &mut deliveries) else { break };
+        // Drop these messages first: a script cannot drop them once the node is down.
         if matches!(action, Action::Crash | Action::LoseStorage(_)) {
-            for (letter, _) in fates.drain(..) {
-                replay.line(format_args!("  drop waiting {}", named(&letter, &waiting)));
-                forget(&mut waiting, &letter);
+            for (envelope, _) in deliveries.drain(..) {
+                replay.line(format_args!("  drop waiting {}", selector(&envelope, &held)));
+                remove_first(&mut held, &envelope);
             }
         }
-        line(&mut replay, plan, action, &waiting);
-        if let Action::Arrive(letter) | Action::Lose(letter) = action {
-            forget(&mut waiting, letter);
+        write_action(&mut replay, model, action, &held);
+        if let Action::Arrive(envelope) | Action::Lose(envelope) = action {
+            remove_first(&mut held, envelope);
         }
-        for (letter, fate) in fates {
-            let verb = match fate {
-                Fate::Arrived => "deliver",
-                Fate::Lost => "drop waiting",
+        for (envelope, delivery) in deliveries {
+            let verb = match delivery {
+                Delivery::Delivered => "deliver",
+                Delivery::Lost => "drop waiting",
             };
-            replay.line(format_args!("  {verb} {}", named(&letter, &waiting)));
-            forget(&mut waiting, &letter);
+            replay.line(format_args!("  {verb} {}", selector(&envelope, &held)));
+            remove_first(&mut held, &envelope);
         }
-        let mut known = waiting.clone();
-        for letter in next.network() {
-            if !forget(&mut known, letter) {
-                waiting.push(letter.clone());
+        let mut unmatched = held.clone();
+        for envelope in next.network() {
+            if !remove_first(&mut unmatched, envelope) {
+                held.push(envelope.clone());
             }
         }
-        expect(&mut replay, &state, &next);
+        expect_changes(&mut replay, &state, &next);
         state = next;
     }
-    for claim in claims {
-        let invariant = match claim {
+    for invariant in invariants {
+        let name = match invariant {
             Claim::Agreement => "agreement",
             Claim::MoneyConserved => "money_conserved",
             _ => continue,
         };
-        replay.line(format_args!("  expect broken {invariant}"));
+        replay.line(format_args!("  expect broken {name}"));
     }
     Ok(replay)
 }
 
-/// Whether it was there.
-fn forget(waiting: &mut Vec<Letter>, letter: &Letter) -> bool {
-    let index = waiting.iter().position(|one| one == letter);
-    index.inspect(|index| drop(waiting.remove(*index))).is_some()
+/// Removes the first copy of `envelope`. Returns whether there was one.
+fn remove_first(held: &mut Vec<Letter>, envelope: &Letter) -> bool {
+    let index = held.iter().position(|other| other == envelope);
+    index.inspect(|index| drop(held.remove(*index))).is_some()
 }
 
-fn setup(replay: &mut Replay, plan: &Silence) {
-    let acceptors = plan.acceptors();
+fn setup(replay: &mut Replay, model: &Silence) {
+    let acceptors = model.acceptors();
     replay.line(format_args!("clients App"));
     replay.line(format_args!("account {}", ACCOUNTS.join(" ")));
     replay.line(format_args!("transaction {TRANSACTION}"));
-    let is_noticed = if plan.notice_lost_storage { "" } else { " notice_lost_storage=off" };
+    let storage_rule = if model.notice_lost_storage { "" } else { " notice_lost_storage=off" };
     for object in ACCOUNTS.iter().chain([&TRANSACTION]) {
-        replay.line(format_args!("rules {object} repaired{is_noticed}"));
+        replay.line(format_args!("rules {object} repaired{storage_rule}"));
     }
     if !acceptors.is_empty() {
         replay.line(format_args!("acceptor {}", acceptors.join(" ")));
     }
-    let off = plan
+    let off = model
         .acceptor_rules()
         .entries()
         .into_iter()
@@ -99,23 +99,23 @@ fn setup(replay: &mut Replay, plan: &Silence) {
     }
 }
 
-fn line(replay: &mut Replay, plan: &Silence, action: &Action, waiting: &[Letter]) {
+fn write_action(replay: &mut Replay, model: &Silence, action: &Action, held: &[Letter]) {
     match action {
         Action::Run => {
-            let how = match plan.protocol {
+            let protocol_option = match model.protocol {
                 Protocol::ThreePhase => "three-phase".to_owned(),
-                Protocol::Paxos => format!("acceptors={}", plan.acceptors().join(",")),
+                Protocol::Paxos => format!("acceptors={}", model.acceptors().join(",")),
             };
             let [alice, bob] = ACCOUNTS;
             replay.line(format_args!(
-                "  start App run {TRANSACTION} {alice}-10 {bob}+10 {how} within=10min"
+                "  start App run {TRANSACTION} {alice}-10 {bob}+10 {protocol_option} within=10min"
             ));
         }
-        Action::Arrive(letter) => {
-            replay.line(format_args!("  deliver {}", named(letter, waiting)));
+        Action::Arrive(envelope) => {
+            replay.line(format_args!("  deliver {}", selector(envelope, held)));
         }
-        Action::Lose(letter) => {
-            replay.line(format_args!("  drop waiting {}", named(letter, waiting)));
+        Action::Lose(envelope) => {
+            replay.line(format_args!("  drop waiting {}", selector(envelope, held)));
         }
         Action::Crash => replay.line(format_args!("  crash {TRANSACTION} and stay down")),
         Action::Return => {
@@ -129,27 +129,28 @@ fn line(replay: &mut Replay, plan: &Silence, action: &Action, waiting: &[Letter]
         Action::AccountCrash(account) => {
             replay.line(format_args!("  crash {}", ACCOUNTS[usize::from(*account)]));
         }
-        Action::LoseStorage(party) => {
-            replay.line(format_args!("  crash {} and lose storage", party.name()));
+        Action::LoseStorage(node) => {
+            replay.line(format_args!("  crash {} and lose storage", node.name()));
         }
     }
 }
 
-/// `alice accept to=north nth=2`: the words of a waiting message.
-fn named(letter: &Letter, waiting: &[Letter]) -> String {
-    let words = |one: &Letter| {
-        format!("{} {} to={}", one.from.name(), one.message.operation(), one.to.name())
+/// Formats the script's selector for a held message, such as `alice accept to=north nth=2`.
+fn selector(envelope: &Letter, held: &[Letter]) -> String {
+    let describe = |other: &Letter| {
+        format!("{} {} to={}", other.from.name(), other.message.operation(), other.to.name())
     };
-    let own = words(letter);
-    let before = waiting.iter().take_while(|one| *one != letter);
-    match before.filter(|one| words(one) == own).count() {
-        0 => own,
-        n => format!("{own} nth={}", n + 1),
+    let description = describe(envelope);
+    let before = held.iter().take_while(|other| *other != envelope);
+    match before.filter(|other| describe(other) == description).count() {
+        0 => description,
+        n => format!("{description} nth={}", n + 1),
     }
 }
 
-/// What the step has changed can be waited for, so the next one finds it done.
-fn expect(replay: &mut Replay, before: &State, after: &State) {
+/// Adds `expect` lines for the state that the step changed. They also make the replay wait for the
+/// step to finish.
+fn expect_changes(replay: &mut Replay, before: &State, after: &State) {
     if before.phase() != after.phase() && after.phase() != Phase::None {
         replay.line(format_args!("  expect {TRANSACTION}.phase={}", after.phase().as_str()));
     }
@@ -160,7 +161,7 @@ fn expect(replay: &mut Replay, before: &State, after: &State) {
     }
 }
 
-const fn meaning(action: &Action) -> &'static str {
+const fn explanation(action: &Action) -> &'static str {
     match action {
         Action::Run => "A client asks the coordinator to run the transfer.",
         Action::Arrive(_) => "This message is delivered. All other messages stay in flight.",

@@ -1,4 +1,4 @@
-//! One state of it, and what can happen next.
+//! The states and transitions of the nonblocking commit model.
 
 use core::fmt;
 
@@ -11,83 +11,85 @@ use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput};
 use protocol::transaction::message::Message;
 
 use super::{ACCOUNTS, Protocol, Silence, TRANSACTION, Times, name};
-use crate::hashed_arc::Part;
+use crate::hashed_arc::HashedArc;
 use crate::model::World;
 use crate::property::Claim;
 
-/// An account asks its coordinator when its alarm rings first, and goes on alone the next time.
-const RINGS: u8 = 2;
+/// A participant asks the coordinator on its first timeout, and runs the termination protocol on
+/// its second.
+const TIMEOUTS_PER_PARTICIPANT: u8 = 2;
 
-/// One of those who take part.
+/// A node in the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Party {
+pub enum Party/*=>Node*/ {
     /// The coordinator.
     Coordinator,
-    /// An account, by its place.
+    /// A participant, by index.
     Account(u8),
-    /// An acceptor, by its place.
+    /// An acceptor, by index.
     Acceptor(u8),
 }
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Letter {
-    /// Who sent it.
+pub struct Letter/*=>Envelope*/ {
+    /// The sender.
     pub from: Party,
-    /// Whom it is for.
+    /// The recipient.
     pub to: Party,
-    /// What it says.
+    /// The payload.
     pub message: Message,
 }
 
-/// One step.
+/// A transition of the nonblocking commit model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// A caller runs the transfer.
+    /// A client starts the transfer.
     Run,
-    /// A message arrives.
+    /// A message is delivered.
     Arrive(Letter),
-    /// A message is lost, and nobody is told.
+    /// A message is dropped without an error.
     Lose(Letter),
-    /// The coordinator dies and stays down.
+    /// The coordinator crashes and stays down.
     Crash,
-    /// It comes back with its record, and its alarm rings.
+    /// The coordinator restarts from its log, and its alarm fires.
     Return,
-    /// Its alarm rings.
+    /// The coordinator's alarm fires.
     Ring,
-    /// An account's alarm rings.
+    /// A participant's alarm fires.
     AccountRing(u8),
-    /// An account dies and is back at once, with its record.
+    /// A participant crashes and restarts immediately with its storage intact.
     AccountCrash(u8),
-    /// An account, or an acceptor, is back at once without anything.
+    /// A participant or an acceptor restarts immediately with empty storage.
     LoseStorage(Party),
 }
 
-/// One state.
+/// The global state of the nonblocking commit model.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    coordinator: Part<TxnCoordinator>,
+    coordinator: HashedArc<TxnCoordinator>,
     is_down: bool,
-    accounts: Vec<Part<Account>>,
-    acceptors: Vec<Part<Acceptor>>,
+    accounts: Vec<HashedArc<Account>>,
+    acceptors: Vec<HashedArc<Acceptor>>,
     network: Vec<Letter>,
-    left: Times,
-    /// Rings of each account that are left.
-    rings: [u8; 2],
-    /// Accounts that have lost what they had stored.
-    lost: [bool; 2],
-    told: u32,
+    remaining: Times,
+    /// The remaining timeouts of each participant.
+    timeouts_left: [u8; 2],
+    /// Whether each participant has lost its storage.
+    has_lost_storage: [bool; 2],
+    property_bits: u32,
 }
 
-/// What became of a letter within the step that sent it, or that crashed whom it was for.
+/// The outcome for a message that is delivered or dropped as a side effect of a step: the step
+/// sent it, or crashed its sender or recipient.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
-    Arrived,
+pub(crate) enum Delivery {
+    Delivered,
     Lost,
 }
 
-/// Of several, in order.
-pub(crate) type Fates = Vec<(Letter, Fate)>;
+/// A step's implicit deliveries and drops, in order.
+pub(crate) type Deliveries = Vec<(Letter, Delivery)>;
 
 impl Party {
     pub(crate) const fn name(self) -> &'static str {
@@ -98,7 +100,7 @@ impl Party {
         }
     }
 
-    fn node(self) -> NodeId {
+    fn node_id(self) -> NodeId {
         let kind = match self {
             Self::Coordinator => ObjectKind::Transaction,
             Self::Account(_) => ObjectKind::Account,
@@ -107,14 +109,14 @@ impl Party {
         NodeId::Object(kind, name(self.name()))
     }
 
-    fn of(node: &NodeId) -> Self {
-        let place = |names: &[&str]| {
-            let place = names.iter().position(|name| *name == node.name());
-            place.expect("nobody knows anybody else") as u8
+    fn from_node_id(node_id: &NodeId) -> Self {
+        let index_in = |names: &[&str]| {
+            let index = names.iter().position(|name| *name == node_id.name());
+            index.expect("nobody knows anybody else") as u8
         };
-        match node.object_kind() {
-            Some(ObjectKind::Account) => Self::Account(place(&ACCOUNTS)),
-            Some(ObjectKind::Acceptor) => Self::Acceptor(place(&super::ACCEPTORS)),
+        match node_id.object_kind() {
+            Some(ObjectKind::Account) => Self::Account(index_in(&ACCOUNTS)),
+            Some(ObjectKind::Acceptor) => Self::Acceptor(index_in(&super::ACCEPTORS)),
             _ => Self::Coordinator,
         }
     }
@@ -130,8 +132,8 @@ impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Run => f.write_str("a client starts the transfer"),
-            Self::Arrive(letter) => write!(f, "delivered: {letter}"),
-            Self::Lose(letter) => write!(f, "lost: {letter}"),
+            Self::Arrive(envelope) => write!(f, "delivered: {envelope}"),
+            Self::Lose(envelope) => write!(f, "lost: {envelope}"),
             Self::Crash => f.write_str("the coordinator crashes"),
             Self::Return => f.write_str("the coordinator restarts"),
             Self::Ring => f.write_str("the coordinator's alarm fires"),
@@ -139,20 +141,20 @@ impl fmt::Display for Action {
                 write!(f, "{}'s alarm fires", ACCOUNTS[*account as usize])
             }
             Self::AccountCrash(account) => write!(f, "{} crashes", ACCOUNTS[*account as usize]),
-            Self::LoseStorage(party) => write!(f, "{} loses its storage", party.name()),
+            Self::LoseStorage(node) => write!(f, "{} loses its storage", node.name()),
         }
     }
 }
 
 impl State {
-    /// The messages on their way, sorted.
+    /// The messages in flight, sorted.
     pub(crate) fn network(&self) -> &[Letter] {
         &self.network
     }
 
-    /// How far each account is; nothing when it was never asked.
+    /// Each participant's state for the transaction, or `None` if it has no record of it.
     pub(crate) fn holds(&self) -> [Option<HoldState>; 2] {
-        let state = |account: &Part<Account>| {
+        let state = |account: &HashedArc<Account>| {
             account.record().holds.get(&name(TRANSACTION)).map(|hold| hold.state)
         };
         [state(&self.accounts[0]), state(&self.accounts[1])]
@@ -162,79 +164,80 @@ impl State {
         self.coordinator.record().phase
     }
 
-    fn take(&mut self, letter: &Letter) -> Option<()> {
-        let index = self.network.iter().position(|one| one == letter)?;
+    fn take(&mut self, envelope: &Letter) -> Option<()> {
+        let index = self.network.iter().position(|other| other == envelope)?;
         self.network.remove(index);
         Some(())
     }
 
-    fn coordinate(&mut self, input: TxnInput, fates: &mut Fates) {
+    fn step_coordinator(&mut self, input: TxnInput, deliveries: &mut Deliveries) {
         let sent = step(self.coordinator.make_mut(), input);
-        self.post(Party::Coordinator, sent, fates);
+        self.enqueue(Party::Coordinator, sent, deliveries);
     }
 
-    fn tell(&mut self, account: u8, input: AccountInput, fates: &mut Fates) {
+    fn step_account(&mut self, account: u8, input: AccountInput, deliveries: &mut Deliveries) {
         let sent = step(self.accounts[usize::from(account)].make_mut(), input);
-        self.post(Party::Account(account), sent, fates);
+        self.enqueue(Party::Account(account), sent, deliveries);
     }
 
-    fn arrive(&mut self, letter: &Letter, fates: &mut Fates) {
-        let (from, message) = (letter.from.node(), letter.message.clone());
-        match letter.to {
+    fn deliver(&mut self, envelope: &Letter, deliveries: &mut Deliveries) {
+        let (from, message) = (envelope.from.node_id(), envelope.message.clone());
+        match envelope.to {
             Party::Coordinator => {
                 if let Some(input) = TxnCoordinator::received(&from, message) {
-                    self.coordinate(input, fates);
+                    self.step_coordinator(input, deliveries);
                 }
             }
             Party::Account(account) => {
                 if let Some(input) = Account::received(&from, message) {
-                    self.tell(account, input, fates);
+                    self.step_account(account, input, deliveries);
                 }
             }
-            // An acceptor keeps what it is told and says so, as a store does: its answers arrive in
-            // the same step. On their own they would be most of all states.
+            // An acceptor behaves like a store: it persists a value and responds. Its responses are
+            // delivered in the same step, because separate steps would dominate the state space.
             Party::Acceptor(index) => {
                 let Some(input) = Acceptor::received(&from, message) else { return };
                 let acceptor = self.acceptors[usize::from(index)].make_mut();
                 for (to, message) in step(acceptor, input) {
-                    let answer = Letter { from: letter.to, to: Party::of(&to), message };
-                    if self.is_heard(&answer) {
-                        fates.push((answer.clone(), Fate::Arrived));
-                        self.arrive(&answer, fates);
+                    let response = Letter { from: envelope.to, to: Party::from_node_id(&to), message };
+                    if self.is_deliverable(&response) {
+                        deliveries.push((response.clone(), Delivery::Delivered));
+                        self.deliver(&response, deliveries);
                     } else {
-                        fates.push((answer, Fate::Lost));
+                        deliveries.push((response, Delivery::Lost));
                     }
                 }
             }
         }
     }
 
-    fn is_heard(&self, letter: &Letter) -> bool {
-        letter.to != Party::Coordinator || !self.is_down
+    /// Whether the recipient is up.
+    fn is_deliverable(&self, envelope: &Letter) -> bool {
+        envelope.to != Party::Coordinator || !self.is_down
     }
 
-    fn post(&mut self, from: Party, sent: Vec<(NodeId, Message)>, fates: &mut Fates) {
+    fn enqueue(&mut self, from: Party, sent: Vec<(NodeId, Message)>, deliveries: &mut Deliveries) {
         for (to, message) in sent {
-            let letter = Letter { from, to: Party::of(&to), message };
-            if self.is_heard(&letter) {
-                let index = self.network.partition_point(|one| *one < letter);
-                self.network.insert(index, letter);
+            let envelope = Letter { from, to: Party::from_node_id(&to), message };
+            if self.is_deliverable(&envelope) {
+                let index = self.network.partition_point(|other| *other < envelope);
+                self.network.insert(index, envelope);
             } else {
-                fates.push((letter, Fate::Lost));
+                deliveries.push((envelope, Delivery::Lost));
             }
         }
     }
 
-    fn look(&mut self) {
-        // What stood on a lost disk is lost, and breaks nothing.
-        let holds = self.holds().into_iter().zip(self.lost);
+    fn check_properties(&mut self) {
+        // A participant that lost its storage does not count toward any property.
+        let holds = self.holds().into_iter().zip(self.has_lost_storage);
         let holds: Vec<_> = holds.filter(|(_, is_lost)| !is_lost).map(|(hold, _)| hold).collect();
         let any = |state: HoldState| holds.contains(&Some(state));
         let all = |state: HoldState| holds.iter().all(|hold| *hold == Some(state));
         let decision = self.phase().decision();
         let has_committed = any(HoldState::Committed) || decision == Some(Decision::Commit);
         let has_aborted = any(HoldState::Aborted) || decision == Some(Decision::Abort);
-        let seen = [
+        let checks = [
             (has_committed && has_aborted, Claim::Agreement),
             (has_committed && holds.contains(&None), Claim::Validity),
             (any(HoldState::Committed) && any(HoldState::Aborted), Claim::MoneyConserved),
@@ -242,12 +245,12 @@ impl State {
             (all(HoldState::Aborted), Claim::Aborts),
             (self.is_down && any(HoldState::Prepared), Claim::InDoubt),
         ];
-        let seen = seen.into_iter().filter(|(is_so, _)| *is_so);
-        self.told = seen.map(|(_, claim)| claim.bit()).sum();
+        let checks = checks.into_iter().filter(|(condition, _)| *condition);
+        self.property_bits = checks.map(|(_, property)| property.bit()).sum();
     }
 }
 
-/// Steps a machine; what it sends.
+/// Applies `input` to a state machine and returns the messages that it sends.
 fn step<M: Machine>(machine: &mut M, input: M::Input) -> Vec<(NodeId, Message)> {
     let mut effects = Effects::<M>::new();
     machine.step(0, input, &mut effects);
@@ -267,19 +270,19 @@ impl World for Silence {
         let rules = self.rules();
         let account = |_| {
             let record = AccountRecord { balance: Some(100), ..AccountRecord::default() };
-            Part::new(Account::restore(Some(record), rules))
+            HashedArc::new(Account::restore(Some(record), rules))
         };
-        let acceptor = |_: &&str| Part::new(Acceptor::restore(None, self.acceptor_rules()));
+        let acceptor = |_: &&str| HashedArc::new(Acceptor::restore(None, self.acceptor_rules()));
         State {
-            coordinator: Part::new(TxnCoordinator::restore(None, rules)),
+            coordinator: HashedArc::new(TxnCoordinator::restore(None, rules)),
             is_down: false,
             accounts: (0..ACCOUNTS.len()).map(account).collect(),
             acceptors: self.acceptors().iter().map(acceptor).collect(),
             network: Vec::new(),
-            left: self.times,
-            rings: [0, 1].map(|account| if account < self.times.alone { RINGS } else { 0 }),
-            lost: [false; 2],
-            told: 0,
+            remaining: self.times,
+            timeouts_left: [0, 1].map(|account| if account < self.times.alone { TIMEOUTS_PER_PARTICIPANT } else { 0 }),
+            has_lost_storage: [false; 2],
+            property_bits: 0,
         }
     }
 
@@ -287,40 +290,40 @@ impl World for Silence {
         if state.phase() == Phase::None {
             return vec![Action::Run];
         }
-        let mut letters: Vec<&Letter> = state.network.iter().collect();
-        letters.dedup();
-        let left = state.left;
+        let mut envelopes: Vec<&Letter> = state.network.iter().collect();
+        envelopes.dedup();
+        let remaining = state.remaining;
         let mut actions: Vec<Action> =
-            letters.iter().map(|letter| Action::Arrive((*letter).clone())).collect();
-        if left.losses > 0 {
-            actions.extend(letters.iter().map(|letter| Action::Lose((*letter).clone())));
+            envelopes.iter().map(|envelope| Action::Arrive((*envelope).clone())).collect();
+        if remaining.losses > 0 {
+            actions.extend(envelopes.iter().map(|envelope| Action::Lose((*envelope).clone())));
         }
         if state.is_down {
             actions.push(Action::Return);
-        } else if left.crashes > 0 {
+        } else if remaining.crashes > 0 {
             actions.push(Action::Crash);
         }
-        let rings = !self.is_timely || letters.is_empty();
-        if rings && left.rings > 0 && !state.is_down && !state.phase().is_over() {
+        let can_fire = !self.is_timely || envelopes.is_empty();
+        if can_fire && remaining.rings > 0 && !state.is_down && !state.phase().is_over() {
             actions.push(Action::Ring);
         }
         for (account, hold) in (0_u8..).zip(state.holds()) {
             if hold != Some(HoldState::Prepared) {
                 continue;
             }
-            if rings && state.rings[usize::from(account)] > 0 {
+            if can_fire && state.timeouts_left[usize::from(account)] > 0 {
                 actions.push(Action::AccountRing(account));
             }
-            if left.account_crashes > 0 {
+            if remaining.account_crashes > 0 {
                 actions.push(Action::AccountCrash(account));
             }
         }
-        if left.disks > 0 {
-            let has_some = |(_, hold): &(u8, Option<HoldState>)| hold.is_some();
-            let accounts = (0..).zip(state.holds()).filter(has_some);
+        if remaining.disks > 0 {
+            let has_record = |(_, hold): &(u8, Option<HoldState>)| hold.is_some();
+            let accounts = (0..).zip(state.holds()).filter(has_record);
             let accounts = accounts.map(|(account, _)| Party::Account(account));
-            let keeps = |(_, one): &(u8, &Part<Acceptor>)| !one.record().transactions.is_empty();
-            let acceptors = (0..).zip(&state.acceptors).filter(keeps);
+            let has_votes = |(_, acceptor): &(u8, &HashedArc<Acceptor>)| !acceptor.record().transactions.is_empty();
+            let acceptors = (0..).zip(&state.acceptors).filter(has_votes);
             let acceptors = acceptors.map(|(acceptor, _)| Party::Acceptor(acceptor));
             actions.extend(accounts.chain(acceptors).map(Action::LoseStorage));
         }
@@ -328,90 +331,90 @@ impl World for Silence {
     }
 
     fn next(&self, last: &State, action: &Action) -> Option<State> {
-        self.step(last, action, &mut Fates::new())
+        self.step(last, action, &mut Deliveries::new())
     }
 
     fn told_bits(state: &State) -> u32 {
-        state.told
+        state.property_bits
     }
 }
 
 impl Silence {
-    /// The state after `action`, and what became of letters on the way.
-    pub(crate) fn step(&self, last: &State, action: &Action, fates: &mut Fates) -> Option<State> {
+    /// Returns the successor state, and appends the step's implicit deliveries to `deliveries`.
+    pub(crate) fn step(&self, last: &State, action: &Action, deliveries: &mut Deliveries) -> Option<State> {
         let mut state = last.clone();
         match action {
-            Action::Run => state.coordinate(TxnInput::Run(self.run()), fates),
-            Action::Arrive(letter) => {
-                state.take(letter)?;
-                state.arrive(letter, fates);
+            Action::Run => state.step_coordinator(TxnInput::Run(self.run()), deliveries),
+            Action::Arrive(envelope) => {
+                state.take(envelope)?;
+                state.deliver(envelope, deliveries);
             }
-            Action::Lose(letter) => {
-                state.take(letter)?;
-                state.left.losses -= 1;
+            Action::Lose(envelope) => {
+                state.take(envelope)?;
+                state.remaining.losses -= 1;
             }
             Action::Crash => {
-                state.left.crashes -= 1;
+                state.remaining.crashes -= 1;
                 state.is_down = true;
-                // What it had on its way is lost with it; what it has told one account, it may not
-                // have told the other.
-                let is_lost = |letter: &mut Letter| {
-                    letter.from == Party::Coordinator || letter.to == Party::Coordinator
+                // Messages to and from the coordinator are lost, so a broadcast may have reached
+                // only one participant.
+                let is_lost = |envelope: &mut Letter| {
+                    envelope.from == Party::Coordinator || envelope.to == Party::Coordinator
                 };
                 let lost = state.network.extract_if(.., is_lost);
-                fates.extend(lost.map(|letter| (letter, Fate::Lost)));
+                deliveries.extend(lost.map(|envelope| (envelope, Delivery::Lost)));
                 let record = state.coordinator.record().clone();
                 let rules = state.coordinator.rules();
-                state.coordinator = Part::new(TxnCoordinator::restore(Some(record), rules));
+                state.coordinator = HashedArc::new(TxnCoordinator::restore(Some(record), rules));
             }
             Action::Return => {
                 state.is_down = false;
-                state.coordinate(TxnInput::Recover, fates);
+                state.step_coordinator(TxnInput::Recover, deliveries);
             }
             Action::Ring => {
-                state.left.rings -= 1;
-                state.coordinate(TxnInput::Recover, fates);
+                state.remaining.rings -= 1;
+                state.step_coordinator(TxnInput::Recover, deliveries);
             }
             Action::AccountRing(account) => {
-                state.rings[usize::from(*account)] -= 1;
-                state.tell(*account, AccountInput::InquireNow, fates);
+                state.timeouts_left[usize::from(*account)] -= 1;
+                state.step_account(*account, AccountInput::InquireNow, deliveries);
             }
             Action::AccountCrash(account) => {
-                state.left.account_crashes -= 1;
+                state.remaining.account_crashes -= 1;
                 let account = &mut state.accounts[usize::from(*account)];
                 let (record, rules) = (account.record().clone(), account.rules());
-                *account = Part::new(Account::restore(Some(record), rules));
+                *account = HashedArc::new(Account::restore(Some(record), rules));
             }
-            Action::LoseStorage(party) => {
-                state.left.disks -= 1;
-                // With what it had stored goes what it had yet to send.
-                let is_its = |letter: &mut Letter| letter.from == *party;
-                let lost = state.network.extract_if(.., is_its);
-                fates.extend(lost.map(|letter| (letter, Fate::Lost)));
-                match party {
+            Action::LoseStorage(node) => {
+                state.remaining.disks -= 1;
+                // The node's outbox is lost with its storage.
+                let is_from_node = |envelope: &mut Letter| envelope.from == *node;
+                let lost = state.network.extract_if(.., is_from_node);
+                deliveries.extend(lost.map(|envelope| (envelope, Delivery::Lost)));
+                match node {
                     Party::Account(index) => {
-                        let left = Account::after_loss(self.rules(), 1);
-                        let account = Account::restore(Some(left), self.rules());
-                        state.accounts[usize::from(*index)] = Part::new(account);
-                        state.lost[usize::from(*index)] = true;
+                        let record = Account::after_loss(self.rules(), 1);
+                        let account = Account::restore(Some(record), self.rules());
+                        state.accounts[usize::from(*index)] = HashedArc::new(account);
+                        state.has_lost_storage[usize::from(*index)] = true;
                     }
                     Party::Acceptor(index) => {
                         let rules = self.acceptor_rules();
                         let acceptor =
                             Acceptor::restore(Some(Acceptor::after_loss(rules, 1)), rules);
-                        state.acceptors[usize::from(*index)] = Part::new(acceptor);
+                        state.acceptors[usize::from(*index)] = HashedArc::new(acceptor);
                     }
                     Party::Coordinator => return None,
                 }
             }
         }
-        state.look();
+        state.check_properties();
         Some(state)
     }
 }
 
 impl Protocol {
-    /// Its name.
+    /// The display name.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::ThreePhase => "three-phase commit",

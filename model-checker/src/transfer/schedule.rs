@@ -1,62 +1,62 @@
-//! What the search found, as a script: the same steps, done to real objects.
+//! Converts a two-phase commit counterexample to a script for Durable Objects.
 //!
-//! Every message waits for a person, every alarm is held back, so that nothing happens but
-//! what the schedule says. One action is one step, so that a reader can follow it.
+//! The script delivers every message manually and suppresses every alarm, so only the scheduled
+//! events happen. Each action becomes one step, which keeps the replay easy to follow.
 //!
-//! Invariant: a message is named by its place among those that wait, which is known by
-//! walking through the schedule once more; the search itself keeps no order of sending.
+//! A script selects a held message by its position in send order. States do not record that order,
+//! so it is recovered by simulating the schedule again.
 
 use crate::property::Claim;
 use crate::replay::{Replay, Unplayable, capitalized};
-use crate::transfer::system::{Bank, Standing};
+use crate::transfer::system::{Bank, AccountSummary};
 use crate::transfer::{ACCOUNTS, Action, Ask, TRANSACTIONS, Transfer, Wire, name};
 
-/// Who runs the transaction, in this order.
-const CALLERS: [&str; 4] = ["App", "Web", "Phone", "Desk"];
+/// The client names, in the order in which they start transactions.
+const CLIENTS: [&str; 4] = ["App", "Web", "Phone", "Desk"];
 
-/// Time for a request to arrive that changes nothing one could wait for, and for the second
-/// write of a step.
-const ARRIVAL: &str = "300ms";
+/// How long to wait when there is no state change to expect: for a request that changes nothing, or
+/// for a step's second write.
+const SETTLE_TIME: &str = "300ms";
 
-/// The script that does this to real objects.
+/// Builds the script that replays `schedule`.
 ///
 /// # Errors
-/// Some moments cannot be held open, see [`Unplayable`].
+/// Returns [`Unplayable`] if a script cannot express the schedule.
 pub fn replay(
-    plan: &Transfer,
-    claims: &[Claim],
+    model: &Transfer,
+    invariants: &[Claim],
     schedule: &[Action],
 ) -> Result<Replay, Unplayable> {
-    let n_callers = schedule.iter().filter(|action| matches!(action, Action::Run(_))).count();
-    let callers = CALLERS.get(..n_callers.max(1)).ok_or(Unplayable::TooManyCallers)?;
+    let n_clients = schedule.iter().filter(|action| matches!(action, Action::Run(_))).count();
+    let clients = CLIENTS.get(..n_clients.max(1)).ok_or(Unplayable::TooManyCallers)?;
     let mut replay = Replay::default();
-    setup(&mut replay, plan, callers);
-    let mut walk = Walk { state: plan.start(), waiting: Vec::new(), n_runs: 0 };
+    setup(&mut replay, model, clients);
+    let mut simulation = Simulation { state: model.start(), held: Vec::new(), n_runs: 0 };
     let mut actions = schedule.iter().peekable();
     while let Some(action) = actions.next() {
         let id = (schedule.len() - actions.len()).to_string();
-        let lines = walk.lines(plan, callers, action);
-        let before = walk.state.rounds();
-        let mut lands = false;
-        walk.go(plan, action);
-        let half_done = (0..plan.n_transactions()).find(|txn| walk.state.is_half_done(*txn));
+        let lines = simulation.lines(model, clients, action);
+        let before = simulation.state.phases_and_epochs();
+        let mut has_second_write = false;
+        simulation.apply(model, action);
+        let half_done = (0..model.n_transactions()).find(|txn| simulation.state.is_half_done(*txn));
         let mut title = capitalized(&action.to_string());
         if half_done.is_some() && matches!(actions.peek(), Some(Action::Crash(_))) {
             title.push_str(", then the coordinator crashes between two writes");
         }
-        replay.begin(id, &title, action.meaning());
+        replay.begin_step(id, &title, action.meaning());
         if let Some(txn) = half_done {
             match actions.next() {
-                // The crash comes by itself, between the two writes.
+                // Arm a crash point between the two writes.
                 Some(Action::Crash(crashed)) if *crashed == txn => {
                     let name = TRANSACTIONS[usize::from(txn)];
                     replay.line(format_args!("  crash {name} at after_persist"));
-                    walk.go(plan, &Action::Crash(txn));
+                    simulation.apply(model, &Action::Crash(txn));
                 }
-                // On real objects the second follows at once.
+                // On a Durable Object, the second write follows immediately.
                 Some(Action::Land(landed)) if *landed == txn => {
-                    lands = true;
-                    walk.go(plan, &Action::Land(txn));
+                    has_second_write = true;
+                    simulation.apply(model, &Action::Land(txn));
                 }
                 _ => return Err(Unplayable::BetweenTwoWrites),
             }
@@ -64,29 +64,29 @@ pub fn replay(
         for line in lines {
             replay.line(format_args!("  {line}"));
         }
-        let after = walk.state.rounds();
+        let after = simulation.state.phases_and_epochs();
         let all = TRANSACTIONS.iter().zip(&after).zip(&before);
         for ((name, (phase, fence)), _) in all.filter(|((_, after), before)| after != before) {
             replay.line(format_args!("  expect {name}.phase={}", phase.as_str()));
             replay.line(format_args!("  expect {name}.fence={fence}"));
         }
-        if lands || (matches!(action, Action::Run(_)) && after == before) {
-            replay.line(format_args!("  wait {ARRIVAL}"));
+        if has_second_write || (matches!(action, Action::Run(_)) && after == before) {
+            replay.line(format_args!("  wait {SETTLE_TIME}"));
         }
     }
-    verdict(&mut replay, claims, &walk.state);
+    expect_final_state(&mut replay, invariants, &simulation.state);
     Ok(replay)
 }
 
-fn setup(replay: &mut Replay, plan: &Transfer, callers: &[&str]) {
+fn setup(replay: &mut Replay, model: &Transfer, clients: &[&str]) {
     use protocol::rules::{RuleValue, Rules as _};
-    let accounts = &ACCOUNTS[..usize::from(plan.n_accounts)];
-    let transactions = &TRANSACTIONS[..usize::from(plan.n_transactions())];
+    let accounts = &ACCOUNTS[..usize::from(model.n_accounts)];
+    let transactions = &TRANSACTIONS[..usize::from(model.n_transactions())];
     let objects = || accounts.iter().chain(transactions);
-    replay.line(format_args!("clients {}", callers.join(" ")));
+    replay.line(format_args!("clients {}", clients.join(" ")));
     replay.line(format_args!("account {}", accounts.join(" ")));
     replay.line(format_args!("transaction {}", transactions.join(" ")));
-    let off = plan.rules.entries().into_iter();
+    let off = model.rules.entries().into_iter();
     let off = off.filter(|(_, value)| *value == RuleValue::Switch(false));
     let off: String = off.map(|(rule, _)| format!(" {rule}=off")).collect();
     for object in objects() {
@@ -97,15 +97,15 @@ fn setup(replay: &mut Replay, plan: &Transfer, callers: &[&str]) {
         replay.line(format_args!("alarm {object} suppress"));
     }
     for (index, account) in (0_u8..).zip(accounts) {
-        let balance = plan.balance(index);
-        replay.line(format_args!("{} open {account} balance={balance}", callers[0]));
+        let balance = model.balance(index);
+        replay.line(format_args!("{} open {account} balance={balance}", clients[0]));
         replay.line(format_args!("  -> opened"));
     }
 }
 
-/// How everything must stand now, and what must be broken as far as the log can tell.
-fn verdict(replay: &mut Replay, claims: &[Claim], state: &Bank) {
-    for Standing { account, balance, holds } in state.standings() {
+/// Adds `expect` lines for the final state, and for each violation that the event log can show.
+fn expect_final_state(replay: &mut Replay, invariants: &[Claim], state: &Bank) {
+    for AccountSummary { account, balance, holds } in state.account_summaries() {
         if let Some(balance) = balance {
             replay.line(format_args!("  expect {account}.balance={balance}"));
         }
@@ -113,68 +113,68 @@ fn verdict(replay: &mut Replay, claims: &[Claim], state: &Bank) {
             replay.line(format_args!("  expect {account}.{transaction}={}", hold.as_str()));
         }
     }
-    for claim in claims {
-        let invariant = match claim {
+    for invariant in invariants {
+        let name = match invariant {
             Claim::Agreement => "agreement",
             Claim::Stability => "stability",
             Claim::SameTold => "same_outcome_told",
             Claim::NoOverdraft => "no_overdraft",
             Claim::MoneyConserved => "money_conserved",
-            // Seen by the search alone: the log has no line for it.
+            // The event log has no check for this invariant.
             _ => continue,
         };
-        replay.line(format_args!("  expect broken {invariant}"));
+        replay.line(format_args!("  expect broken {name}"));
     }
 }
 
-/// The schedule walked through once more, with the messages in the order of sending.
+/// Steps through a schedule while tracking the held messages in send order.
 #[derive(Clone)]
-struct Walk {
+struct Simulation {
     state: Bank,
-    waiting: Vec<Wire>,
+    held: Vec<Wire>,
     n_runs: usize,
 }
 
-impl Walk {
-    /// The lines of a script for this action, from the state before it.
-    fn lines(&self, plan: &Transfer, callers: &[&str], action: &Action) -> Vec<String> {
+impl Simulation {
+    /// Returns the script lines for `action`. Call this before applying the action.
+    fn lines(&self, model: &Transfer, clients: &[&str], action: &Action) -> Vec<String> {
         match action {
-            Action::Run(ask) => {
-                let caller = callers[self.n_runs];
-                let run = plan.run(*ask);
+            Action::Run(request) => {
+                let client = clients[self.n_runs];
+                let run = model.run(*request);
                 let leg = |leg: &protocol::transaction::Leg| {
                     format!("{}{:+}", leg.account, leg.delta.get())
                 };
                 let legs: Vec<_> = run.legs.as_slice().iter().map(leg).collect();
-                let name = TRANSACTIONS[usize::from(*ask == Ask::Second)];
-                vec![format!("start {caller} run {name} {} within=10min", legs.join(" "))]
+                let name = TRANSACTIONS[usize::from(*request == Ask::Second)];
+                vec![format!("start {client} run {name} {} within=10min", legs.join(" "))]
             }
-            Action::Arrive(wire) => vec![format!("deliver {}", self.named(wire))],
-            Action::Fail(wire, false) => {
-                let Wire::To(_, account, message) = wire else { return Vec::new() };
-                let (account, word) = (name(*account), message.operation());
+            Action::Arrive(in_flight) => vec![format!("deliver {}", self.selector(in_flight))],
+            Action::Fail(in_flight, false) => {
+                let Wire::To(_, account, message) = in_flight else { return Vec::new() };
+                let (account, operation) = (name(*account), message.operation());
                 vec![
-                    format!("unreachable {account} {word} times=1"),
-                    format!("deliver {}", self.named(wire)),
+                    format!("unreachable {account} {operation} times=1"),
+                    format!("deliver {}", self.selector(in_flight)),
                 ]
             }
-            Action::Fail(wire, true) => {
-                let Wire::To(txn, account, message) = wire else { return Vec::new() };
+            Action::Fail(in_flight, true) => {
+                let Wire::To(txn, account, message) = in_flight else { return Vec::new() };
                 let mut lines = vec![
                     format!("crash {} at after_persist", name(*account)),
-                    format!("deliver {}", self.named(wire)),
+                    format!("deliver {}", self.selector(in_flight)),
                 ];
-                // Its answer outlives the crash there, but not in this schedule.
+                // A Durable Object's response survives the crash, but the model loses it.
                 let mut after = self.clone();
-                after.take(wire);
-                for answer in after.state.answers_to(*txn, *account, message) {
-                    after.waiting.push(answer.clone());
-                    lines.push(format!("drop waiting {}", after.named(&answer)));
+                after.take(in_flight);
+                for response in after.state.responses_to(*txn, *account, message) {
+                    after.held.push(response.clone());
+                    lines.push(format!("drop waiting {}", after.selector(&response)));
                 }
                 lines
             }
-            Action::Lose(wire) => vec![format!("drop waiting {}", self.named(wire))],
-            Action::Duplicate(wire) => vec![format!("duplicate waiting {}", self.named(wire))],
+            Action::Lose(in_flight) => vec![format!("drop waiting {}", self.selector(in_flight))],
+            Action::Duplicate(in_flight) => vec![format!("duplicate waiting {}", self.selector(in_flight))],
             Action::Ring(txn) => vec![format!("alarm {} fire", TRANSACTIONS[usize::from(*txn)])],
             Action::Inquire(account) => vec![format!("alarm {} fire", name(*account))],
             Action::Land(_) => Vec::new(),
@@ -188,56 +188,56 @@ impl Walk {
         }
     }
 
-    /// `t commit to=bob nth=2`: the words of a waiting message.
-    fn named(&self, wire: &Wire) -> String {
-        let words = words(wire);
-        let same = self.waiting.iter().take_while(|one| *one != wire);
-        let n_before = same.filter(|one| self::words(one) == words).count();
+    /// Formats the script's selector for a held message, such as `t commit to=bob nth=2`.
+    fn selector(&self, in_flight: &Wire) -> String {
+        let description = describe(in_flight);
+        let earlier = self.held.iter().take_while(|other| *other != in_flight);
+        let n_before = earlier.filter(|other| describe(other) == description).count();
         match n_before {
-            0 => words,
-            n => format!("{words} nth={}", n + 1),
+            0 => description,
+            n => format!("{description} nth={}", n + 1),
         }
     }
 
-    fn take(&mut self, wire: &Wire) {
-        if let Some(index) = self.waiting.iter().position(|one| one == wire) {
-            self.waiting.remove(index);
+    fn take(&mut self, in_flight: &Wire) {
+        if let Some(index) = self.held.iter().position(|other| other == in_flight) {
+            self.held.remove(index);
         }
     }
 
-    fn go(&mut self, plan: &Transfer, action: &Action) {
+    fn apply(&mut self, model: &Transfer, action: &Action) {
         match action {
             Action::Run(_) => self.n_runs += 1,
-            Action::Arrive(wire) | Action::Fail(wire, _) | Action::Lose(wire) => self.take(wire),
-            // What it had yet to send is lost, too.
+            Action::Arrive(in_flight) | Action::Fail(in_flight, _) | Action::Lose(in_flight) => self.take(in_flight),
+            // The node's outbox is lost with its storage.
             Action::LoseLog(txn) => {
-                self.waiting.retain(|wire| !matches!(wire, Wire::To(from, ..) if from == txn));
+                self.held.retain(|in_flight| !matches!(in_flight, Wire::To(from, ..) if from == txn));
             }
             Action::LoseAccount(account) => {
-                self.waiting
-                    .retain(|wire| !matches!(wire, Wire::From(_, from, _) if from == account));
+                self.held
+                    .retain(|in_flight| !matches!(in_flight, Wire::From(_, from, _) if from == account));
             }
             _ => {}
         }
-        if let Some(next) = plan.next(&self.state, action) {
+        if let Some(next) = model.next(&self.state, action) {
             self.state = next;
         }
-        let mut rest = self.waiting.clone();
-        for wire in self.state.network() {
-            match rest.iter().position(|one| one == wire) {
-                Some(index) => drop(rest.remove(index)),
-                None => self.waiting.push(wire.clone()),
+        let mut unmatched = self.held.clone();
+        for in_flight in self.state.network() {
+            match unmatched.iter().position(|other| other == in_flight) {
+                Some(index) => drop(unmatched.remove(index)),
+                None => self.held.push(in_flight.clone()),
             }
         }
     }
 }
 
-fn words(wire: &Wire) -> String {
-    let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = wire;
+fn describe(in_flight: &Wire) -> String {
+    let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = in_flight;
     let (transaction, account) = (TRANSACTIONS[usize::from(*txn)], name(*account));
-    let word = message.operation();
-    match wire {
-        Wire::To(..) => format!("{transaction} {word} to={account}"),
-        Wire::From(..) => format!("{account} {word} to={transaction}"),
+    let operation = message.operation();
+    match in_flight {
+        Wire::To(..) => format!("{transaction} {operation} to={account}"),
+        Wire::From(..) => format!("{account} {operation} to={transaction}"),
     }
 }

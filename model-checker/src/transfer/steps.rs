@@ -1,4 +1,4 @@
-//! What can happen in a state, and what it leads to.
+//! The transitions of the two-phase commit model.
 
 use protocol::machine::Machine as _;
 use protocol::transaction::account::AccountInput;
@@ -27,127 +27,127 @@ impl World for Transfer {
     }
 
     fn told_bits(state: &Bank) -> u32 {
-        state.told_bits()
+        state.property_bits()
     }
 }
 
 impl Transfer {
-    /// The state in which everything begins.
+    /// Returns the initial state.
     pub fn start(&self) -> Bank {
-        Bank::open(self)
+        Bank::new(self)
     }
 
-    /// What can happen next, always in the same order.
+    /// Returns the enabled actions in a deterministic order.
     pub fn actions(&self, state: &Bank) -> Vec<Action> {
         let mut actions = Vec::new();
-        let left = state.left();
-        if left.runs > 0 {
+        let remaining = state.remaining();
+        if remaining.runs > 0 {
             actions.push(Action::Run(Ask::Usual));
         }
         match self.also {
-            Also::OtherLegs if state.is_more_asked() => actions.push(Action::Run(Ask::OtherLegs)),
-            Also::SecondTransfer if state.is_more_asked() => actions.push(Action::Run(Ask::Second)),
+            Also::OtherLegs if state.has_extra_request() => actions.push(Action::Run(Ask::OtherLegs)),
+            Also::SecondTransfer if state.has_extra_request() => actions.push(Action::Run(Ask::Second)),
             _ => {}
         }
         let mut last = None;
-        for wire in state.network() {
-            if last.replace(wire) == Some(wire) {
+        for in_flight in state.network() {
+            if last.replace(in_flight) == Some(in_flight) {
                 continue;
             }
-            actions.push(Action::Arrive(wire.clone()));
-            if let (Wire::To(..), true) = (wire, left.failures > 0) {
-                actions.push(Action::Fail(wire.clone(), false));
-                actions.push(Action::Fail(wire.clone(), true));
+            actions.push(Action::Arrive(in_flight.clone()));
+            if let (Wire::To(..), true) = (in_flight, remaining.failures > 0) {
+                actions.push(Action::Fail(in_flight.clone(), false));
+                actions.push(Action::Fail(in_flight.clone(), true));
             }
-            if left.losses > 0 {
-                actions.push(Action::Lose(wire.clone()));
+            if remaining.losses > 0 {
+                actions.push(Action::Lose(in_flight.clone()));
             }
-            if left.duplicates > 0 {
-                actions.push(Action::Duplicate(wire.clone()));
+            if remaining.duplicates > 0 {
+                actions.push(Action::Duplicate(in_flight.clone()));
             }
         }
         let transactions = || 0..self.n_transactions();
-        if left.rings > 0 {
-            let is_set = |txn: &u8| state.coordinator(*txn).next_deadline().is_some();
-            actions.extend(transactions().filter(is_set).map(Action::Ring));
+        if remaining.rings > 0 {
+            let has_alarm = |txn: &u8| state.coordinator(*txn).next_deadline().is_some();
+            actions.extend(transactions().filter(has_alarm).map(Action::Ring));
         }
-        if left.inquiries > 0 {
-            let asks = |index: &u8| state.account(*index).next_deadline().is_some();
-            actions.extend((0..self.n_accounts).filter(asks).map(Action::Inquire));
+        if remaining.inquiries > 0 {
+            let has_alarm = |index: &u8| state.account(*index).next_deadline().is_some();
+            actions.extend((0..self.n_accounts).filter(has_alarm).map(Action::Inquire));
         }
         actions.extend(transactions().filter(|txn| state.is_half_done(*txn)).map(Action::Land));
-        if left.crashes > 0 {
+        if remaining.crashes > 0 {
             let has_begun = |txn: &u8| state.coordinator(*txn).record().phase != Phase::None;
             actions.extend(transactions().filter(has_begun).map(Action::Crash));
         }
-        if left.disks > 0 {
+        if remaining.disks > 0 {
             let has_log = |txn: &u8| state.coordinator(*txn).record().phase != Phase::None;
             actions.extend(transactions().filter(has_log).map(Action::LoseLog));
-            let knows_some = |index: &u8| !state.account(*index).record().holds.is_empty();
-            actions.extend((0..self.n_accounts).filter(knows_some).map(Action::LoseAccount));
+            let has_holds = |index: &u8| !state.account(*index).record().holds.is_empty();
+            actions.extend((0..self.n_accounts).filter(has_holds).map(Action::LoseAccount));
         }
         actions
     }
 
-    /// The state after it; nothing when it cannot happen.
+    /// Returns the successor state, or `None` if `action` is not enabled in `last`.
     pub fn next(&self, last: &Bank, action: &Action) -> Option<Bank> {
         let mut state = last.begin_step();
         match action {
-            Action::Run(ask) => {
-                match ask {
-                    Ask::Usual => state.left_mut().runs -= 1,
-                    Ask::OtherLegs | Ask::Second => state.ask_no_more(),
+            Action::Run(request) => {
+                match request {
+                    Ask::Usual => state.remaining_mut().runs -= 1,
+                    Ask::OtherLegs | Ask::Second => state.consume_extra_request(),
                 }
-                state.coordinate(u8::from(*ask == Ask::Second), TxnInput::Run(self.run(*ask)));
+                state.step_coordinator(u8::from(*request == Ask::Second), TxnInput::Run(self.run(*request)));
             }
-            Action::Arrive(wire) => {
-                state.take(wire)?;
-                state.arrive(wire);
+            Action::Arrive(in_flight) => {
+                state.take(in_flight)?;
+                state.deliver(in_flight);
             }
-            Action::Fail(wire, has_arrived) => {
-                state.left_mut().failures -= 1;
-                state.take(wire)?;
-                let Wire::To(txn, account, message) = wire else { return None };
+            Action::Fail(in_flight, has_arrived) => {
+                state.remaining_mut().failures -= 1;
+                state.take(in_flight)?;
+                let Wire::To(txn, account, message) = in_flight else { return None };
                 if *has_arrived {
-                    // The answer dies with the call.
+                    // The response is lost when the call fails.
                     let input = AccountInput::Received(transfer::txn(*txn), message.clone());
                     state.step_account(*account, input);
                 }
                 let input = TxnInput::Undelivered(name(*account), message.clone());
-                state.coordinate(*txn, input);
+                state.step_coordinator(*txn, input);
             }
-            Action::Lose(wire) => {
-                state.left_mut().losses -= 1;
-                state.take(wire)?;
+            Action::Lose(in_flight) => {
+                state.remaining_mut().losses -= 1;
+                state.take(in_flight)?;
             }
-            Action::Duplicate(wire) => {
-                state.left_mut().duplicates -= 1;
-                state.post(wire.clone());
+            Action::Duplicate(in_flight) => {
+                state.remaining_mut().duplicates -= 1;
+                state.enqueue(in_flight.clone());
             }
             Action::Ring(txn) => {
-                state.left_mut().rings -= 1;
-                state.coordinate(*txn, TxnInput::Recover);
+                state.remaining_mut().rings -= 1;
+                state.step_coordinator(*txn, TxnInput::Recover);
             }
             Action::Inquire(account) => {
-                state.left_mut().inquiries -= 1;
+                state.remaining_mut().inquiries -= 1;
                 let sent = state.step_account(*account, AccountInput::InquireNow);
-                sent.into_iter().for_each(|wire| state.post(wire));
+                sent.into_iter().for_each(|in_flight| state.enqueue(in_flight));
             }
-            Action::Land(txn) => state.land(*txn),
+            Action::Land(txn) => state.finish_deferred_step(*txn),
             Action::Crash(txn) => {
-                state.left_mut().crashes -= 1;
+                state.remaining_mut().crashes -= 1;
                 state.crash(*txn, self.rules);
             }
             Action::LoseLog(txn) => {
-                state.left_mut().disks -= 1;
+                state.remaining_mut().disks -= 1;
                 state.lose_log(*txn, self.rules);
             }
             Action::LoseAccount(account) => {
-                state.left_mut().disks -= 1;
+                state.remaining_mut().disks -= 1;
                 state.lose_account(*account, self.rules);
             }
         }
-        state.look();
+        state.check_properties();
         Some(state)
     }
 }

@@ -1,5 +1,4 @@
-//! One state of a transfer: coordinators, accounts, and what is on its way between them; and
-//! what the last step broke or showed.
+//! The state of the two-phase commit model, and the checks of its properties.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::machine::{Effect, Effects, Machine};
@@ -9,233 +8,235 @@ use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput, TxnLeg
 use protocol::transaction::message::Message;
 use protocol::transaction::{Decision, Leg, Legs, TwoPhaseRules};
 
-use crate::hashed_arc::Part;
+use crate::hashed_arc::HashedArc;
 use crate::property::Claim;
 use crate::transfer::{
     ACCOUNTS, ACCOUNTS_MAX, Also, Bounds, TRANSACTIONS, Transfer, Wire, name, txn,
 };
 
-/// One state. It shares with the one before what the step between them did not change.
+/// The global state of the two-phase commit model. Nodes that a step did not change are shared with
+/// the previous state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Bank {
-    parties: Vec<Part<Party>>,
-    accounts: Vec<Part<Account>>,
+pub struct Bank/*=>TransferState*/ {
+    nodes: Vec<HashedArc<CoordinatorNode>>,
+    accounts: Vec<HashedArc<Account>>,
     network: Vec<Wire>,
-    left: Bounds,
-    /// What is asked besides has not been asked yet.
-    is_more_asked: bool,
-    /// All money there is.
-    opened: i64,
-    /// Accounts that have lost what they had stored.
-    lost: Vec<u8>,
-    told: u32,
+    remaining: Bounds,
+    /// Whether the extra request has yet to be sent.
+    has_extra_request: bool,
+    /// The sum of the opening balances.
+    initial_total: i64,
+    /// The indexes of the accounts that have lost their storage.
+    lost_accounts: Vec<u8>,
+    property_bits: u32,
 }
 
-/// What an account has, and what it knows of each transaction.
-pub(crate) struct Standing {
+/// An account's balance and its state for each transaction.
+pub(crate) struct AccountSummary {
     pub(crate) account: &'static str,
-    /// Nothing once it is lost.
+    /// `None` after a storage loss.
     pub(crate) balance: Option<i64>,
     pub(crate) holds: Vec<(&'static str, HoldState)>,
 }
 
-/// A coordinator, and what the claims are about.
+/// A coordinator, with the history variables used to check the properties.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Party {
+struct CoordinatorNode {
     coordinator: TxnCoordinator,
-    /// Second halves of its steps.
+    /// The pending second halves of non-atomic steps.
     deferred: Vec<TxnInput>,
-    /// Callers that wait, by key, with what they asked for.
+    /// Clients that await a response: the wait key and the legs that each requested.
     waiting: Vec<(u64, Legs)>,
+    /// The last decision that the coordinator recorded.
     decision: Option<Decision>,
+    /// The last outcome that a client received.
     outcome: Option<Decision>,
-    n_told: u8,
+    n_responses: u8,
     has_crashed: bool,
-    /// What it knew is gone: only a person can end what is in doubt.
+    /// After a log loss, only an operator can resolve in-doubt participants.
     has_lost_log: bool,
 }
 
 impl Bank {
-    pub(crate) fn open(plan: &Transfer) -> Self {
+    pub(crate) fn new(model: &Transfer) -> Self {
         let account = |index| {
-            let balance = Some(plan.balance(index));
+            let balance = Some(model.balance(index));
             let record = AccountRecord { balance, ..AccountRecord::default() };
-            Part::new(Account::restore(Some(record), plan.rules))
+            HashedArc::new(Account::restore(Some(record), model.rules))
         };
-        let party = |_| {
-            Part::new(Party {
-                coordinator: TxnCoordinator::restore(None, plan.rules),
+        let node = |_| {
+            HashedArc::new(CoordinatorNode {
+                coordinator: TxnCoordinator::restore(None, model.rules),
                 deferred: Vec::new(),
                 waiting: Vec::new(),
                 decision: None,
                 outcome: None,
-                n_told: 0,
+                n_responses: 0,
                 has_crashed: false,
                 has_lost_log: false,
             })
         };
         Self {
-            parties: (0..plan.n_transactions()).map(party).collect(),
-            accounts: (0..plan.n_accounts).map(account).collect(),
+            nodes: (0..model.n_transactions()).map(node).collect(),
+            accounts: (0..model.n_accounts).map(account).collect(),
             network: Vec::new(),
-            left: plan.bounds,
-            is_more_asked: matches!(plan.also, Also::OtherLegs | Also::SecondTransfer),
-            opened: (0..plan.n_accounts).map(|index| plan.balance(index)).sum(),
-            lost: Vec::new(),
-            told: 0,
+            remaining: model.bounds,
+            has_extra_request: matches!(model.also, Also::OtherLegs | Also::SecondTransfer),
+            initial_total: (0..model.n_accounts).map(|index| model.balance(index)).sum(),
+            lost_accounts: Vec::new(),
+            property_bits: 0,
         }
     }
 
-    // ---- what can be seen --------------------------------------------------------------
+    // ---- Queries -----------------------------------------------------------------------
 
-    /// Whether the last step broke or showed this.
-    pub fn told(&self, claim: Claim) -> bool {
-        self.told & claim.bit() != 0
+    /// Whether the last step violated `property` or, for a reachability property, satisfied it.
+    pub fn told/*=>is_flagged*/(&self, property: Claim) -> bool {
+        self.property_bits & property.bit() != 0
     }
 
-    /// Everything the last step broke or showed.
-    pub(crate) fn told_bits(&self) -> u32 {
-        self.told
+    /// The bits of every property that the last step violated or satisfied.
+    pub(crate) fn property_bits(&self) -> u32 {
+        self.property_bits
     }
 
-    /// Whether the last step broke anything.
+    /// Whether the last step violated an invariant.
     pub fn is_broken(&self) -> bool {
-        Claim::ALL.iter().any(|claim| claim.is_always() && self.told(*claim))
+        Claim::ALL.iter().any(|property| property.is_always() && self.told(*property))
     }
 
-    /// The messages on their way, sorted.
+    /// The messages in flight, sorted.
     pub fn network(&self) -> &[Wire] {
         &self.network
     }
 
-    /// A step of this transaction's coordinator is not finished.
+    /// Whether this transaction's coordinator is between the two writes of a step.
     pub fn is_half_done(&self, txn: u8) -> bool {
-        !self.party(txn).deferred.is_empty()
+        !self.node(txn).deferred.is_empty()
     }
 
-    pub(crate) fn left(&self) -> Bounds {
-        self.left
+    pub(crate) fn remaining(&self) -> Bounds {
+        self.remaining
     }
 
-    pub(crate) fn is_more_asked(&self) -> bool {
-        self.is_more_asked
+    pub(crate) fn has_extra_request(&self) -> bool {
+        self.has_extra_request
     }
 
     pub(crate) fn coordinator(&self, txn: u8) -> &TxnCoordinator {
-        &self.party(txn).coordinator
+        &self.node(txn).coordinator
     }
 
     pub(crate) fn account(&self, index: u8) -> &Account {
         &self.accounts[usize::from(index)]
     }
 
-    /// The phase of each coordinator, and the fence of its round.
-    pub(crate) fn rounds(&self) -> Vec<(Phase, u64)> {
-        let records = self.parties.iter().map(|party| party.coordinator.record());
+    pub(crate) fn phases_and_epochs(&self) -> Vec<(Phase, u64)> {
+        let records = self.nodes.iter().map(|node| node.coordinator.record());
         records.map(|record| (record.phase, record.fence)).collect()
     }
 
-    /// How each account stands.
-    pub(crate) fn standings(&self) -> impl Iterator<Item = Standing> {
+    pub(crate) fn account_summaries(&self) -> impl Iterator<Item = AccountSummary> {
         ACCOUNTS.into_iter().zip(&self.accounts).map(|(name, account)| {
             let holds = (0_u8..).zip(TRANSACTIONS).filter_map(|(index, txn_name)| {
                 let hold = account.record().holds.get(&txn(index))?;
                 Some((txn_name, hold.state))
             });
             let balance = account.record().balance;
-            Standing { account: name, balance, holds: holds.collect() }
+            AccountSummary { account: name, balance, holds: holds.collect() }
         })
     }
 
-    /// What the account would answer to this message.
-    pub(crate) fn answers_to(&self, txn_index: u8, account: u8, message: &Message) -> Vec<Wire> {
+    /// Returns the responses that the account would send to `message`, without changing the state.
+    pub(crate) fn responses_to(&self, txn_index: u8, account: u8, message: &Message) -> Vec<Wire> {
         let input = AccountInput::Received(txn(txn_index), message.clone());
         self.clone().step_account(account, input)
     }
 
-    // ---- what happens ------------------------------------------------------------------
+    // ---- Transitions -------------------------------------------------------------------
 
+    /// Clones the state and clears its property bits.
     pub(crate) fn begin_step(&self) -> Self {
-        Self { told: 0, ..self.clone() }
+        Self { property_bits: 0, ..self.clone() }
     }
 
-    pub(crate) fn left_mut(&mut self) -> &mut Bounds {
-        &mut self.left
+    pub(crate) fn remaining_mut(&mut self) -> &mut Bounds {
+        &mut self.remaining
     }
 
-    pub(crate) fn ask_no_more(&mut self) {
-        self.is_more_asked = false;
+    pub(crate) fn consume_extra_request(&mut self) {
+        self.has_extra_request = false;
     }
 
-    pub(crate) fn post(&mut self, wire: Wire) {
-        let index = self.network.partition_point(|one| *one < wire);
-        self.network.insert(index, wire);
+    pub(crate) fn enqueue(&mut self, in_flight: Wire) {
+        let index = self.network.partition_point(|other| *other < in_flight);
+        self.network.insert(index, in_flight);
     }
 
-    pub(crate) fn take(&mut self, wire: &Wire) -> Option<()> {
-        let index = self.network.iter().position(|one| one == wire)?;
+    pub(crate) fn take(&mut self, in_flight: &Wire) -> Option<()> {
+        let index = self.network.iter().position(|other| other == in_flight)?;
         self.network.remove(index);
         Some(())
     }
 
-    pub(crate) fn arrive(&mut self, wire: &Wire) {
-        match wire {
+    pub(crate) fn deliver(&mut self, in_flight: &Wire) {
+        match in_flight {
             Wire::To(index, account, message) => {
                 let input = AccountInput::Received(txn(*index), message.clone());
                 let sent = self.step_account(*account, input);
-                sent.into_iter().for_each(|wire| self.post(wire));
+                sent.into_iter().for_each(|in_flight| self.enqueue(in_flight));
             }
             Wire::From(index, account, message) => {
-                self.coordinate(*index, TxnInput::Received(name(*account), message.clone()));
+                self.step_coordinator(*index, TxnInput::Received(name(*account), message.clone()));
             }
         }
     }
 
-    pub(crate) fn land(&mut self, txn: u8) {
-        let input = self.party_mut(txn).deferred.remove(0);
-        self.coordinate(txn, input);
+    pub(crate) fn finish_deferred_step(&mut self, txn: u8) {
+        let input = self.node_mut(txn).deferred.remove(0);
+        self.step_coordinator(txn, input);
     }
 
     pub(crate) fn crash(&mut self, txn: u8, rules: TwoPhaseRules) {
-        let party = self.party_mut(txn);
-        let record = party.coordinator.record().clone();
-        party.coordinator = TxnCoordinator::restore(Some(record), rules);
-        party.deferred.clear();
-        party.waiting.clear();
-        party.has_crashed = true;
+        let node = self.node_mut(txn);
+        let record = node.coordinator.record().clone();
+        node.coordinator = TxnCoordinator::restore(Some(record), rules);
+        node.deferred.clear();
+        node.waiting.clear();
+        node.has_crashed = true;
     }
 
-    /// With what was stored goes what was yet to be sent.
+    /// Erases the coordinator's log, and with it the outbox.
     pub(crate) fn lose_log(&mut self, txn: u8, rules: TwoPhaseRules) {
         self.crash(txn, rules);
-        self.network.retain(|wire| !matches!(wire, Wire::To(index, ..) if *index == txn));
-        let left = TxnCoordinator::after_loss(rules, 1);
-        let party = self.party_mut(txn);
-        party.coordinator = TxnCoordinator::restore(Some(left), rules);
-        party.has_lost_log = true;
+        self.network.retain(|in_flight| !matches!(in_flight, Wire::To(index, ..) if *index == txn));
+        let record = TxnCoordinator::after_loss(rules, 1);
+        let node = self.node_mut(txn);
+        node.coordinator = TxnCoordinator::restore(Some(record), rules);
+        node.has_lost_log = true;
     }
 
     pub(crate) fn lose_account(&mut self, account: u8, rules: TwoPhaseRules) {
-        self.network.retain(|wire| !matches!(wire, Wire::From(_, index, _) if *index == account));
-        let left = Account::after_loss(rules, 1);
-        self.accounts[usize::from(account)] = Part::new(Account::restore(Some(left), rules));
-        self.lost.push(account);
+        self.network.retain(|in_flight| !matches!(in_flight, Wire::From(_, index, _) if *index == account));
+        let record = Account::after_loss(rules, 1);
+        self.accounts[usize::from(account)] = HashedArc::new(Account::restore(Some(record), rules));
+        self.lost_accounts.push(account);
     }
 
-    /// Those that have lost nothing.
-    fn whole_accounts(&self) -> impl Iterator<Item = &Part<Account>> {
-        let is_whole = |(index, _): &(u8, &Part<Account>)| !self.lost.contains(index);
-        (0..).zip(&self.accounts).filter(is_whole).map(|(_, account)| account)
+    /// The accounts that have not lost their storage.
+    fn intact_accounts(&self) -> impl Iterator<Item = &HashedArc<Account>> {
+        let is_intact = |(index, _): &(u8, &HashedArc<Account>)| !self.lost_accounts.contains(index);
+        (0..).zip(&self.accounts).filter(is_intact).map(|(_, account)| account)
     }
 
-    /// Steps an account; what it sends.
+    /// Applies `input` to an account and returns the messages that it sends.
     pub(crate) fn step_account(&mut self, account: u8, input: AccountInput) -> Vec<Wire> {
         let mut effects = Effects::<Account>::new();
         self.accounts[usize::from(account)].make_mut().step(0, input, &mut effects);
         let sent = effects.into_iter().filter_map(|effect| match effect {
             Effect::Send { to: NodeId::Object(ObjectKind::Transaction, to), message } => {
-                let known = TRANSACTIONS.iter().position(|name| *name == to.as_str());
-                let index = known.expect("an account knows no other transaction");
+                let index = TRANSACTIONS.iter().position(|name| *name == to.as_str());
+                let index = index.expect("an account knows no other transaction");
                 Some(Wire::From(index as u8, account, message))
             }
             _ => None,
@@ -243,159 +244,160 @@ impl Bank {
         sent.collect()
     }
 
-    pub(crate) fn coordinate(&mut self, txn: u8, input: TxnInput) {
-        let asked = if let TxnInput::Run(run) = &input { Some(run.legs.clone()) } else { None };
+    pub(crate) fn step_coordinator(&mut self, txn: u8, input: TxnInput) {
+        let requested_legs = if let TxnInput::Run(run) = &input { Some(run.legs.clone()) } else { None };
         let mut effects = Effects::<TxnCoordinator>::new();
-        self.party_mut(txn).coordinator.step(0, input, &mut effects);
-        let mut has_told = false;
+        self.node_mut(txn).coordinator.step(0, input, &mut effects);
+        let mut has_responded = false;
         for effect in effects {
             match effect {
-                Effect::Persist(_) => assert!(!has_told, "it persists before it tells anybody"),
+                Effect::Persist(_) => assert!(!has_responded, "it persists before it tells anybody"),
                 Effect::Reply(reply) => {
-                    has_told = true;
-                    self.hear(txn, &reply, asked.as_ref());
+                    has_responded = true;
+                    self.check_response(txn, &reply, requested_legs.as_ref());
                 }
                 Effect::Keep { .. } => {}
                 Effect::Withdraw => self
                     .network
-                    .retain(|wire| !matches!(wire, Wire::To(index, ..) if *index == txn)),
+                    .retain(|in_flight| !matches!(in_flight, Wire::To(index, ..) if *index == txn)),
                 Effect::Await(key) => {
-                    let legs = asked.clone().expect("only a caller waits");
-                    self.party_mut(txn).waiting.push((key, legs));
+                    let legs = requested_legs.clone().expect("only a caller waits");
+                    self.node_mut(txn).waiting.push((key, legs));
                 }
                 Effect::Answer(key, reply) => {
-                    has_told = true;
-                    let waiting = std::mem::take(&mut self.party_mut(txn).waiting);
-                    let (answered, others) = waiting.into_iter().partition(|one| one.0 == key);
-                    self.party_mut(txn).waiting = others;
+                    has_responded = true;
+                    let waiting = std::mem::take(&mut self.node_mut(txn).waiting);
+                    let (answered, others) = waiting.into_iter().partition(|waiter| waiter.0 == key);
+                    self.node_mut(txn).waiting = others;
                     let answered: Vec<(u64, Legs)> = answered;
-                    answered.iter().for_each(|(_, legs)| self.hear(txn, &reply, Some(legs)));
+                    answered.iter().for_each(|(_, legs)| self.check_response(txn, &reply, Some(legs)));
                 }
-                Effect::Record(kind, _) => self.observe(txn, &kind),
+                Effect::Record(kind, _) => self.check_event(txn, &kind),
                 Effect::Defer(input) | Effect::DeferFor(_, input) => {
-                    self.party_mut(txn).deferred.push(input);
+                    self.node_mut(txn).deferred.push(input);
                 }
                 Effect::Send { to, message } => {
                     let NodeId::Object(_, to) = to else { continue };
-                    let known = (0..ACCOUNTS_MAX).find(|index| name(*index) == to);
-                    let index = known.expect("a leg names one of the accounts");
-                    self.post(Wire::To(txn, index, message));
+                    let index = (0..ACCOUNTS_MAX).find(|index| name(*index) == to);
+                    let index = index.expect("a leg names one of the accounts");
+                    self.enqueue(Wire::To(txn, index, message));
                 }
             }
         }
     }
 
-    // ---- what is broken or shown -------------------------------------------------------
+    // ---- Property checks ---------------------------------------------------------------
 
-    fn tell_if(&mut self, is_so: bool, claim: Claim) {
-        if is_so {
-            self.told |= claim.bit();
+    fn flag_if(&mut self, condition: bool, property: Claim) {
+        if condition {
+            self.property_bits |= property.bit();
         }
     }
 
-    fn hear(&mut self, txn: u8, reply: &TxnReply, asked: Option<&Legs>) {
+    fn check_response(&mut self, txn: u8, reply: &TxnReply, requested_legs: Option<&Legs>) {
         let outcome = match reply {
             TxnReply::Committed { .. } => Decision::Commit,
             TxnReply::Aborted { .. } => Decision::Abort,
             _ => return,
         };
-        let record = self.party(txn).coordinator.record();
+        let record = self.node(txn).coordinator.record();
         let recorded = record.phase.decision();
-        let is_its_own = asked.is_none_or(|legs| {
-            let same = |(leg, known): (&Leg, &TxnLeg)| {
-                (&leg.account, leg.delta.get()) == (&known.account, known.delta)
+        let matches_request = requested_legs.is_none_or(|legs| {
+            let same = |(leg, stored): (&Leg, &TxnLeg)| {
+                (&leg.account, leg.delta.get()) == (&stored.account, stored.delta)
             };
             legs.as_slice().len() == record.legs.len()
                 && legs.as_slice().iter().zip(&record.legs).all(same)
         });
-        let before = self.party(txn).outcome;
-        self.tell_if(recorded != Some(outcome), Claim::ToldWhatIsDecided);
-        self.tell_if(before.is_some_and(|told| told != outcome), Claim::SameTold);
-        self.tell_if(outcome == Decision::Commit && !is_its_own, Claim::ToldOfItsOwnLegs);
-        let party = self.party_mut(txn);
-        party.outcome = Some(outcome);
-        party.n_told += 1;
-        let is_second = party.n_told == 2;
-        self.tell_if(is_second, Claim::TwoTold);
+        let before = self.node(txn).outcome;
+        self.flag_if(recorded != Some(outcome), Claim::ToldWhatIsDecided);
+        self.flag_if(before.is_some_and(|previous| previous != outcome), Claim::SameTold);
+        self.flag_if(outcome == Decision::Commit && !matches_request, Claim::ToldOfItsOwnLegs);
+        let node = self.node_mut(txn);
+        node.outcome = Some(outcome);
+        node.n_responses += 1;
+        let is_second = node.n_responses == 2;
+        self.flag_if(is_second, Claim::TwoTold);
     }
 
-    fn observe(&mut self, index: u8, event: &TraceKind) {
+    fn check_event(&mut self, index: u8, event: &TraceKind) {
         match event {
             TraceKind::DecisionRecorded { decision, .. }
             | TraceKind::TransactionDone { decision } => {
-                let holds = |account: &Part<Account>| {
+                let holds = |account: &HashedArc<Account>| {
                     let hold = account.record().holds.get(&txn(index));
                     hold.is_some_and(|hold| hold.state != HoldState::Aborted)
                 };
-                let all_hold = self.whole_accounts().all(holds);
-                self.tell_if(*decision == Decision::Commit && !all_hold, Claim::Validity);
-                let before = self.party(index).decision;
-                self.tell_if(before.is_some_and(|before| before != *decision), Claim::Stability);
-                self.party_mut(index).decision = Some(*decision);
+                let all_hold = self.intact_accounts().all(holds);
+                self.flag_if(*decision == Decision::Commit && !all_hold, Claim::Validity);
+                let before = self.node(index).decision;
+                self.flag_if(before.is_some_and(|before| before != *decision), Claim::Stability);
+                self.node_mut(index).decision = Some(*decision);
             }
-            TraceKind::VoteIgnored { .. } => self.tell_if(true, Claim::LateVote),
+            TraceKind::VoteIgnored { .. } => self.flag_if(true, Claim::LateVote),
             _ => {}
         }
     }
 
-    /// What can be seen of a state as such.
-    pub(crate) fn look(&mut self) {
-        for index in 0..self.parties.len() {
-            self.look_at(index as u8);
+    /// Checks the properties that depend only on the current state.
+    pub(crate) fn check_properties(&mut self) {
+        for index in 0..self.nodes.len() {
+            self.check_transaction(index as u8);
         }
         let records = || self.accounts.iter().map(|account| account.record());
-        let is_overdrawn = records().any(|record| record.balance.is_some_and(|money| money < 0));
-        let money: i64 = records().filter_map(|record| record.balance).sum();
-        // Decided, nobody holds anything, and nobody is still to be told: it stays like this.
-        let is_decided = |party: &Part<Party>| party.phase() != Phase::Preparing;
+        let is_overdrawn = records().any(|record| record.balance.is_some_and(|balance| balance < 0));
+        let total: i64 = records().filter_map(|record| record.balance).sum();
+        // Balances are final once no transaction is preparing, no participant is in doubt and no
+        // message to a participant is in flight.
+        let is_decided = |node: &HashedArc<CoordinatorNode>| node.phase() != Phase::Preparing;
         let in_doubt = records().any(|record| record.in_doubt().next().is_some());
-        let is_told = !self.network.iter().any(|wire| matches!(wire, Wire::To(..)));
-        let is_settled = self.parties.iter().all(is_decided) && !in_doubt && is_told;
-        // What stood on a lost disk is lost.
-        let is_lost = is_settled && money != self.opened && self.lost.is_empty();
-        self.tell_if(is_overdrawn, Claim::NoOverdraft);
-        self.tell_if(is_lost, Claim::MoneyConserved);
+        let is_delivered = !self.network.iter().any(|in_flight| matches!(in_flight, Wire::To(..)));
+        let is_settled = self.nodes.iter().all(is_decided) && !in_doubt && is_delivered;
+        // Money lost with an account's storage is not a violation.
+        let is_unbalanced = is_settled && total != self.initial_total && self.lost_accounts.is_empty();
+        self.flag_if(is_overdrawn, Claim::NoOverdraft);
+        self.flag_if(is_unbalanced, Claim::MoneyConserved);
     }
 
-    fn look_at(&mut self, index: u8) {
-        let state = |account: &Part<Account>| {
+    fn check_transaction(&mut self, index: u8) {
+        let state = |account: &HashedArc<Account>| {
             account.record().holds.get(&txn(index)).map(|hold| hold.state)
         };
-        let holds: Vec<_> = self.whole_accounts().map(state).collect();
+        let holds: Vec<_> = self.intact_accounts().map(state).collect();
         let any = |state: HoldState| holds.contains(&Some(state));
         let all = |state: HoldState| holds.iter().all(|hold| *hold == Some(state));
-        let party = self.party(index);
-        let (phase, decision) = (party.phase(), party.decision);
-        let (has_crashed, has_lost_log) = (party.has_crashed, party.has_lost_log);
+        let node = self.node(index);
+        let (phase, decision) = (node.phase(), node.decision);
+        let (has_crashed, has_lost_log) = (node.has_crashed, node.has_lost_log);
         let (commits, aborts) = (any(HoldState::Committed), any(HoldState::Aborted));
-        // The decision is a party to it, beside the accounts.
+        // The coordinator's decision must also agree with the participants' outcomes.
         let has_committed = commits || decision == Some(Decision::Commit);
         let has_aborted = aborts || decision == Some(Decision::Abort);
         let is_split = has_committed && has_aborted && (commits || aborts);
         let in_doubt = any(HoldState::Prepared);
         let is_over = phase.is_over();
-        let goes_on = !self.network.is_empty()
-            || !party.deferred.is_empty()
-            || party.coordinator.next_deadline().is_some();
+        let can_progress = !self.network.is_empty()
+            || !node.deferred.is_empty()
+            || node.coordinator.next_deadline().is_some();
         let is_done_commit = phase == Phase::DoneCommit && all(HoldState::Committed);
-        self.tell_if(is_split, Claim::Agreement);
-        self.tell_if(in_doubt && !is_over && !goes_on && !has_lost_log, Claim::NobodyStuck);
-        self.tell_if(in_doubt && is_over, Claim::NothingLeft);
-        self.tell_if(is_done_commit, Claim::Commits);
-        self.tell_if(phase == Phase::DoneAbort && !in_doubt && !commits, Claim::Aborts);
-        self.tell_if(in_doubt && has_crashed, Claim::InDoubt);
+        self.flag_if(is_split, Claim::Agreement);
+        self.flag_if(in_doubt && !is_over && !can_progress && !has_lost_log, Claim::NobodyStuck);
+        self.flag_if(in_doubt && is_over, Claim::NothingLeft);
+        self.flag_if(is_done_commit, Claim::Commits);
+        self.flag_if(phase == Phase::DoneAbort && !in_doubt && !commits, Claim::Aborts);
+        self.flag_if(in_doubt && has_crashed, Claim::InDoubt);
     }
 
-    fn party(&self, txn: u8) -> &Party {
-        &self.parties[usize::from(txn)]
+    fn node(&self, txn: u8) -> &CoordinatorNode {
+        &self.nodes[usize::from(txn)]
     }
 
-    fn party_mut(&mut self, txn: u8) -> &mut Party {
-        self.parties[usize::from(txn)].make_mut()
+    fn node_mut(&mut self, txn: u8) -> &mut CoordinatorNode {
+        self.nodes[usize::from(txn)].make_mut()
     }
 }
 
-impl Party {
+impl CoordinatorNode {
     fn phase(&self) -> Phase {
         self.coordinator.record().phase
     }
