@@ -1,7 +1,7 @@
-//! The Web Worker of the page `/break`: searches, and tells the page how far it has come.
+//! The Web Worker for the `/break` page. Runs the model checker and reports its progress.
 //!
-//! It is a file of its own, loaded when somebody searches, so that nobody else downloads the
-//! machines twice. To cancel a search the page ends the Worker.
+//! This is a separate wasm bundle, loaded on the first search, so other visitors do not download
+//! the state machines twice. The page cancels a search by terminating the Web Worker.
 
 use std::time::Duration;
 
@@ -11,42 +11,42 @@ use search::report::{Asked, ExplainedReport, Replayed, Report, advance_explained
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-/// How often the page is told, at most.
-const TELL_EVERY: Duration = Duration::from_millis(120);
-/// States between two looks at the clock.
-const STATES_AT_ONCE: usize = 500;
+/// The minimum time between progress reports.
+const REPORT_INTERVAL: Duration = Duration::from_millis(120);
+/// The number of states to expand between clock checks.
+const BATCH_SIZE: usize = 500;
 
 fn main() {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    let on_plan = Closure::<dyn Fn(MessageEvent)>::new({
+    let on_request = Closure::<dyn Fn(MessageEvent)>::new({
         let scope = scope.clone();
         move |event: MessageEvent| {
             let text = event.data().as_string().unwrap_or_default();
             let Asked { plan, promise } = serde_json::from_str(&text).unwrap_or_else(|error| {
                 wasm_bindgen::throw_str(&format!("invalid search request: {error}"))
             });
-            let promise = promise.as_deref();
+            let invariant = promise.as_deref();
             match plan {
-                Plan::Transfer(transfer) => search(&scope, transfer, promise),
-                Plan::Lease(contest) => search(&scope, contest, promise),
-                Plan::Silence(silence) => search(&scope, silence, promise),
+                Plan::Transfer(model) => search(&scope, model, invariant),
+                Plan::Lease(model) => search(&scope, model, invariant),
+                Plan::Silence(model) => search(&scope, model, invariant),
             }
         }
     });
-    scope.set_onmessage(Some(on_plan.as_ref().unchecked_ref()));
-    on_plan.forget();
-    tell(&scope, &Report::Ready.into());
+    scope.set_onmessage(Some(on_request.as_ref().unchecked_ref()));
+    on_request.forget();
+    post_report(&scope, &Report::Ready.into());
 }
 
-fn search<W: Replayed + Copy>(scope: &DedicatedWorkerGlobalScope, plan: W, promise: Option<&str>) {
-    let mut explorer = explorer(plan, promise);
-    let mut told_at_ms = now_ms();
+fn search<M: Replayed + Copy>(scope: &DedicatedWorkerGlobalScope, model: M, invariant: Option<&str>) {
+    let mut explorer = explorer(model, invariant);
+    let mut reported_at_ms = now_ms();
     loop {
-        let explained = advance_explained(&mut explorer, &plan, STATES_AT_ONCE);
+        let explained = advance_explained(&mut explorer, &model, BATCH_SIZE);
         let is_over = !matches!(explained.report, Report::Searching(_));
-        if is_over || now_ms() - told_at_ms > TELL_EVERY.as_secs_f64() * 1_000.0 {
-            tell(scope, &explained);
-            told_at_ms = now_ms();
+        if is_over || now_ms() - reported_at_ms > REPORT_INTERVAL.as_secs_f64() * 1_000.0 {
+            post_report(scope, &explained);
+            reported_at_ms = now_ms();
         }
         if is_over {
             return;
@@ -54,13 +54,13 @@ fn search<W: Replayed + Copy>(scope: &DedicatedWorkerGlobalScope, plan: W, promi
     }
 }
 
-fn tell(scope: &DedicatedWorkerGlobalScope, report: &ExplainedReport) {
+fn post_report(scope: &DedicatedWorkerGlobalScope, report: &ExplainedReport) {
     let text = serde_json::to_string(report).unwrap_or_default();
     // Fails only for values that cannot be cloned; a string can.
     let _ = scope.post_message(&text.into());
 }
 
-/// The Worker's own clock, in ms; only differences mean anything.
+/// The Web Worker's monotonic clock in milliseconds. Only differences are meaningful.
 fn now_ms() -> f64 {
     let clock = Reflect::get(&js_sys::global(), &"performance".into());
     let clock = clock.ok().and_then(|clock| clock.dyn_into::<web_sys::Performance>().ok());

@@ -1,6 +1,6 @@
 //! The model checker: finds the shortest counterexample and replays it on Durable Objects.
 //!
-//! The plan is in the address, so that it can be linked; the search runs in a Web Worker.
+//! The settings are stored in the URL, so a search can be linked. It runs in a Web Worker.
 
 mod query;
 mod lease_form;
@@ -25,10 +25,10 @@ use crate::browser::history;
 use crate::browser::tab_title::set_title;
 use crate::components::icon::Icon;
 use crate::pages::lesson::LessonPlayer;
-use crate::pages::model_checker::search_worker::Searching;
+use crate::pages::model_checker::search_worker::SearchWorker;
 use crate::wording::thousands;
 
-/// Where the search is.
+/// The search's status. Serialized in the history entry.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 enum State {
     #[default]
@@ -37,79 +37,80 @@ enum State {
     Clean(Progress),
     GaveUp(Progress),
     Broken {
-        found: Found,
+        #[serde(rename = "found")]
+        counterexample: Found,
         relevant_rules: Option<Vec<String>>,
     },
     Failed(String),
 }
 
-/// What is searched.
+/// The selected model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Subject {
+enum ModelKind {
     Transfer,
     Lease,
-    Silence,
+    Nonblocking,
 }
 
-impl Subject {
-    fn from_address() -> Self {
+impl ModelKind {
+    fn from_url() -> Self {
         if query::read(Some("lease")).is_some() {
             Self::Lease
         } else if query::read(Some("silence")).is_some() {
-            Self::Silence
+            Self::Nonblocking
         } else {
             Self::Transfer
         }
     }
 }
 
-/// One page's search; cheap to copy.
+/// The page's reactive state. Cheap to copy.
 #[derive(Clone, Copy)]
 struct Search {
-    subject: RwSignal<Subject>,
+    model_kind: RwSignal<ModelKind>,
     transfer: RwSignal<Transfer>,
-    contest: RwSignal<Contest>,
-    silence: RwSignal<Silence>,
-    /// The words of the one promise that is to be broken; without them, whichever breaks first.
-    promise: RwSignal<Option<&'static str>>,
+    lease: RwSignal<Contest>,
+    nonblocking: RwSignal<Silence>,
+    /// The label of the only invariant to check. `None` checks all of them.
+    invariant: RwSignal<Option<&'static str>>,
     state: RwSignal<State>,
     is_replaying: RwSignal<bool>,
-    began_ms: RwSignal<f64>,
-    took_ms: RwSignal<f64>,
-    running: StoredValue<Option<Searching>, LocalStorage>,
+    started_at_ms: RwSignal<f64>,
+    elapsed_ms: RwSignal<f64>,
+    worker: StoredValue<Option<SearchWorker>, LocalStorage>,
 }
 
 impl Search {
     fn plan(self) -> Plan {
-        match self.subject.get() {
-            Subject::Transfer => Plan::Transfer(self.transfer.get()),
-            Subject::Lease => Plan::Lease(self.contest.get()),
-            Subject::Silence => Plan::Silence(self.silence.get()),
+        match self.model_kind.get() {
+            ModelKind::Transfer => Plan::Transfer(self.transfer.get()),
+            ModelKind::Lease => Plan::Lease(self.lease.get()),
+            ModelKind::Nonblocking => Plan::Silence(self.nonblocking.get()),
         }
     }
 
-    fn asked(self) -> Asked {
-        untrack(|| Asked { plan: self.plan(), promise: self.promise.get().map(str::to_owned) })
+    fn request(self) -> Asked {
+        untrack(|| Asked { plan: self.plan(), promise: self.invariant.get().map(str::to_owned) })
     }
 
-    fn begin(self) {
-        self.running.set_value(None);
+    fn start(self) {
+        self.worker.set_value(None);
         self.state.set(State::Searching(Progress::default()));
-        self.began_ms.set(uptime_ms());
-        self.took_ms.set(0.0);
-        let started = Searching::start(&self.asked(), move |report| self.take(report));
+        self.started_at_ms.set(uptime_ms());
+        self.elapsed_ms.set(0.0);
+        let started = SearchWorker::start(&self.request(), move |report| self.handle_report(report));
         match started {
-            Ok(running) => self.running.set_value(Some(running)),
-            Err(problem) => self.state.set(State::Failed(problem)),
+            Ok(worker) => self.worker.set_value(Some(worker)),
+            Err(error) => self.state.set(State::Failed(error)),
         }
     }
 
     fn cancel(self) {
-        self.running.set_value(None);
+        self.worker.set_value(None);
         self.state.set(State::Idle);
     }
 
-    /// Ends the search, and keeps what it has shown.
+    /// Stops the search and keeps its progress as an incomplete result.
     fn stop(self) {
         let state = self.state.get_untracked();
         self.cancel();
@@ -121,24 +122,24 @@ impl Search {
         }
     }
 
-    fn take(self, report: Result<ExplainedReport, String>) {
-        self.took_ms.set(uptime_ms() - self.began_ms.get_untracked());
+    fn handle_report(self, report: Result<ExplainedReport, String>) {
+        self.elapsed_ms.set(uptime_ms() - self.started_at_ms.get_untracked());
         let state = match report {
             Ok(ExplainedReport { report, relevant_rules, .. }) => match report {
                 Report::Ready => return,
                 Report::Searching(progress) => State::Searching(progress),
                 Report::Clean(progress) => State::Clean(progress),
                 Report::GaveUp(progress) => State::GaveUp(progress),
-                Report::Broken(found) => State::Broken { found, relevant_rules },
+                Report::Broken(counterexample) => State::Broken { counterexample, relevant_rules },
             },
-            Err(problem) => State::Failed(problem),
+            Err(error) => State::Failed(error),
         };
         let is_over = !matches!(state, State::Searching(_));
         self.state.set(state);
         if is_over {
             self.save();
-            // Not here: this is called by what would be dropped.
-            let end = move || self.running.try_update_value(|running| running.take());
+            // Drop the worker later, because it owns the callback that is running now.
+            let end = move || self.worker.try_update_value(|worker| worker.take());
             gloo_timers::callback::Timeout::new(0, move || drop(end())).forget();
         }
     }
@@ -148,23 +149,23 @@ impl Search {
 #[component]
 pub(crate) fn ModelCheckerPage() -> impl IntoView {
     let search = Search {
-        subject: RwSignal::new(Subject::from_address()),
-        transfer: RwSignal::new(transfer_form::from_address()),
-        contest: RwSignal::new(lease_form::from_address()),
-        silence: RwSignal::new(nonblocking_form::from_address()),
-        promise: RwSignal::new(None),
+        model_kind: RwSignal::new(ModelKind::from_url()),
+        transfer: RwSignal::new(transfer_form::from_url()),
+        lease: RwSignal::new(lease_form::from_url()),
+        nonblocking: RwSignal::new(nonblocking_form::from_url()),
+        invariant: RwSignal::new(None),
         state: RwSignal::default(),
         is_replaying: RwSignal::new(false),
-        began_ms: RwSignal::new(0.0),
-        took_ms: RwSignal::new(0.0),
-        running: StoredValue::new_local(None),
+        started_at_ms: RwSignal::new(0.0),
+        elapsed_ms: RwSignal::new(0.0),
+        worker: StoredValue::new_local(None),
     };
-    search.promise.set(query::promise(&untrack(|| search.plan()).promises()));
+    search.invariant.set(query::invariant(&untrack(|| search.plan()).promises()));
     search.restore();
     history::reload_on_traversal();
-    // What was found with other rules says nothing about these.
+    // A result is only valid for the settings that produced it.
     Effect::new(move |before: Option<(Plan, Option<&str>)>| {
-        let now = (search.plan(), search.promise.get());
+        let now = (search.plan(), search.invariant.get());
         if before.is_some_and(|before| before != now) {
             history::replace_address(&url(&now.0, now.1));
             search.cancel();
@@ -172,10 +173,10 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
         now
     });
     let replay = move || match search.state.get() {
-        State::Broken { found, relevant_rules } => counterexample::lesson(
+        State::Broken { counterexample, relevant_rules } => counterexample::lesson(
             &search.plan(),
-            search.promise.get(),
-            &found,
+            search.invariant.get(),
+            &counterexample,
             relevant_rules.as_deref(),
         ),
         _ => None,
@@ -187,14 +188,14 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
 }
 
 /// The URL of a search.
-fn url(plan: &Plan, promise: Option<&str>) -> String {
+fn url(plan: &Plan, invariant: Option<&str>) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     match plan {
-        Plan::Transfer(transfer) => transfer_form::to_address(transfer, &query),
-        Plan::Lease(contest) => lease_form::to_address(contest, &query),
-        Plan::Silence(silence) => nonblocking_form::to_address(silence, &query),
+        Plan::Transfer(model) => transfer_form::write_query(model, &query),
+        Plan::Lease(model) => lease_form::write_query(model, &query),
+        Plan::Silence(model) => nonblocking_form::write_query(model, &query),
     }
-    query::url(&query, promise)
+    query::url(&query, invariant)
 }
 
 #[component]
@@ -206,22 +207,22 @@ fn Form(search: Search) -> impl IntoView {
         if is_searching.get_untracked() {
             search.stop();
         } else {
-            search.begin();
+            search.start();
         }
     };
-    let place = NodeRef::<leptos::html::Section>::new();
-    // On a phone it is far below the button.
+    let result_section = NodeRef::<leptos::html::Section>::new();
+    // Scroll to the result when a search starts. On a phone, it is far below the button.
     Effect::new(move |before: Option<bool>| {
-        let searches = is_searching.get();
+        let is_running = is_searching.get();
         if before == Some(false)
-            && searches
-            && let Some(place) = place.get_untracked()
+            && is_running
+            && let Some(result_section) = result_section.get_untracked()
         {
             let options = web_sys::ScrollIntoViewOptions::new();
             options.set_block(web_sys::ScrollLogicalPosition::Nearest);
-            place.scroll_into_view_with_scroll_into_view_options(&options);
+            result_section.scroll_into_view_with_scroll_into_view_options(&options);
         }
-        searches
+        is_running
     });
     view! {
         <main id="main" class="break-page" tabindex="-1">
@@ -234,20 +235,20 @@ fn Form(search: Search) -> impl IntoView {
                      Durable Objects."
                 </p>
                 <div class="segments" role="group" aria-label="Protocol to check">
-                    {subject(search, Subject::Transfer, "Two-phase commit")}
-                    {subject(search, Subject::Lease, "Leases and fencing")}
-                    {subject(search, Subject::Silence, "3PC and Paxos Commit")}
+                    {model_button(search, ModelKind::Transfer, "Two-phase commit")}
+                    {model_button(search, ModelKind::Lease, "Leases and fencing")}
+                    {model_button(search, ModelKind::Nonblocking, "3PC and Paxos Commit")}
                 </div>
             </header>
             <form class="break-form" on:submit=on_submit>
-                {move || promise_field(search)}
-                {move || match search.subject.get() {
-                    Subject::Transfer => view! { <transfer_form::PlanFields plan=search.transfer /> }.into_any(),
-                    Subject::Lease => {
-                        view! { <lease_form::ContestFields contest=search.contest /> }.into_any()
+                {move || invariant_field(search)}
+                {move || match search.model_kind.get() {
+                    ModelKind::Transfer => view! { <transfer_form::TransferFields model=search.transfer /> }.into_any(),
+                    ModelKind::Lease => {
+                        view! { <lease_form::LeaseFields model=search.lease /> }.into_any()
                     }
-                    Subject::Silence => {
-                        view! { <nonblocking_form::SilenceFields silence=search.silence /> }.into_any()
+                    ModelKind::Nonblocking => {
+                        view! { <nonblocking_form::NonblockingFields model=search.nonblocking /> }.into_any()
                     }
                 }}
                 <button
@@ -259,23 +260,23 @@ fn Form(search: Search) -> impl IntoView {
                     {move || if is_searching.get() { "Stop search" } else { "Search" }}
                 </button>
             </form>
-            <section class="break-result" aria-label="Result" aria-live="polite" node_ref=place>
+            <section class="break-result" aria-label="Result" aria-live="polite" node_ref=result_section>
                 {move || result(search)}
             </section>
         </main>
     }
 }
 
-fn subject(search: Search, subject: Subject, label: &'static str) -> impl IntoView {
+fn model_button(search: Search, model_kind: ModelKind, label: &'static str) -> impl IntoView {
     view! {
         <button
             type="button"
-            aria-pressed=move || (search.subject.get() == subject).to_string()
+            aria-pressed=move || (search.model_kind.get() == model_kind).to_string()
             on:click=move |_| {
-                search.subject.set(subject);
-                // Each promises something else.
-                let promises = untrack(|| search.plan()).promises();
-                search.promise.update(|chosen| *chosen = chosen.filter(|one| promises.contains(one)));
+                search.model_kind.set(model_kind);
+                // Clear the selected invariant if this model does not have it.
+                let invariants = untrack(|| search.plan()).promises();
+                search.invariant.update(|selected| *selected = selected.filter(|label| invariants.contains(label)));
             }
         >
             {label}
@@ -283,17 +284,17 @@ fn subject(search: Search, subject: Subject, label: &'static str) -> impl IntoVi
     }
 }
 
-/// What is to be broken: anything, or one promise.
-fn promise_field(search: Search) -> AnyView {
+/// Selects a single invariant to check, or all of them.
+fn invariant_field(search: Search) -> AnyView {
     const ANY: &str = "all invariants";
-    // The promises are those of the subject, whatever the rules.
-    search.subject.track();
-    let promises = untrack(|| search.plan()).promises();
-    let option = |words: &'static str| {
-        let is_chosen = move || search.promise.get().unwrap_or(ANY) == words;
-        view! { <option value=words selected=is_chosen>{words}</option> }
+    // The invariants depend only on the kind of model, not on its settings.
+    search.model_kind.track();
+    let invariants = untrack(|| search.plan()).promises();
+    let option = |label: &'static str| {
+        let is_selected = move || search.invariant.get().unwrap_or(ANY) == label;
+        view! { <option value=label selected=is_selected>{label}</option> }
     };
-    let options = core::iter::once(ANY).chain(promises.iter().copied()).map(option);
+    let options = core::iter::once(ANY).chain(invariants.iter().copied()).map(option);
     let options = options.collect_view();
     view! {
         <label class="break-number break-promise">
@@ -302,8 +303,8 @@ fn promise_field(search: Search) -> AnyView {
                 class="wide"
                 name="breaks"
                 on:change=move |event| {
-                    let chosen = event_target_value(&event);
-                    search.promise.set(promises.iter().copied().find(|words| *words == chosen));
+                    let selected = event_target_value(&event);
+                    search.invariant.set(invariants.iter().copied().find(|label| *label == selected));
                 }
             >
                 {options}
@@ -323,8 +324,8 @@ fn result(search: Search) -> AnyView {
         State::Broken { .. } => "broken",
         State::Failed(_) => "failed",
     };
-    let broken =
-        search.promise.get_untracked().map_or("an invariant".to_owned(), |one| format!("“{one}”"));
+    let target =
+        search.invariant.get_untracked().map_or("an invariant".to_owned(), |label| format!("“{label}”"));
     let body = match state {
         State::Idle => view! {
             <p class="soft">
@@ -335,15 +336,15 @@ fn result(search: Search) -> AnyView {
             </p>
         }
         .into_any(),
-        State::Searching(progress) => searching(search, progress),
+        State::Searching(progress) => progress_view(search, progress),
         State::Clean(progress) => view! {
             <h2 class="serif">"No violation found"</h2>
             <p>
                 "The search explored all " <b>{thousands(progress.n_states)}</b>
                 " states reachable within these bounds, in schedules of up to "
-                {progress.depth} " steps. No state violates " {broken.clone()} "."
+                {progress.depth} " steps. No state violates " {target.clone()} "."
             </p>
-            {belts_off(search).map(|rules| {
+            {redundant_rules_off(search).map(|rules| {
                 view! {
                     <p>
                         <code>{rules}</code>
@@ -364,36 +365,36 @@ fn result(search: Search) -> AnyView {
                 "The search stopped at " {thousands(progress.n_states)} " states"
                 {(progress.n_states >= STATES_MAX)
                     .then_some(", the limit for a search in the browser")}
-                ". No schedule of fewer than " {progress.depth} " steps violates " {broken.clone()}
+                ". No schedule of fewer than " {progress.depth} " steps violates " {target.clone()}
                 ". Longer schedules were not all checked. Allow fewer faults so that the search \
                  can finish."
             </p>
         }
         .into_any(),
-        State::Broken { found, relevant_rules } => {
-            counterexample::card(search, found, relevant_rules.as_deref())
+        State::Broken { counterexample, relevant_rules } => {
+            counterexample::card(search, counterexample, relevant_rules.as_deref())
         }
-        State::Failed(problem) => view! {
+        State::Failed(error) => view! {
             <div class="notice inline" data-kind="red" role="alert">
-                <p><b>"The search failed."</b> " " {problem}</p>
+                <p><b>"The search failed."</b> " " {error}</p>
             </div>
         }
         .into_any(),
     };
-    let facts = matches!(kind, "clean" | "gave-up" | "broken").then(|| speed(search));
-    view! { <div data-testid="result" data-state=kind>{body} {facts}</div> }.into_any()
+    let stats = matches!(kind, "clean" | "gave-up" | "broken").then(|| stats_view(search));
+    view! { <div data-testid="result" data-state=kind>{body} {stats}</div> }.into_any()
 }
 
-/// The rules that are off, if none but such are that only help beside others.
-fn belts_off(search: Search) -> Option<String> {
+/// Lists the disabled rules, if all of them are redundant safeguards.
+fn redundant_rules_off(search: Search) -> Option<String> {
     match untrack(|| search.plan()) {
-        Plan::Transfer(transfer) => transfer_form::belts_off(&transfer),
+        Plan::Transfer(transfer) => transfer_form::redundant_rules_off(&transfer),
         Plan::Lease(_) | Plan::Silence(_) => None,
     }
 }
 
-fn searching(search: Search, progress: Progress) -> AnyView {
-    let share = progress.n_states as f64 / STATES_MAX as f64 * 100.0;
+fn progress_view(search: Search, progress: Progress) -> AnyView {
+    let percent = progress.n_states as f64 / STATES_MAX as f64 * 100.0;
     view! {
         <h2 class="serif">
             <Icon name="search" />
@@ -403,20 +404,20 @@ fn searching(search: Search, progress: Progress) -> AnyView {
             <b>{thousands(progress.n_states)}</b> " states · " {progress.depth} " steps deep · "
             {thousands(progress.n_waiting)} " queued"
         </p>
-        <i class="break-bar" aria-hidden="true"><i style:width=format!("{share:.1}%")></i></i>
-        <p class="soft small">{format!("{:.1} s", search.took_ms.get() / 1_000.0)}</p>
+        <i class="break-bar" aria-hidden="true"><i style:width=format!("{percent:.1}%")></i></i>
+        <p class="soft small">{format!("{:.1} s", search.elapsed_ms.get() / 1_000.0)}</p>
     }
     .into_any()
 }
 
-/// How fast it was, on this machine.
-fn speed(search: Search) -> AnyView {
+/// Shows the number of states checked, the elapsed time and the rate.
+fn stats_view(search: Search) -> AnyView {
     let n_states = match search.state.get() {
         State::Clean(progress) | State::GaveUp(progress) => progress.n_states,
-        State::Broken { found, .. } => found.progress.n_states,
+        State::Broken { counterexample, .. } => counterexample.progress.n_states,
         _ => 0,
     };
-    let seconds = search.took_ms.get() / 1_000.0;
+    let seconds = search.elapsed_ms.get() / 1_000.0;
     let rate = if seconds > 0.0 { n_states as f64 / seconds } else { 0.0 };
     let text = format!(
         "Checked {} states in {seconds:.1} s in your browser ({} per second).",

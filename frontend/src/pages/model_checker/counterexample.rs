@@ -1,4 +1,4 @@
-//! What the search found: in words, and as a lesson that real objects run.
+//! Presents a counterexample as a result card, and as a lesson that replays on Durable Objects.
 
 use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part};
@@ -14,22 +14,22 @@ use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
 use crate::sharing::link;
 
-/// The schedule, and the way to the objects.
-pub(super) fn card(search: Search, found: Found, relevant_rules: Option<&[String]>) -> AnyView {
-    let sought = search.promise.get_untracked();
+/// Shows the schedule, with buttons that replay it or the reason why it cannot be replayed.
+pub(super) fn card(search: Search, counterexample: Found, relevant_rules: Option<&[String]>) -> AnyView {
+    let invariant = search.invariant.get_untracked();
     let cause = cause(relevant_rules, |rule| format!("`{rule}`"));
-    let n_steps = found.steps.len();
-    let broken = format!("{}. ", title(&found));
+    let n_steps = counterexample.steps.len();
+    let violated = format!("{}. ", title(&counterexample));
     let shortest =
-        if sought.is_some() { "violates this invariant" } else { "violates any invariant" };
-    let way = match (&found.replay, &found.why_not) {
+        if invariant.is_some() { "violates this invariant" } else { "violates any invariant" };
+    let actions = match (&counterexample.replay, &counterexample.why_not) {
         (Some(replay), _) => {
-            let (text, title) = (replay.script.clone(), title(&found));
-            let on_workbench = move |_| {
+            let (text, title) = (replay.script.clone(), title(&counterexample));
+            let open_in_sandbox = move |_| {
                 let Ok(mut script) = script::parse(&text) else { return };
                 script.title.clone_from(&title);
                 spawn_local(async move {
-                    // All of it, up to what is broken.
+                    // Include every step, up to the violation.
                     let n_steps = script.steps.len();
                     if let Some(fragment) = link::fragment(&script, "", n_steps).await {
                         go_to(&format!("/lab#{fragment}"));
@@ -47,32 +47,32 @@ pub(super) fn card(search: Search, found: Found, relevant_rules: Option<&[String
                     <Icon name="next" />
                 </button>
                 " "
-                <button class="button large" type="button" data-testid="to-workbench" on:click=on_workbench>
+                <button class="button large" type="button" data-testid="to-workbench" on:click=open_in_sandbox>
                     "Open in the sandbox"
                 </button>
             }
             .into_any()
         }
-        (None, why) => {
-            let why = why.clone().unwrap_or_default();
-            view! { <p class="soft">{why}</p> }.into_any()
+        (None, reason) => {
+            let reason = reason.clone().unwrap_or_default();
+            view! { <p class="soft">{reason}</p> }.into_any()
         }
     };
-    let meanings = found.meanings.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
-    let steps = found.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
+    let meanings = counterexample.meanings.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
+    let steps = counterexample.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
     view! {
         <h2 class="serif">{format!("Counterexample in {n_steps} steps")}</h2>
         <div class="break-harm">{meanings}</div>
-        <p class="soft small">{broken} "No shorter schedule " {shortest} "."</p>
+        <p class="soft small">{violated} "No shorter schedule " {shortest} "."</p>
         <p data-testid="cause">{with_code(&cause)}</p>
         <ol class="break-steps" data-testid="schedule">{steps}</ol>
-        {way}
+        {actions}
     }
     .into_any()
 }
 
-fn title(found: &Found) -> String {
-    format!("Violated: {}", found.claims.join(", "))
+fn title(counterexample: &Found) -> String {
+    format!("Violated: {}", counterexample.claims.join(", "))
 }
 
 /// Explains which disabled rules matter. `code` marks up a rule's name.
@@ -91,16 +91,16 @@ fn cause(relevant_rules: Option<&[String]>, code: fn(&str) -> String) -> String 
     )
 }
 
-/// The schedule as the page of a lesson shows it. Its texts are the search's own, with
-/// nothing in them that a visitor wrote.
+/// Builds the lesson that replays the counterexample. The HTML needs no escaping, because the model
+/// checker generates all of its text and none is user input.
 pub(super) fn lesson(
     plan: &Plan,
-    sought: Option<&str>,
-    found: &Found,
+    invariant: Option<&str>,
+    counterexample: &Found,
     relevant_rules: Option<&[String]>,
 ) -> Option<Lesson> {
-    let replay = found.replay.as_ref()?;
-    let (part, how) = match plan {
+    let replay = counterexample.replay.as_ref()?;
+    let (part, replay_note) = match plan {
         Plan::Transfer(_) | Plan::Silence(_) => (
             Part::TwoPhaseCommit,
             "Messages are held and alarms are suspended, so nothing happens between steps",
@@ -112,9 +112,9 @@ pub(super) fn lesson(
         ),
     };
     let rules = cause(relevant_rules, |rule| format!("<code>{rule}</code>"));
-    let url = url(plan, sought).replace('&', "&amp;");
-    let meanings = found.meanings.join(" ");
-    // The log has no check for everything that the search looks at.
+    let url = url(plan, invariant).replace('&', "&amp;");
+    let meanings = counterexample.meanings.join(" ");
+    // The last step states the violation, because the event log cannot check every invariant.
     let n_steps = replay.steps.len();
     let steps = replay.steps.iter().enumerate().map(|(nth, step)| StepProse {
         id: step.id.clone(),
@@ -136,7 +136,7 @@ pub(super) fn lesson(
         entry: Entry {
             number: 0,
             slug: String::new(),
-            title: title(found),
+            title: title(counterexample),
             part,
             summary: String::new(),
             minutes: 2,
@@ -148,7 +148,7 @@ pub(super) fn lesson(
         claims: Vec::new(),
         intro_html: format!(
             "<p>The model checker found a counterexample. {meanings}</p><p>{rules}</p><p>Each \
-             step runs on real Durable Objects. {how}.</p>"
+             step runs on real Durable Objects. {replay_note}.</p>"
         ),
         variants: Vec::new(),
         steps: steps.collect(),

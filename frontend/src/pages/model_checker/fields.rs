@@ -1,42 +1,43 @@
-//! The fields of the forms.
+//! Input fields shared by the model checker's forms.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
 use super::query::Limit;
 
-/// Each choice has a word for the address, a label and what it stands for.
-pub(super) fn found<T: Copy>(known: &[(&str, &str, T)], word: Option<String>) -> Option<T> {
-    let word = word?;
-    known.iter().find(|(known, ..)| *known == word).map(|(.., value)| *value)
+/// Looks up a query value in `choices`, whose entries are (query value, label, value).
+pub(super) fn parse_choice<T: Copy>(choices: &[(&str, &str, T)], param: Option<String>) -> Option<T> {
+    let param = param?;
+    choices.iter().find(|(candidate, ..)| *candidate == param).map(|(.., value)| *value)
 }
 
-pub(super) fn word_of<T: PartialEq>(known: &[(&'static str, &str, T)], value: &T) -> &'static str {
-    known.iter().find(|(.., known)| known == value).map_or("", |(word, ..)| word)
+/// The inverse of [`parse_choice`]. Returns an empty string for an unlisted value.
+pub(super) fn choice_param<T: PartialEq>(choices: &[(&'static str, &str, T)], value: &T) -> &'static str {
+    choices.iter().find(|(.., candidate)| candidate == value).map_or("", |(param, ..)| param)
 }
 
-/// A number for each thing that may happen. `limits_of` finds them all in what is searched.
+/// A number input for each bound. `bounds_of` selects the bounds within the model.
 pub(super) fn limit_fields<S, T>(
     limits: &[Limit<T>],
-    searched: RwSignal<S>,
-    limits_of: fn(&mut S) -> &mut T,
+    model: RwSignal<S>,
+    bounds_of: fn(&mut S) -> &mut T,
 ) -> AnyView
 where
     S: Clone + Send + Sync + 'static,
     T: 'static,
 {
-    let fields = limits.iter().map(|(word, label, max, place)| {
-        let place = *place;
-        let get = move || *place(limits_of(&mut searched.get()));
-        number_field(word, label, *max, get, move |n| {
-            searched.update(|searched| *place(limits_of(searched)) = n);
+    let fields = limits.iter().map(|(param, label, max, accessor)| {
+        let accessor = *accessor;
+        let get = move || *accessor(bounds_of(&mut model.get()));
+        number_field(param, label, *max, get, move |n| {
+            model.update(|model| *accessor(bounds_of(model)) = n);
         })
     });
     fields.collect_view().into_any()
 }
 
 fn number_field(
-    word: &'static str,
+    param: &'static str,
     label: &'static str,
     max: u8,
     get: impl Fn() -> u8 + Send + 'static,
@@ -47,7 +48,7 @@ fn number_field(
             event.target().and_then(|target| target.dyn_into::<web_sys::HtmlInputElement>().ok());
         let Some(input) = input else { return };
         let n = input.value().trim().parse::<u8>().unwrap_or(0).min(max);
-        // What cannot be searched is not left standing in the field.
+        // Show the clamped value instead of what was typed.
         input.set_value(&n.to_string());
         set(n);
     };
@@ -57,7 +58,7 @@ fn number_field(
             <input
                 type="number"
                 inputmode="numeric"
-                name=word
+                name=param
                 min="0"
                 max=max.to_string()
                 prop:value=move || get().to_string()
@@ -68,17 +69,17 @@ fn number_field(
     .into_any()
 }
 
-/// One of a few.
-pub(super) fn choice<T: Copy + PartialEq + Send + Sync + 'static>(
+/// A `<select>` with one option for each entry of `choices`.
+pub(super) fn select_field<T: Copy + PartialEq + Send + Sync + 'static>(
     name: &'static str,
     label: &'static str,
-    known: &'static [(&'static str, &'static str, T)],
+    choices: &'static [(&'static str, &'static str, T)],
     get: impl Fn() -> T + Copy + Send + Sync + 'static,
     set: impl Fn(T) + 'static,
 ) -> AnyView {
-    let options = known.iter().map(|(word, label, value)| {
+    let options = choices.iter().map(|(param, label, value)| {
         let value = *value;
-        view! { <option value=*word selected=move || get() == value>{*label}</option> }
+        view! { <option value=*param selected=move || get() == value>{*label}</option> }
     });
     view! {
         <label class="break-number">
@@ -86,9 +87,9 @@ pub(super) fn choice<T: Copy + PartialEq + Send + Sync + 'static>(
             <select
                 class="wide"
                 name=name
-                prop:value=move || word_of(known, &get())
+                prop:value=move || choice_param(choices, &get())
                 on:change=move |event| {
-                    if let Some(value) = found(known, Some(event_target_value(&event))) {
+                    if let Some(value) = parse_choice(choices, Some(event_target_value(&event))) {
                         set(value);
                     }
                 }

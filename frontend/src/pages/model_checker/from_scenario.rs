@@ -1,4 +1,4 @@
-//! The search that a scene of the workbench asks for: its kind, and its rules.
+//! Derives the model checker's settings (model and rules) from a sandbox scenario.
 
 use lessons::script::{Command, ObjectAct, Script};
 use protocol::ids::ObjectKind;
@@ -6,28 +6,28 @@ use protocol::rules::Rules;
 
 use super::{lease_form, transfer_form};
 
-/// The address of that search.
-pub(in crate::pages) fn address(script: &Script, variant: &str) -> String {
+/// Returns the URL of a search with the scenario's rules.
+pub(in crate::pages) fn address/*=>search_url*/(script: &Script, variant: &str) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     if script.cast.of_kind(ObjectKind::Transaction).next().is_some() {
-        let mut asked = transfer_form::usual();
-        asked.rules = rules(script, variant, ObjectKind::Transaction, asked.rules);
-        transfer_form::to_address(&asked, &query);
+        let mut model = transfer_form::default_model();
+        model.rules = final_rules(script, variant, ObjectKind::Transaction, model.rules);
+        transfer_form::write_query(&model, &query);
     } else {
-        let mut asked = lease_form::usual();
-        asked.lease = rules(script, variant, ObjectKind::Lease, asked.lease);
-        asked.fence = rules(script, variant, ObjectKind::Resource, asked.fence);
-        lease_form::to_address(&asked, &query);
+        let mut model = lease_form::default_model();
+        model.lease = final_rules(script, variant, ObjectKind::Lease, model.lease);
+        model.fence = final_rules(script, variant, ObjectKind::Resource, model.fence);
+        lease_form::write_query(&model, &query);
     }
     format!("/break?{}", String::from(query.to_string()))
 }
 
-/// What the rules of the first object of a kind have become in the scene.
-fn rules<R: Rules>(script: &Script, variant: &str, kind: ObjectKind, usual: R) -> R {
-    let Some(name) = script.cast.of_kind(kind).next() else { return usual };
+/// Returns the rules of the first object of `kind` at the end of the scenario.
+fn final_rules<R: Rules>(script: &Script, variant: &str, kind: ObjectKind, defaults: R) -> R {
+    let Some(name) = script.cast.of_kind(kind).next() else { return defaults };
     let steps = script.steps_of(variant).flat_map(|step| &step.lines);
     let lines = script.setup.iter().chain(steps).filter(|line| line.only.includes(variant));
-    lines.fold(usual, |rules, line| match &line.command {
+    lines.fold(defaults, |rules, line| match &line.command {
         Command::Object(node, ObjectAct::Rules(update))
             if node.object_kind() == Some(kind) && node.name() == name.as_str() =>
         {
@@ -45,11 +45,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_search_has_the_rules_that_the_scene_has_come_to() {
+    fn final_rules_apply_every_update_to_the_first_object() {
         let text = "clients A\nresource ledger\nresource other\nrules ledger published\n\
                     rules other guard=none\nstep one \"x\"\nrules ledger guard=at_least";
         let script = parse(text).expect("a script");
-        let found = rules(&script, "", ObjectKind::Resource, FenceRules::repaired());
-        assert_eq!(found, FenceRules { guard: Guard::AtLeast, ..FenceRules::published() });
+        let rules = final_rules(&script, "", ObjectKind::Resource, FenceRules::repaired());
+        assert_eq!(rules, FenceRules { guard: Guard::AtLeast, ..FenceRules::published() });
     }
 }

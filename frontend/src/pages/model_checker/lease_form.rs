@@ -1,4 +1,4 @@
-//! A search about a lease and its fence: the form, and the same in the address of the page.
+//! The lease model's form and URL query parameters.
 
 use leptos::prelude::*;
 use protocol::fence::{FenceRules, Guard};
@@ -7,12 +7,12 @@ use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules as _};
 use search::lease::model::{Contest, Story, Times};
 
-use super::fields::{choice, found, limit_fields, word_of};
+use super::fields::{select_field, parse_choice, limit_fields, choice_param};
 use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
 
-/// The rules of the lease, in the order of the source.
+/// The lease authority's rules, in declaration order.
 const LEASE_RULES: [&str; 10] = [
     "renew_proves_grant",
     "holder_has_nonce",
@@ -26,10 +26,10 @@ const LEASE_RULES: [&str; 10] = [
     NOTICE_LOST_STORAGE,
 ];
 
-/// The lease and the resource have it both, and one box turns it on or off for both.
+/// Both the lease authority and the resource have this rule. One checkbox controls both.
 const NOTICE_LOST_STORAGE: &str = "notice_lost_storage";
 
-/// The switches of the resource. Its guard has a field of its own.
+/// The resource's on/off rules. Its guard has a separate field.
 const RESOURCE_RULES: [&str; 6] = [
     "fence_per_lease",
     "atomic_write",
@@ -39,8 +39,8 @@ const RESOURCE_RULES: [&str; 6] = [
     "check_version",
 ];
 
-/// What the clients do: in the address, and in words.
-const STORIES: [(&str, &str, Story); 9] = [
+/// The workloads, as (query value, label, value).
+const WORKLOADS: [(&str, &str, Story); 9] = [
     ("write", "read, then write", Story::Write),
     ("renew", "renew before they write", Story::Renew),
     ("twins", "share one holder name", Story::Twins),
@@ -52,12 +52,12 @@ const STORIES: [(&str, &str, Story); 9] = [
     ("read-first", "read before they acquire", Story::ReadFirst),
 ];
 
-const FAULTS: [Limit<Times>; 5] = [
-    ("ticks", "Lease TTLs that elapse", 3, |times| &mut times.ticks),
-    ("steps-back", "Backward clock jumps", 1, |times| &mut times.steps_back),
-    ("resends", "Retries", 2, |times| &mut times.resends),
-    ("crashes", "Resource crashes", 1, |times| &mut times.crashes),
-    ("disks", "Storage losses", 1, |times| &mut times.losses),
+const LIMITS: [Limit<Times>; 5] = [
+    ("ticks", "Lease TTLs that elapse", 3, |bounds| &mut bounds.ticks),
+    ("steps-back", "Backward clock jumps", 1, |bounds| &mut bounds.steps_back),
+    ("resends", "Retries", 2, |bounds| &mut bounds.resends),
+    ("crashes", "Resource crashes", 1, |bounds| &mut bounds.crashes),
+    ("disks", "Storage losses", 1, |bounds| &mut bounds.losses),
 ];
 
 const GUARDS: [(&str, &str, Guard); 4] = [
@@ -67,7 +67,7 @@ const GUARDS: [(&str, &str, Guard); 4] = [
     ("none", "any token", Guard::None),
 ];
 
-pub(super) fn usual() -> Contest {
+pub(super) fn default_model() -> Contest {
     Contest {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
@@ -77,87 +77,87 @@ pub(super) fn usual() -> Contest {
     }
 }
 
-/// The paper's code, whose clients know of no claim. With the object's own storage its two writes are
-/// one commit.
+/// The paper's rules, whose clients send no claims. With the Durable Object's own storage, the two
+/// halves of a write commit atomically.
 fn published() -> Contest {
-    let slow = published_and_slow();
-    Contest { fence: FenceRules { atomic_write: true, ..slow.fence }, ..slow }
+    let external = published_with_external_store();
+    Contest { fence: FenceRules { atomic_write: true, ..external.fence }, ..external }
 }
 
-/// The same, with values in a store outside.
-fn published_and_slow() -> Contest {
+/// Like [`published`], but with values in an external store, so writes are not atomic.
+fn published_with_external_store() -> Contest {
     let (lease, fence) = (LeaseRules::published(), FenceRules::published());
-    Contest { lease, fence, claims: false, ..usual() }
+    Contest { lease, fence, claims: false, ..default_model() }
 }
 
-/// The search of the address; what it does not say, or says wrongly, is as usual.
-pub(super) fn from_address() -> Contest {
-    let Some(query) = query::read(Some("lease")) else { return usual() };
+/// Reads the model from the URL. Missing or invalid parameters keep their defaults.
+pub(super) fn from_url() -> Contest {
+    let Some(query) = query::read(Some("lease")) else { return default_model() };
     let is_published = query.get("rules").as_deref() == Some("published");
-    let mut contest = if is_published { published_and_slow() } else { usual() };
-    query::read_switches(&query, |rule, on| switch(&mut contest, rule, on));
-    if let Some(guard) = found(&GUARDS, query.get("guard")) {
-        contest.fence.guard = guard;
+    let mut model = if is_published { published_with_external_store() } else { default_model() };
+    query::read_switches(&query, |rule, on| set_rule(&mut model, rule, on));
+    if let Some(guard) = parse_choice(&GUARDS, query.get("guard")) {
+        model.fence.guard = guard;
     }
-    if let Some(story) = found(&STORIES, query.get("clients")) {
-        contest.story = story;
+    if let Some(workload) = parse_choice(&WORKLOADS, query.get("clients")) {
+        model.story = workload;
     }
     if let Some(claims) = query.get("claims") {
-        contest.claims = claims != "no";
+        model.claims = claims != "no";
     }
-    query::read_limits(&query, &FAULTS, &mut contest.times);
-    contest
+    query::read_limits(&query, &LIMITS, &mut model.times);
+    model
 }
 
-/// The search as an address has it.
-pub(super) fn to_address(contest: &Contest, query: &web_sys::UrlSearchParams) {
+/// Writes the settings that differ from the defaults to `query`.
+pub(super) fn write_query(model: &Contest, query: &web_sys::UrlSearchParams) {
     query.set("about", "lease");
-    let mut base = usual();
-    let is = |known: Contest| (contest.lease, contest.fence) == (known.lease, known.fence);
-    if is(published()) || is(published_and_slow()) {
+    let mut base = default_model();
+    let has_rules_of = |preset: Contest| (model.lease, model.fence) == (preset.lease, preset.fence);
+    if has_rules_of(published()) || has_rules_of(published_with_external_store()) {
         query.set("rules", "published");
-        if is(published()) {
+        if has_rules_of(published()) {
             query.set("on", "atomic_write");
         }
         base = published();
     } else {
         let rules = LEASE_RULES.into_iter().chain(RESOURCE_RULES);
-        let off: Vec<_> = rules.filter(|rule| !is_on(contest, rule)).collect();
+        let off: Vec<_> = rules.filter(|rule| !is_on(model, rule)).collect();
         if !off.is_empty() {
             query.set("off", &off.join(","));
         }
-        if contest.fence.guard != base.fence.guard {
-            query.set("guard", word_of(&GUARDS, &contest.fence.guard));
+        if model.fence.guard != base.fence.guard {
+            query.set("guard", choice_param(&GUARDS, &model.fence.guard));
         }
     }
-    if contest.story != base.story {
-        query.set("clients", word_of(&STORIES, &contest.story));
+    if model.story != base.story {
+        query.set("clients", choice_param(&WORKLOADS, &model.story));
     }
-    if contest.claims != base.claims {
-        query.set("claims", if contest.claims { "yes" } else { "no" });
+    if model.claims != base.claims {
+        query.set("claims", if model.claims { "yes" } else { "no" });
     }
-    query::write_limits(query, &FAULTS, (contest.times, base.times));
+    query::write_limits(query, &LIMITS, (model.times, base.times));
 }
 
-fn switch(contest: &mut Contest, rule: &str, on: bool) {
+fn set_rule(model: &mut Contest, rule: &str, on: bool) {
     let value = RuleValue::Switch(on);
-    // An unknown rule is refused, and leaves the others as they are.
+    // An unknown rule is rejected without affecting the others.
     if RESOURCE_RULES.contains(&rule) || rule == NOTICE_LOST_STORAGE {
-        let _ = contest.fence.set(rule, &value);
+        let _ = model.fence.set(rule, &value);
     }
     if !RESOURCE_RULES.contains(&rule) {
-        let _ = contest.lease.set(rule, &value);
+        let _ = model.lease.set(rule, &value);
     }
 }
 
-fn is_on(contest: &Contest, rule: &str) -> bool {
-    let lease = contest.lease.entries().into_iter();
-    let mut all = lease.chain(contest.fence.entries());
+fn is_on(model: &Contest, rule: &str) -> bool {
+    let lease = model.lease.entries().into_iter();
+    let mut all = lease.chain(model.fence.entries());
     all.any(|(name, value)| name == rule && value == RuleValue::Switch(true))
 }
 
-/// What the clients have to do for a rule to matter.
-fn story_of(rule: &str) -> Story {
+/// Returns the workload that exercises `rule`.
+fn workload_for(rule: &str) -> Story {
     match rule {
         "renew_proves_grant" | "keep_token" => Story::Renew,
         "holder_has_nonce" => Story::Twins,
@@ -171,35 +171,35 @@ fn story_of(rule: &str) -> Story {
     }
 }
 
-/// The form.
+/// The model's rules, workload and bounds.
 #[component]
-pub(super) fn ContestFields(contest: RwSignal<Contest>) -> impl IntoView {
+pub(super) fn LeaseFields(model: RwSignal<Contest>) -> impl IntoView {
     let preset = move |preset: fn() -> Contest, label: &'static str| {
-        let is_it = move || {
-            let (now, preset) = (contest.get(), preset());
+        let is_selected = move || {
+            let (now, preset) = (model.get(), preset());
             (now.lease, now.fence) == (preset.lease, preset.fence)
         };
         let set = move |_| {
             let Contest { lease, fence, claims, .. } = preset();
-            contest.update(|contest| *contest = Contest { lease, fence, claims, ..*contest });
+            model.update(|model| *model = Contest { lease, fence, claims, ..*model });
         };
         view! {
-            <button type="button" aria-pressed=move || is_it().to_string() on:click=set>{label}</button>
+            <button type="button" aria-pressed=move || is_selected().to_string() on:click=set>{label}</button>
         }
     };
     let rules = |kind, rules: &[&'static str]| {
-        rules.iter().map(|rule| rule_field(contest, kind, rule)).collect_view()
+        rules.iter().map(|rule| rule_field(model, kind, rule)).collect_view()
     };
     view! {
         <fieldset class="break-rules">
             <legend>"Rules"</legend>
             <div class="segments" role="group" aria-label="Presets">
-                {preset(usual, "Fixed")}
+                {preset(default_model, "Fixed")}
                 {preset(published, "Paper's version")}
             </div>
             {rules(ObjectKind::Lease, &LEASE_RULES)}
-            {choice("guard", "The resource accepts", &GUARDS, move || contest.get().fence.guard, move |guard| {
-                contest.update(|contest| contest.fence.guard = guard);
+            {select_field("guard", "The resource accepts", &GUARDS, move || model.get().fence.guard, move |guard| {
+                model.update(|model| model.fence.guard = guard);
             })}
             {rules(ObjectKind::Resource, &RESOURCE_RULES)}
             <p class="soft small">
@@ -209,20 +209,20 @@ pub(super) fn ContestFields(contest: RwSignal<Contest>) -> impl IntoView {
         </fieldset>
         <fieldset class="break-faults">
             <legend>"Bounds (maximum per schedule)"</legend>
-            {limit_fields(&FAULTS, contest, |contest| &mut contest.times)}
+            {limit_fields(&LIMITS, model, |model| &mut model.times)}
             <p class="soft small">
                 "Requests and responses can always be delayed, reordered or lost."
             </p>
-            {choice("clients", "The two clients", &STORIES, move || contest.get().story, move |story| {
-                contest.update(|contest| contest.story = story);
+            {select_field("clients", "The two clients", &WORKLOADS, move || model.get().story, move |workload| {
+                model.update(|model| model.story = workload);
             })}
             <label class="break-check">
                 <input
                     type="checkbox"
-                    prop:checked=move || contest.get().claims
+                    prop:checked=move || model.get().claims
                     on:change=move |event| {
                         let claims = event_target_checked(&event);
-                        contest.update(|contest| contest.claims = claims);
+                        model.update(|model| model.claims = claims);
                     }
                 />
                 <span>"Clients claim the resource before they read"</span>
@@ -231,30 +231,30 @@ pub(super) fn ContestFields(contest: RwSignal<Contest>) -> impl IntoView {
     }
 }
 
-fn rule_field(contest: RwSignal<Contest>, kind: ObjectKind, rule: &'static str) -> AnyView {
-    let words = kinds::meaning(kind, rule, None);
+fn rule_field(model: RwSignal<Contest>, kind: ObjectKind, rule: &'static str) -> AnyView {
+    let info = kinds::meaning(kind, rule, None);
     let on_change = move |event: web_sys::Event| {
         let on = event_target_checked(&event);
-        contest.update(|contest| {
-            switch(contest, rule, on);
-            if !on && contest.story == Story::Write {
-                contest.story = story_of(rule);
+        model.update(|model| {
+            set_rule(model, rule, on);
+            if !on && model.story == Story::Write {
+                model.story = workload_for(rule);
             }
-            // These are about what clocks, crashes and lost disks do.
+            // These rules matter only if the corresponding fault can occur.
             match rule {
-                "monotonic_clock" if !on => contest.times.steps_back = 1,
-                "atomic_write" if !on => contest.times.crashes = 1,
-                NOTICE_LOST_STORAGE if !on => contest.times.losses = 1,
+                "monotonic_clock" if !on => model.times.steps_back = 1,
+                "atomic_write" if !on => model.times.crashes = 1,
+                NOTICE_LOST_STORAGE if !on => model.times.losses = 1,
                 _ => {}
             }
         });
     };
     view! {
         <label class="break-check" data-rule=rule>
-            <input type="checkbox" prop:checked=move || is_on(&contest.get(), rule) on:change=on_change />
+            <input type="checkbox" prop:checked=move || is_on(&model.get(), rule) on:change=on_change />
             <span>
                 <code>{rule}</code>
-                <small>{words.sentence} " " <CaseLink case=words.case /></small>
+                <small>{info.sentence} " " <CaseLink case=info.case /></small>
             </span>
         </label>
     }
@@ -266,17 +266,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_form_has_every_rule_and_its_words() {
+    fn form_lists_and_describes_every_relevant_rule() {
         let names = |entries: Vec<(&'static str, RuleValue)>| {
             let rules = entries.into_iter().map(|(rule, _)| rule);
-            // Where the values are kept is no matter of schedules.
+            // The guard has its own field, and storage backends do not affect schedules.
             rules
                 .filter(|rule| !["guard", "store", "token_in_file"].contains(rule))
                 .collect::<Vec<_>>()
         };
         assert_eq!(names(LeaseRules::repaired().entries()), LEASE_RULES);
-        let of_fence = RESOURCE_RULES.into_iter().chain([NOTICE_LOST_STORAGE]).collect::<Vec<_>>();
-        assert_eq!(names(FenceRules::repaired().entries()), of_fence);
+        let resource_rules = RESOURCE_RULES.into_iter().chain([NOTICE_LOST_STORAGE]).collect::<Vec<_>>();
+        assert_eq!(names(FenceRules::repaired().entries()), resource_rules);
         let lease = LEASE_RULES.map(|rule| (ObjectKind::Lease, rule));
         let resource = RESOURCE_RULES.map(|rule| (ObjectKind::Resource, rule));
         for (kind, rule) in lease.into_iter().chain(resource) {

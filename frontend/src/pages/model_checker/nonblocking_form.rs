@@ -1,11 +1,10 @@
-//! A search about a transfer whose coordinator falls silent: the form, and the same in the address
-//! of the page.
+//! The nonblocking commit model's form and URL query parameters.
 
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use search::nonblocking::{Protocol, Silence, Times};
 
-use super::fields::{found, limit_fields, word_of};
+use super::fields::{parse_choice, limit_fields, choice_param};
 use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
@@ -15,81 +14,81 @@ const PROTOCOLS: [(&str, &str, Protocol); 2] = [
     ("paxos", "Paxos Commit", Protocol::Paxos),
 ];
 
-const FAULTS: [Limit<Times>; 6] = [
-    ("crashes", "Coordinator crashes", 1, |times| &mut times.crashes),
-    ("alarms", "Coordinator alarms", 2, |times| &mut times.rings),
-    ("alone", "Participants that time out", 2, |times| &mut times.alone),
-    ("account-crashes", "Participant crashes", 1, |times| &mut times.account_crashes),
-    ("losses", "Lost messages", 2, |times| &mut times.losses),
-    ("disks", "Participant or acceptor disks lost", 1, |times| &mut times.disks),
+const LIMITS: [Limit<Times>; 6] = [
+    ("crashes", "Coordinator crashes", 1, |bounds| &mut bounds.crashes),
+    ("alarms", "Coordinator alarms", 2, |bounds| &mut bounds.rings),
+    ("alone", "Participants that time out", 2, |bounds| &mut bounds.alone),
+    ("account-crashes", "Participant crashes", 1, |bounds| &mut bounds.account_crashes),
+    ("losses", "Lost messages", 2, |bounds| &mut bounds.losses),
+    ("disks", "Participant or acceptor disks lost", 1, |bounds| &mut bounds.disks),
 ];
 
-/// A rule, whether it is about acceptors alone, and where it is.
+/// A rule's name, whether it applies only to acceptors, and an accessor for its value.
 type Rule = (&'static str, bool, fn(&mut Silence) -> &mut bool);
 
 const RULES: [Rule; 2] = [
-    ("keep_promise", true, |silence| &mut silence.keep_promise),
-    ("notice_lost_storage", false, |silence| &mut silence.notice_lost_storage),
+    ("keep_promise", true, |model| &mut model.keep_promise),
+    ("notice_lost_storage", false, |model| &mut model.notice_lost_storage),
 ];
 
-/// What each protocol promises, and as much of it as the search sees to its end: three-phase
-/// commit is for crashes alone, Paxos Commit for any delay.
-const fn usual(protocol: Protocol) -> Silence {
+/// The faults that each protocol tolerates, bounded so that the search finishes. Three-phase commit
+/// tolerates only crashes, and Paxos Commit tolerates arbitrary delays.
+const fn default_model(protocol: Protocol) -> Silence {
     let is_timely = matches!(protocol, Protocol::ThreePhase);
     let (crashes, alone) = if is_timely { (1, 2) } else { (0, 1) };
     let times = Times { crashes, rings: 0, alone, account_crashes: 0, losses: 0, disks: 0 };
     Silence { protocol, keep_promise: true, notice_lost_storage: true, is_timely, times }
 }
 
-/// The search of the address; what it does not say, or says wrongly, is as usual.
-pub(super) fn from_address() -> Silence {
-    let Some(query) = query::read(Some("silence")) else { return usual(Protocol::ThreePhase) };
-    let protocol = found(&PROTOCOLS, query.get("protocol")).unwrap_or(Protocol::ThreePhase);
-    let mut silence = usual(protocol);
+/// Reads the model from the URL. Missing or invalid parameters keep their defaults.
+pub(super) fn from_url() -> Silence {
+    let Some(query) = query::read(Some("silence")) else { return default_model(Protocol::ThreePhase) };
+    let protocol = parse_choice(&PROTOCOLS, query.get("protocol")).unwrap_or(Protocol::ThreePhase);
+    let mut model = default_model(protocol);
     query::read_switches(&query, |rule, on| {
-        if let Some((_, _, switch)) = RULES.iter().find(|(known, ..)| *known == rule) {
-            *switch(&mut silence) = on;
+        if let Some((_, _, accessor)) = RULES.iter().find(|(name, ..)| *name == rule) {
+            *accessor(&mut model) = on;
         }
     });
     if let Some(late) = query.get("late") {
-        silence.is_timely = late == "no";
+        model.is_timely = late == "no";
     }
-    query::read_limits(&query, &FAULTS, &mut silence.times);
-    silence
+    query::read_limits(&query, &LIMITS, &mut model.times);
+    model
 }
 
-/// The search as an address has it.
-pub(super) fn to_address(silence: &Silence, query: &web_sys::UrlSearchParams) {
-    let base = usual(silence.protocol);
+/// Writes the protocol, and the settings that differ from its defaults, to `query`.
+pub(super) fn write_query(model: &Silence, query: &web_sys::UrlSearchParams) {
+    let base = default_model(model.protocol);
     query.set("about", "silence");
-    query.set("protocol", word_of(&PROTOCOLS, &silence.protocol));
-    let mut known = *silence;
+    query.set("protocol", choice_param(&PROTOCOLS, &model.protocol));
+    let mut copy = *model;
     let off: Vec<_> =
-        RULES.iter().filter(|(.., switch)| !*switch(&mut known)).map(|(rule, ..)| *rule).collect();
+        RULES.iter().filter(|(.., accessor)| !*accessor(&mut copy)).map(|(rule, ..)| *rule).collect();
     if !off.is_empty() {
         query.set("off", &off.join(","));
     }
-    if silence.is_timely != base.is_timely {
-        query.set("late", if silence.is_timely { "no" } else { "yes" });
+    if model.is_timely != base.is_timely {
+        query.set("late", if model.is_timely { "no" } else { "yes" });
     }
-    query::write_limits(query, &FAULTS, (silence.times, base.times));
+    query::write_limits(query, &LIMITS, (model.times, base.times));
 }
 
-/// The form.
+/// The model's protocol, rules and bounds.
 #[component]
-pub(super) fn SilenceFields(silence: RwSignal<Silence>) -> impl IntoView {
+pub(super) fn NonblockingFields(model: RwSignal<Silence>) -> impl IntoView {
     let protocols = PROTOCOLS.map(|(_, label, protocol)| {
         view! {
             <button
                 type="button"
-                aria-pressed=move || (silence.get().protocol == protocol).to_string()
-                on:click=move |_| silence.set(usual(protocol))
+                aria-pressed=move || (model.get().protocol == protocol).to_string()
+                on:click=move |_| model.set(default_model(protocol))
             >
                 {label}
             </button>
         }
     });
-    let has_acceptors = move || silence.get().protocol == Protocol::Paxos;
+    let has_acceptors = move || model.get().protocol == Protocol::Paxos;
     view! {
         <fieldset class="break-rules">
             <legend>"Finishing without the coordinator"</legend>
@@ -109,22 +108,22 @@ pub(super) fn SilenceFields(silence: RwSignal<Silence>) -> impl IntoView {
             {RULES
                 .map(|rule| {
                     let is_shown = move || !rule.1 || has_acceptors();
-                    view! { <Show when=is_shown>{rule_field(silence, rule)}</Show> }
+                    view! { <Show when=is_shown>{rule_field(model, rule)}</Show> }
                 })
                 .into_iter()
                 .collect_view()}
         </fieldset>
         <fieldset class="break-faults">
             <legend>"Bounds (maximum per schedule)"</legend>
-            {limit_fields(&FAULTS, silence, |silence| &mut silence.times)}
+            {limit_fields(&LIMITS, model, |model| &mut model.times)}
             <label class="break-check">
                 <input
                     type="checkbox"
                     name="late"
-                    prop:checked=move || !silence.get().is_timely
+                    prop:checked=move || !model.get().is_timely
                     on:change=move |event| {
                         let is_timely = !event_target_checked(&event);
-                        silence.update(|silence| silence.is_timely = is_timely);
+                        model.update(|model| model.is_timely = is_timely);
                     }
                 />
                 <span>"An alarm can fire while a message is still in flight"</span>
@@ -134,26 +133,26 @@ pub(super) fn SilenceFields(silence: RwSignal<Silence>) -> impl IntoView {
     }
 }
 
-fn rule_field(silence: RwSignal<Silence>, (rule, _, switch): Rule) -> AnyView {
-    let words = kinds::meaning(ObjectKind::Acceptor, rule, None);
+fn rule_field(model: RwSignal<Silence>, (rule, _, accessor): Rule) -> AnyView {
+    let info = kinds::meaning(ObjectKind::Acceptor, rule, None);
     view! {
         <label class="break-check" data-rule=rule>
             <input
                 type="checkbox"
-                prop:checked=move || *switch(&mut silence.get())
+                prop:checked=move || *accessor(&mut model.get())
                 on:change=move |event| {
                     let is_on = event_target_checked(&event);
-                    silence.update(|silence| {
-                        *switch(silence) = is_on;
+                    model.update(|model| {
+                        *accessor(model) = is_on;
                         if rule == "notice_lost_storage" && !is_on {
-                            silence.times.disks = 1;
+                            model.times.disks = 1;
                         }
                     });
                 }
             />
             <span>
                 <code>{rule}</code>
-                <small>{words.sentence} " " <CaseLink case=words.case /></small>
+                <small>{info.sentence} " " <CaseLink case=info.case /></small>
             </span>
         </label>
     }

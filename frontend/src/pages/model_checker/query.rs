@@ -1,66 +1,65 @@
-//! A search in the address of the page, so that it can be linked.
+//! Reads and writes the search settings in the URL's query string, so a search can be linked.
 
 use search::names::stable_name;
 use web_sys::UrlSearchParams;
 
-/// How often something may happen: its word in the address, its label, the most that can be
-/// searched, and where the number is.
+/// A configurable bound: its query parameter, label, maximum, and an accessor for its value.
 pub(super) type Limit<T> = (&'static str, &'static str, u8, fn(&mut T) -> &mut u8);
 
-/// What the address says, if it is about this; one about nothing is about a transfer.
+/// Returns the query if its `about` parameter equals `about`. The transfer model has none.
 pub(super) fn read(about: Option<&str>) -> Option<UrlSearchParams> {
     let query = web_sys::window()?.location().search().ok()?;
     let query = UrlSearchParams::new_with_str(&query).ok()?;
     (query.get("about").as_deref() == about).then_some(query)
 }
 
-/// Takes over the numbers that the address names. One that is too large is as usual.
-pub(super) fn read_limits<T>(query: &UrlSearchParams, limits: &[Limit<T>], times: &mut T) {
-    for (word, _, max, place) in limits {
-        let number = query.get(word).and_then(|text| text.parse::<u8>().ok());
+/// Reads the bounds from `query`. Invalid values and values above the maximum are ignored.
+pub(super) fn read_limits<T>(query: &UrlSearchParams, limits: &[Limit<T>], bounds: &mut T) {
+    for (param, _, max, accessor) in limits {
+        let number = query.get(param).and_then(|text| text.parse::<u8>().ok());
         if let Some(n) = number.filter(|n| n <= max) {
-            *place(times) = n;
+            *accessor(bounds) = n;
         }
     }
 }
 
-/// Sets the rules that the address names: those that are `off`, then those that are `on`.
+/// Calls `set` for each rule in the `off` parameter, then for each rule in `on`.
 pub(super) fn read_switches(query: &UrlSearchParams, mut set: impl FnMut(&str, bool)) {
-    for (word, on) in [("off", false), ("on", true)] {
-        query.get(word).unwrap_or_default().split(',').for_each(|rule| set(rule, on));
+    for (param, on) in [("off", false), ("on", true)] {
+        query.get(param).unwrap_or_default().split(',').for_each(|rule| set(rule, on));
     }
 }
 
-/// Names the numbers that are not as usual.
+/// Writes the bounds that differ from their defaults.
 pub(super) fn write_limits<T>(
     query: &UrlSearchParams,
     limits: &[Limit<T>],
-    (mut times, mut usual): (T, T),
+    (mut bounds, mut defaults): (T, T),
 ) {
-    for (word, _, _, place) in limits {
-        let n = *place(&mut times);
-        if n != *place(&mut usual) {
-            query.set(word, &n.to_string());
+    for (param, _, _, accessor) in limits {
+        let n = *accessor(&mut bounds);
+        if n != *accessor(&mut defaults) {
+            query.set(param, &n.to_string());
         }
     }
 }
 
 /// An invariant's value in the `breaks` query parameter, such as `no-lost-update`.
-pub(super) fn word_of_promise(words: &str) -> String {
-    stable_name(words).replace(", ", "-").replace([' ', '\''], "-")
+pub(super) fn invariant_param(label: &str) -> String {
+    stable_name(label).replace(", ", "-").replace([' ', '\''], "-")
 }
 
-/// The promise of the address, if it is one of these.
-pub(super) fn promise(known: &[&'static str]) -> Option<&'static str> {
+/// Returns the invariant that the URL selects, if it is in `labels`.
+pub(super) fn invariant(labels: &[&'static str]) -> Option<&'static str> {
     let query = web_sys::window()?.location().search().ok()?;
-    let word = UrlSearchParams::new_with_str(&query).ok()?.get("breaks")?;
-    known.iter().copied().find(|words| word_of_promise(words) == word)
+    let param = UrlSearchParams::new_with_str(&query).ok()?.get("breaks")?;
+    labels.iter().copied().find(|label| invariant_param(label) == param)
 }
 
 /// The URL for these settings and the selected invariant.
-pub(super) fn url(query: &UrlSearchParams, promise: Option<&str>) -> String {
-    if let Some(words) = promise {
-        query.set("breaks", &word_of_promise(words));
+pub(super) fn url(query: &UrlSearchParams, invariant: Option<&str>) -> String {
+    if let Some(label) = invariant {
+        query.set("breaks", &invariant_param(label));
     }
     let query = String::from(query.to_string());
     if query.is_empty() { "/break".to_owned() } else { format!("/break?{query}") }

@@ -10,18 +10,20 @@ use crate::browser::history;
 
 #[derive(Serialize, Deserialize)]
 struct Saved {
-    asked: Asked,
+    #[serde(rename = "asked")]
+    request: Asked,
     state: State,
-    took_ms: f64,
+    #[serde(rename = "took_ms")]
+    elapsed_ms: f64,
     is_replaying: bool,
 }
 
 impl Search {
     fn serialized(self) -> String {
         let saved = Saved {
-            asked: self.asked(),
+            request: self.request(),
             state: self.state.get_untracked(),
-            took_ms: self.took_ms.get_untracked(),
+            elapsed_ms: self.elapsed_ms.get_untracked(),
             is_replaying: self.is_replaying.get_untracked(),
         };
         serde_json::to_string(&saved).unwrap_or_default()
@@ -45,14 +47,14 @@ impl Search {
     pub(super) fn restore(self) {
         let saved = history::state().and_then(|text| protocol::json::from_str::<Saved>(&text).ok());
         let Some(saved) = saved else { return };
-        match saved.asked.plan {
-            Plan::Transfer(transfer) => self.transfer.set(transfer),
-            Plan::Lease(contest) => self.contest.set(contest),
-            Plan::Silence(silence) => self.silence.set(silence),
+        match saved.request.plan {
+            Plan::Transfer(model) => self.transfer.set(model),
+            Plan::Lease(model) => self.lease.set(model),
+            Plan::Silence(model) => self.nonblocking.set(model),
         }
-        if saved.asked == self.asked() {
+        if saved.request == self.request() {
             self.state.set(saved.state);
-            self.took_ms.set(saved.took_ms);
+            self.elapsed_ms.set(saved.elapsed_ms);
             self.is_replaying.set(saved.is_replaying);
         }
     }

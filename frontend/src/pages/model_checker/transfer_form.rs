@@ -1,4 +1,4 @@
-//! What is searched: the form, and the same in the address of the page.
+//! The two-phase commit model's form and URL query parameters.
 
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
@@ -11,7 +11,7 @@ use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
 
-/// Every rule that a search can need, in the order of the source.
+/// The rules that can affect a search, in declaration order.
 const RULES: [&str; 12] = [
     "write_once_decision",
     "alarm_with_preparing",
@@ -27,15 +27,15 @@ const RULES: [&str; 12] = [
     "notice_lost_log",
 ];
 
-/// What else is asked: in the address, in words, and what it is.
-const ASKED: [(&str, &str, Also); 4] = [
+/// The extra requests, as (query value, label, value).
+const EXTRA_REQUESTS: [(&str, &str, Also); 4] = [
     ("nothing", "none", Also::Nothing),
     ("other-legs", "same transaction ID, double the amount", Also::OtherLegs),
     ("second", "a second transfer of the same funds", Also::SecondTransfer),
     ("twice-named", "the transfer lists an account twice", Also::TwiceNamed),
 ];
 
-const FAULTS: [Limit<Bounds>; 8] = [
+const LIMITS: [Limit<Bounds>; 8] = [
     ("callers", "Clients that run the transfer", 3, |bounds| &mut bounds.runs),
     ("crashes", "Coordinator crashes", 2, |bounds| &mut bounds.crashes),
     ("alarms", "Coordinator alarms", 3, |bounds| &mut bounds.rings),
@@ -46,8 +46,8 @@ const FAULTS: [Limit<Bounds>; 8] = [
     ("disks", "Storage losses", 1, |bounds| &mut bounds.disks),
 ];
 
-/// Two callers, one crash, one alarm and one failed call over two accounts.
-pub(super) fn usual() -> Transfer {
+/// Two clients and two participants, with one crash, one alarm and one failed call.
+pub(super) fn default_model() -> Transfer {
     let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
     Transfer {
         rules: TwoPhaseRules::repaired(),
@@ -58,65 +58,65 @@ pub(super) fn usual() -> Transfer {
     }
 }
 
-/// The paper's code. It awaits nothing outside between a decision and its alarm, so that the runtime
-/// stores both in one commit.
+/// The paper's rules. Its code awaits no external I/O between recording a decision and setting the
+/// alarm, so the runtime commits both atomically.
 fn published() -> TwoPhaseRules {
     TwoPhaseRules { atomic_phase_and_alarm: true, ..TwoPhaseRules::published() }
 }
 
-/// The plan of the address; what it does not say, or says wrongly, is as usual.
-pub(super) fn from_address() -> Transfer {
-    let mut plan = usual();
-    let Some(query) = query::read(None) else { return plan };
+/// Reads the model from the URL. Missing or invalid parameters keep their defaults.
+pub(super) fn from_url() -> Transfer {
+    let mut model = default_model();
+    let Some(query) = query::read(None) else { return model };
     if query.get("rules").as_deref() == Some("published") {
-        plan.rules = TwoPhaseRules::published();
+        model.rules = TwoPhaseRules::published();
     }
     query::read_switches(&query, |rule, on| {
-        // An unknown rule is refused, and leaves the others as they are.
-        let _ = plan.rules.set(rule, &RuleValue::Switch(on));
+        // An unknown rule is rejected without affecting the others.
+        let _ = model.rules.set(rule, &RuleValue::Switch(on));
     });
-    query::read_limits(&query, &FAULTS, &mut plan.bounds);
+    query::read_limits(&query, &LIMITS, &mut model.bounds);
     if query.get("accounts").as_deref() == Some("3") {
-        plan.n_accounts = 3;
+        model.n_accounts = 3;
     }
-    plan.says_no = query.get("no").is_some();
-    let asked = query.get("also").unwrap_or_default();
-    if let Some((_, _, also)) = ASKED.iter().find(|(word, _, _)| *word == asked) {
-        plan.also = *also;
+    model.says_no = query.get("no").is_some();
+    let selected = query.get("also").unwrap_or_default();
+    if let Some((_, _, also)) = EXTRA_REQUESTS.iter().find(|(param, _, _)| *param == selected) {
+        model.also = *also;
     }
-    plan
+    model
 }
 
-/// The plan as an address has it.
-pub(super) fn to_address(plan: &Transfer, query: &web_sys::UrlSearchParams) {
-    let usual = usual();
-    if plan.rules == TwoPhaseRules::published() {
+/// Writes the settings that differ from the defaults to `query`.
+pub(super) fn write_query(model: &Transfer, query: &web_sys::UrlSearchParams) {
+    let defaults = default_model();
+    if model.rules == TwoPhaseRules::published() {
         query.set("rules", "published");
-    } else if plan.rules == published() {
+    } else if model.rules == published() {
         query.set("rules", "published");
         query.set("on", "atomic_phase_and_alarm");
     } else {
-        let off: Vec<_> = RULES.into_iter().filter(|rule| !is_on(plan, rule)).collect();
+        let off: Vec<_> = RULES.into_iter().filter(|rule| !is_on(model, rule)).collect();
         if !off.is_empty() {
             query.set("off", &off.join(","));
         }
     }
-    query::write_limits(query, &FAULTS, (plan.bounds, usual.bounds));
-    if plan.n_accounts != usual.n_accounts {
-        query.set("accounts", &plan.n_accounts.to_string());
+    query::write_limits(query, &LIMITS, (model.bounds, defaults.bounds));
+    if model.n_accounts != defaults.n_accounts {
+        query.set("accounts", &model.n_accounts.to_string());
     }
-    if plan.says_no {
+    if model.says_no {
         query.set("no", "1");
     }
-    if let Some((word, _, _)) =
-        ASKED.iter().find(|(_, _, also)| *also == plan.also && *also != Also::Nothing)
+    if let Some((param, _, _)) =
+        EXTRA_REQUESTS.iter().find(|(_, _, also)| *also == model.also && *also != Also::Nothing)
     {
-        query.set("also", word);
+        query.set("also", param);
     }
 }
 
-/// What has to be asked for a rule to matter, when one honest transfer is not enough.
-fn about(rule: &str) -> Option<Also> {
+/// Returns the extra request needed to exercise `rule`, if a single valid transfer does not.
+fn extra_request_for(rule: &str) -> Option<Also> {
     match rule {
         "reserve_holds" => Some(Also::SecondTransfer),
         "compare_legs" => Some(Also::OtherLegs),
@@ -125,34 +125,34 @@ fn about(rule: &str) -> Option<Also> {
     }
 }
 
-/// Rules that no schedule needs as long as all others are on: a second line of defence.
-const BELTS: [&str; 4] = ["typed_acks", "raise_fence", "atomic_phase_and_alarm", "ask_coordinator"];
+/// Second lines of defense: no schedule needs these rules while all the others are enabled.
+const REDUNDANT_RULES: [&str; 4] = ["typed_acks", "raise_fence", "atomic_phase_and_alarm", "ask_coordinator"];
 
-/// The rules that are off, if none but such rules are.
-pub(super) fn belts_off(plan: &Transfer) -> Option<String> {
-    let off: Vec<_> = RULES.into_iter().filter(|rule| !is_on(plan, rule)).collect();
-    let are_belts = !off.is_empty() && off.iter().all(|rule| BELTS.contains(rule));
-    are_belts.then(|| off.join(", "))
+/// Lists the disabled rules, if all of them are redundant safeguards.
+pub(super) fn redundant_rules_off(model: &Transfer) -> Option<String> {
+    let off: Vec<_> = RULES.into_iter().filter(|rule| !is_on(model, rule)).collect();
+    let are_redundant = !off.is_empty() && off.iter().all(|rule| REDUNDANT_RULES.contains(rule));
+    are_redundant.then(|| off.join(", "))
 }
 
-fn asked_word(also: Also) -> &'static str {
-    ASKED.iter().find(|(_, _, known)| *known == also).map_or("nothing", |(word, _, _)| word)
+fn extra_request_param(also: Also) -> &'static str {
+    EXTRA_REQUESTS.iter().find(|(_, _, candidate)| *candidate == also).map_or("nothing", |(param, _, _)| param)
 }
 
-fn is_on(plan: &Transfer, rule: &str) -> bool {
-    let entries = plan.rules.entries();
+fn is_on(model: &Transfer, rule: &str) -> bool {
+    let entries = model.rules.entries();
     entries.iter().any(|(name, value)| *name == rule && *value == RuleValue::Switch(true))
 }
 
-/// The form.
+/// The model's rules and bounds.
 #[component]
-pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
+pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
     let preset = move |rules: fn() -> TwoPhaseRules, label: &'static str| {
         view! {
             <button
                 type="button"
-                aria-pressed=move || (plan.get().rules == rules()).to_string()
-                on:click=move |_| plan.update(|plan| plan.rules = rules())
+                aria-pressed=move || (model.get().rules == rules()).to_string()
+                on:click=move |_| model.update(|model| model.rules = rules())
             >
                 {label}
             </button>
@@ -165,7 +165,7 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
                 {preset(TwoPhaseRules::repaired, "Fixed")}
                 {preset(published, "Paper's version")}
             </div>
-            {RULES.map(|rule| rule_field(plan, rule)).into_iter().collect_view()}
+            {RULES.map(|rule| rule_field(model, rule)).into_iter().collect_view()}
             <p class="soft small">
                 "Three rules guard against double spending and invalid requests. Disabling one of \
                  them also selects the special case below that exercises it."
@@ -173,7 +173,7 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
         </fieldset>
         <fieldset class="break-faults">
             <legend>"Bounds (maximum per schedule)"</legend>
-            {limit_fields(&FAULTS, plan, |plan| &mut plan.bounds)}
+            {limit_fields(&LIMITS, model, |model| &mut model.bounds)}
             <p class="soft small">
                 "Messages can always be reordered."
             </p>
@@ -182,18 +182,18 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
                 <select
                     class="wide"
                     name="also"
-                    prop:value=move || asked_word(plan.get().also)
+                    prop:value=move || extra_request_param(model.get().also)
                     on:change=move |event| {
-                        let word = event_target_value(&event);
-                        let found = ASKED.iter().find(|(known, _, _)| *known == word);
-                        let also = found.map_or(Also::Nothing, |(_, _, also)| *also);
-                        plan.update(|plan| plan.also = also);
+                        let param = event_target_value(&event);
+                        let entry = EXTRA_REQUESTS.iter().find(|(candidate, _, _)| *candidate == param);
+                        let also = entry.map_or(Also::Nothing, |(_, _, also)| *also);
+                        model.update(|model| model.also = also);
                     }
                 >
-                    {ASKED
-                        .map(|(word, label, also)| {
-                            let is_chosen = move || plan.get().also == also;
-                            view! { <option value=word selected=is_chosen>{label}</option> }
+                    {EXTRA_REQUESTS
+                        .map(|(param, label, also)| {
+                            let is_selected = move || model.get().also == also;
+                            view! { <option value=param selected=is_selected>{label}</option> }
                         })
                         .into_iter()
                         .collect_view()}
@@ -202,10 +202,10 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
             <label class="break-number">
                 <span>"Participants"</span>
                 <select
-                    prop:value=move || plan.get().n_accounts.to_string()
+                    prop:value=move || model.get().n_accounts.to_string()
                     on:change=move |event| {
                         let n_accounts = event_target_value(&event).parse().unwrap_or(2);
-                        plan.update(|plan| plan.n_accounts = n_accounts);
+                        model.update(|model| model.n_accounts = n_accounts);
                     }
                 >
                     <option value="2">"2"</option>
@@ -215,10 +215,10 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
             <label class="break-check">
                 <input
                     type="checkbox"
-                    prop:checked=move || plan.get().says_no
+                    prop:checked=move || model.get().says_no
                     on:change=move |event| {
                         let says_no = event_target_checked(&event);
-                        plan.update(|plan| plan.says_no = says_no);
+                        model.update(|model| model.says_no = says_no);
                     }
                 />
                 <span>"The last participant has no funds and votes no"</span>
@@ -227,20 +227,20 @@ pub(super) fn PlanFields(plan: RwSignal<Transfer>) -> impl IntoView {
     }
 }
 
-fn rule_field(plan: RwSignal<Transfer>, rule: &'static str) -> AnyView {
-    let words = kinds::meaning(ObjectKind::Transaction, rule, None);
+fn rule_field(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
+    let info = kinds::meaning(ObjectKind::Transaction, rule, None);
     let on_change = move |event: web_sys::Event| {
         let on = event_target_checked(&event);
-        plan.update(|plan| {
-            // The names come from the list above, which a test compares with the machine's.
-            let _ = plan.rules.set(rule, &RuleValue::Switch(on));
+        model.update(|model| {
+            // Cannot fail: a test checks `RULES` against the state machine's rules.
+            let _ = model.rules.set(rule, &RuleValue::Switch(on));
             if (rule, on) == ("notice_lost_log", false) {
-                plan.bounds =
-                    Bounds { disks: 1, inquiries: plan.bounds.inquiries.max(1), ..plan.bounds };
+                model.bounds =
+                    Bounds { disks: 1, inquiries: model.bounds.inquiries.max(1), ..model.bounds };
             }
-            // One transfer with honest callers would show nothing of these.
-            if let (false, Also::Nothing, Some(also)) = (on, plan.also, about(rule)) {
-                plan.also = also;
+            // Select the extra request that exercises this rule.
+            if let (false, Also::Nothing, Some(also)) = (on, model.also, extra_request_for(rule)) {
+                model.also = also;
             }
         });
     };
@@ -248,12 +248,12 @@ fn rule_field(plan: RwSignal<Transfer>, rule: &'static str) -> AnyView {
         <label class="break-check" data-rule=rule>
             <input
                 type="checkbox"
-                prop:checked=move || is_on(&plan.get(), rule)
+                prop:checked=move || is_on(&model.get(), rule)
                 on:change=on_change
             />
             <span>
                 <code>{rule}</code>
-                <small>{words.sentence} " " <CaseLink case=words.case /></small>
+                <small>{info.sentence} " " <CaseLink case=info.case /></small>
             </span>
         </label>
     }
@@ -265,17 +265,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_form_has_every_rule_of_the_machine_and_its_words() {
-        // No lease is held in a search, and what an account may not say it is not asked in two phases.
+    fn form_lists_and_describes_every_relevant_rule() {
+        // The model holds no leases, and `notice_lost_storage` has no effect in two-phase commit.
         let is_needed = |rule: &&str| !["fence_leases", "notice_lost_storage"].contains(rule);
         let rules = TwoPhaseRules::repaired().entries().into_iter().map(|(rule, _)| rule);
-        let known: Vec<_> = rules.filter(is_needed).collect();
-        assert_eq!(known, RULES);
+        let expected: Vec<_> = rules.filter(is_needed).collect();
+        assert_eq!(expected, RULES);
         for rule in RULES {
             let mut rules = TwoPhaseRules::repaired();
             assert!(rules.set(rule, &RuleValue::Switch(false)).is_ok(), "{rule}");
-            let words = kinds::meaning(ObjectKind::Transaction, rule, None);
-            assert_ne!(words.name, "a fixed rule", "{rule}");
+            let info = kinds::meaning(ObjectKind::Transaction, rule, None);
+            assert_ne!(info.name, "a fixed rule", "{rule}");
         }
     }
 }
