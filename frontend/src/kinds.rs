@@ -1,11 +1,11 @@
-//! What the page says and draws of each kind of object.
+//! UI text, menu actions and rejection explanations for each kind of Durable Object.
 //!
-//! Every kind has a file of its own, and the views ask here. To add one, write its file and
-//! name it in `ask`: the compiler then says what it still lacks. Which of its events nobody has
-//! a sentence for, a test finds in the logs of the lessons.
+//! Each kind has a module, and the functions here dispatch to it. To add a kind, write its module
+//! and list it in `dispatch!`; the compiler then reports the missing functions. A test checks that
+//! every event in the lessons' logs has a sentence.
 //!
-//! The functions are plain ones, not those of a trait object, so that the program of the first
-//! page has no more of a kind than it calls.
+//! These are free functions rather than methods of a trait object, so that the home page's wasm
+//! bundle includes only the ones that it calls.
 
 use protocol::ids::ObjectKind;
 use protocol::rules::RuleValue;
@@ -37,8 +37,8 @@ pub(crate) mod scenario;
 mod two_phase;
 pub(crate) mod verdict;
 
-/// Calls the function of this name in the file of the kind.
-macro_rules! ask {
+/// Calls the named function in the module for `$kind`.
+macro_rules! dispatch {
     ($kind:expr, $($function:ident)::+ ( $($argument:expr),* )) => {
         match $kind {
             ObjectKind::Lease => lease::$($function)::+($($argument),*),
@@ -53,81 +53,81 @@ macro_rules! ask {
     };
 }
 
-/// What happened at an object, as a sentence; `here` is the object in the middle of one. Nothing
-/// for what can happen to every kind.
+/// Describes an event in a sentence. `subject` names the object as it would appear mid-sentence.
+/// Returns `None` for events that are common to all kinds.
 pub(crate) fn sentence(
     kind: ObjectKind,
-    here: &str,
+    subject: &str,
     sender: Option<&str>,
     event: &TraceKind,
 ) -> Option<String> {
-    ask!(kind, sentence(here, sender, event))
+    dispatch!(kind, sentence(subject, sender, event))
 }
 
-/// The same in two or three words, if it is worth any.
+/// A timeline caption of two or three words, or `None` if the event needs no caption.
 pub(crate) fn caption(kind: ObjectKind, event: &TraceKind) -> Option<String> {
-    ask!(kind, caption(event))
+    dispatch!(kind, caption(event))
 }
 
-/// What the object decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(crate) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
     if let TraceKind::LossNoticed { .. } = event {
         return Some(Verdict::bad("rejected: storage lost"));
     }
-    ask!(object.kind, verdict(object, event))
+    dispatch!(object.kind, verdict(object, event))
 }
 
-/// How the object stands at this time, for who cannot see it.
-pub(crate) fn state(object: &Object, at_ms: u64) -> String {
-    ask!(object.kind, state(object, at_ms))
+/// Describes the object's state at `at_ms` for screen readers.
+pub(crate) fn state/*=>describe_state*/(object: &Object, at_ms: u64) -> String {
+    dispatch!(object.kind, describe_state(object, at_ms))
 }
 
-/// What a client can ask of an object by hand.
-pub(crate) fn by_hand(
+/// The requests that `client` can send to `object` from the action menu.
+pub(crate) fn by_hand/*=>menu_actions*/(
     kind: ObjectKind,
     client: &str,
     object: &str,
     scenario: &Scenario,
 ) -> Vec<ByHand> {
-    ask!(kind, by_hand(client, object, scenario))
+    dispatch!(kind, menu_actions(client, object, scenario))
 }
 
-/// `once`, `3 times`
+/// Formats a count as `once` or `3 times`.
 fn times(n: u64) -> String {
     if n == 1 { "once".to_owned() } else { format!("{n} times") }
 }
 
-/// What came, and what the object knew, when the event says no.
+/// For a rejection, returns the rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     if let TraceKind::LossNoticed { operation, n_losses, .. } = event {
-        let asked = operation.replace('_', " ");
-        return Some((fact::fact("request", asked), fact::fact("storage lost", times(*n_losses))));
+        let request = operation.replace('_', " ");
+        return Some((fact::fact("request", request), fact::fact("storage lost", times(*n_losses))));
     }
-    ask!(object.kind, rejection::facts(object, event))
+    dispatch!(object.kind, rejection::facts(object, event))
 }
 
-/// What would have happened with a rule off; nothing when the event does not carry enough to ask
-/// again.
+/// Reruns a rejected request with a rule off and returns the resulting events. Returns `None` if
+/// the request cannot be rebuilt from the log.
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
     before: &Snapshot,
 ) -> Option<Vec<TraceKind>> {
-    ask!(rerun.object.kind, rejection::rerun(rerun, event, before))
+    dispatch!(rerun.object.kind, rejection::rerun(rerun, event, before))
 }
 
-/// What such an event would have led to, where its sentence does not say it.
+/// Describes the consequence of an event from a rerun, if its own sentence does not.
 pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
-    ask!(object.kind, rejection::consequence(object, event))
+    dispatch!(object.kind, rejection::consequence(object, event))
 }
 
-/// The meaning of a rule in its present setting.
-pub(crate) fn meaning(kind: ObjectKind, rule: &str, value: Option<&RuleValue>) -> Meaning {
+/// Describes a rule as configured by `value`. Unknown rules get a generic description.
+pub(crate) fn meaning/*=>rule_info*/(kind: ObjectKind, rule: &str, value: Option<&RuleValue>) -> Meaning {
     let setting = match value {
-        Some(RuleValue::Choice(word)) => word.as_str(),
+        Some(RuleValue::Choice(choice)) => choice.as_str(),
         Some(RuleValue::Switch(_)) | None => "",
     };
-    ask!(kind, rejection::meaning(rule, setting)).unwrap_or(Meaning {
+    dispatch!(kind, rejection::rule_info(rule, setting)).unwrap_or(Meaning {
         name: "a fixed rule",
         sentence: "This check is always on.",
         paper: "Leader paper §5",

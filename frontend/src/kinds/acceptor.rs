@@ -1,4 +1,4 @@
-//! An acceptor: what the page says of it.
+//! UI text and menu actions for a Paxos Commit acceptor.
 
 use protocol::trace::TraceKind;
 use protocol::transaction::acceptor::Acceptor;
@@ -12,34 +12,34 @@ use crate::wording::capital;
 
 pub(super) mod rejection;
 
-/// `alice yes, bob no`
-fn vote_words(votes: &Votes) -> String {
-    let word = |vote: &Vote| if *vote == Vote::Yes { "yes" } else { "no" };
-    let words: Vec<_> = votes.iter().map(|(name, vote)| format!("{name} {}", word(vote))).collect();
-    words.join(", ")
+/// Formats votes as `alice yes, bob no`.
+fn format_votes(votes: &Votes) -> String {
+    let label = |vote: &Vote| if *vote == Vote::Yes { "yes" } else { "no" };
+    let entries: Vec<_> = votes.iter().map(|(name, vote)| format!("{name} {}", label(vote))).collect();
+    entries.join(", ")
 }
 
-/// What happened at an acceptor, as a sentence; `here` is the acceptor in the middle of one.
-pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
-    let here = capital(here);
+/// Describes an event in a sentence.
+pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
+    let subject = capital(subject);
     let text = match event {
         TraceKind::VotesAccepted { transaction, ballot: 0, votes } => {
-            format!("{here} accepts a vote on transaction `{transaction}`: {}.", vote_words(votes))
+            format!("{subject} accepts a vote on transaction `{transaction}`: {}.", format_votes(votes))
         }
         TraceKind::VotesAccepted { transaction, ballot, votes } => format!(
-            "{here} accepts the votes on transaction `{transaction}` in ballot {ballot}: {}.",
-            vote_words(votes)
+            "{subject} accepts the votes on transaction `{transaction}` in ballot {ballot}: {}.",
+            format_votes(votes)
         ),
         TraceKind::BallotPromised { transaction, ballot } => format!(
-            "{here} reports its votes on transaction `{transaction}` and promises to reject \
+            "{subject} reports its votes on transaction `{transaction}` and promises to reject \
              ballots below {ballot}."
         ),
         TraceKind::BallotRefused { transaction, ballot: 0, promised } => format!(
-            "{here} rejects a late vote on transaction `{transaction}`: it has already \
+            "{subject} rejects a late vote on transaction `{transaction}`: it has already \
              promised ballot {promised}."
         ),
         TraceKind::BallotRefused { transaction, ballot, promised } => format!(
-            "{here} rejects ballot {ballot} on transaction `{transaction}`: it has promised \
+            "{subject} rejects ballot {ballot} on transaction `{transaction}`: it has promised \
              ballot {promised}."
         ),
         _ => return None,
@@ -47,7 +47,7 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
     Some(text)
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::VotesAccepted { .. } => "accepted",
@@ -58,7 +58,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text.to_owned())
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::VotesAccepted { .. } => Verdict::good("accepted"),
@@ -70,9 +70,9 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, _: u64) -> String {
-    let lines = kept(object).map(|(txn, votes)| format!("{txn}: {votes}"));
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, _: u64) -> String {
+    let lines = accepted_votes(object).map(|(txn, votes)| format!("{txn}: {votes}"));
     let lines: Vec<_> = lines.collect();
     if lines.is_empty() {
         "no votes accepted".to_owned()
@@ -81,16 +81,16 @@ pub(super) fn state(object: &Object, _: u64) -> String {
     }
 }
 
-/// The votes that it keeps, by transaction.
-fn kept(object: &Object) -> impl Iterator<Item = (String, String)> + '_ {
+/// The accepted votes, as pairs of transaction name and formatted votes.
+fn accepted_votes(object: &Object) -> impl Iterator<Item = (String, String)> + '_ {
     let record = object.record_of::<Acceptor>().into_iter();
-    record.flat_map(|record| &record.transactions).map(|(txn, kept)| {
-        let votes = kept.votes.iter().map(|(name, one)| (name.clone(), one.vote)).collect();
-        (txn.to_string(), vote_words(&votes))
+    record.flat_map(|record| &record.transactions).map(|(txn, entry)| {
+        let votes = entry.votes.iter().map(|(name, accepted)| (name.clone(), accepted.vote)).collect();
+        (txn.to_string(), format_votes(&votes))
     })
 }
 
-/// A client has nothing to ask of it: accounts and coordinators do.
-pub(super) fn by_hand(_: &str, _: &str, _: &Scenario) -> Vec<ByHand> {
+/// No actions: only participants and coordinators send requests to an acceptor.
+pub(super) fn menu_actions(_: &str, _: &str, _: &Scenario) -> Vec<ByHand> {
     Vec::new()
 }

@@ -1,4 +1,4 @@
-//! An account that takes part in transactions: what the page says of it.
+//! UI text and menu actions for an account (a two-phase commit participant).
 
 use lessons::script::Act;
 use protocol::object::Request;
@@ -7,32 +7,32 @@ use protocol::transaction::account::Account;
 
 use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
-use super::two_phase::answer_words;
+use super::two_phase::answer_label;
 use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{capital, dollars, signed_dollars, span};
 
 pub(super) mod rejection;
 
-/// What happened at an account, as a sentence; `here` is the account in the middle of one.
-pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
-    let here = capital(here);
+/// Describes an event in a sentence.
+pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
+    let subject = capital(subject);
     let text = match event {
         TraceKind::Claimed { token, lease, .. } => {
             format!(
-                "{here} is claimed: it now rejects transfers under lease `{lease}` with a token \
+                "{subject} is claimed: it now rejects transfers under lease `{lease}` with a token \
                  below {token}."
             )
         }
         TraceKind::ClaimRefused { presented, high_water_mark, .. } => format!(
-            "{here} rejects a claim with token {presented}: its high-water mark is \
+            "{subject} rejects a claim with token {presented}: its high-water mark is \
              {high_water_mark}."
         ),
         TraceKind::AccountOpened { balance } => {
-            format!("{here} opens with a balance of {}.", dollars(*balance))
+            format!("{subject} opens with a balance of {}.", dollars(*balance))
         }
         TraceKind::Prepared { transaction, delta, available, .. } => format!(
-            "{here} votes yes on transaction `{transaction}` ({}) and is now in doubt. {} \
+            "{subject} votes yes on transaction `{transaction}` ({}) and is now in doubt. {} \
              is available.",
             signed_dollars(*delta),
             dollars(*available)
@@ -40,7 +40,7 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
             let reason = reason.replace('_', " ");
             format!(
-                "{here} votes no on transaction `{transaction}` ({}): {reason}. {} is \
+                "{subject} votes no on transaction `{transaction}` ({}): {reason}. {} is \
                  available.",
                 signed_dollars(*delta),
                 dollars(*available)
@@ -48,63 +48,63 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
         }
         TraceKind::HoldCommitted { transaction, delta, balance } => {
             format!(
-                "{here} commits transaction `{transaction}`: {}, balance {}.",
+                "{subject} commits transaction `{transaction}`: {}, balance {}.",
                 signed_dollars(*delta),
                 dollars(*balance)
             )
         }
         TraceKind::HoldAborted { transaction, delta, available } => {
             format!(
-                "{here} aborts transaction `{transaction}` ({}). {} is available.",
+                "{subject} aborts transaction `{transaction}` ({}). {} is available.",
                 signed_dollars(*delta),
                 dollars(*available)
             )
         }
         TraceKind::TombstoneLeft { transaction } => format!(
-            "{here} never prepared transaction `{transaction}`. It stores a tombstone to \
+            "{subject} never prepared transaction `{transaction}`. It stores a tombstone to \
              reject a late PREPARE."
         ),
         TraceKind::DecisionRefused { transaction, decision, answer } => {
             format!(
-                "{here} cannot {decision} transaction `{transaction}`: {}.",
-                answer_words(*answer)
+                "{subject} cannot {decision} transaction `{transaction}`: {}.",
+                answer_label(*answer)
             )
         }
         TraceKind::DecisionInquired { transaction, in_doubt_ms } => format!(
-            "{here} asks for the outcome of transaction `{transaction}` after {} in doubt.",
+            "{subject} asks for the outcome of transaction `{transaction}` after {} in doubt.",
             span(*in_doubt_ms)
         ),
         TraceKind::Precommitted { transaction } => {
-            format!("{here} logs PRECOMMIT for transaction `{transaction}`: all votes were yes.")
+            format!("{subject} logs PRECOMMIT for transaction `{transaction}`: all votes were yes.")
         }
         TraceKind::DecidedAlone { transaction, decision, was_precommitted } => {
-            let known = match was_precommitted {
+            let reason = match was_precommitted {
                 true => "all votes were yes",
                 false => "it knows of no PRECOMMIT",
             };
             format!(
-                "{here} times out and decides on its own to {decision} transaction \
-                 `{transaction}`, because {known}."
+                "{subject} times out and decides on its own to {decision} transaction \
+                 `{transaction}`, because {reason}."
             )
         }
         TraceKind::BallotBegun { transaction: Some(transaction), ballot } => format!(
-            "{here} times out on coordinator `{transaction}` and starts ballot {ballot} \
+            "{subject} times out on coordinator `{transaction}` and starts ballot {ballot} \
              with the acceptors."
         ),
         TraceKind::OutcomeLearned { transaction: Some(transaction), decision, .. } => {
             format!(
-                "{here} learns the outcome of transaction `{transaction}` from a majority of \
+                "{subject} learns the outcome of transaction `{transaction}` from a majority of \
                  acceptors: {decision}."
             )
         }
         TraceKind::HoldResolved { transaction, decision, reason } => {
             format!(
-                "{here} is told by an operator to {decision} transaction `{transaction}`: \
+                "{subject} is told by an operator to {decision} transaction `{transaction}`: \
                  {reason}."
             )
         }
         TraceKind::MixedFound { transaction: Some(transaction), decision, by_hand, .. } => format!(
-            "{here} finds a mixed outcome: coordinator `{transaction}` decided to \
+            "{subject} finds a mixed outcome: coordinator `{transaction}` decided to \
              {decision}, but an operator chose to {by_hand}."
         ),
         _ => return None,
@@ -112,7 +112,7 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
     Some(text)
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::Claimed { token, .. } => format!("claimed {token}"),
@@ -135,7 +135,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::Claimed { token, .. } => Verdict::holds(format!("claimed with token {token}")),
@@ -169,25 +169,25 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, _: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let record = object.record_of::<Account>();
     let opened = record.and_then(|record| Some((record, record.balance?)));
     let Some((record, balance)) = opened else { return "not opened yet".to_owned() };
-    let waits: Vec<_> = record.in_doubt().map(|(txn, _)| txn.as_str()).collect();
-    let doubt = match waits.is_empty() {
+    let in_doubt: Vec<_> = record.in_doubt().map(|(txn, _)| txn.as_str()).collect();
+    let doubt_suffix = match in_doubt.is_empty() {
         true => String::new(),
-        false => format!(", in doubt about {}", waits.join(" and ")),
+        false => format!(", in doubt about {}", in_doubt.join(" and ")),
     };
     let available = match object.is_on("reserve_holds") {
         true => format!(", available {}", dollars(record.available())),
         false => String::new(),
     };
-    format!("balance {}{available}{doubt}", dollars(balance))
+    format!("balance {}{available}{doubt_suffix}", dollars(balance))
 }
 
 /// Opens the account with the script's balance, or with $100.
-pub(super) fn by_hand(client: &str, account: &str, scenario: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, account: &str, scenario: &Scenario) -> Vec<ByHand> {
     let scripted = scenario.acts.iter().find_map(|act| match act {
         Act::Ask { object, request: Request::OpenAccount(open) } if object.name() == account => {
             Some(open.balance.to_string())

@@ -1,4 +1,4 @@
-//! Kubernetes' API server: what the page says of it.
+//! UI text and menu actions for a Kubernetes API server.
 
 use protocol::apiserver::ApiServer;
 use protocol::trace::TraceKind;
@@ -11,7 +11,7 @@ use crate::wording::{span, who, whose};
 
 pub(super) mod rejection;
 
-/// What happened to one of its leases, as a sentence.
+/// Describes an event in a sentence.
 pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::ElectionStored {
@@ -55,7 +55,7 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
     Some(text)
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::ElectionStored { holder: Some(holder), version, since, .. }
@@ -72,7 +72,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::ElectionStored { holder: Some(holder), .. } => {
@@ -88,8 +88,8 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How its leases stand, for who cannot see them.
-pub(super) fn state(object: &Object, _: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let leases = object.record_of::<ApiServer>().map(|record| &record.leases);
     let leases: Vec<_> = leases
         .into_iter()
@@ -102,8 +102,8 @@ pub(super) fn state(object: &Object, _: u64) -> String {
     if leases.is_empty() { "no leases".to_owned() } else { leases.join(", ") }
 }
 
-/// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
+/// The requests that `client` can send from the action menu.
+pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
     vec![
         button("Run for leader", format!("{client} elect {server} ttl=1min")),
         button("Delete Lease", format!("{client} delete {server} name={server}")),

@@ -1,9 +1,8 @@
-//! What a refusal was about: what came, or what the object knew.
+//! A labeled value on a rejection card: part of the rejected input or of the object's state.
 
-/// Label and value: `token` and `33`.
+/// A label and its value, such as `token` and `33`.
 pub(crate) type Fact = (String, String);
 
-/// One of them.
 pub(crate) fn fact(label: &str, value: impl ToString) -> Fact {
     (label.to_owned(), value.to_string())
 }

@@ -1,4 +1,4 @@
-//! A lease authority: what the page says of it.
+//! UI text and menu actions for a lease authority.
 
 use protocol::trace::{GrantedBy, TraceKind};
 
@@ -10,55 +10,55 @@ use crate::wording::{capital, span, whose};
 
 pub(super) mod rejection;
 
-/// What happened at a lease, as a sentence; `here` is the lease in the middle of one.
-pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
+/// Describes an event in a sentence.
+pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::LeaseGranted { holder, token, ttl_ms, by, .. } => {
-            let how = match by {
+            let cause = match by {
                 GrantedBy::Acquire => "",
                 GrantedBy::ReEntry => " (re-entry by name alone)",
                 GrantedBy::Renewal => " (a renewal)",
                 GrantedBy::Queue => " (first in the queue)",
             };
             format!(
-                "{} is granted to client {holder} for {} with token {token}{how}.",
-                capital(here),
+                "{} is granted to client {holder} for {} with token {token}{cause}.",
+                capital(subject),
                 span(*ttl_ms)
             )
         }
         TraceKind::LeaseRenewed { holder, token, expires_at_ms, clock_ms } => {
             let left = span(expires_at_ms.saturating_sub(*clock_ms));
-            format!("Client {holder} renews {here} for {left} and keeps token {token}.")
+            format!("Client {holder} renews {subject} for {left} and keeps token {token}.")
         }
         TraceKind::LeaseRefused { candidate, holder, remaining_ms, has_lapsed: true } => format!(
-            "Client {candidate} cannot acquire {here}: {holder}'s lease expired, and its \
+            "Client {candidate} cannot acquire {subject}: {holder}'s lease expired, and its \
              lock delay lasts another {}.",
             span(*remaining_ms)
         ),
         TraceKind::LeaseRefused { candidate, holder, remaining_ms, .. } => format!(
-            "Client {candidate} cannot acquire {here}: {holder} holds it for another {}.",
+            "Client {candidate} cannot acquire {subject}: {holder} holds it for another {}.",
             span(*remaining_ms)
         ),
         TraceKind::LeaseExpired { holder, token, .. } => {
-            format!("Client {holder}'s grant of {here} (token {token}) has expired.")
+            format!("Client {holder}'s grant of {subject} (token {token}) has expired.")
         }
         TraceKind::LeaseReleased { holder, token, forced: None } => {
-            format!("Client {holder} releases {here} (token {token}).")
+            format!("Client {holder} releases {subject} (token {token}).")
         }
         TraceKind::LeaseReleased { holder, token, forced: Some(reason) } => {
-            format!("{} is revoked from client {holder} (token {token}): {reason}.", capital(here))
+            format!("{} is revoked from client {holder} (token {token}): {reason}.", capital(subject))
         }
         TraceKind::ReleaseRefused { presented, current } => format!(
             "{} release with token {presented} has no effect: the latest token is {current}.",
             whose(sender)
         ),
         TraceKind::RenewalRefused { presented, current } => {
-            let why = if presented < current {
+            let reason = if presented < current {
                 format!("token {current} has since been issued")
             } else {
                 "that grant has ended or belongs to another client".to_owned()
             };
-            format!("{} renewal with token {presented} is rejected: {why}.", whose(sender))
+            format!("{} renewal with token {presented} is rejected: {reason}.", whose(sender))
         }
         TraceKind::ReleaseRepeated { token } => {
             format!(
@@ -68,21 +68,21 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
         }
         TraceKind::LockDelayBegun { holder, .. } => format!(
             "The lock delay that client {holder} requested begins. No client can acquire \
-             {here} until it ends."
+             {subject} until it ends."
         ),
-        TraceKind::WaiterLeft { holder } => format!("Client {holder} leaves the queue for {here}."),
+        TraceKind::WaiterLeft { holder } => format!("Client {holder} leaves the queue for {subject}."),
         TraceKind::WaiterQueued { holder, position, .. } => {
-            format!("Client {holder} is queued for {here} at position {position}.")
+            format!("Client {holder} is queued for {subject} at position {position}.")
         }
         TraceKind::WaiterTimedOut { holder } => {
-            format!("Client {holder} times out waiting for {here} and leaves the queue.")
+            format!("Client {holder} times out waiting for {subject} and leaves the queue.")
         }
         TraceKind::RequestRepeated { request_id } => {
             format!("Request `{request_id}` is a duplicate and gets the original response.")
         }
         TraceKind::RequestExpired { holder, .. } => {
             format!(
-                "Client {holder}'s request for {here} arrives after its deadline and is rejected."
+                "Client {holder}'s request for {subject} arrives after its deadline and is rejected."
             )
         }
         TraceKind::RequestConflicted { request_id } => {
@@ -92,14 +92,14 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
             )
         }
         TraceKind::TokensExhausted => {
-            format!("{} has exhausted its fencing tokens.", capital(here))
+            format!("{} has exhausted its fencing tokens.", capital(subject))
         }
         _ => return None,
     };
     Some(text)
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::LeaseGranted { token, .. } => format!("granted {token}"),
@@ -123,7 +123,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::LeaseRefused { has_lapsed: true, .. } => Verdict::bad("rejected: lock delay"),
@@ -152,8 +152,8 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, at_ms: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
     let State::Lease(lease) = &object.state else { return String::new() };
     match lease.holder_at(at_ms) {
         Some(holder) => format!("held by {holder} with token {}", lease.token),
@@ -161,8 +161,8 @@ pub(super) fn state(object: &Object, at_ms: u64) -> String {
     }
 }
 
-/// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, lease: &str, _: &Scenario) -> Vec<ByHand> {
+/// The requests that `client` can send from the action menu.
+pub(super) fn menu_actions(client: &str, lease: &str, _: &Scenario) -> Vec<ByHand> {
     vec![
         button("Acquire 1 min", format!("{client} acquire {lease} ttl=1min")),
         button("3 s", format!("{client} acquire {lease} ttl=3s")),

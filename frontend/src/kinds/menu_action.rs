@@ -1,26 +1,26 @@
-//! What a reader can have a client do by hand, as commands of the script language.
+//! Manual actions that the user can have a client perform, expressed as script commands.
 
-/// One control of the tray.
-pub(crate) enum ByHand {
-    /// Does one command.
+/// A control in an action menu.
+pub(crate) enum ByHand/*=>MenuAction*/ {
+    /// A button that runs a fixed command.
     Button {
-        /// What it says.
+        /// The button's text.
         label: String,
-        /// The command.
+        /// The script command to run.
         command: String,
     },
-    /// The same with a number that the reader types.
+    /// A number input and a button that runs a command with that number.
     Number {
-        /// What its button says.
+        /// The button's text.
         label: String,
-        /// What a screen reader says of the field.
+        /// The input's accessible label.
         field: String,
-        /// The command up to the number.
+        /// The command prefix, to which the number is appended.
         command: String,
     },
 }
 
-/// One of them without a number.
+/// Creates a [`MenuAction::Button`].
 pub(crate) fn button(label: impl Into<String>, command: String) -> ByHand {
     ByHand::Button { label: label.into(), command }
 }

@@ -1,4 +1,5 @@
-//! The same input once more, with one rule off: what the machine then does is what the page says.
+//! Reruns a rejected request on the real state machine with one rule off, to show what that rule
+//! prevented.
 
 use protocol::machine::{Effect, Effects};
 use protocol::object::Addressed;
@@ -7,13 +8,13 @@ use protocol::trace::{ObjectRecord, TraceKind};
 
 use crate::playback::Object;
 
-/// The conditions of one more run.
+/// The starting state and rule change for a rerun.
 pub(crate) struct Rerun<'a> {
     /// The object as it was before the event.
     pub(crate) object: &'a Object,
-    /// The rule that is off.
+    /// The rule to turn off.
     pub(crate) rule: &'a str,
-    /// What off means for it.
+    /// The value that turns the rule off.
     pub(crate) off: RuleValue,
     /// The object's own clock at the event.
     pub(crate) clock_ms: u64,
@@ -32,7 +33,7 @@ impl Rerun<'_> {
         Some(record)
     }
 
-    /// What the machine records when it is given this input.
+    /// Runs `input` and any inputs that it defers, and returns the recorded events.
     pub(crate) fn events<M: Addressed>(&self, input: M::Input) -> Option<Vec<TraceKind>> {
         let mut rules = M::Rules::repaired();
         for (rule, value) in self.object.condition.rules.iter() {
@@ -41,14 +42,14 @@ impl Rerun<'_> {
         rules.set(self.rule, &self.off).ok()?;
         let record = self.record().as_ref().and_then(M::record_of).cloned();
         let mut machine = M::restore(record, rules);
-        let mut happened = Vec::new();
+        let mut events = Vec::new();
         let mut inputs = vec![input];
         while let Some(input) = inputs.pop() {
             let mut effects = Effects::<M>::new();
             machine.step(self.clock_ms, input, &mut effects);
             for effect in effects {
                 match effect {
-                    Effect::Record(kind, _) => happened.push(kind),
+                    Effect::Record(kind, _) => events.push(kind),
                     Effect::Defer(input) | Effect::DeferFor(_, input) => inputs.push(input),
                     Effect::Persist(_)
                     | Effect::Keep { .. }
@@ -60,6 +61,6 @@ impl Rerun<'_> {
                 }
             }
         }
-        Some(happened)
+        Some(events)
     }
 }

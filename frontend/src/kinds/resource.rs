@@ -1,4 +1,4 @@
-//! A fenced resource: what the page says of it.
+//! UI text and menu actions for a fenced resource.
 
 use protocol::fence::Guard;
 use protocol::ids::FencingToken;
@@ -12,32 +12,32 @@ use crate::wording::{who, whose};
 
 pub(super) mod rejection;
 
-/// What there is to say without any values.
+/// Placeholder for a resource that has no values.
 pub(crate) const NOTHING_STORED: &str = "nothing stored yet";
 
-/// What happened at a resource, as a sentence; `here` is the resource in the middle of one.
-pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
+/// Describes an event in a sentence.
+pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
     let whose = whose(sender);
     let who = who(sender);
     let text = match event {
         TraceKind::Claimed { token, is_unknown: true, lease } => format!(
-            "{who} claims {here} with token {token}, which lease `{lease}` never issued. \
+            "{who} claims {subject} with token {token}, which lease `{lease}` never issued. \
              The real holder is now locked out."
         ),
         TraceKind::Claimed { token, .. } => {
-            format!("{who} claims {here}, which now rejects tokens below {token}.")
+            format!("{who} claims {subject}, which now rejects tokens below {token}.")
         }
         TraceKind::ClaimRefused { presented, high_water_mark, .. } => format!(
-            "{whose} claim on {here} with token {presented} is rejected: the high-water \
+            "{whose} claim on {subject} with token {presented} is rejected: the high-water \
              mark is {high_water_mark}."
         ),
-        TraceKind::StoreFailed { reason } => format!("The store behind {here} failed. {reason}"),
+        TraceKind::StoreFailed { reason } => format!("The store behind {subject} failed. {reason}"),
         TraceKind::WriteAdmitted { token, key, value, .. } => format!(
             "{whose} write of `{key} = {value}` with token {token} is admitted but not \
              stored yet."
         ),
         TraceKind::WriteApplied { token, key, value, .. } => {
-            format!("{who} writes `{key} = {value}` to {here} with token {token}.")
+            format!("{who} writes `{key} = {value}` to {subject} with token {token}.")
         }
         TraceKind::WriteRepeated { write_id, .. } => {
             format!("Write `{write_id}` is a duplicate and is not applied again.")
@@ -49,9 +49,9 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
             )
         }
         TraceKind::WriteRefused { key, value, presented, high_water_mark, outcome, .. } => {
-            let known = refused_because(here, outcome, *presented, *high_water_mark);
+            let reason = rejection_reason(subject, outcome, *presented, *high_water_mark);
             format!(
-                "{whose} write of `{key} = {value}` with token {presented} is rejected: {known}."
+                "{whose} write of `{key} = {value}` with token {presented} is rejected: {reason}."
             )
         }
         TraceKind::ValueRead { key, value, token, .. } => {
@@ -62,7 +62,7 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
             }
         }
         TraceKind::ReadRefused { key, presented, high_water_mark, .. } => format!(
-            "{whose} read of `{key}` with token {presented} is rejected: {here} has seen \
+            "{whose} read of `{key}` with token {presented} is rejected: {subject} has seen \
              token {high_water_mark}."
         ),
         _ => return None,
@@ -70,21 +70,21 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
     Some(text)
 }
 
-fn refused_because(
-    here: &str,
+fn rejection_reason(
+    subject: &str,
     outcome: &str,
     presented: FencingToken,
     mark: FencingToken,
 ) -> String {
     match outcome {
-        "not_claimed" => format!("token {presented} has not claimed {here}"),
+        "not_claimed" => format!("token {presented} has not claimed {subject}"),
         "gap" => "its sequence number is not the next one".to_owned(),
         "changed" => "the key has changed since it was read".to_owned(),
-        _ => format!("{here} has seen token {mark}"),
+        _ => format!("{subject} has seen token {mark}"),
     }
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::Claimed { token, .. } => format!("claimed {token}"),
@@ -102,7 +102,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::WriteRefused { presented, high_water_mark, outcome, .. } => {
@@ -134,8 +134,8 @@ fn is_strict(object: &Object) -> bool {
     matches!(&object.state, State::Resource(resource) if resource.guard == Guard::Strict)
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, _: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Resource(resource) = &object.state else { return String::new() };
     let values = resource.values.iter();
     let mut values: Vec<_> =
@@ -148,8 +148,8 @@ pub(super) fn state(object: &Object, _: u64) -> String {
     values.into_iter().chain(marks).collect::<Vec<_>>().join(", ")
 }
 
-/// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, resource: &str, _: &Scenario) -> Vec<ByHand> {
+/// The requests that `client` can send from the action menu.
+pub(super) fn menu_actions(client: &str, resource: &str, _: &Scenario) -> Vec<ByHand> {
     vec![
         button("Claim", format!("{client} claim {resource}")),
         button("Read", format!("{client} read {resource} balance")),

@@ -1,15 +1,15 @@
-//! What a rule says, where it comes from, and which case it answers.
+//! User-facing descriptions of rules.
 
-/// A rule in words.
+/// A rule's name, description and references.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Meaning {
-    /// What a person calls it: `strict guard`.
+pub struct Meaning/*=>RuleInfo*/ {
+    /// The display name, such as `strict guard`.
     pub name: &'static str,
-    /// What it says, in one sentence.
+    /// A short description.
     pub sentence: &'static str,
-    /// Where the paper has it; the Leader paper is *The Leader You Never Elected*, the 2PC paper
-    /// *Coordinator Failure Domains in Durable-Object 2PC*.
+    /// The paper and section that cover the rule. The Leader paper is *The Leader You Never
+    /// Elected*; the 2PC paper is *Coordinator Failure Domains in Durable-Object 2PC*.
     pub paper: &'static str,
-    /// The case that it answers, by its number in `lessons/cases.toml`; `–` for none.
+    /// The ID in `lessons/cases.toml` of the failure that the rule prevents, or `–` for none.
     pub case: &'static str,
 }

@@ -45,7 +45,7 @@ step pay "Pay"
   [large] App run gift carol-90 alice+40 bob+50
 "#;
 
-    fn offer(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
+    fn last_button(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
         let scenario = Scenario::new(&parse(SCRIPT).expect("a script"), variant);
         let Some(ByHand::Button { label, command }) =
             kinds::by_hand(kind, "App", name, &scenario).pop()
@@ -58,19 +58,19 @@ step pay "Pay"
 
     #[test]
     fn menus_offer_the_accounts_amounts_and_protocol_of_the_script() {
-        let (label, command) = offer("small", Transaction, "gift");
+        let (label, command) = last_button("small", Transaction, "gift");
         assert_eq!(label, "Run gift: bob +$60, carol -$60");
         assert_eq!(command, "start App run gift bob+60 carol-60 three-phase");
         assert_eq!(
-            offer("large", Transaction, "gift").0,
+            last_button("large", Transaction, "gift").0,
             "Run gift: carol -$90, alice +$40, bob +$50"
         );
-        assert_eq!(offer("small", Account, "carol").0, "Open carol with $250");
+        assert_eq!(last_button("small", Account, "carol").0, "Open carol with $250");
     }
 
     #[test]
     fn objects_that_the_script_does_not_use_get_defaults() {
-        assert_eq!(offer("small", Transaction, "spare").0, "Run spare: alice -$30, bob +$30");
-        assert_eq!(offer("small", Account, "bob").0, "Open bob with $100");
+        assert_eq!(last_button("small", Transaction, "spare").0, "Run spare: alice -$30, bob +$30");
+        assert_eq!(last_button("small", Account, "bob").0, "Open bob with $100");
     }
 }

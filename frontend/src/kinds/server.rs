@@ -1,4 +1,4 @@
-//! A lock server: what the page says of it.
+//! UI text and menu actions for a lock server.
 
 use protocol::server::LockServer;
 use protocol::trace::TraceKind;
@@ -11,32 +11,32 @@ use crate::wording::{capital, span, whose};
 
 pub(super) mod rejection;
 
-/// What happened at a lock server, as a sentence; `here` is the server in the middle of one.
-pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
-    let (at_start, whose) = (capital(here), whose(sender));
+/// Describes an event in a sentence.
+pub(super) fn sentence(server: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
+    let (subject, whose) = (capital(server), whose(sender));
     let text = match event {
         TraceKind::Locked { value, ttl_ms, .. } => {
-            format!("{at_start} grants its lock to `{value}` for {}.", span(*ttl_ms))
+            format!("{subject} grants its lock to `{value}` for {}.", span(*ttl_ms))
         }
         TraceKind::LockRefused { remaining_ms, .. } => format!(
-            "{whose} lock request is rejected: {here} is locked for another {}.",
+            "{whose} lock request is rejected: {server} is locked for another {}.",
             span(*remaining_ms)
         ),
         TraceKind::Unlocked { value, presented } if value == presented => {
-            format!("{at_start} releases the lock held by `{value}`.")
+            format!("{subject} releases the lock held by `{value}`.")
         }
         TraceKind::Unlocked { value, presented } => {
-            format!("{at_start} lets `{presented}` release the lock held by `{value}`.")
+            format!("{subject} lets `{presented}` release the lock held by `{value}`.")
         }
         TraceKind::UnlockRefused { presented } => {
-            format!("{at_start} rejects the unlock: `{presented}` does not hold its lock.")
+            format!("{subject} rejects the unlock: `{presented}` does not hold its lock.")
         }
         _ => return None,
     };
     Some(text)
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::Locked { .. } => "locked",
@@ -48,7 +48,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text.to_owned())
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::Locked { value, .. } => Verdict::holds(format!("locked by {value}")),
@@ -59,8 +59,8 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, at_ms: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
     let clock_ms = at_ms.saturating_add_signed(object.condition.clock_offset_ms);
     let record = object.record_of::<LockServer>();
     record.and_then(|record| record.held_at(clock_ms)).map_or("free".to_owned(), |held| {
@@ -68,8 +68,8 @@ pub(super) fn state(object: &Object, at_ms: u64) -> String {
     })
 }
 
-/// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
+/// The requests that `client` can send from the action menu.
+pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
     let value = format!("value={client}-1");
     vec![
         button(format!("Lock {server}"), format!("{client} lock {server} {value} ttl_ms=10000")),

@@ -1,4 +1,4 @@
-//! A shard coordinator: what the page says of it.
+//! UI text and menu actions for a shard coordinator.
 
 use protocol::trace::TraceKind;
 
@@ -10,19 +10,19 @@ use crate::wording::{capital, whose};
 
 pub(super) mod rejection;
 
-/// What happened at a shard, as a sentence; `here` is the shard in the middle of one.
-pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
+/// Describes an event in a sentence.
+pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
     let whose = whose(sender);
     let text = match event {
         TraceKind::OperationNumbered { number, summary } => {
             format!(
                 "{} assigns sequence number {number} to `{summary}` but has not stored the \
                  result yet.",
-                capital(here)
+                capital(subject)
             )
         }
         TraceKind::OperationApplied { number, summary, .. } => {
-            format!("{} applies `{summary}` as operation {number}.", capital(here))
+            format!("{} applies `{summary}` as operation {number}.", capital(subject))
         }
         TraceKind::OperationRepeated { op_id, number } => {
             format!(
@@ -37,40 +37,40 @@ pub(super) fn sentence(here: &str, sender: Option<&str>, event: &TraceKind) -> O
             )
         }
         TraceKind::OperationMisplaced { client, summary, position, expected } => {
-            let why = if position < expected {
+            let reason = if position < expected {
                 format!("its operation {position} was already applied")
             } else {
                 format!("its operation {expected} has not arrived yet")
             };
-            format!("Client {client}'s `{summary}` is rejected: {why}.")
+            format!("Client {client}'s `{summary}` is rejected: {reason}.")
         }
         TraceKind::OperationRefused { outcome, presented_epoch, current_epoch } => {
             match outcome.as_str() {
                 "sealed" => format!(
-                    "{whose} operation is rejected: {here} is sealed for map epoch \
+                    "{whose} operation is rejected: {subject} is sealed for map epoch \
                      {current_epoch}."
                 ),
                 _ => format!(
-                    "{whose} operation for map epoch {presented_epoch} is rejected: {here} \
+                    "{whose} operation for map epoch {presented_epoch} is rejected: {subject} \
                      is at epoch {current_epoch}."
                 ),
             }
         }
         TraceKind::WorkBegun { n, each_ms, .. } => format!(
             "{} starts {n} operations, one at a time. Each takes {each_ms} ms.",
-            capital(here)
+            capital(subject)
         ),
         TraceKind::WorkDone { n, took_ms, .. } => {
-            format!("{} completes {n} operations in {}.", capital(here), seconds(*took_ms))
+            format!("{} completes {n} operations in {}.", capital(subject), seconds(*took_ms))
         }
         TraceKind::ShardSealed { map_epoch, number } => {
             format!(
                 "{} is sealed for map epoch {map_epoch}, after operation {number}.",
-                capital(here)
+                capital(subject)
             )
         }
         TraceKind::ShardOpened { map_epoch } => {
-            format!("{} opens for map epoch {map_epoch}.", capital(here))
+            format!("{} opens for map epoch {map_epoch}.", capital(subject))
         }
         _ => return None,
     };
@@ -81,7 +81,7 @@ fn seconds(ms: u64) -> String {
     format!("{:.1} s", ms as f64 / 1_000.0)
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::OperationNumbered { number, .. } => format!("assigned {number}"),
@@ -99,7 +99,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::OperationRefused { outcome, presented_epoch, current_epoch } => {
@@ -130,14 +130,14 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, _: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Shard(shard) = &object.state else { return String::new() };
     let sealed = if shard.sealed { ", sealed" } else { "" };
     format!("sequence number {}, map epoch {}{sealed}", shard.number, shard.map_epoch)
 }
 
-/// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, shard: &str, _: &Scenario) -> Vec<ByHand> {
+/// The requests that `client` can send from the action menu.
+pub(super) fn menu_actions(client: &str, shard: &str, _: &Scenario) -> Vec<ByHand> {
     vec![button(format!("+1 on {shard}"), format!("{client} apply {shard} apples+=1 epoch=1"))]
 }

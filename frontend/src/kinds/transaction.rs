@@ -1,4 +1,4 @@
-//! The coordinator of a transaction: what the page says of it.
+//! UI text and menu actions for a transaction coordinator.
 
 use lessons::script::Act;
 use protocol::ids::ObjectKind;
@@ -8,16 +8,16 @@ use protocol::transaction::message::Vote;
 
 use super::menu_action::{ByHand, button};
 use super::scenario::Scenario;
-use super::two_phase::answer_words;
+use super::two_phase::answer_label;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capital, signed_dollars};
 
 pub(super) mod rejection;
 
-/// What happened at a coordinator, as a sentence; `here` is the transaction in the middle of one.
-pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
-    let here = capital(here);
+/// Describes an event in a sentence.
+pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
+    let subject = capital(subject);
     let text = match event {
         TraceKind::PreparingRecorded { legs, alarm_at_ms, .. } => {
             let n_legs = legs.len();
@@ -25,90 +25,90 @@ pub(super) fn sentence(here: &str, _: Option<&str>, event: &TraceKind) -> Option
                 Some(_) => "and sets an alarm as a vote timeout",
                 None => "but sets no alarm",
             };
-            format!("{here} logs PREPARING for {n_legs} participants {alarm}.")
+            format!("{subject} logs PREPARING for {n_legs} participants {alarm}.")
         }
         TraceKind::VoteReceived { account, vote, n_votes, n_legs } => {
-            let vote = vote_words(*vote);
-            format!("{here} has {n_votes} of {n_legs} votes: participant `{account}` voted {vote}.")
+            let vote = format_vote(*vote);
+            format!("{subject} has {n_votes} of {n_legs} votes: participant `{account}` voted {vote}.")
         }
         TraceKind::VoteIgnored { account, vote } => {
             format!(
-                "{here} ignores a vote it is not waiting for: participant `{account}` voted {}.",
-                vote_words(*vote)
+                "{subject} ignores a vote it is not waiting for: participant `{account}` voted {}.",
+                format_vote(*vote)
             )
         }
         TraceKind::PrecommitRecorded { .. } => {
             format!(
-                "{here} logs PRECOMMIT. Before committing, it tells the participants that all \
+                "{subject} logs PRECOMMIT. Before committing, it tells the participants that all \
                  votes were yes."
             )
         }
         TraceKind::BallotBegun { ballot, .. } => {
-            format!("{here} starts ballot {ballot} to learn the votes from the acceptors.")
+            format!("{subject} starts ballot {ballot} to learn the votes from the acceptors.")
         }
         TraceKind::OutcomeLearned { decision, .. } => {
-            format!("{here} learns the outcome from a majority of acceptors: {decision}.")
+            format!("{subject} learns the outcome from a majority of acceptors: {decision}.")
         }
         TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
-            format!("{here} logs COMMIT and can now announce the decision.")
+            format!("{subject} logs COMMIT and can now announce the decision.")
         }
         TraceKind::DecisionRecorded { decision: Decision::Abort, reason, .. } => {
             let reason = reason.as_deref().unwrap_or("recovery").replace('_', " ");
-            format!("{here} logs ABORT ({reason}).")
+            format!("{subject} logs ABORT ({reason}).")
         }
-        TraceKind::OutcomeTold { outcome } => format!("{here} responds to the client: {outcome}."),
+        TraceKind::OutcomeTold { outcome } => format!("{subject} responds to the client: {outcome}."),
         TraceKind::AckReceived { account, decision, answer, n_acked, n_legs } => format!(
-            "{here} has {n_acked} of {n_legs} ACKs. Participant `{account}` responded to \
+            "{subject} has {n_acked} of {n_legs} ACKs. Participant `{account}` responded to \
              the {decision}: {}.",
-            answer_words(*answer)
+            answer_label(*answer)
         ),
         TraceKind::TransactionDone { decision } => {
-            format!("{here} is done: every participant has responded to the {decision}.")
+            format!("{subject} is done: every participant has responded to the {decision}.")
         }
         TraceKind::RecoveryStarted { phase, attempt, fence } => {
             let phase = phase.to_ascii_uppercase();
-            format!("{here} starts recovery from {phase} (attempt {attempt}, epoch {fence}).")
+            format!("{subject} starts recovery from {phase} (attempt {attempt}, epoch {fence}).")
         }
         TraceKind::InquiryAnswered { account, decision: Some(decision) } => {
-            format!("{here} tells participant `{account}` the outcome: {decision}.")
+            format!("{subject} tells participant `{account}` the outcome: {decision}.")
         }
         TraceKind::InquiryAnswered { account, decision: None } => {
-            format!("{here} tells participant `{account}` that it has no decision on record.")
+            format!("{subject} tells participant `{account}` that it has no decision on record.")
         }
-        TraceKind::RunRefused { reason, .. } => format!("{here} rejects the request: {reason}."),
+        TraceKind::RunRefused { reason, .. } => format!("{subject} rejects the request: {reason}."),
         TraceKind::ResolveSent { account, decision, reason } => {
             format!(
-                "{here} forwards an operator's decision to {decision} to participant \
+                "{subject} forwards an operator's decision to {decision} to participant \
                  `{account}`: {reason}."
             )
         }
         TraceKind::MixedFound { account: Some(account), decision, by_hand, .. } => format!(
-            "{here} decided to {decision}, but participant `{account}` ended with \
+            "{subject} decided to {decision}, but participant `{account}` ended with \
              {by_hand}. An operator must reconcile this mixed outcome."
         ),
         TraceKind::WrittenOff { account, decision, reason } => format!(
-            "An operator writes off participant `{account}`: {reason}. {here} stops waiting \
+            "An operator writes off participant `{account}`: {reason}. {subject} stops waiting \
              for it to {decision}."
         ),
         TraceKind::ForgetRefused { reason } => {
-            format!("{here} cannot forget the transaction: {reason}.")
+            format!("{subject} cannot forget the transaction: {reason}.")
         }
         TraceKind::TransactionForgotten => {
-            format!("{here} lets its participants forget the transaction.")
+            format!("{subject} lets its participants forget the transaction.")
         }
         _ => return None,
     };
     Some(text)
 }
 
-fn vote_words(vote: Vote) -> String {
+fn format_vote(vote: Vote) -> String {
     match vote {
         Vote::Yes => "yes".to_owned(),
         Vote::No(reason) => format!("no ({})", reason.as_str().replace('_', " ")),
     }
 }
 
-/// The same in two or three words.
+/// A timeline caption of two or three words.
 pub(super) fn caption(event: &TraceKind) -> Option<String> {
     let text = match event {
         TraceKind::PreparingRecorded { .. } => "PREPARING".to_owned(),
@@ -124,7 +124,7 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
     Some(text)
 }
 
-/// What it decided, beside it on the stage.
+/// The label that the diagram shows beside the object after an event.
 pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     Some(match event {
         TraceKind::VoteReceived { n_votes, n_legs, .. } => {
@@ -151,15 +151,15 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
     })
 }
 
-/// How it stands, for who cannot see it.
-pub(super) fn state(object: &Object, _: u64) -> String {
+/// Describes the object's state for screen readers.
+pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Transaction(record) = &object.state else { return String::new() };
     let phase = record.phase.as_str().replace('_', " ");
     format!("{phase}, {} still to acknowledge", record.n_pending())
 }
 
-/// What a client can ask of it by hand.
-pub(super) fn by_hand(client: &str, transaction: &str, scenario: &Scenario) -> Vec<ByHand> {
+/// The requests that `client` can send from the action menu.
+pub(super) fn menu_actions(client: &str, transaction: &str, scenario: &Scenario) -> Vec<ByHand> {
     let recover =
         button(format!("Recover {transaction}"), format!("{client} recover {transaction}"));
     [recover].into_iter().chain(run_button(client, transaction, scenario)).collect()

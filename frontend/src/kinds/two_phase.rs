@@ -1,11 +1,11 @@
-//! What accounts and coordinators of transactions have in common.
+//! UI text shared by two-phase commit participants and coordinators.
 
 use protocol::transaction::message::Answer;
 
 use super::rule_info::Meaning;
 
-/// What an account answers to a decision.
-pub(super) fn answer_words(answer: Answer) -> &'static str {
+/// Describes a participant's response to a decision.
+pub(super) fn answer_label(answer: Answer) -> &'static str {
     match answer {
         Answer::Applied => "applied",
         Answer::Already => "already applied",
@@ -16,8 +16,9 @@ pub(super) fn answer_words(answer: Answer) -> &'static str {
     }
 }
 
-/// The rules of accounts and coordinators: one set for both, since each relies on the other.
-pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
+/// Describes a participant or coordinator rule. They share one rule set, because each side relies
+/// on the other's rules.
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match rule {
         "write_once_decision" => (
             "write-once decision",

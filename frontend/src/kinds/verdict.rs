@@ -1,41 +1,40 @@
-//! What an object has decided, in a few words beside it on the stage.
+//! Short labels that show an object's latest decision beside it in the diagram.
 
-/// The words, and what news they are.
+/// A label and its style.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Verdict {
-    /// What they say.
     pub(crate) text: String,
-    /// As the style sheet has it.
+    /// The CSS class that colors the label.
     pub(crate) class: &'static str,
 }
 
 impl Verdict {
-    /// Something was done.
+    /// An operation succeeded.
     pub(crate) fn good(text: impl Into<String>) -> Self {
         Self { text: text.into(), class: "good" }
     }
 
-    /// Something was refused or lost.
+    /// A request was rejected, or something was lost.
     pub(crate) fn bad(text: impl Into<String>) -> Self {
         Self { text: text.into(), class: "bad" }
     }
 
-    /// Somebody holds something.
+    /// A client holds a lease, lock or claim.
     pub(crate) fn holds(text: impl Into<String>) -> Self {
         Self { text: text.into(), class: "holds" }
     }
 
-    /// Somebody waits to be told.
+    /// A participant is in doubt, or has decided without the coordinator.
     pub(crate) fn doubt(text: impl Into<String>) -> Self {
         Self { text: text.into(), class: "doubt" }
     }
 
-    /// A person has set something.
+    /// The user or script injected a fault, or changed a rule or clock.
     pub(crate) fn fault(text: impl Into<String>) -> Self {
         Self { text: text.into(), class: "fault" }
     }
 
-    /// No more than a step on the way.
+    /// A neutral, intermediate step.
     pub(crate) fn soft(text: impl Into<String>) -> Self {
         Self { text: text.into(), class: "soft" }
     }

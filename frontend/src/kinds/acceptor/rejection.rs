@@ -1,4 +1,4 @@
-//! Why an acceptor says no, and what it would have done without the rule.
+//! Explains rejections by a Paxos Commit acceptor.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -10,28 +10,27 @@ use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Snapshot};
 
-/// What came, and what the acceptor knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let TraceKind::BallotRefused { ballot, promised, .. } = event else { return None };
     Some((fact("ballot", ballot), fact("promised ballot", promised)))
 }
 
-/// What would have happened with the rule off. The votes are not in the event, so it is asked for
-/// a promise.
+/// Reruns the rejected ballot. The event omits the votes, so this sends a request for a promise.
 pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     let TraceKind::BallotRefused { transaction, ballot, .. } = &event.kind else { return None };
     let (from, ballot) = (NodeId::Object(ObjectKind::Transaction, transaction.clone()), *ballot);
-    let question = Message::Ballot { transaction: None, ballot };
-    rerun.events::<Acceptor>(AcceptorInput::Received(from, question))
+    let request = Message::Ballot { transaction: None, ballot };
+    rerun.events::<Acceptor>(AcceptorInput::Received(from, request))
 }
 
-/// Its sentence says it all.
+/// Always `None`: the event's own sentence describes the consequence.
 pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
     None
 }
 
-/// The rule of an acceptor.
-pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
+/// Describes a rule of a Paxos Commit acceptor.
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, case) = match rule {
         "keep_promise" => (
             "ballot promises",

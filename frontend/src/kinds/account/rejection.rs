@@ -1,7 +1,7 @@
-//! Why an account says no, and what it would have done without the rule.
+//! Explains rejections by an account (a two-phase commit participant).
 //!
-//! Only what the log carries is run again: the account is asked with a round of its own, so
-//! nothing is claimed about the rule of rounds.
+//! A rerun can use only what the event records. The coordinator's epoch is not recorded, so
+//! stale-epoch rejections are not rerun.
 
 use protocol::ids::Name;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -10,33 +10,33 @@ use protocol::transaction::message::{Answer, Message};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-pub(crate) use crate::kinds::two_phase::meaning;
+pub(crate) use crate::kinds::two_phase::rule_info;
 use crate::playback::{Object, Snapshot};
 use crate::wording::{dollars, signed_dollars};
 
-/// What came, and what the account knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
-    let older = |transaction: &Name| {
+    let stale_epoch = |transaction: &Name| {
         let hold = object.record_of::<Account>().and_then(|record| record.holds.get(transaction));
         let seen = hold.map_or(0, |hold| hold.fence);
         (fact("message epoch", "stale"), fact("current epoch", seen))
     };
     Some(match event {
         TraceKind::PrepareRefused { transaction, reason, .. } if reason == "stale_coordinator" => {
-            older(transaction)
+            stale_epoch(transaction)
         }
-        TraceKind::DecisionRefused { transaction, answer: Answer::Stale, .. } => older(transaction),
+        TraceKind::DecisionRefused { transaction, answer: Answer::Stale, .. } => stale_epoch(transaction),
         TraceKind::PrepareRefused { under: Some(grant), reason, .. } if reason == "fenced" => {
             let record = object.record_of::<Account>();
             let mark = record.and_then(|record| record.marks.get(&grant.lease).copied());
             (fact("token", grant.token), fact("high-water mark", mark.unwrap_or(0)))
         }
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
-            let known = match reason.as_str() {
+            let state = match reason.as_str() {
                 "insufficient_funds" => fact("available", dollars(*available)),
                 other => fact("state", other.replace('_', " ")),
             };
-            (fact("PREPARE", format!("{} for {transaction}", signed_dollars(*delta))), known)
+            (fact("PREPARE", format!("{} for {transaction}", signed_dollars(*delta))), state)
         }
         TraceKind::DecisionRefused { transaction, decision, answer } => {
             (fact("decision", format!("{decision} {transaction}")), fact("state", answer.as_str()))
@@ -45,14 +45,13 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
     })
 }
 
-/// What would have happened with a rule off; nothing when the event does not carry enough to ask
-/// again.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     rerun.events::<Account>(input(event)?)
 }
 
-/// The prepare that was refused. Its round is not in the event: the first will do, except
-/// for a refusal because of the round.
+/// Rebuilds the rejected PREPARE. The event omits the coordinator's epoch, so this uses epoch 1
+/// and returns `None` if the epoch caused the rejection.
 fn input(event: &TraceEvent) -> Option<AccountInput> {
     let TraceKind::PrepareRefused { transaction, leg, delta, reason, under, .. } = &event.kind
     else {
@@ -66,23 +65,23 @@ fn input(event: &TraceEvent) -> Option<AccountInput> {
     Some(AccountInput::Received(transaction.clone(), prepare))
 }
 
-/// What the event would have led to.
+/// Describes the overdraft that a yes vote would risk.
 pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
     let TraceKind::Prepared { delta, .. } = event else { return None };
     overdraft(object.node.name(), *delta, object.record_of::<Account>()?)
 }
 
-/// What a Yes to this would lead to, if it is more than is available.
+/// Describes the effect of voting yes on `delta`, if the debit exceeds the available funds.
 fn overdraft(name: &str, delta: i64, record: &AccountRecord) -> Option<String> {
     let (balance, available) = (record.balance?, record.available());
-    let rest = available.checked_add(delta)?;
-    (rest < 0).then(|| {
+    let remaining = available.checked_add(delta)?;
+    (remaining < 0).then(|| {
         format!(
             "Participant `{name}` would vote yes, although ${} of its ${balance} is already \
              reserved. If every prepared transaction commits, the account is overdrawn by \
              ${}.",
             balance - available,
-            -rest
+            -remaining
         )
     })
 }

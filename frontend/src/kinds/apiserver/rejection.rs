@@ -1,4 +1,4 @@
-//! Why an API server says no, and what it would have done without the rule.
+//! Explains rejections by a Kubernetes API server.
 
 use protocol::apiserver::{ApiServer, ApiserverInput, LeaseSpec, PutLease};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -8,14 +8,14 @@ use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Snapshot};
 
-/// What came, and what the server knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let TraceKind::ElectionRefused { presented, current, leader, .. } = event else { return None };
     let leader = leader.as_ref().map_or(String::new(), |leader| format!(", {leader} leads"));
     Some((fact("request version", presented), fact("stored version", format!("{current}{leader}"))))
 }
 
-/// What would have happened with a rule off.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     let TraceKind::ElectionRefused { lease, candidate, presented, .. } = &event.kind else {
         return None;
@@ -34,13 +34,13 @@ pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Opti
     }))
 }
 
-/// Its sentence says it all.
+/// Always `None`: the event's own sentence describes the consequence.
 pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
     None
 }
 
-/// The rules of an API server.
-pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
+/// Describes a rule of a Kubernetes API server.
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence) = match rule {
         "check_version" => (
             "optimistic concurrency",

@@ -1,4 +1,4 @@
-//! Why a lease authority says no, and what it would have done without the rule.
+//! Explains rejections by a lease authority.
 
 use protocol::ids::TtlMs;
 use protocol::lease::{Acquire, LeaseAuthority, LeaseInput, Renew};
@@ -10,7 +10,7 @@ use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Snapshot, State};
 use crate::wording::span;
 
-/// What came, and what the authority knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     Some(match event {
         TraceKind::LeaseRefused { candidate, holder, remaining_ms, has_lapsed: true } => (
@@ -36,8 +36,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
     })
 }
 
-/// What would have happened with a rule off; nothing when the event does not carry enough to ask
-/// again.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
@@ -46,6 +45,7 @@ pub(crate) fn rerun(
     rerun.events::<LeaseAuthority>(input(event, before)?)
 }
 
+/// Rebuilds the rejected renewal or the expired acquire request.
 fn input(event: &TraceEvent, before: &Snapshot) -> Option<LeaseInput> {
     Some(match &event.kind {
         TraceKind::RenewalRefused { presented, .. } => {
@@ -71,7 +71,7 @@ fn input(event: &TraceEvent, before: &Snapshot) -> Option<LeaseInput> {
     })
 }
 
-/// What the event would have led to.
+/// Describes the risk of a grant that a rerun made.
 pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
     match (event, &object.state) {
         (
@@ -89,8 +89,8 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
     }
 }
 
-/// The rules of a lease authority.
-pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
+/// Describes a rule of a lease authority.
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match rule {
         "renew_proves_grant" => (
             "renewal requires the token",

@@ -1,4 +1,4 @@
-//! Why a fenced resource says no, and what it would have done without the rule.
+//! Explains rejections by a fenced resource.
 
 use protocol::fence::{Claim, FenceInput, FencedResource, Read, Write};
 use protocol::ids::{Label, Name, Value};
@@ -9,15 +9,15 @@ use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Snapshot, State};
 
-/// What came, and what the resource knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     Some(match event {
         TraceKind::WriteRefused { lease, presented, outcome, .. } if outcome == "not_claimed" => {
-            (fact("token", presented), fact("claimed by", claimed(object, lease)))
+            (fact("token", presented), fact("claimed by", claiming_token(object, lease)))
         }
         TraceKind::WriteRefused { outcome, key, kept, .. } if outcome == "changed" => {
-            let now = kept.map_or("no value".to_owned(), |kept| kept.to_string());
-            (fact("based on", "an older version"), fact(key.as_str(), now))
+            let current = kept.map_or("no value".to_owned(), |kept| kept.to_string());
+            (fact("based on", "an older version"), fact(key.as_str(), current))
         }
         TraceKind::WriteRefused { presented, high_water_mark, .. }
         | TraceKind::ClaimRefused { presented, high_water_mark, .. }
@@ -31,20 +31,20 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
     })
 }
 
-/// The token that has claimed the fence of this lease.
-fn claimed(object: &Object, lease: &Label) -> String {
+/// The token that last claimed the fence for `lease`, or `none`.
+fn claiming_token(object: &Object, lease: &Label) -> String {
     let State::Resource(resource) = &object.state else { return String::new() };
     let scope = format!("lease/{lease}");
     let fence = resource.fences.iter().find(|fence| fence.scope == scope && fence.claimed > 0);
     fence.map_or("none".to_owned(), |fence| fence.claimed.to_string())
 }
 
-/// What would have happened with a rule off; nothing when the event does not carry enough to ask
-/// again.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     rerun.events::<FencedResource>(input(event)?)
 }
 
+/// Rebuilds the rejected write, claim or read.
 fn input(event: &TraceEvent) -> Option<FenceInput> {
     Some(match &event.kind {
         TraceKind::WriteRefused { lease, key, value, presented, .. } => FenceInput::Write(Write {
@@ -70,7 +70,7 @@ fn name(label: &Label) -> Option<Name> {
     Name::try_from(label.as_str()).ok()
 }
 
-/// What the event would have done to what is stored.
+/// Describes how a write that a rerun applied would change the stored value.
 pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
     match (event, &object.state) {
         (TraceKind::WriteApplied { key, value, token, .. }, State::Resource(resource)) => {
@@ -97,8 +97,8 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
     }
 }
 
-/// The rules of a fenced resource.
-pub(crate) fn meaning(rule: &str, setting: &str) -> Option<Meaning> {
+/// Describes a rule of a fenced resource.
+pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match (rule, setting) {
         ("guard", "strict") => (
             "strict guard",

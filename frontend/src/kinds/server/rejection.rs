@@ -1,4 +1,4 @@
-//! Why a lock server says no, and what it would have done without the rule.
+//! Explains rejections by a lock server.
 
 use protocol::server::{LockServer, ServerInput, Unlock};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -9,7 +9,7 @@ use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Snapshot};
 use crate::wording::span;
 
-/// What came, and what the server knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     let record = object.record_of::<LockServer>();
     let held = record.and_then(|record| record.held.as_ref());
@@ -26,19 +26,19 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
     })
 }
 
-/// What would have happened with a rule off.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
     let TraceKind::UnlockRefused { presented } = &event.kind else { return None };
     rerun.events::<LockServer>(ServerInput::Unlock(Unlock { value: presented.clone() }))
 }
 
-/// Its sentence says it all.
+/// Always `None`: the event's own sentence describes the consequence.
 pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
     None
 }
 
-/// The rules of a lock server.
-pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
+/// Describes a rule of a lock server.
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence) = match rule {
         "first_come" => (
             "first come, first served",

@@ -1,4 +1,4 @@
-//! Why a shard coordinator says no, and what it would have done without the rule.
+//! Explains rejections by a shard coordinator.
 
 use protocol::shard::{Apply, ShardCoordinator, ShardInput};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -8,7 +8,7 @@ use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::Meaning;
 use crate::playback::{Object, Snapshot, State};
 
-/// What came, and what the shard knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     Some(match event {
         TraceKind::OperationRefused { presented_epoch, current_epoch, .. } => {
@@ -24,8 +24,7 @@ pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     })
 }
 
-/// What would have happened with a rule off; nothing when the event does not carry enough to ask
-/// again.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
@@ -34,6 +33,7 @@ pub(crate) fn rerun(
     rerun.events::<ShardCoordinator>(input(event, before)?)
 }
 
+/// Rebuilds the rejected operation from the request message that caused the event.
 fn input(event: &TraceEvent, before: &Snapshot) -> Option<ShardInput> {
     let map_epoch = match &event.kind {
         TraceKind::OperationRefused { presented_epoch, .. } => *presented_epoch,
@@ -50,13 +50,13 @@ fn input(event: &TraceEvent, before: &Snapshot) -> Option<ShardInput> {
     Some(ShardInput::Apply(Apply { op, op_id: None, map_epoch, client: None, seq: None }))
 }
 
-/// Its sentence says it all.
+/// Always `None`: the event's own sentence describes the consequence.
 pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
     None
 }
 
-/// The rules of a shard coordinator.
-pub(crate) fn meaning(rule: &str, _: &str) -> Option<Meaning> {
+/// Describes a rule of a shard coordinator.
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
     let (name, sentence, paper, case) = match rule {
         "sealed" => (
             "sealed shard",

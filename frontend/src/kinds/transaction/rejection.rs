@@ -1,16 +1,17 @@
-//! Why the coordinator of a transaction says no, and what it would have done without the rule.
+//! Explains rejections by a transaction coordinator.
 //!
-//! It is asked again only when nothing of the transaction is in its memory alone.
+//! A rerun restores the coordinator from its record. It is skipped while a transaction is
+//! undecided, because some of that state exists only in memory.
 
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::coordinator::{Phase, Run, TxnCoordinator, TxnInput};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-pub(crate) use crate::kinds::two_phase::meaning;
+pub(crate) use crate::kinds::two_phase::rule_info;
 use crate::playback::{Object, Snapshot, State};
 
-/// What came, and what the coordinator knew.
+/// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     match event {
         TraceKind::RunRefused { .. } if has_lost_log(object) => {
@@ -23,8 +24,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
     }
 }
 
-/// What would have happened with a rule off; nothing when the event does not carry enough to ask
-/// again.
+/// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
 pub(crate) fn rerun(
     rerun: &Rerun<'_>,
     event: &TraceEvent,
@@ -33,7 +33,7 @@ pub(crate) fn rerun(
     rerun.events::<TxnCoordinator>(input(event, before, rerun.object)?)
 }
 
-/// The run that was refused.
+/// Rebuilds the rejected run request.
 fn input(event: &TraceEvent, before: &Snapshot, object: &Object) -> Option<TxnInput> {
     let State::Transaction(record) = &object.state else { return None };
     if !matches!(event.kind, TraceKind::RunRefused { .. })
