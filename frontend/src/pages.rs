@@ -1,4 +1,4 @@
-//! One file for each route.
+//! One module per route.
 
 pub(crate) mod model_checker;
 pub(crate) mod embed;

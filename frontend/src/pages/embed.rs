@@ -1,7 +1,7 @@
-//! A scene within somebody else's page: to be stepped through, and nothing else.
+//! A scenario embedded in another site's page, with only Back and Next controls.
 //!
-//! Invariant: it plays in the reader's browser. A page with a million readers costs the copy that
-//! serves it no object.
+//! Invariant: it is always simulated in the browser, so readers of a popular page create no
+//! Durable Objects on the deployment.
 
 use leptos::prelude::*;
 
@@ -22,8 +22,8 @@ use crate::sharing::opening::{self, Opening};
 /// `/embed`
 #[component]
 pub(crate) fn EmbedPage() -> impl IntoView {
-    let opened = arrival(opening::of_address());
-    move || match opened.get() {
+    let loaded = arrival(opening::of_address());
+    move || match loaded.get() {
         None => view! { <main id="main" class="embedded" aria-busy="true"></main> }.into_any(),
         Some(Err(problem)) => {
             view! { <main id="main" class="embedded"><p role="alert">{problem}</p></main> }
@@ -47,24 +47,24 @@ fn Embedded(opening: Opening) -> impl IntoView {
     let snapshot = session.snapshot();
     let n_steps = steps.len();
     let is_last = move || session.step.get() >= n_steps;
-    let on = move || {
+    let advance = move || {
         if !untrack(is_last) {
             session.next();
         }
     };
-    keys::listen(move |wish| match wish {
-        KeyAction::Next => on(),
+    keys::listen(move |action| match action {
+        KeyAction::Next => advance(),
         KeyAction::Back => session.back(),
         _ => {}
     });
-    let place = move || match session.step.get() {
+    let step_label = move || match session.step.get() {
         0 => title.clone(),
         step => {
             format!("{step} of {n_steps}: {}", steps.get(step - 1).cloned().unwrap_or_default())
         }
     };
-    // The same scene, with all its controls, where there is room for them.
-    let workbench = format!("/lab{}", window().location().hash().unwrap_or_default());
+    // The sandbox opens the same scenario with all its controls.
+    let sandbox_url = format!("/lab{}", window().location().hash().unwrap_or_default());
     let point = Signal::derive(move || point(session));
     view! {
         <main id="main" class="embedded" tabindex="-1">
@@ -85,13 +85,13 @@ fn Embedded(opening: Opening) -> impl IntoView {
                     type="button"
                     data-testid="next"
                     disabled=move || is_last() || session.stepping.get()
-                    on:click=move |_| on()
+                    on:click=move |_| advance()
                 >
                     "Next"
                     <Icon name="next" />
                 </button>
-                <p data-testid="step">{place}</p>
-                <a href=workbench target="_blank" rel="noopener">"Open in the sandbox"</a>
+                <p data-testid="step">{step_label}</p>
+                <a href=sandbox_url target="_blank" rel="noopener">"Open in the sandbox"</a>
             </footer>
             <LiveSentence playback=session.playback cursor=session.cursor />
         </main>

@@ -1,4 +1,4 @@
-//! The home page's opening scenario. The rest of the page is static HTML.
+//! The home page's interactive demo. The rest of the page is static HTML.
 
 mod clients;
 mod demo;
@@ -6,11 +6,11 @@ mod scenario;
 
 use leptos::prelude::*;
 
-use demo::Opening;
-use scenario::Story;
+use demo::Demo;
+use scenario::DemoState;
 
 /// `/`
 #[component]
 pub(crate) fn HomePage() -> impl IntoView {
-    view! { <Opening story=Story::new() /> }
+    view! { <Demo demo=DemoState::new() /> }
 }

@@ -1,6 +1,5 @@
-//! A lesson: prose on the left, the stage on the right with details below it, and
-//! one bar at the bottom. On a phone they follow one another: the words of the step, the stage,
-//! what came of it, the details.
+//! The lesson page: text on the left, the diagram and detail panels on the right, and the playback
+//! bar at the bottom. On a phone they stack: step text, diagram, step result, detail panels.
 
 mod compare;
 mod crash_points;
@@ -45,42 +44,43 @@ use prose::Prose;
 /// `/lessons/{slug}`
 #[component]
 pub(crate) fn LessonPage(slug: String) -> impl IntoView {
-    let step = asked_step().map(|(_, step)| step).unwrap_or_default();
-    let today = former_names::lesson_with(&slug, &step);
-    if today != slug {
-        lead_on(today);
+    let step = linked_step().map(|(_, step)| step).unwrap_or_default();
+    let current_slug = former_names::lesson_with(&slug, &step);
+    if current_slug != slug {
+        redirect_to(current_slug);
     }
     let lesson = arrival(load(slug.clone()));
     move || match lesson.get() {
-        None => waiting(),
-        Some(Err(problem)) => missing(&problem),
+        None => loading_view(),
+        Some(Err(error)) => error_view(&error),
         Some(Ok(lesson)) => view! { <LessonPlayer lesson=lesson slug=slug.clone() /> }.into_any(),
     }
 }
 
-/// The step that a link asks for: `?rules=published&step=second`.
-fn asked_step() -> Option<(String, String)> {
+/// The variant and step in the URL's query string, such as `?rules=published&step=second`.
+fn linked_step() -> Option<(String, String)> {
     let search = web_sys::window()?.location().search().ok()?;
     let query = UrlSearchParams::new_with_str(&search).ok()?;
     Some((query.get("rules")?, query.get("step")?))
 }
 
-/// Takes it out of the address, so that a reload goes on where the reader is.
-fn take_asked_step() -> Option<(String, String)> {
-    let asked = asked_step()?;
+/// Returns the linked step and removes it from the URL, so that a reload resumes where the learner
+/// left off.
+fn take_linked_step() -> Option<(String, String)> {
+    let linked = linked_step()?;
     let path = web_sys::window()?.location().pathname().ok()?;
     replace_address(&path)?;
-    Some(asked)
+    Some(linked)
 }
 
-/// To the lesson that has the step today, with the same question.
-fn lead_on(slug: &str) {
+/// Redirects to the lesson that now contains the linked step, keeping the query string.
+fn redirect_to(slug: &str) {
     let Some(location) = web_sys::window().map(|window| window.location()) else { return };
     let search = location.search().unwrap_or_default();
     let _ = location.replace(&format!("/lessons/{slug}{search}"));
 }
 
-fn waiting() -> AnyView {
+fn loading_view() -> AnyView {
     view! {
         <main id="main" class="lone" aria-busy="true" tabindex="-1">
             <p class="soft">"Loading the lesson…"</p>
@@ -89,40 +89,40 @@ fn waiting() -> AnyView {
     .into_any()
 }
 
-pub(crate) fn missing(problem: &str) -> AnyView {
+pub(crate) fn error_view(message: &str) -> AnyView {
     set_title("Not found");
-    let problem = problem.to_owned();
+    let message = message.to_owned();
     view! {
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Lesson unavailable"</p>
-            <h1 class="serif">{problem}</h1>
+            <h1 class="serif">{message}</h1>
             <p class="serif">"Reload the page, or choose from " <a href="/">"all lessons"</a> "."</p>
         </main>
     }
     .into_any()
 }
 
-/// A lesson that has arrived; without a slug its place is not kept.
+/// Plays a loaded lesson. Progress is not saved if `slug` is empty.
 #[component]
 pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     set_title(&lesson.entry.heading());
     let script = match script::parse(&lesson.script) {
         Ok(script) => script,
-        Err(error) => return missing(&format!("This lesson's script is invalid: {error}")),
+        Err(error) => return error_view(&format!("This lesson's script is invalid: {error}")),
     };
     let session = Session::for_lesson(&slug, script, &lesson);
     let room = use_context::<InRoom>();
-    let is_led = room.is_some_and(|room| room.role == Role::Attendee);
-    match (room, take_asked_step()) {
+    let is_attendee = room.is_some_and(|room| room.role == Role::Attendee);
+    match (room, take_linked_step()) {
         (Some(room), _) => (room.hooks.begin)(room, session, &lesson, next::press_button),
         (None, Some((rules, step))) => session.start_at(&rules, &step),
         (None, None) => session.resume_or_start(),
     }
     session.heed_other_tabs();
-    let is_presenter = room.filter(|room| room.role == Role::Presenter);
-    let goes_on =
-        move || !is_presenter.is_some_and(|room| (room.hooks.intercept_next)(room, session));
-    let ask_label = Signal::derive(move || match is_presenter {
+    let presenter_room = room.filter(|room| room.role == Role::Presenter);
+    let may_advance =
+        move || !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session));
+    let ask_label = Signal::derive(move || match presenter_room {
         None => "Predict first",
         Some(room) if room.is_voting_open() => "Close voting",
         Some(_) => "See what happens",
@@ -132,12 +132,12 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let pane = figure::initial_pane();
     let tray = RwSignal::new(false);
     let keys_open = RwSignal::new(false);
-    let presents = present_mode();
+    let is_presenting = present_mode();
     let compare_open = RwSignal::new(false);
     let can_compare = lesson.variants.len() > 1;
     let lesson = Arc::new(lesson);
     let on_next = Callback::new(move |()| {
-        if goes_on() {
+        if may_advance() {
             next::press_button(session);
         }
     });
@@ -151,37 +151,37 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             (None, step) => session.run_again(step.saturating_sub(1)),
         }
     });
-    let asked = Arc::clone(&lesson);
-    keys::listen(move |wish| match wish {
-        // Somebody else goes on.
-        wish if is_led
-            && !matches!(wish, KeyAction::Present | KeyAction::Keys | KeyAction::Close) => {}
+    let lesson_for_keys = Arc::clone(&lesson);
+    keys::listen(move |action| match action {
+        // The presenter controls playback for attendees.
+        action if is_attendee
+            && !matches!(action, KeyAction::Present | KeyAction::Keys | KeyAction::Close) => {}
         KeyAction::Back
-            if is_presenter.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
-        KeyAction::Next if !goes_on() => {}
+            if presenter_room.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
+        KeyAction::Next if !may_advance() => {}
         KeyAction::Next => next::press_key(session, narrow),
-        KeyAction::Chapter(nth) if next::mark_option(session, &asked, nth) => {}
+        KeyAction::Chapter(nth) if next::select_option(session, &lesson_for_keys, nth) => {}
         KeyAction::Compare if can_compare => compare_open.update(|open| *open = !*open),
         KeyAction::Break => tray.update(|open| *open = !*open),
         KeyAction::Keys => keys_open.set(true),
-        KeyAction::Present => presents.update(|on| *on = !*on),
+        KeyAction::Present => is_presenting.update(|on| *on = !*on),
         KeyAction::Close if tray.get_untracked() => tray.set(false),
-        KeyAction::Close => presents.set(false),
-        wish => move_about(session, wish),
+        KeyAction::Close => is_presenting.set(false),
+        action => move_about(session, action),
     });
 
-    begin_in_sight(session, narrow);
+    scroll_on_step_change(session, narrow);
     let snapshot = session.snapshot();
-    // What can be done by hand is done to the lab as it is now, whatever is being looked at.
+    // Manual actions apply to the lab's latest state, wherever the cursor is.
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let chapters = chapters(session, &lesson);
-    let (way_up, above) = match lesson.entry.slug.is_empty() {
+    let (parent_url, parent_title) = match lesson.entry.slug.is_empty() {
         true => ("/break", "Model checker"),
         false => ("/#course", lesson.entry.part.title()),
     };
     let crumb = view! {
         <p class="crumb">
-            <a href=way_up>{above}</a>
+            <a href=parent_url>{parent_title}</a>
             <span aria-hidden="true">"/"</span>
             <b>{lesson.entry.heading()}</b>
         </p>
@@ -190,7 +190,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let on_source = Callback::new(move |()| pane.set("source"));
     let heading = Signal::stored(lesson.entry.title.clone());
     let title = lesson.entry.title.clone();
-    let shown = Memo::new(move |_| {
+    let shared = Memo::new(move |_| {
         let mut script = (*session.script()).clone();
         script.title.clone_from(&title);
         let step = session.step.get().min(session.n_steps());
@@ -199,7 +199,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     view! {
         <div
             class="lesson-page"
-            data-presents=move || presents.get().then_some("")
+            data-presents=move || is_presenting.get().then_some("")
             data-role=room.map(|room| room.role.word())
         >
             <Toolbar crumb=crumb>
@@ -218,7 +218,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                         }
                     })}
                 <Badge lab_view=session />
-                {(can_compare && !is_led)
+                {(can_compare && !is_attendee)
                     .then(|| {
                         view! {
                             <button
@@ -233,8 +233,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                             </button>
                         }
                     })}
-                <PresentButton is_on=presents />
-                {room.is_none().then(|| view! { <Share lab_view=session title=heading scenario=Some(shown.into()) /> })}
+                <PresentButton is_on=is_presenting />
+                {room.is_none().then(|| view! { <Share lab_view=session title=heading scenario=Some(shared.into()) /> })}
                 <KeysButton open=keys_open />
             </Toolbar>
             <main
@@ -250,12 +250,12 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             </main>
             <div class="lesson-notices">
                 {room.map(|room| (room.hooks.notices)(room))}
-                <DivergenceNotice session is_attendee=is_led />
-                {(!is_led).then(|| view! { <Notices lab_view=session on_again=on_again /> })}
-                {is_led.then(|| attendee_lab_notice(session.link))}
+                <DivergenceNotice session is_attendee />
+                {(!is_attendee).then(|| view! { <Notices lab_view=session on_again=on_again /> })}
+                {is_attendee.then(|| attendee_lab_notice(session.link))}
             </div>
             {match room {
-                Some(room) if is_led => (room.hooks.attendee_bar)(room, session),
+                Some(room) if is_attendee => (room.hooks.attendee_bar)(room, session),
                 _ => {
                     view! {
                         <PlaybackBar session=session chapters=chapters tray=tray on_next=on_next ask_label=ask_label />
@@ -272,20 +272,20 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     .into_any()
 }
 
-/// On a phone a new step begins with its words if there is a question to read, or nothing to watch.
-/// Else the picture is in sight, and as many of the words as there is room for above it.
-fn begin_in_sight(session: Session, narrow: RwSignal<bool>) {
-    Effect::new(move |before: Option<usize>| {
+/// On a phone, scrolls when the step changes. A step with a question, or with nothing to watch,
+/// starts at its text. Other steps show the diagram, with as much text above it as fits.
+fn scroll_on_step_change(session: Session, narrow: RwSignal<bool>) {
+    Effect::new(move |previous: Option<usize>| {
         let step = session.step.get();
-        if narrow.get_untracked() && before.is_some_and(|before| before != step) {
-            let is_for_words =
+        if narrow.get_untracked() && previous.is_some_and(|previous| previous != step) {
+            let starts_at_text =
                 untrack(|| is_between_steps(session) || session.waits_for_answer(step));
             scroll::after_paint(move || {
                 scroll_up();
-                // The picture with its sentence, without what stands below it.
-                let picture = by_id("stage").and_then(|stage| stage.first_element_child());
-                if let (false, Some(picture)) = (is_for_words, picture) {
-                    scroll::end_with(&picture);
+                // The diagram and its caption, without the controls below them.
+                let diagram = by_id("stage").and_then(|stage| stage.first_element_child());
+                if let (false, Some(diagram)) = (starts_at_text, diagram) {
+                    scroll::end_with(&diagram);
                 }
             });
         }
@@ -293,6 +293,7 @@ fn begin_in_sight(session: Session, narrow: RwSignal<bool>) {
     });
 }
 
+/// The playback bar's chapter titles: one per step of the current variant, then the debrief.
 fn chapters(session: Session, lesson: &Lesson) -> Memo<Vec<String>> {
     let titles: Vec<(String, String)> =
         lesson.steps.iter().map(|step| (step.id.clone(), step.title.clone())).collect();
@@ -301,7 +302,7 @@ fn chapters(session: Session, lesson: &Lesson) -> Memo<Vec<String>> {
         let title = |id: &String| {
             titles
                 .iter()
-                .find(|(known, _)| known == id)
+                .find(|(step_id, _)| step_id == id)
                 .map_or(id.clone(), |(_, title)| title.clone())
         };
         ids.iter().map(title).chain(["Key takeaways".to_owned()]).collect()

@@ -1,10 +1,10 @@
-//! A path that leads nowhere.
+//! The page for unknown URLs.
 
 use leptos::prelude::*;
 
 use crate::browser::tab_title::set_title;
 
-/// Says so, and where to go.
+/// A "not found" message with a link to the home page.
 #[component]
 pub(crate) fn NotFoundPage() -> impl IntoView {
     set_title("Not found");

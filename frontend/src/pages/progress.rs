@@ -1,4 +1,4 @@
-//! How far one has come, and the way to take that to another browser: a file.
+//! Exports and imports lesson progress as a file, to move it between browsers.
 
 use std::collections::BTreeMap;
 
@@ -10,11 +10,12 @@ use crate::browser::storage::{self, ExportedProgress};
 use crate::browser::tab_title::set_title;
 use crate::sharing::file;
 
-/// The newest form of the file that this page reads.
-const FORMAT: u32 = 1;
+/// The format version that this page writes, and the newest one that it reads.
+const FORMAT_VERSION: u32 = 1;
 
 #[derive(Serialize, Deserialize)]
-struct File {
+struct ProgressFile {
+    /// The format version.
     progress: u32,
     #[serde(default)]
     lessons: serde_json::Value,
@@ -24,28 +25,28 @@ struct File {
 #[component]
 pub(crate) fn ProgressPage() -> impl IntoView {
     set_title("Your progress");
-    let taken = RwSignal::new(storage::export_progress());
-    let said = RwSignal::new(None::<Result<String, String>>);
+    let progress = RwSignal::new(storage::export_progress());
+    let status = RwSignal::new(None::<Result<String, String>>);
     let summary = move || {
-        let taken = taken.read();
-        let n_done = taken.values().filter(|one| one.progress.is_done()).count();
-        match taken.len() {
+        let progress = progress.read();
+        let n_done = progress.values().filter(|entry| entry.progress.is_done()).count();
+        match progress.len() {
             0 => "You have not opened a lesson in this browser yet.".to_owned(),
             n => format!("Lessons in this browser: {n} opened, {n_done} finished."),
         }
     };
-    let save = move |_| {
-        file::save("fencepost-progress.json", "application/json", write(&taken.read()).as_bytes())
+    let export = move |_| {
+        file::save("fencepost-progress.json", "application/json", to_json(&progress.read()).as_bytes())
     };
-    let open = move |event: leptos::ev::Event| {
+    let import = move |event: leptos::ev::Event| {
         let Some(file) = file::chosen(&event) else { return };
         spawn_local(async move {
             let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-            let read = read(&text.unwrap_or_default());
-            said.set(Some(read.map(|lessons| {
+            let parsed = from_json(&text.unwrap_or_default());
+            status.set(Some(parsed.map(|lessons| {
                 let n = lessons.len();
                 storage::import_progress(lessons);
-                taken.set(storage::export_progress());
+                progress.set(storage::export_progress());
                 format!("Lessons imported: {n}. Your existing progress was kept.")
             })));
         });
@@ -56,18 +57,18 @@ pub(crate) fn ProgressPage() -> impl IntoView {
             <h1 class="serif">"Move your progress to another browser"</h1>
             <p class="serif" data-testid="progress">{summary}</p>
             <p>
-                <button class="button primary large" type="button" data-testid="save-progress" on:click=save>
+                <button class="button primary large" type="button" data-testid="save-progress" on:click=export>
                     "Export progress"
                 </button>
             </p>
             <p>
                 <label>
                     "In the other browser, import the file: "
-                    <input type="file" accept=".json,application/json" data-testid="open-progress" on:change=open />
+                    <input type="file" accept=".json,application/json" data-testid="open-progress" on:change=import />
                 </label>
             </p>
             {move || {
-                said.get().map(|said| match said {
+                status.get().map(|status| match status {
                     Ok(text) => view! { <p role="status">{text}</p> }.into_any(),
                     Err(text) => view! { <p role="alert">{text}</p> }.into_any(),
                 })
@@ -77,35 +78,35 @@ pub(crate) fn ProgressPage() -> impl IntoView {
     }
 }
 
-fn write(lessons: &BTreeMap<String, ExportedProgress>) -> String {
+fn to_json(lessons: &BTreeMap<String, ExportedProgress>) -> String {
     let lessons = serde_json::to_value(lessons).unwrap_or_default();
-    serde_json::to_string_pretty(&File { progress: FORMAT, lessons }).unwrap_or_default()
+    serde_json::to_string_pretty(&ProgressFile { progress: FORMAT_VERSION, lessons }).unwrap_or_default()
 }
 
-/// What the file says, or what is wrong with it.
-fn read(text: &str) -> Result<BTreeMap<String, ExportedProgress>, String> {
-    let none = || {
+/// Parses and validates a progress file. The error is a message for the user.
+fn from_json(text: &str) -> Result<BTreeMap<String, ExportedProgress>, String> {
+    let invalid = || {
         "This is not a progress file, or it is incomplete. Choose a file exported from this page."
             .to_owned()
     };
-    let file: File =
-        serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| none())?;
-    if file.progress > FORMAT {
+    let file: ProgressFile =
+        serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| invalid())?;
+    if file.progress > FORMAT_VERSION {
         return Err(
             "This file is from a newer release. Import it on an up-to-date deployment.".to_owned()
         );
     }
     let lessons: BTreeMap<String, ExportedProgress> =
-        protocol::json::from_value(&file.lessons).map_err(|_| none())?;
-    let is_name = |slug: &String| {
-        let is_letter = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-        slug.len() <= 60 && slug.chars().all(is_letter)
+        protocol::json::from_value(&file.lessons).map_err(|_| invalid())?;
+    let is_valid_slug = |slug: &String| {
+        let is_slug_char = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+        slug.len() <= 60 && slug.chars().all(is_slug_char)
     };
-    let is_possible = |taken: &ExportedProgress| {
-        taken.progress.step <= taken.progress.of && taken.progress.of < 100
+    let is_valid_progress = |entry: &ExportedProgress| {
+        entry.progress.step <= entry.progress.of && entry.progress.of < 100
     };
-    if !lessons.iter().all(|(slug, taken)| is_name(slug) && is_possible(taken)) {
-        return Err(none());
+    if !lessons.iter().all(|(slug, entry)| is_valid_slug(slug) && is_valid_progress(entry)) {
+        return Err(invalid());
     }
     Ok(lessons)
 }
@@ -116,21 +117,21 @@ mod tests {
     use crate::browser::storage::Progress;
 
     #[test]
-    fn the_file_has_no_lab_in_it_and_is_read_again() {
-        let taken = ExportedProgress {
+    fn file_round_trips_without_lab_ids_and_invalid_files_are_rejected() {
+        let entry = ExportedProgress {
             progress: Progress { step: 3, of: 8 },
             finished: vec!["strict".into()],
         };
-        let lessons = BTreeMap::from([("the-fence".to_owned(), taken)]);
-        let text = write(&lessons);
-        assert_eq!(read(&text), Ok(lessons));
+        let lessons = BTreeMap::from([("the-fence".to_owned(), entry)]);
+        let text = to_json(&lessons);
+        assert_eq!(from_json(&text), Ok(lessons));
         assert!(!text.contains("lab"), "{text}");
-        let says = |text: &str, what: &str| {
-            assert!(read(text).is_err_and(|why| why.contains(what)), "{text}")
+        let assert_error = |text: &str, expected: &str| {
+            assert!(from_json(text).is_err_and(|error| error.contains(expected)), "{text}")
         };
-        says(&text[..40], "it is incomplete");
-        says(&text.replace("\"progress\": 1", "\"progress\": 2"), "a newer release");
-        says(&text.replace("\"of\": 8", "\"of\": 2"), "not a progress file");
-        says(&text.replace("the-fence", "The Fence"), "not a progress file");
+        assert_error(&text[..40], "it is incomplete");
+        assert_error(&text.replace("\"progress\": 1", "\"progress\": 2"), "a newer release");
+        assert_error(&text.replace("\"of\": 8", "\"of\": 2"), "not a progress file");
+        assert_error(&text.replace("the-fence", "The Fence"), "not a progress file");
     }
 }

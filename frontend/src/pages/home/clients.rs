@@ -1,12 +1,10 @@
-//! A and B, who want to write to the ledger: two clients that really ask, and act on what they
-//! were told.
+//! The demo's clients, A and B, which send real requests and act on the responses.
 //!
-//! On the other pages a script says what clients do, and a runner plays it. Here two clients
-//! have six things to do, and whoever opens the site for the first time need not load a
-//! language for that.
+//! Other pages drive their clients with a script and a runner. The demo needs only a few actions,
+//! so it implements them directly and keeps the script language out of the home page's wasm bundle.
 //!
-//! Invariant: as there, what happens is the objects' doing. The clients' own events reach the
-//! log before what they led to.
+//! Invariant: as with the runner, the objects decide every outcome, and a client's own events are
+//! logged before the events that they cause.
 
 use std::rc::Rc;
 
@@ -19,39 +17,39 @@ use protocol::lease::{Acquire, Renew};
 use protocol::object::Request;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 
-/// Who acts.
+/// Identifies a demo client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Who {
+pub(super) enum ClientId {
     A,
     B,
 }
 
-/// What somebody does.
+/// An action that a client can perform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Deed {
-    /// Asks for the lease, for so many ms.
+pub(super) enum Action {
+    /// Acquires the lease with this TTL in milliseconds.
     Acquire(u64),
-    /// Asks to keep it, for so many ms from now on.
+    /// Renews the lease with this TTL in milliseconds.
     Renew(u64),
-    /// Reads the balance; with the token, if it has one.
+    /// Reads the balance, with the client's fencing token if it has one.
     Read,
     /// Writes this balance.
     Write(i64),
-    /// Writes what it read last, and so much more.
+    /// Writes the balance that the client last read, plus this amount.
     Add(i64),
-    /// Stops, and does not know it.
+    /// Pauses the client without its knowledge, like a GC pause.
     Pause,
-    /// Goes on, and believes what it believed.
+    /// Resumes the client with the state that it had before the pause.
     Resume,
 }
 
-/// The two, and their way to the lab.
-pub(super) struct Actors<D> {
+/// Both clients and the driver that connects them to the lab.
+pub(super) struct Clients<D> {
     driver: Rc<D>,
     clients: [Client; 2],
 }
 
-/// Their names.
+/// The clients' names, in [`ClientId`] order.
 pub(super) fn names() -> [Label; 2] {
     ["A", "B"].map(label)
 }
@@ -64,9 +62,9 @@ pub(super) async fn set_fence(driver: &impl Driver, on: bool) -> Result<(), Driv
     driver.set_rules(&ledger(), update).await
 }
 
-impl<D: Driver> Actors<D> {
-    /// Both, in a fresh lab whose ledger trusts everybody.
-    pub(super) async fn enter(driver: Rc<D>) -> Result<Self, DriverError> {
+impl<D: Driver> Clients<D> {
+    /// Configures a new lab with an unfenced ledger and creates both clients.
+    pub(super) async fn set_up(driver: Rc<D>) -> Result<Self, DriverError> {
         let now_ms = driver.now_ms();
         let repaired = RulesUpdate { preset: Some(Preset::Repaired), ..RulesUpdate::default() };
         driver.set_rules(&orders(), repaired).await?;
@@ -78,38 +76,38 @@ impl<D: Driver> Actors<D> {
         Ok(Self { driver, clients: names().map(|name| Client::new(name, now_ms)) })
     }
 
-    /// Lets one of them do something; what came of it, if it asked an object.
+    /// Performs an action. Returns the outcome if the action sent a request.
     pub(super) async fn perform(
         &mut self,
-        who: Who,
-        deed: Deed,
+        id: ClientId,
+        action: Action,
     ) -> Result<Option<Outcome>, DriverError> {
-        let outcome = match self.request(who, deed) {
+        let outcome = match self.request(id, action) {
             Some((to, request)) => {
-                self.tell(Some(who)).await?;
-                Some(self.ask(who, to, request).await?)
+                self.report_events(Some(id)).await?;
+                Some(self.send_request(id, to, request).await?)
             }
             None => {
                 let now_ms = self.driver.now_ms();
-                let client = &mut self.clients[who as usize];
-                match deed {
-                    Deed::Pause => client.pause(now_ms),
+                let client = &mut self.clients[id as usize];
+                match action {
+                    Action::Pause => client.pause(now_ms),
                     _ => client.resume(now_ms),
                 };
                 None
             }
         };
-        self.tell(None).await?;
+        self.report_events(None).await?;
         Ok(outcome)
     }
 
-    async fn ask(
+    async fn send_request(
         &mut self,
-        who: Who,
+        id: ClientId,
         to: NodeId,
         request: Request,
     ) -> Result<Outcome, DriverError> {
-        let client = &mut self.clients[who as usize];
+        let client = &mut self.clients[id as usize];
         let sent = client.send(self.driver.now_ms(), to, request);
         let answer = self.driver.send(&sent.to, &sent.envelope, &sent.request).await?;
         if let (Answer::Reply { .. }, Some(last)) = (&answer, sent.envelope.events.last()) {
@@ -118,12 +116,12 @@ impl<D: Driver> Actors<D> {
         Ok(client.receive(self.driver.now_ms(), &sent, Some(answer)))
     }
 
-    /// Tells the log what the two have not told yet; all but one, who is about to send it.
-    async fn tell(&mut self, except: Option<Who>) -> Result<(), DriverError> {
-        for who in [Who::A, Who::B] {
-            let client = &mut self.clients[who as usize];
+    /// Reports pending client events to the log. Skips `except`, whose next request carries them.
+    async fn report_events(&mut self, except: Option<ClientId>) -> Result<(), DriverError> {
+        for id in [ClientId::A, ClientId::B] {
+            let client = &mut self.clients[id as usize];
             let events = client.to_report();
-            if let (true, Some(last)) = (except != Some(who), events.last()) {
+            if let (true, Some(last)) = (except != Some(id), events.last()) {
                 let last = last.local_seq;
                 self.driver.report(events).await?;
                 client.reported(last);
@@ -132,12 +130,13 @@ impl<D: Driver> Actors<D> {
         Ok(())
     }
 
-    /// Where the deed leads, by what the client knows now; nothing when it asks nobody.
-    fn request(&self, who: Who, deed: Deed) -> Option<(NodeId, Request)> {
-        let client = &self.clients[who as usize];
+    /// Builds the destination and request for an action from the client's current state. Returns
+    /// `None` for actions that send no request.
+    fn request(&self, id: ClientId, action: Action) -> Option<(NodeId, Request)> {
+        let client = &self.clients[id as usize];
         let (holder, nonce) = (client.name().clone(), Some(client.nonce()));
-        let known = client.token(&name("orders"));
-        let token = known.unwrap_or(FencingToken::try_from(0).expect("0 is a token"));
+        let held_token = client.token(&name("orders"));
+        let token = held_token.unwrap_or(FencingToken::try_from(0).expect("0 is a token"));
         let ttl = |ms: u64| TtlMs::try_from(ms).expect("a ttl within its range");
         let write = |value: i64| {
             let value = value.try_into().expect("a balance within its range");
@@ -145,8 +144,8 @@ impl<D: Driver> Actors<D> {
             let (write_id, seq, if_version) = (None, None, None);
             Request::Write(Write { lease, token, key, value, write_id, seq, if_version })
         };
-        Some(match deed {
-            Deed::Acquire(ms) => {
+        Some(match action {
+            Action::Acquire(ms) => {
                 let (request_id, wait_ms, not_after_ms) = (None, None, None);
                 let ttl_ms = ttl(ms);
                 let acquire = Acquire {
@@ -160,20 +159,20 @@ impl<D: Driver> Actors<D> {
                 };
                 (orders(), Request::Acquire(acquire))
             }
-            Deed::Renew(ms) => {
+            Action::Renew(ms) => {
                 let renew = Renew { holder, nonce, token, ttl_ms: ttl(ms), request_id: None };
                 (orders(), Request::Renew(renew))
             }
-            Deed::Read => {
-                let lease = known.map(|_| name("orders"));
-                (ledger(), Request::Read(Read { lease, token: known, key: label("balance") }))
+            Action::Read => {
+                let lease = held_token.map(|_| name("orders"));
+                (ledger(), Request::Read(Read { lease, token: held_token, key: label("balance") }))
             }
-            Deed::Write(value) => (ledger(), write(value)),
-            Deed::Add(more) => {
+            Action::Write(value) => (ledger(), write(value)),
+            Action::Add(delta) => {
                 let read = client.known(&Term::Read(holder, label("balance")));
-                (ledger(), write(read.unwrap_or(0) + more))
+                (ledger(), write(read.unwrap_or(0) + delta))
             }
-            Deed::Pause | Deed::Resume => return None,
+            Action::Pause | Action::Resume => return None,
         })
     }
 }
@@ -203,58 +202,58 @@ pub(super) mod tests {
 
     use super::*;
 
-    /// Runs a future to its end while simulated time goes by.
+    /// Runs a future to completion, advancing simulated time whenever it is pending.
     pub(crate) fn run<F: Future>(driver: &SimDriver, future: F) -> F::Output {
         let mut future = pin!(future);
         loop {
             match future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
                 Poll::Ready(output) => return output,
-                Poll::Pending => assert!(driver.idle(), "it waits for nothing"),
+                Poll::Pending => assert!(driver.idle(), "the future is pending with no work left"),
             }
         }
     }
 
-    /// The scene as the buttons play it; what became of A's late write, and the balance.
+    /// Runs the demo's steps. Returns the outcome of A's stale write and the final balance.
     fn play(fenced: bool) -> (&'static str, i64) {
         let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
-        let story = async {
-            let mut actors = Actors::enter(Rc::clone(&driver)).await?;
+        let scenario = async {
+            let mut clients = Clients::set_up(Rc::clone(&driver)).await?;
             if fenced {
                 set_fence(&*driver, true).await?;
             }
-            for (who, deed, word) in [
-                (Who::A, Deed::Acquire(6_000), "granted"),
-                (Who::A, Deed::Write(100), "applied"),
-                (Who::A, Deed::Read, "value"),
-                (Who::B, Deed::Read, "value"),
-                (Who::A, Deed::Renew(6_000), "granted"),
-                (Who::B, Deed::Acquire(60_000), "refused"),
+            for (id, action, expected) in [
+                (ClientId::A, Action::Acquire(6_000), "granted"),
+                (ClientId::A, Action::Write(100), "applied"),
+                (ClientId::A, Action::Read, "value"),
+                (ClientId::B, Action::Read, "value"),
+                (ClientId::A, Action::Renew(6_000), "granted"),
+                (ClientId::B, Action::Acquire(60_000), "refused"),
             ] {
-                let outcome = actors.perform(who, deed).await?;
-                assert_eq!(outcome.expect("a reply").word(), word, "{who:?} {deed:?}");
+                let outcome = clients.perform(id, action).await?;
+                assert_eq!(outcome.expect("a reply").word(), expected, "{id:?} {action:?}");
             }
-            actors.perform(Who::A, Deed::Pause).await?;
+            clients.perform(ClientId::A, Action::Pause).await?;
             driver.sleep(6_100).await;
-            for deed in [Deed::Acquire(60_000), Deed::Read, Deed::Add(20)] {
-                actors.perform(Who::B, deed).await?;
+            for action in [Action::Acquire(60_000), Action::Read, Action::Add(20)] {
+                clients.perform(ClientId::B, action).await?;
             }
-            actors.perform(Who::A, Deed::Resume).await?;
-            let late = actors.perform(Who::A, Deed::Add(-5)).await?.expect("a reply");
-            actors.perform(Who::B, Deed::Read).await?;
+            clients.perform(ClientId::A, Action::Resume).await?;
+            let stale_write = clients.perform(ClientId::A, Action::Add(-5)).await?.expect("a reply");
+            clients.perform(ClientId::B, Action::Read).await?;
             let read = Term::Read(label("B"), label("balance"));
-            let balance = actors.clients[1].known(&read).expect("a balance");
-            Ok::<_, DriverError>((late.word(), balance))
+            let balance = clients.clients[1].known(&read).expect("a balance");
+            Ok::<_, DriverError>((stale_write.word(), balance))
         };
-        run(&driver, story).expect("the lab is there")
+        run(&driver, scenario).expect("the simulated lab is reachable")
     }
 
     #[test]
-    fn without_a_fence_the_late_write_destroys_the_work_of_b() {
+    fn stale_write_overwrites_newer_value_without_fencing() {
         assert_eq!(play(false), ("applied", 95));
     }
 
     #[test]
-    fn with_the_fence_it_is_refused() {
+    fn stale_write_is_rejected_with_fencing() {
         assert_eq!(play(true), ("fenced", 120));
     }
 }

@@ -1,12 +1,12 @@
-//! The paused holder, at work when the page opens: the stage, and three buttons.
+//! The paused-holder demo on the home page: a diagram and three step buttons.
 //!
-//! Invariant: every number on the page comes from the log. The buttons only move the story on.
+//! Invariant: the diagram's values all come from the event log. The buttons only advance the demo.
 
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::scenario::{Act, Ending, Story};
+use super::scenario::{DemoState, Ending, Phase};
 use crate::browser::focus::{self, focus_in_place};
 use crate::browser::scroll;
 use crate::client::lab_view::clock::diagram_clock;
@@ -21,15 +21,15 @@ use crate::components::transcript::LiveSentence;
 use crate::layout::frame::Frame;
 use crate::wording::title;
 
-/// The button that begins the story anew.
-const AGAIN: &str = "again";
+/// The element ID of the button that restarts the demo.
+const RESTART_BUTTON: &str = "again";
 
-/// The id of a button of the story.
-fn act_id(number: usize) -> String {
+/// The element ID of a step button.
+fn step_button_id(number: usize) -> String {
     format!("act-{number}")
 }
 
-/// Whoever goes by keyboard has just pressed what is now switched off, and goes on from here.
+/// Moves focus to `id` if it was lost because the pressed button became disabled.
 fn keep_focus(id: String) {
     scroll::after_paint(move || {
         if focus::is_lost() {
@@ -38,15 +38,14 @@ fn keep_focus(id: String) {
     });
 }
 
-/// The scene with its controls.
+/// The demo's diagram and controls.
 #[component]
-pub(super) fn Opening(
-    /// What is played.
-    story: Story,
+pub(super) fn Demo(
+    demo: DemoState,
 ) -> impl IntoView {
-    let lab_view = story.lab_view;
+    let lab_view = demo.lab_view;
     let snapshot = lab_view.snapshot();
-    let hold = hold(story);
+    let selection = click_to_advance(demo);
     view! {
         <section class="opening" aria-labelledby="opening-title">
             <div class="opening-text">
@@ -65,43 +64,47 @@ pub(super) fn Opening(
                     <a href="#one-hour-path">"The one-hour path"</a>
                     <a href=first_lesson_url()>"New to Durable Objects?"</a>
                 </nav>
-                <Controls story=story />
+                <Controls demo=demo />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) hold=hold draw_object=draw_object />
+                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) hold=selection draw_object=draw_object />
                 <Badge lab_view />
-                <Verdict story=story />
+                <Verdict demo=demo />
             </div>
-            <Notices lab_view=lab_view on_again=move |_| story.begin() />
+            <Notices lab_view=lab_view on_again=move |_| demo.restart() />
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </section>
     }
 }
 
-/// In the picture A and B do what the button says that is next.
-fn hold(story: Story) -> Selection {
-    let taken = RwSignal::new(None::<Target>);
-    let next = move |thing: &Target| -> Option<fn(Story)> {
-        let Target::Node(NodeId::Client(name)) = thing else { return None };
-        match (name.as_str(), story.act.get()) {
-            ("A", Act::Works) => Some(Story::pause),
-            ("B", Act::Paused) => Some(Story::let_in),
-            ("A", Act::Entered) => Some(Story::wake),
+/// Lets a click on client A or B in the diagram run that client's next step.
+fn click_to_advance(demo: DemoState) -> Selection {
+    let selected = RwSignal::new(None::<Target>);
+    let step_for = move |target: &Target| -> Option<fn(DemoState)> {
+        let Target::Node(NodeId::Client(name)) = target else { return None };
+        match (name.as_str(), demo.phase.get()) {
+            ("A", Phase::Initial) => Some(DemoState::pause),
+            ("B", Phase::Paused) => Some(DemoState::take_over),
+            ("A", Phase::TakenOver) => Some(DemoState::resume),
             _ => None,
         }
     };
     Effect::new(move |_| {
-        let go = taken.get().and_then(|thing| untrack(|| next(&thing)));
-        if let Some(go) = go {
-            taken.set(None);
-            go(story);
+        let run_step = selected.get().and_then(|target| untrack(|| step_for(&target)));
+        if let Some(run_step) = run_step {
+            selected.set(None);
+            run_step(demo);
         }
     });
-    Selection { taken, offers: Callback::new(move |thing| next(&thing).is_some()), menus: None }
+    Selection {
+        taken: selected,
+        offers: Callback::new(move |target| step_for(&target).is_some()),
+        menus: None,
+    }
 }
 
-/// The lease and the ledger. Other kinds are here only if somebody's own program has made one in
-/// this lab; their drawings are most of what this page does without, so they are only named.
+/// Draws the lease and the ledger. Other kinds appear only if an external client creates them in
+/// this lab. They get a plain title, which keeps their drawing code out of this page's wasm bundle.
 fn draw_object(
     node: NodeId,
     kind: ObjectKind,
@@ -116,38 +119,38 @@ fn draw_object(
 }
 
 #[component]
-fn Controls(story: Story) -> impl IntoView {
-    let act = story.act;
-    Effect::new(move |before: Option<Act>| {
-        let now = act.get();
-        let next = match now {
-            Act::Works => 1,
-            Act::Paused => 2,
-            Act::Entered => 3,
-            Act::Opening | Act::Waits | Act::Woken => return now,
+fn Controls(demo: DemoState) -> impl IntoView {
+    let phase = demo.phase;
+    Effect::new(move |previous: Option<Phase>| {
+        let current = phase.get();
+        let next = match current {
+            Phase::Initial => 1,
+            Phase::Paused => 2,
+            Phase::TakenOver => 3,
+            Phase::CreatingLab | Phase::Waiting | Phase::Resumed => return current,
         };
-        if before.is_some() {
-            keep_focus(act_id(next));
+        if previous.is_some() {
+            keep_focus(step_button_id(next));
         }
-        now
+        current
     });
     let step =
-        move |number: usize, label: &'static str, hint: &'static str, at: Act, go: fn(Story)| {
-            let state = move || match act.get() {
-                now if now == at => "now",
-                Act::Opening if at == Act::Works => "busy",
-                Act::Waits if at == Act::Paused => "busy",
-                now if now > at => "done",
+        move |number: usize, label: &'static str, hint: &'static str, enabled_in: Phase, run_step: fn(DemoState)| {
+            let state = move || match phase.get() {
+                current if current == enabled_in => "now",
+                Phase::CreatingLab if enabled_in == Phase::Initial => "busy",
+                Phase::Waiting if enabled_in == Phase::Paused => "busy",
+                current if current > enabled_in => "done",
                 _ => "ahead",
             };
             view! {
                 <li data-state=state>
                     <button
                         type="button"
-                        id=act_id(number)
+                        id=step_button_id(number)
                         class="act"
-                        disabled=move || act.get() != at
-                        on:click=move |_| go(story)
+                        disabled=move || phase.get() != enabled_in
+                        on:click=move |_| run_step(demo)
                     >
                         <span class="act-number" aria-hidden="true">
                             {move || {
@@ -168,9 +171,9 @@ fn Controls(story: Story) -> impl IntoView {
         };
     view! {
         <ol class="acts">
-            {step(1, "Pause A", "freeze client A, like a long GC pause", Act::Works, Story::pause)}
-            {step(2, "Let B take over", "B waits for A's lease to expire", Act::Paused, Story::let_in)}
-            {step(3, "Resume A", "A writes as if it still held the lease", Act::Entered, Story::wake)}
+            {step(1, "Pause A", "freeze client A, like a long GC pause", Phase::Initial, DemoState::pause)}
+            {step(2, "Let B take over", "B waits for A's lease to expire", Phase::Paused, DemoState::take_over)}
+            {step(3, "Resume A", "A writes as if it still held the lease", Phase::TakenOver, DemoState::resume)}
         </ol>
         <div class="fence-switch">
             <p id="fence-label">"Fencing"</p>
@@ -178,23 +181,23 @@ fn Controls(story: Story) -> impl IntoView {
                 <button
                     type="button"
                     data-testid="fence-off"
-                    aria-pressed=move || (!story.fenced.get()).to_string()
-                    on:click=move |_| story.set_fence(false)
+                    aria-pressed=move || (!demo.fenced.get()).to_string()
+                    on:click=move |_| demo.set_fence(false)
                 >
                     "Off"
                 </button>
                 <button
                     type="button"
                     data-testid="fence-on"
-                    aria-pressed=move || story.fenced.get().to_string()
-                    on:click=move |_| story.set_fence(true)
+                    aria-pressed=move || demo.fenced.get().to_string()
+                    on:click=move |_| demo.set_fence(true)
                 >
                     "On"
                 </button>
             </div>
             <p class="soft">
                 {move || {
-                    if story.fenced.get() {
+                    if demo.fenced.get() {
                         "The ledger rejects tokens below the highest it has seen."
                     } else {
                         "The ledger accepts every write."
@@ -209,70 +212,71 @@ fn first_lesson_url() -> String {
     format!("/lessons/{FIRST_LESSON}")
 }
 
-/// Where the course begins.
-fn first_lesson() -> impl IntoView {
+/// A link to the first lesson.
+fn first_lesson_link() -> impl IntoView {
     view! { <a class="button" href=first_lesson_url()>"Start the course"</a> }
 }
 
+/// Narrates the current phase, then shows the ending and a restart button.
 #[component]
-fn Verdict(story: Story) -> impl IntoView {
-    let text = move || {
-        let settled = !story.lab_view.is_walking();
-        match (story.act.get(), story.ending.get()) {
-            (Act::Woken, Some(ending)) if settled => Some(ending),
+fn Verdict(demo: DemoState) -> impl IntoView {
+    let shown_ending = move || {
+        let settled = !demo.lab_view.is_walking();
+        match (demo.phase.get(), demo.ending.get()) {
+            (Phase::Resumed, Some(ending)) if settled => Some(ending),
             _ => None,
         }
     };
-    // On a phone it is below the picture.
+    // On a phone the result is below the diagram, so scroll to it.
     let node = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |_| {
-        if let (Some(_), Some(verdict)) = (text(), node.get()) {
+        if let (Some(_), Some(verdict)) = (shown_ending(), node.get()) {
             scroll::reveal_bottom(verdict.into());
-            keep_focus(AGAIN.to_owned());
+            keep_focus(RESTART_BUTTON.to_owned());
         }
     });
-    let waiting = move || match story.act.get() {
-        Act::Works => {
+    let narration = move || match demo.phase.get() {
+        Phase::Initial => {
             "Client A holds the lease. Its token is a number that grows with each takeover. \
              Freeze client A with the first button to start a live run."
         }
-        Act::Opening => "Setting up your Durable Objects…",
-        Act::Paused => "A is paused and cannot renew, so its lease will expire.",
-        Act::Waits => "B was rejected because A's lease has not expired yet. B will retry.",
-        Act::Entered => {
+        Phase::CreatingLab => "Setting up your Durable Objects…",
+        Phase::Paused => "A is paused and cannot renew, so its lease will expire.",
+        Phase::Waiting => "B was rejected because A's lease has not expired yet. B will retry.",
+        Phase::TakenOver => {
             "B now holds the lease and has added $20. A is still paused, about to subtract $5."
         }
-        Act::Woken => "A writes the balance that it computed before the pause.",
+        Phase::Resumed => "A writes the balance that it computed before the pause.",
     };
-    let again = move |fenced: bool| {
+    let on_restart = move |fenced: bool| {
         move |_| {
-            story.fenced.set(fenced);
-            story.begin();
-            story.lab_view.skip();
+            demo.fenced.set(fenced);
+            demo.restart();
+            demo.lab_view.skip();
         }
     };
     let button = move |label: &'static str, fenced: bool, primary: bool| {
         view! {
             <button
-                id=AGAIN
+                id=RESTART_BUTTON
                 class="button"
                 class:primary=primary
                 type="button"
-                on:click=again(fenced)
+                on:click=on_restart(fenced)
             >
                 {label}
             </button>
         }
     };
     view! {
-        <div class="verdict" data-testid="verdict" node_ref=node data-kind=move || match text() {
+        <div class="verdict" data-testid="verdict" node_ref=node data-kind=move || match shown_ending() {
             Some(Ending::Lost) => "red",
             Some(Ending::Fenced) => "green",
             _ => "plain",
         }>
-            {move || match text() {
+            {move || match shown_ending() {
                 None => {
-                    view! { <p>{waiting()}</p> }.into_any()
+                    view! { <p>{narration()}</p> }.into_any()
                 }
                 Some(Ending::Lost) => {
                     view! {
@@ -282,7 +286,7 @@ fn Verdict(story: Story) -> impl IntoView {
                              lease had expired, and the ledger did not check."
                         </p>
                         {button("Run again with fencing", true, true)}
-                        {first_lesson()}
+                        {first_lesson_link()}
                     }
                         .into_any()
                 }
@@ -306,7 +310,7 @@ fn Verdict(story: Story) -> impl IntoView {
                             "."
                         </p>
                         {button("Run again without fencing", false, false)}
-                        {first_lesson()}
+                        {first_lesson_link()}
                     }
                         .into_any()
                 }
@@ -317,7 +321,7 @@ fn Verdict(story: Story) -> impl IntoView {
                             " no other client had written. Pause A, and let B take over before \
                              you resume A."
                         </p>
-                        {button("Run again", story.fenced.get_untracked(), true)}
+                        {button("Run again", demo.fenced.get_untracked(), true)}
                     }
                         .into_any()
                 }

@@ -1,10 +1,10 @@
-//! The story of the paused holder, and what moves it on.
+//! The state and steps of the paused-holder demo.
 //!
-//! It begins with a recording, which costs nothing however long the page is left alone. The first
-//! button makes a lab: there A takes the lease anew and is paused. B really asks, is refused, and
-//! asks again when it was told the lease would be over.
+//! The demo starts from a recording, so an idle page uses no Durable Objects. The first button
+//! creates a lab, where A acquires the lease again and is paused. B then requests the lease, is
+//! rejected, and retries after the remaining time given in the rejection.
 //!
-//! Invariant: one deed at a time. What is wanted meanwhile waits for it.
+//! Invariant: client actions run one at a time. Later actions wait on a mutex.
 
 use std::rc::Rc;
 
@@ -18,121 +18,121 @@ use protocol::object::Reply;
 use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
-use super::clients::{self, Actors, Deed, Who};
+use super::clients::{self, Action, ClientId, Clients};
 use crate::client::lab_view::{Heading, LabError, LabView, PRESET};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
-/// A's lease lasts this long, in ms.
+/// The TTL of A's lease.
 const TTL_MS: u64 = 6_000;
-/// How much faster than in a lesson events follow one another.
+/// Scales the delay between events relative to a lesson. Lower is faster.
 const PACE: f64 = 0.55;
 
-/// How far the story is.
+/// The demo's phases, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Act {
-    /// A holds the lease and renews it, as it was recorded.
-    Works,
-    /// A lab is being made in which it is the same.
-    Opening,
+pub(super) enum Phase {
+    /// The recording is shown: A holds the lease and renews it.
+    Initial,
+    /// A lab is being set up to match the recording.
+    CreatingLab,
     /// A is paused.
     Paused,
-    /// B has asked and waits for the lease to run out.
-    Waits,
+    /// B has requested the lease and is waiting for it to expire.
+    Waiting,
     /// B holds the lease and has written.
-    Entered,
-    /// A has woken up and its write has been answered.
-    Woken,
+    TakenOver,
+    /// A has resumed and sends its stale write.
+    Resumed,
 }
 
-/// What A's late write came to.
+/// The result of A's stale write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {
-    /// It overwrote what B had written.
+    /// The write overwrote B's update.
     Lost,
-    /// The fence refused it.
+    /// The fence rejected the write.
     Fenced,
-    /// B had not been in.
+    /// The write was neither applied nor fenced.
     Harmless,
 }
 
-/// The story's state; cheap to copy.
+/// The demo's reactive state. Cheap to copy.
 #[derive(Clone, Copy)]
-pub(super) struct Story {
-    /// The lab.
+pub(super) struct DemoState {
     pub(super) lab_view: LabView,
-    /// How far it is.
-    pub(super) act: RwSignal<Act>,
-    /// How it ended, once it has.
+    pub(super) phase: RwSignal<Phase>,
+    /// Set once A's stale write has finished.
     pub(super) ending: RwSignal<Option<Ending>>,
     /// Whether the fence is on.
     pub(super) fenced: RwSignal<bool>,
-    /// A and B, as soon as there is a lab. Whoever lets one of them do something locks both.
-    actors: StoredValue<Option<Rc<Mutex<Actors<LabDriver>>>>, LocalStorage>,
+    /// The clients, once a lab exists. An action by either client holds the lock for both.
+    clients: StoredValue<Option<Rc<Mutex<Clients<LabDriver>>>>, LocalStorage>,
 }
 
-impl Story {
+impl DemoState {
+    /// Starts the demo, carrying over any button presses made before the wasm bundle mounted.
     pub(super) fn new() -> Self {
-        let was_begun = is_shown(".acts [data-state=busy]");
-        let lab_view = LabView::new(log());
+        let was_started = page_contains(".acts [data-state=busy]");
+        let lab_view = LabView::new(empty_log());
         lab_view.pace.set(PACE);
-        let story = Self {
+        let demo = Self {
             lab_view,
-            act: RwSignal::new(Act::Works),
+            phase: RwSignal::new(Phase::Initial),
             ending: RwSignal::new(None),
-            fenced: RwSignal::new(is_shown("[data-testid=fence-on][aria-pressed=true]")),
-            actors: StoredValue::new_local(None),
+            fenced: RwSignal::new(page_contains("[data-testid=fence-on][aria-pressed=true]")),
+            clients: StoredValue::new_local(None),
         };
-        story.begin();
-        if was_begun {
-            story.pause();
+        demo.restart();
+        if was_started {
+            demo.pause();
         }
-        story
+        demo
     }
 
-    /// Shows how it begins.
-    pub(super) fn begin(self) {
-        self.act.set(Act::Works);
+    /// Resets the demo to the recording.
+    pub(super) fn restart(self) {
+        self.phase.set(Phase::Initial);
         self.ending.set(None);
-        self.actors.set_value(None);
-        self.lab_view.reset(log());
+        self.clients.set_value(None);
+        self.lab_view.reset(empty_log());
         self.lab_view.show_recording(recording(self.fenced.get_untracked()));
     }
 
-    /// Makes a lab in which everything is as in the recording, and pauses A there.
+    /// Creates a lab that matches the recording and pauses A in it.
     pub(super) fn pause(self) {
-        self.act.set(Act::Opening);
-        let recorded = self.lab_view.generation();
+        self.phase.set(Phase::CreatingLab);
+        let recording_generation = self.lab_view.generation();
         spawn_local(async move {
-            let Some((driver, mode)) = self.lab_view.find_lab(recorded).await else { return };
+            let Some((driver, mode)) = self.lab_view.find_lab(recording_generation).await else { return };
             let fenced = self.fenced.try_get_untracked() == Some(true);
-            let opened = open(&driver, fenced).await;
-            if !self.is_same(recorded) {
+            let result = set_up_lab(&driver, fenced).await;
+            if !self.is_current(recording_generation) {
                 return;
             }
-            let actors = match opened {
-                Ok(opened) => opened,
+            let clients = match result {
+                Ok(clients) => clients,
                 Err(error) => {
-                    self.act.set(Act::Works);
+                    self.phase.set(Phase::Initial);
                     return self.lab_view.lab_error.set(Some(LabError::Failed(error.0)));
                 }
             };
-            // The recording makes way for the lab in one turn: nothing is seen to be empty.
-            let lab = self.lab_view.reset(log());
+            // Replace the recording synchronously, so that an empty diagram is never painted.
+            let generation = self.lab_view.reset(empty_log());
             self.lab_view.attach(driver, mode);
             self.lab_view.skip();
-            self.actors.set_value(Some(Rc::new(Mutex::new(actors))));
-            self.act.set(Act::Paused);
-            self.perform(lab, Who::A, Deed::Pause).await;
+            self.clients.set_value(Some(Rc::new(Mutex::new(clients))));
+            self.phase.set(Phase::Paused);
+            self.perform(generation, ClientId::A, Action::Pause).await;
         });
     }
 
-    pub(super) fn let_in(self) {
-        self.act.set(Act::Waits);
-        let lab = self.lab_view.generation();
+    /// Has B retry until it acquires the lease, then add $20.
+    pub(super) fn take_over(self) {
+        self.phase.set(Phase::Waiting);
+        let generation = self.lab_view.generation();
         spawn_local(async move {
             loop {
-                match self.perform(lab, Who::B, Deed::Acquire(60_000)).await {
+                match self.perform(generation, ClientId::B, Action::Acquire(60_000)).await {
                     Some(Outcome::Reply(Reply::Lease(LeaseReply::Refused {
                         remaining_ms,
                         ..
@@ -140,26 +140,27 @@ impl Story {
                     Some(Outcome::Reply(Reply::Lease(LeaseReply::Granted { .. }))) => break,
                     _ => TimeoutFuture::new(800).await,
                 }
-                if !self.is_same(lab) {
+                if !self.is_current(generation) {
                     return;
                 }
             }
-            self.perform(lab, Who::B, Deed::Read).await;
-            self.perform(lab, Who::B, Deed::Add(20)).await;
+            self.perform(generation, ClientId::B, Action::Read).await;
+            self.perform(generation, ClientId::B, Action::Add(20)).await;
             self.lab_view.arrival().await;
-            if self.is_same(lab) {
-                self.act.set(Act::Entered);
+            if self.is_current(generation) {
+                self.phase.set(Phase::TakenOver);
             }
         });
     }
 
-    pub(super) fn wake(self) {
-        self.act.set(Act::Woken);
-        let lab = self.lab_view.generation();
+    /// Resumes A, which subtracts $5 from the balance that it read before the pause.
+    pub(super) fn resume(self) {
+        self.phase.set(Phase::Resumed);
+        let generation = self.lab_view.generation();
         spawn_local(async move {
-            self.perform(lab, Who::A, Deed::Resume).await;
-            let outcome = self.perform(lab, Who::A, Deed::Add(-5)).await;
-            if !self.is_same(lab) {
+            self.perform(generation, ClientId::A, Action::Resume).await;
+            let outcome = self.perform(generation, ClientId::A, Action::Add(-5)).await;
+            if !self.is_current(generation) {
                 return;
             }
             self.ending.set(match outcome.as_ref().map(Outcome::word) {
@@ -170,19 +171,20 @@ impl Story {
         });
     }
 
+    /// Turns fencing on or off. Before the first step and after the last, this restarts the demo.
     pub(super) fn set_fence(self, on: bool) {
         if self.fenced.get_untracked() == on {
             return;
         }
         self.fenced.set(on);
-        if matches!(self.act.get_untracked(), Act::Works | Act::Woken) {
-            self.begin();
+        if matches!(self.phase.get_untracked(), Phase::Initial | Phase::Resumed) {
+            self.restart();
             self.lab_view.skip();
             return;
         }
-        // Before there is a lab, it is opened with the fence as it is then.
+        // No lab exists yet. `pause` reads `fenced` when it sets one up.
         let Some(driver) = self.lab_view.driver() else { return };
-        self.look_on();
+        self.follow_new_events();
         spawn_local(async move {
             if let Err(error) = clients::set_fence(&*driver, on).await {
                 self.lab_view.lab_error.try_set(Some(LabError::Refused(error.0)));
@@ -190,37 +192,38 @@ impl Story {
         });
     }
 
-    /// Does one thing when the one before is done; nothing when the scene has changed.
-    async fn perform(self, lab: u32, who: Who, deed: Deed) -> Option<Outcome> {
-        let actors = self.actors.try_get_value().flatten()?;
-        let mut actors = actors.lock().await;
-        if !self.is_same(lab) {
+    /// Performs an action after the previous one finishes. Returns `None` if it has no outcome,
+    /// fails, or the demo has been restarted since `generation`.
+    async fn perform(self, generation: u32, id: ClientId, action: Action) -> Option<Outcome> {
+        let clients = self.clients.try_get_value().flatten()?;
+        let mut clients = clients.lock().await;
+        if !self.is_current(generation) {
             return None;
         }
-        self.look_on();
-        let outcome = actors.perform(who, deed).await;
-        drop(actors);
+        self.follow_new_events();
+        let outcome = clients.perform(id, action).await;
+        drop(clients);
         self.lab_view.catch_up().await;
-        outcome.ok().flatten().filter(|_| self.is_same(lab))
+        outcome.ok().flatten().filter(|_| self.is_current(generation))
     }
 
-    /// Shows what comes, from what is shown now.
-    fn look_on(self) {
+    /// Plays new events as they arrive, starting from the cursor.
+    fn follow_new_events(self) {
         self.lab_view.leave_rest();
         self.lab_view.heading.set(Heading::Newest);
     }
 
-    fn is_same(self, lab: u32) -> bool {
-        self.lab_view.is_current(lab)
+    fn is_current(self, generation: u32) -> bool {
+        self.lab_view.is_current(generation)
     }
 }
 
-/// An empty log with both on the stage.
-fn log() -> Playback {
+/// An empty log whose diagram already shows both clients.
+fn empty_log() -> Playback {
     Playback::of_the_stage(PRESET).with_clients(&clients::names())
 }
 
-/// How it begins, as the machines once did it; the last event switches the fence on.
+/// The recorded opening events. The last one turns fencing on, so it is dropped unless `fenced`.
 fn recording(fenced: bool) -> Vec<TraceEvent> {
     let recorded = serde_json::from_str(include_str!("recording.json"));
     let mut events: Vec<TraceEvent> = recorded.expect("a test has read it");
@@ -230,30 +233,30 @@ fn recording(fenced: bool) -> Vec<TraceEvent> {
     events
 }
 
-/// Lets everything happen in a lab that is in the recording, up to the last event.
-async fn open<D: Driver>(driver: &Rc<D>, fenced: bool) -> Result<Actors<D>, DriverError> {
-    let mut actors = Actors::enter(Rc::clone(driver)).await?;
-    for (who, deed) in [
-        (Who::A, Deed::Acquire(TTL_MS)),
-        (Who::A, Deed::Write(100)),
-        (Who::A, Deed::Read),
-        (Who::B, Deed::Read),
-        (Who::A, Deed::Renew(TTL_MS)),
+/// Performs the recorded actions in a new lab.
+async fn set_up_lab<D: Driver>(driver: &Rc<D>, fenced: bool) -> Result<Clients<D>, DriverError> {
+    let mut clients = Clients::set_up(Rc::clone(driver)).await?;
+    for (id, action) in [
+        (ClientId::A, Action::Acquire(TTL_MS)),
+        (ClientId::A, Action::Write(100)),
+        (ClientId::A, Action::Read),
+        (ClientId::B, Action::Read),
+        (ClientId::A, Action::Renew(TTL_MS)),
     ] {
-        actors.perform(who, deed).await?;
+        clients.perform(id, action).await?;
     }
     if fenced {
         clients::set_fence(&**driver, true).await?;
     }
     driver.log_after(0).await?;
-    Ok(actors)
+    Ok(clients)
 }
 
-/// Whether what stands on the page until this program has mounted shows this: the page's text, on
-/// which somebody may have pressed a button, or the program that hands over.
-fn is_shown(selector: &str) -> bool {
-    let page = web_sys::window().and_then(|window| window.document());
-    page.is_some_and(|page| page.query_selector(selector).is_ok_and(|found| found.is_some()))
+/// Whether the document has an element matching `selector`. Used to read state from the static
+/// HTML, or from the previous wasm bundle's view, before this view replaces it.
+fn page_contains(selector: &str) -> bool {
+    let document = web_sys::window().and_then(|window| window.document());
+    document.is_some_and(|document| matches!(document.query_selector(selector), Ok(Some(_))))
 }
 
 #[cfg(test)]
@@ -264,11 +267,11 @@ mod tests {
     use super::*;
     use crate::pages::home::clients::tests::run;
 
-    /// `UPDATE_GOLDEN=1 cargo test -p frontend` writes it anew; read the difference.
+    /// To update the recording, run `UPDATE_GOLDEN=1 cargo test -p frontend` and check the diff.
     #[test]
-    fn the_recording_is_what_the_machines_do() {
+    fn recording_matches_the_state_machines() {
         let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
-        run(&driver, open(&driver, true)).expect("the lab is there");
+        run(&driver, set_up_lab(&driver, true)).expect("the simulated lab is reachable");
         let events = driver.world().log().to_vec();
         let lines: Vec<_> =
             events.iter().map(|event| serde_json::to_string(event).expect("JSON")).collect();

@@ -1,7 +1,7 @@
-//! The same script under two settings of the rules, side by side.
+//! Compares two variants of a lesson side by side.
 //!
-//! The other setting runs in a lab of its own, up to the step that is open. Steps stand side by
-//! side; one in which the same was said on both sides is one line.
+//! The other variant runs in a separate lab, for as many steps as the current one has run. A step
+//! with the same outcomes on both sides collapses to one line.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use crate::narration;
 use crate::session::Session;
 use crate::session::open::Start;
 
-/// The dialog; the second run begins when it is first opened.
+/// The comparison dialog. The second run starts when the dialog opens.
 #[component]
 pub(super) fn Compare(
     session: Session,
@@ -29,7 +29,7 @@ pub(super) fn Compare(
 ) -> impl IntoView {
     let content = move || {
         let lesson = Arc::clone(&lesson);
-        lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| sides(session, lesson))
+        lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| comparison(session, lesson))
     };
     view! {
         <Dialog title="Compare" open=open wide=true>
@@ -38,31 +38,31 @@ pub(super) fn Compare(
     }
 }
 
-fn sides(session: Session, lesson: Arc<Lesson>) -> AnyView {
+fn comparison(session: Session, lesson: Arc<Lesson>) -> AnyView {
     if session.n_run.get_untracked() == 0 {
         let text = "Run at least one step first. Compare then replays it in another variant.";
         return view! { <p class="compare-note">{text}</p> }.into_any();
     }
     let Ok(script) = script::parse(&lesson.script) else { return ().into_any() };
-    let mine = session.variant.get_untracked();
-    let Some(other) = lesson.variants.iter().find(|one| one.id != mine) else {
+    let current = session.variant.get_untracked();
+    let Some(other) = lesson.variants.iter().find(|variant| variant.id != current) else {
         return ().into_any();
     };
     let title = |id: &str| {
         lesson
             .variants
             .iter()
-            .find(|one| one.id == id)
-            .map_or(String::new(), |one| one.title.clone())
+            .find(|variant| variant.id == id)
+            .map_or(String::new(), |variant| variant.title.clone())
     };
     let second = Session::new("", script);
     let n_run = session.n_run.get_untracked();
     second.start(Start { variant: Some(other.id.clone()), up_to: n_run, ..Start::default() });
     let ready = move || !second.stepping.get() && second.n_run.get() > 0;
-    let parting =
+    let diverging_step =
         Memo::new(move |_| if ready() { first_difference(session, second) } else { None });
-    let titles = [title(&mine), other.title.clone()];
-    let heads = titles.clone().map(|title| view! { <h3 aria-hidden="true">{title}</h3> });
+    let titles = [title(&current), other.title.clone()];
+    let headings = titles.clone().map(|title| view! { <h3 aria-hidden="true">{title}</h3> });
     let [left, right] = titles;
     view! {
         <p class="soft compare-note">
@@ -74,45 +74,46 @@ fn sides(session: Session, lesson: Arc<Lesson>) -> AnyView {
                 }
             }}
         </p>
-        <div class="compare-heads">{heads.into_iter().collect_view()}</div>
-        <div class="compare">{side(session, left, parting)} {side(second, right, parting)}</div>
+        <div class="compare-heads">{headings.into_iter().collect_view()}</div>
+        <div class="compare">{side(session, left, diverging_step)} {side(second, right, diverging_step)}</div>
         <ol class="compare-steps">
-            {move || ready().then(|| steps(session, second, &lesson))}
+            {move || ready().then(|| step_rows(session, second, &lesson))}
         </ol>
     }
     .into_any()
 }
 
-/// How things stand on one side where the two part: at the end they may look alike again.
-fn side(session: Session, title: String, parting: Memo<Option<String>>) -> AnyView {
+/// One side's diagram and invariants at the first step that differs. The final states may match
+/// again, so they are shown only if no step differs.
+fn side(session: Session, title: String, diverging_step: Memo<Option<String>>) -> AnyView {
     let end = Memo::new(move |_| {
         let step =
-            parting.get().and_then(|id| session.step_ids().iter().position(|one| *one == id));
+            diverging_step.get().and_then(|id| session.step_ids().iter().position(|step_id| *step_id == id));
         let end = session.playback.with(|log| log.len());
         step.map_or(end, |step| session.rest_of_step(step + 1))
     });
-    let whole = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(end.get())));
-    let now_ms = Signal::derive(move || whole.with(|snapshot| snapshot.at_ms as f64));
+    let snapshot = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(end.get())));
+    let now_ms = Signal::derive(move || snapshot.with(|snapshot| snapshot.at_ms as f64));
     view! {
         <section class="compare-side" aria-label=title>
-            <Diagram snapshot=whole now_ms=now_ms draw_object=objects::draw />
+            <Diagram snapshot=snapshot now_ms=now_ms draw_object=objects::draw />
             <InvariantStrip playback=session.playback cursor=end on_seek=|_: usize| {} />
         </section>
     }
     .into_any()
 }
 
-/// Every step that has run on either side, in the order of the lesson.
-fn steps(mine: Session, other: Session, lesson: &Lesson) -> Vec<AnyView> {
-    let (mine, other) = (told_by_step(mine), told_by_step(other));
-    let of = |side: &[(String, Vec<String>)], id: &str| {
-        side.iter().find(|(known, _)| known == id).map(|(_, told)| told.clone())
+/// A row for each step that has run on either side, in lesson order.
+fn step_rows(current: Session, other: Session, lesson: &Lesson) -> Vec<AnyView> {
+    let (current, other) = (outcomes_by_step(current), outcomes_by_step(other));
+    let find_step = |side: &[(String, Vec<String>)], id: &str| {
+        side.iter().find(|(step_id, _)| step_id == id).map(|(_, outcomes)| outcomes.clone())
     };
-    let has_run = lesson.steps.iter().filter_map(|step| {
-        let both = (of(&mine, &step.id), of(&other, &step.id));
+    let rows = lesson.steps.iter().filter_map(|step| {
+        let both = (find_step(&current, &step.id), find_step(&other, &step.id));
         (both.0.is_some() || both.1.is_some()).then_some((&step.title, both))
     });
-    has_run
+    rows
         .map(|(title, (left, right))| {
             if left == right {
                 return view! { <li data-same="">{title.clone()} <span>"no difference"</span></li> }
@@ -140,19 +141,19 @@ fn steps(mine: Session, other: Session, lesson: &Lesson) -> Vec<AnyView> {
         .collect()
 }
 
-/// The first step in which something else came out.
-fn first_difference(mine: Session, other: Session) -> Option<String> {
-    let other = told_by_step(other);
-    let differs = |(id, told): &(String, Vec<String>)| {
-        other.iter().find(|(known, _)| known == id).is_some_and(|(_, others)| others != told)
+/// The ID of the first step whose outcomes differ.
+fn first_difference(current: Session, other: Session) -> Option<String> {
+    let other = outcomes_by_step(other);
+    let differs = |(id, outcomes): &(String, Vec<String>)| {
+        other.iter().find(|(step_id, _)| step_id == id).is_some_and(|(_, others)| others != outcomes)
     };
-    told_by_step(mine).into_iter().find(differs).map(|(id, _)| id)
+    outcomes_by_step(current).into_iter().find(differs).map(|(id, _)| id)
 }
 
-/// What clients asked for and what came of it, by step; without times, so that runs can be
-/// compared.
-fn told_by_step(session: Session) -> Vec<(String, Vec<String>)> {
-    let tells = |kind: &TraceKind| {
+/// For each step that has run, its ID and a sentence for each response or crash. Timestamps are
+/// omitted so that runs can be compared.
+fn outcomes_by_step(session: Session) -> Vec<(String, Vec<String>)> {
+    let is_outcome = |kind: &TraceKind| {
         matches!(
             kind,
             TraceKind::ReplyReceived { .. }
@@ -165,11 +166,11 @@ fn told_by_step(session: Session) -> Vec<(String, Vec<String>)> {
     ids.enumerate()
         .map(|(index, id)| {
             let (start, end) = (session.end_of_step(index), session.end_of_step(index + 1));
-            let told = session.playback.with(|log| {
+            let outcomes = session.playback.with(|log| {
                 let events = (start..end).filter_map(|index| log.event(index));
-                events.filter(|event| tells(&event.kind)).map(narration::marked).collect()
+                events.filter(|event| is_outcome(&event.kind)).map(narration::marked).collect()
             });
-            (id, told)
+            (id, outcomes)
         })
         .collect()
 }

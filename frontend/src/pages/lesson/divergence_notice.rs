@@ -7,7 +7,7 @@ use crate::components::inline_code::with_code;
 use crate::session::divergence::Divergence;
 use crate::session::{LabError, Session};
 
-/// Dismissing the notice hides it for the current step only, because later text may not match either.
+/// Dismissing the notice hides it for this step only, because later text may not match either.
 #[component]
 pub(super) fn DivergenceNotice(session: Session, is_attendee: bool) -> impl IntoView {
     let is_dismissed = RwSignal::new(false);

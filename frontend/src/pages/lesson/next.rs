@@ -1,7 +1,7 @@
-//! A press of "Next", as far as it is a matter of the page: what it leads to comes into sight.
+//! Focus and scrolling for the Next button and key.
 //!
-//! Whoever has two keys, in front of a room say, gets by them through questions and on to the next
-//! lesson: the first press brings into sight what the second one takes.
+//! A presenter with a two-button clicker can get through questions and on to the next lesson: the
+//! first press scrolls the next control into view, and the second activates it.
 
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
@@ -15,39 +15,39 @@ use crate::components::prediction::option_id;
 use crate::session::Session;
 use crate::session::steps::Press;
 
-/// Where the question of a step stands.
+/// The element ID of the current step's question.
 pub(super) const QUESTION: &str = "question";
-/// The first way on from the end of a lesson.
-pub(super) const WAY_ON: &str = "way-on";
+/// The element ID of the primary button or link after a lesson's last step.
+pub(super) const CONTINUE_BUTTON: &str = "way-on";
 
-/// The button was pressed, here or by whoever leads the room from another page. Whoever has a pointer
-/// answers at the question itself.
+/// Handles the Next button, on this page or on the presenter's remote page. At a question it only
+/// moves focus, because a pointer user answers on the question card.
 pub(in crate::pages) fn press_button(session: Session) {
     match untrack(|| session.next_press()) {
         Press::Ask | Press::Answer(_) => focus(QUESTION),
-        Press::GoOn => go_on(),
+        Press::GoOn => continue_after_lesson(),
         _ => session.next(),
     }
 }
 
-/// The key was pressed, or the clicker. At a question the second press answers it, with what has
-/// been marked or with no guess.
+/// Handles the Next key or a clicker. At a question, the first press reveals it and the second
+/// submits the selected option, or no guess if none is selected.
 pub(super) fn press_key(session: Session, narrow: RwSignal<bool>) {
     match untrack(|| session.next_press()) {
         Press::Ask => {
             if let Some(question) = by_id(QUESTION) {
-                offer(&question);
+                reveal(&question);
                 session.offer_question();
             }
         }
         Press::Answer(option) => answer(session, narrow, option),
-        Press::GoOn => go_on(),
+        Press::GoOn => continue_after_lesson(),
         _ => session.next(),
     }
 }
 
-/// The button of the introduction was pressed, which goes away by that. Whoever has no pointer finds
-/// the focus at what comes next.
+/// Handles the introduction's Start button. The button then disappears, so keyboard users get
+/// focus on the next control.
 pub(super) fn press_start(session: Session, has_pointer: bool) {
     session.next();
     if has_pointer {
@@ -61,44 +61,43 @@ pub(super) fn press_start(session: Session, has_pointer: bool) {
 
 /// Answers the open question.
 pub(super) fn answer(session: Session, narrow: RwSignal<bool>, option: usize) {
-    // Before the button that has the focus goes away.
+    // Move focus before the focused button is removed.
     focus_in_place(QUESTION);
     session.answer(option);
     if narrow.get_untracked() {
-        // What is to be watched now, and below it the verdict.
+        // Show the diagram, where the step now plays. The graded answer is below it.
         scroll::page_to("stage");
     }
 }
 
-/// Marks an option of the open question by its number on the page, from 1; false when no question
-/// is open.
-pub(super) fn mark_option(session: Session, lesson: &Lesson, nth: usize) -> bool {
+/// Selects the open question's `nth` option in display order, counting from 1. Returns false if no
+/// question is open.
+pub(super) fn select_option(session: Session, lesson: &Lesson, nth: usize) -> bool {
     let Some(question) = untrack(|| session.open_question()) else { return false };
-    let asked = lesson.steps.iter().find_map(|step| step.prediction(&question));
-    let shown = asked.map(Prediction::shown_order).unwrap_or_default();
-    if let Some(option) = nth.checked_sub(1).and_then(|index| shown.get(index)) {
+    let prediction = lesson.steps.iter().find_map(|step| step.prediction(&question));
+    let order = prediction.map(Prediction::shown_order).unwrap_or_default();
+    if let Some(option) = nth.checked_sub(1).and_then(|index| order.get(index)) {
         session.picked.set(Some(*option));
         focus(&option_id(&question, *option));
     }
     true
 }
 
-/// To what comes after the last step. What cannot be seen is brought into sight first, and the next
-/// press takes it.
-fn go_on() {
-    let Some(way) = by_id(WAY_ON) else { return };
+/// Activates [`CONTINUE_BUTTON`]. If it is off screen, this press scrolls toward it instead.
+fn continue_after_lesson() {
+    let Some(button) = by_id(CONTINUE_BUTTON) else { return };
     // A presenter pages through the takeaways. The focus stays put, so the clicker's Back works.
-    if way.closest("[data-role=drives]").ok().flatten().is_some() {
-        if scroll::is_visible(&way) || !page_down(&way) {
-            way.click();
+    if button.closest("[data-role=drives]").ok().flatten().is_some() {
+        if scroll::is_visible(&button) || !page_down(&button) {
+            button.click();
         }
         return;
     }
-    let is_offered = document().active_element().is_some_and(|one| way.is_same_node(Some(&one)));
-    if is_offered || scroll::is_visible(&way) {
-        way.click();
+    let has_focus = document().active_element().is_some_and(|active| button.is_same_node(Some(&active)));
+    if has_focus || scroll::is_visible(&button) {
+        button.click();
     } else {
-        offer(&way);
+        reveal(&button);
     }
 }
 
@@ -111,8 +110,8 @@ fn page_down(element: &HtmlElement) -> bool {
     })
 }
 
-/// Brings what comes next into sight.
-fn offer(element: &HtmlElement) {
+/// Scrolls an element into view and focuses it.
+fn reveal(element: &HtmlElement) {
     scroll::begin_with(element);
     let _ = element.focus();
 }

@@ -1,4 +1,4 @@
-//! The text beside the stage: introduction, one page for each step, debrief.
+//! The text beside the diagram: an introduction, a page for each step, and a debrief.
 
 use std::sync::Arc;
 
@@ -20,23 +20,23 @@ mod ttl_notice;
 
 use debrief::debrief;
 use introduction::introduction;
-use step_result::{Refusals, Violations, grading, has_run};
-use ttl_notice::Stretched;
+use step_result::{Rejections, Violations, grading, has_run};
+use ttl_notice::TtlNotice;
 
-/// The column on the left.
+/// The lesson's text column.
 #[component]
 pub(super) fn Prose(
     session: Session,
     lesson: Arc<Lesson>,
     #[prop(into)] on_source: Callback<()>,
-    /// Which of the details are open.
+    /// The ID of the open detail panel.
     pane: RwSignal<&'static str>,
     narrow: RwSignal<bool>,
 ) -> impl IntoView {
     let node = NodeRef::<leptos::html::Section>::new();
-    let stop = Memo::new(move |_| (session.step.get(), session.variant.get()));
+    let page = Memo::new(move |_| (session.step.get(), session.variant.get()));
     Effect::new(move |_| {
-        stop.track();
+        page.track();
         if let Some(node) = node.get() {
             node.set_scroll_top(0);
         }
@@ -60,7 +60,7 @@ pub(super) fn Prose(
     );
     let number_of_steps = Memo::new(move |_| session.n_steps());
     let body = move || {
-        let (step, variant) = stop.get();
+        let (step, variant) = page.get();
         if step == 0 {
             introduction(session, &lesson)
         } else if step > number_of_steps.get() {
@@ -82,14 +82,14 @@ pub(super) fn Prose(
     }
 }
 
-/// Opens the details that the text names, if that is what was pressed. The focus stays in the text,
-/// so that the keys go on with the lesson.
+/// Opens a detail panel if the click was on a `#tab-…` link. Focus stays in the text, so the arrow
+/// keys still advance the lesson.
 fn open_pane(event: &web_sys::MouseEvent, pane: RwSignal<&'static str>) {
     let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-    let link = target.and_then(|one| one.closest("a[href^='#tab-']").ok().flatten());
+    let link = target.and_then(|element| element.closest("a[href^='#tab-']").ok().flatten());
     let Some(href) = link.and_then(|link| link.get_attribute("href")) else { return };
-    let named = PANES.iter().find(|(id, _)| href.strip_prefix("#tab-") == Some(id));
-    if let Some((id, _)) = named {
+    let linked_pane = PANES.iter().find(|(id, _)| href.strip_prefix("#tab-") == Some(id));
+    if let Some((id, _)) = linked_pane {
         event.prevent_default();
         pane.set(id);
         // In a debrief and on a phone, the panel is below the text.
@@ -111,14 +111,14 @@ fn step_page(
         return ().into_any();
     };
     let is_attendee = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    // What was told, and how far the cursor had come. An event that comes late puts the end of
-    // the step off for a moment; what was told stays, unless the reader goes back.
-    let told = Memo::new(move |before: Option<&Option<(usize, Grading)>>| {
+    // The grading and the cursor position at which it was made. A late event can briefly move the
+    // end of the step past the cursor, so the grading is kept unless the learner steps back.
+    let graded_at = Memo::new(move |previous: Option<&Option<(usize, Grading)>>| {
         let cursor = session.cursor.get();
-        let kept = || before?.filter(|(from, _)| cursor >= *from && has_run(session, step));
-        grading(session, step, is_attendee).map(|outcome| (cursor, outcome)).or_else(kept)
+        let retained = || previous?.filter(|(from, _)| cursor >= *from && has_run(session, step));
+        grading(session, step, is_attendee).map(|outcome| (cursor, outcome)).or_else(retained)
     });
-    let outcome = Memo::new(move |_| told.get().map(|(_, outcome)| outcome));
+    let outcome = Memo::new(move |_| graded_at.get().map(|(_, outcome)| outcome));
     let prediction = untrack(|| session.question(step)).and_then(|id| {
         let prediction = prose.prediction(&id)?.clone();
         if let Some(room) = use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
@@ -129,17 +129,17 @@ fn step_page(
         let answer = Callback::new(move |option: usize| next::answer(session, narrow, option));
         // On a phone, an answered question moves below the diagram.
         let is_answered = move || chosen.get().is_some();
-        Effect::new(move |before: Option<bool>| {
-            let is_known = outcome.get().is_some();
-            // The verdict has just come: what it says, and why, into sight.
-            if before == Some(false)
-                && is_known
+        Effect::new(move |was_graded: Option<bool>| {
+            let is_graded = outcome.get().is_some();
+            // The answer was just graded: scroll the result and its explanation into view.
+            if was_graded == Some(false)
+                && is_graded
                 && !narrow.get_untracked()
                 && let Some(card) = node.get()
             {
                 scroll::after_paint(move || scroll::begin_with(&card));
             }
-            is_known
+            is_graded
         });
         Some(
             view! {
@@ -162,32 +162,32 @@ fn step_page(
             .into_any(),
         )
     });
-    // In the other half it is said at every step what is different.
-    let is_other = lesson.then.as_ref().is_some_and(|then| then.variant == variant);
-    let other = lesson.variants.iter().find(|one| is_other && one.id == variant);
-    let other = other.map(|one| view! { <span>" · " {one.title.clone()}</span> });
+    // In Part 2, every step shows the variant's title.
+    let is_part_two = lesson.then.as_ref().is_some_and(|then| then.variant == variant);
+    let part_two = lesson.variants.iter().find(|entry| is_part_two && entry.id == variant);
+    let part_two = part_two.map(|entry| view! { <span>" · " {entry.title.clone()}</span> });
     let in_variant = prose.in_variant(variant).map(str::to_owned);
     view! {
         <div>
-            <p class="eyebrow"><span>{format!("Step {step} of {n_steps}")}</span> {other}</p>
+            <p class="eyebrow"><span>{format!("Step {step} of {n_steps}")}</span> {part_two}</p>
             <h1 class="serif">{prose.title.clone()}</h1>
             <div class="text" inner_html=prose.html.clone()></div>
             {in_variant.map(|html| view! { <div class="text" inner_html=html></div> })}
-            <Stretched session=session step=step />
-            {prediction.is_some().then(|| to_verdict(outcome, narrow))}
+            <TtlNotice session=session step=step />
+            {prediction.is_some().then(|| jump_to_answer(outcome, narrow))}
         </div>
         {prediction}
         <div class="aftermath">
             <h2 class="sr-only">"What happened"</h2>
-            <Refusals session=session step=step on_source=on_source />
+            <Rejections session=session step=step on_source=on_source />
             <Violations session=session step=step />
         </div>
     }
     .into_any()
 }
 
-/// On a phone the verdict stands below the picture: a way there, once it has come.
-fn to_verdict(outcome: Memo<Option<Grading>>, narrow: RwSignal<bool>) -> impl IntoView {
+/// A button that scrolls to the graded answer, which is below the diagram on a phone.
+fn jump_to_answer(outcome: Memo<Option<Grading>>, narrow: RwSignal<bool>) -> impl IntoView {
     move || {
         (narrow.get() && outcome.get().is_some()).then(|| {
             view! {

@@ -1,8 +1,7 @@
-//! The length at which it breaks: the reader chooses how long A pauses, or how far its clock jumps,
-//! and finds the edge by trying.
+//! Lets the learner find the shortest pause or clock jump that loses an update.
 //!
-//! Each length is tried at once on the machines in this page; a button does the same on real
-//! objects. What is said is what they did ([`trial`]).
+//! Each slider position is simulated immediately in the browser, and a button repeats the run on
+//! Durable Objects. The result text always comes from an actual run ([`trial`]).
 
 mod trial;
 
@@ -22,33 +21,33 @@ use crate::components::diagram::objects;
 use crate::session;
 use crate::wording::span;
 
-use trial::{Ending, Length};
+use trial::{TimingFault, TrialResult};
 
-/// The slider's step and its end, in ms.
+/// The slider's step and maximum.
 const STEP_MS: u64 = 100;
-const END_MS: u64 = 5_000;
-/// The lease is to last so long. Much longer, and the line was slow.
+const MAX_MS: u64 = 5_000;
+/// The scripted TTL. A grant that is more than 10% longer indicates a slow connection.
 const TTL_MS: u64 = 2_000;
 
-/// Whether a lesson is about a length of time.
-fn length_of(slug: &str) -> Option<Length> {
+/// The fault that a lesson's experiment varies, if the lesson has one.
+fn fault_for_lesson(slug: &str) -> Option<TimingFault> {
     match slug {
-        "the-paused-holder" => Some(Length::Pause),
-        "the-clock-jumps" => Some(Length::Jump),
+        "the-paused-holder" => Some(TimingFault::Pause),
+        "the-clock-jumps" => Some(TimingFault::ClockJump),
         _ => None,
     }
 }
 
-/// What is asked, what happens, and what the slider sets.
-fn words(length: Length) -> [&'static str; 3] {
-    match length {
-        Length::Pause => [
+/// The experiment's heading, description and slider label.
+fn texts(fault: TimingFault) -> [&'static str; 3] {
+    match fault {
+        TimingFault::Pause => [
             "How long can A safely pause?",
             "Client A acquires a 2 s lease, reads a balance of $100, and pauses. Just before A \
              resumes, client B requests the lease. If B gets it, B adds $20. Then A writes $95.",
             "A pauses for",
         ],
-        Length::Jump => [
+        TimingFault::ClockJump => [
             "How far can A's clock safely jump?",
             "Client A acquires a 2 s lease and reads a balance of $100. Then its clock jumps \
              backward. After 3 s, client B acquires the lease and adds $20. A checks its own \
@@ -58,34 +57,34 @@ fn words(length: Length) -> [&'static str; 3] {
     }
 }
 
-/// What happens at one length, on the machines in this page.
-fn in_page(length: Length, ms: u64, has_fence: bool) -> Result<Ending, String> {
+/// Simulates one trial in the browser.
+fn simulate(fault: TimingFault, ms: u64, has_fence: bool) -> Result<TrialResult, String> {
     let driver = Rc::new(SimDriver::new(0, PRESET));
-    let mut runner = Runner::new(trial::cast(has_fence), driver);
-    block_on(trial::run(&mut runner, length, ms))
+    let mut runner = Runner::new(trial::setup_script(has_fence), driver);
+    block_on(trial::run(&mut runner, fault, ms))
 }
 
-/// The slider, for a lesson that is about a length.
-pub(in crate::pages::lesson) fn edge(slug: &str) -> Option<AnyView> {
-    let length = length_of(slug)?;
-    Some(lazy_view!(simulator, |length: Length| view! { <Edge length /> }))
+/// The experiment for a lesson, if it has one.
+pub(in crate::pages::lesson) fn threshold_experiment(slug: &str) -> Option<AnyView> {
+    let fault = fault_for_lesson(slug)?;
+    Some(lazy_view!(simulator, |fault: TimingFault| view! { <ThresholdExperiment fault /> }))
 }
 
 #[component]
-fn Edge(length: Length) -> impl IntoView {
-    let [question, story, label] = words(length);
+fn ThresholdExperiment(fault: TimingFault) -> impl IntoView {
+    let [question, description, label] = texts(fault);
     let ms = RwSignal::new(STEP_MS * 5);
     let has_fence = RwSignal::new(false);
-    let ending = Memo::new(move |_| in_page(length, ms.get(), has_fence.get()));
-    // How it went at each length that was tried, with the fence as it is.
+    let result = Memo::new(move |_| simulate(fault, ms.get(), has_fence.get()));
+    // Whether the update was lost, for each duration tried with the current fencing setting.
     let tried = RwSignal::new(BTreeMap::<u64, bool>::new());
     Effect::new(move |_| {
-        let is_lost = ending.with(|ending| ending.as_ref().is_ok_and(Ending::is_lost));
+        let is_lost = result.with(|result| result.as_ref().is_ok_and(TrialResult::is_lost));
         tried.update(|tried| {
             tried.insert(ms.get_untracked(), is_lost);
         });
     });
-    let fence = move |on: bool, word: &'static str| {
+    let fence_button = move |on: bool, text: &'static str| {
         let choose = move |_| {
             if has_fence.get_untracked() != on {
                 tried.set(BTreeMap::new());
@@ -94,27 +93,27 @@ fn Edge(length: Length) -> impl IntoView {
         };
         view! {
             <button type="button" aria-pressed=move || (has_fence.get() == on).to_string() on:click=choose>
-                {word}
+                {text}
             </button>
         }
     };
     let marks = move || {
         let mark = |(ms, is_lost): (u64, bool)| {
-            let share = (ms - STEP_MS) as f64 / (END_MS - STEP_MS) as f64;
-            view! { <i data-kind=kind(is_lost) style=format!("--at:{share:.4}")></i> }
+            let fraction = (ms - STEP_MS) as f64 / (MAX_MS - STEP_MS) as f64;
+            view! { <i data-kind=color(is_lost) style=format!("--at:{fraction:.4}")></i> }
         };
         tried.get().into_iter().map(mark).collect_view()
     };
     view! {
         <section class="card tryout" aria-label=question data-testid="edge">
             <h2>{question}</h2>
-            <p>{story}</p>
+            <p>{description}</p>
             <label>
                 <span>{label} " " <b class="mono">{move || span(ms.get())}</b></span>
                 <input
                     type="range"
                     min=STEP_MS
-                    max=END_MS
+                    max=MAX_MS
                     step=STEP_MS
                     prop:value=move || ms.get().to_string()
                     aria-valuetext=move || span(ms.get())
@@ -123,39 +122,39 @@ fn Edge(length: Length) -> impl IntoView {
             </label>
             <div class="edge-tried" aria-hidden="true">{marks}</div>
             <div class="segments" role="group" aria-label="Fencing">
-                {fence(false, "Fencing off")} {fence(true, "Fencing on")}
+                {fence_button(false, "Fencing off")} {fence_button(true, "Fencing on")}
             </div>
-            <p class="edge-ending" aria-live="polite" data-kind=move || ending.with(kind_of)>
-                {move || ending.with(|ending| told(length, ending))}
+            <p class="edge-ending" aria-live="polite" data-kind=move || result.with(result_color)>
+                {move || result.with(|result| describe(fault, result))}
             </p>
-            <OnObjects length ms has_fence />
+            <LiveTrial fault ms has_fence />
         </section>
     }
 }
 
-/// The same in a lab of its own, in a picture.
+/// Runs the trial on Durable Objects in a separate lab, and shows its diagram.
 #[component]
-fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> impl IntoView {
-    let lab_view = LabView::new(session::log(&trial::cast(false), ""));
+fn LiveTrial(fault: TimingFault, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> impl IntoView {
+    let lab_view = LabView::new(session::log(&trial::setup_script(false), ""));
     let has_begun = RwSignal::new(false);
-    let ending = RwSignal::new(None::<Result<Ending, String>>);
+    let trial_result = RwSignal::new(None::<Result<TrialResult, String>>);
     let begin = move |_| {
         has_begun.set(true);
-        ending.set(None);
-        let (ms, script) = (ms.get_untracked(), trial::cast(has_fence.get_untracked()));
-        let lab = lab_view.reset(session::log(&script, ""));
+        trial_result.set(None);
+        let (ms, script) = (ms.get_untracked(), trial::setup_script(has_fence.get_untracked()));
+        let generation = lab_view.reset(session::log(&script, ""));
         spawn_local(async move {
-            let Some(driver) = lab_view.make_lab(lab).await else { return };
+            let Some(driver) = lab_view.make_lab(generation).await else { return };
             let mut runner = Runner::new(script, driver);
-            let ended = trial::run(&mut runner, length, ms).await;
+            let result = trial::run(&mut runner, fault, ms).await;
             lab_view.catch_up().await;
             lab_view.arrival().await;
-            if lab_view.is_current(lab) {
-                ending.set(Some(ended));
+            if lab_view.is_current(generation) {
+                trial_result.set(Some(result));
             }
         });
     };
-    let picture = move || {
+    let diagram = move || {
         has_begun.get().then(|| {
             let snapshot = lab_view.snapshot();
             view! {
@@ -172,38 +171,38 @@ fn OnObjects(length: Length, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> im
             }
         })
     };
-    let result = move || {
-        ending.with(|ending| {
-            let ended = ending.as_ref()?;
+    let result_view = move || {
+        trial_result.with(|trial_result| {
+            let result = trial_result.as_ref()?;
             Some(view! {
-                <p class="edge-ending" data-testid="edge-live" data-kind=kind_of(ended)>
-                    {told(length, ended)} {slow_line(ended)}
+                <p class="edge-ending" data-testid="edge-live" data-kind=result_color(result)>
+                    {describe(fault, result)} {slow_connection_note(result)}
                 </p>
             })
         })
     };
     view! {
         <button class="button" type="button" on:click=begin>"Run on Durable Objects"</button>
-        {picture}
-        <div aria-live="polite">{result}</div>
+        {diagram}
+        <div aria-live="polite">{result_view}</div>
     }
 }
 
-fn kind(is_lost: bool) -> &'static str {
+fn color(is_lost: bool) -> &'static str {
     if is_lost { "red" } else { "green" }
 }
 
-fn kind_of(ending: &Result<Ending, String>) -> &'static str {
-    kind(ending.as_ref().map_or(true, Ending::is_lost))
+fn result_color(result: &Result<TrialResult, String>) -> &'static str {
+    color(result.as_ref().map_or(true, TrialResult::is_lost))
 }
 
-fn told(length: Length, ending: &Result<Ending, String>) -> String {
-    let ending = match ending {
-        Ok(ending) => ending,
+fn describe(fault: TimingFault, result: &Result<TrialResult, String>) -> String {
+    let result = match result {
+        Ok(result) => result,
         Err(problem) => return format!("The run stopped early: {problem}."),
     };
-    let balance = ending.balance;
-    match (ending.b_wrote, ending.answer.as_deref()) {
+    let balance = result.balance;
+    match (result.b_wrote, result.a_response.as_deref()) {
         (false, Some("applied")) => {
             format!(
                 "A still holds the lease, so B is rejected. A writes ${balance}, and no update \
@@ -216,22 +215,22 @@ fn told(length: Length, ending: &Result<Ending, String>) -> String {
         (true, Some("fenced")) => {
             format!("B took over, and the fence rejected A's write. The balance stays ${balance}.")
         }
-        (true, None) if length == Length::Jump => {
+        (true, None) if fault == TimingFault::ClockJump => {
             format!(
                 "A sees that its lease has expired and does not write. The balance stays \
                  ${balance}."
             )
         }
-        (_, answer) => {
-            let answer = answer.unwrap_or("none");
-            format!("The ledger's response to A: {answer}. The balance is ${balance}.")
+        (_, response) => {
+            let response = response.unwrap_or("none");
+            format!("The ledger's response to A: {response}. The balance is ${balance}.")
         }
     }
 }
 
-/// Where the line was slow, the edge is not where it was in the page.
-fn slow_line(ending: &Result<Ending, String>) -> Option<String> {
-    let ttl_ms = ending.as_ref().ok()?.ttl_ms;
+/// Notes an extended TTL, which makes the threshold differ from the simulation's.
+fn slow_connection_note(result: &Result<TrialResult, String>) -> Option<String> {
+    let ttl_ms = result.as_ref().ok()?.ttl_ms;
     (ttl_ms > TTL_MS + TTL_MS / 10)
         .then(|| format!(" Slow connection: A's lease was extended to {}.", span(ttl_ms)))
 }

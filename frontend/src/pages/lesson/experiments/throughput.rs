@@ -1,8 +1,8 @@
-//! How many operations a second so many keys do: each rung is run on real objects, and its bar
-//! drawn when the last of them is done.
+//! Measures throughput by number of keys. Each measurement runs on Durable Objects, and its bar
+//! appears when its last key finishes.
 //!
-//! Invariant: a rung's figure is read from its log, from the first operation begun to the last one
-//! done.
+//! Invariant: each rate is computed from the event log, from the start of the first operation to
+//! the end of the last.
 
 use leptos::prelude::*;
 use lessons::script::{Script, Step};
@@ -11,68 +11,68 @@ use protocol::trace::TraceKind;
 use crate::components::measured_run::{Counted, by_step};
 use crate::playback::Playback;
 
-/// What so many keys did.
+/// The measurement for one number of keys.
 #[derive(Clone, Debug, PartialEq)]
-struct Rung {
-    /// How many keys.
+struct Measurement {
+    /// The number of keys, taken from the step's title.
     n_keys: String,
-    /// How many of them are done.
+    /// How many keys have finished.
     n_done: usize,
-    /// How many operations in all.
+    /// The operations completed across all keys.
     n_operations: i64,
-    /// When the first began, by the log.
-    begun_ms: Option<u64>,
-    /// When the last ended.
+    /// The log timestamp at which the first key started.
+    started_ms: Option<u64>,
+    /// The log timestamp at which the latest key finished.
     done_ms: u64,
 }
 
-impl Rung {
-    /// Operations a second, once all keys are done.
+impl Measurement {
+    /// Operations per second, once all keys have finished.
     fn rate(&self) -> Option<f64> {
-        let took_ms = self.done_ms.checked_sub(self.begun_ms?).filter(|ms| *ms > 0)?;
-        let is_whole = self.n_keys.parse() == Ok(self.n_done);
-        is_whole.then(|| self.n_operations as f64 * 1_000.0 / took_ms as f64)
+        let took_ms = self.done_ms.checked_sub(self.started_ms?).filter(|ms| *ms > 0)?;
+        let is_complete = self.n_keys.parse() == Ok(self.n_done);
+        is_complete.then(|| self.n_operations as f64 * 1_000.0 / took_ms as f64)
     }
 }
 
-/// The button, and the bars as they come in.
+/// A start button, and a bar chart that fills in as measurements finish.
 #[component]
-pub(in crate::pages::lesson) fn Ladder(
-    /// Its steps are the rungs.
+pub(in crate::pages::lesson) fn ThroughputExperiment(
+    /// A script with one step per measurement.
     script: Script,
 ) -> impl IntoView {
-    let counted = Counted::new(script);
-    let rungs = counted.count(rungs);
+    let run = Counted::new(script);
+    let measurements = run.count(measurements);
     let rows = move || {
-        let rungs = rungs.get();
-        let highest = rungs.iter().filter_map(Rung::rate).fold(1.0, f64::max);
-        let row = |rung: Rung| {
-            let rate = rung.rate();
-            let said = rate.map_or("…".to_owned(), |rate| format!("{rate:.0}"));
+        let measurements = measurements.get();
+        let highest = measurements.iter().filter_map(Measurement::rate).fold(1.0, f64::max);
+        let row = |measurement: Measurement| {
+            let rate = measurement.rate();
+            let label = rate.map_or("…".to_owned(), |rate| format!("{rate:.0}"));
             let width = rate.map_or(0.0, |rate| rate / highest * 100.0);
             view! {
                 <tr>
-                    <th scope="row">{rung.n_keys}</th>
+                    <th scope="row">{measurement.n_keys}</th>
                     <td class="ladder-room">
                         <span class="ladder-bar" style=format!("width:{width:.1}%")></span>
                     </td>
-                    <td class="mono">{said}</td>
+                    <td class="mono">{label}</td>
                 </tr>
             }
         };
-        rungs.into_iter().map(row).collect_view()
+        measurements.into_iter().map(row).collect_view()
     };
     view! {
         <section class="card share" aria-label="Throughput by number of keys" data-testid="ladder">
             <h2>"How does throughput scale with more keys?"</h2>
             <Show
-                when=move || counted.has_begun.get()
+                when=move || run.has_begun.get()
                 fallback=move || view! {
                     <p>
                         "This test uses 1, 2, 4, 8 and 16 keys, with one Durable Object per key. \
                          Each key gets ten operations that take 100 ms each."
                     </p>
-                    <button class="button" type="button" on:click=move |_| counted.begin()>"Measure throughput"</button>
+                    <button class="button" type="button" on:click=move |_| run.begin()>"Measure throughput"</button>
                 }
             >
                 <table aria-live="polite">
@@ -91,29 +91,29 @@ pub(in crate::pages::lesson) fn Ladder(
     }
 }
 
-/// What the log says of each rung so far.
-fn rungs(steps: &[Step], log: &Playback) -> Vec<Rung> {
-    let empty = |step: &Step| Rung {
+/// Reads each measurement so far from the log.
+fn measurements(steps: &[Step], log: &Playback) -> Vec<Measurement> {
+    let empty = |step: &Step| Measurement {
         n_keys: step.title.clone(),
         n_done: 0,
         n_operations: 0,
-        begun_ms: None,
+        started_ms: None,
         done_ms: 0,
     };
-    let mut rungs: Vec<Rung> = steps.iter().map(empty).collect();
+    let mut measurements: Vec<Measurement> = steps.iter().map(empty).collect();
     for (index, event) in by_step(steps, log) {
-        let Some(rung) = rungs.get_mut(index) else { continue };
+        let Some(measurement) = measurements.get_mut(index) else { continue };
         match &event.kind {
-            TraceKind::WorkBegun { .. } => drop(rung.begun_ms.get_or_insert(event.at_ms)),
+            TraceKind::WorkBegun { .. } => drop(measurement.started_ms.get_or_insert(event.at_ms)),
             TraceKind::WorkDone { n, .. } => {
-                rung.n_done += 1;
-                rung.n_operations += n;
-                rung.done_ms = event.at_ms;
+                measurement.n_done += 1;
+                measurement.n_operations += n;
+                measurement.done_ms = event.at_ms;
             }
             _ => {}
         }
     }
-    rungs
+    measurements
 }
 
 #[cfg(test)]
@@ -125,11 +125,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn twice_the_keys_do_twice_as_much() {
+    fn doubling_the_keys_doubles_throughput() {
         let text = include_str!("../../../../../lessons/measures/one-hot-key.txt");
         let script = parse(text).expect("a script");
-        let rungs = rungs(&script.steps, &play(script.clone(), ""));
-        let rates: Vec<_> = rungs.iter().map(|rung| rung.rate().expect("a whole rung")).collect();
+        let measurements = measurements(&script.steps, &play(script.clone(), ""));
+        let rates: Vec<_> =
+            measurements.iter().map(|item| item.rate().expect("every key finished")).collect();
         assert_eq!(rates.len(), 5);
         assert!(
             rates.windows(2).all(|pair| (1.9..2.1).contains(&(pair[1] / pair[0]))),

@@ -1,4 +1,4 @@
-//! After the last step: the other half, or what to take away and where to go from here.
+//! The page after the last step: the start of Part 2, or the key takeaways and next lesson.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,39 +19,39 @@ use crate::components::experiment;
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
 use crate::loading::arrival;
-use crate::pages::lesson::experiments::availability::Share;
-use crate::pages::lesson::experiments::threshold::edge;
-use crate::pages::lesson::experiments::throughput::Ladder;
-use crate::pages::lesson::next::WAY_ON;
+use crate::pages::lesson::experiments::availability::AvailabilityExperiment;
+use crate::pages::lesson::experiments::threshold::threshold_experiment;
+use crate::pages::lesson::experiments::throughput::ThroughputExperiment;
+use crate::pages::lesson::next::CONTINUE_BUTTON;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 use crate::session::open::Start;
 
-/// The other half from its first step on; what it has in common with the first is run at once.
-fn half(session: Session, then: &SecondHalf) -> Start {
-    let found = session.script().find_step(&then.variant, &then.from).map(|(_, up_to)| up_to);
-    let up_to = found.unwrap_or(0);
-    Start { variant: Some(then.variant.clone()), up_to, and_on: up_to > 0 }
+/// Start options for Part 2, which fast-forward through the steps that it shares with Part 1.
+fn part_two_start(session: Session, part_two: &SecondHalf) -> Start {
+    let n_shared_steps = session.script().find_step(&part_two.variant, &part_two.from).map(|(_, up_to)| up_to);
+    let up_to = n_shared_steps.unwrap_or(0);
+    Start { variant: Some(part_two.variant.clone()), up_to, and_on: up_to > 0 }
 }
 
-/// Whether somebody else goes on, and this page follows.
-fn is_led() -> bool {
+/// Whether this page follows a presenter in a room.
+fn is_attendee() -> bool {
     use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee)
 }
 
-/// Between the halves: what is different from now on, and a way to the step where it shows.
-fn second_half(session: Session, lesson: &Lesson, then: &SecondHalf) -> AnyView {
-    let variant = lesson.variants.iter().find(|one| one.id == then.variant);
+/// The page between the parts: what changes in Part 2, and a button that starts it.
+fn part_two_intro(session: Session, lesson: &Lesson, part_two: &SecondHalf) -> AnyView {
+    let variant = lesson.variants.iter().find(|variant| variant.id == part_two.variant);
     let (title, html) =
-        variant.map(|one| (one.title.clone(), one.html.clone())).unwrap_or_default();
-    let start = half(session, then);
-    let from = lesson.step(&then.from).map(|step| step.title.clone()).unwrap_or_default();
-    let stop = if from.ends_with('?') { "" } else { "." };
-    let how = match start.up_to {
+        variant.map(|variant| (variant.title.clone(), variant.html.clone())).unwrap_or_default();
+    let start = part_two_start(session, part_two);
+    let from = lesson.step(&part_two.from).map(|step| step.title.clone()).unwrap_or_default();
+    let period = if from.ends_with('?') { "" } else { "." };
+    let explanation = match start.up_to {
         0 => "Part 2 starts from the beginning, in a new lab.".to_owned(),
         _ => format!(
             "Part 2 runs in a new lab and fast-forwards through the steps you have seen. Next: \
-             {from}{stop}"
+             {from}{period}"
         ),
     };
     view! {
@@ -59,10 +59,10 @@ fn second_half(session: Session, lesson: &Lesson, then: &SecondHalf) -> AnyView 
             <p class="eyebrow">"Part 2"</p>
             <h1 class="serif">{title}</h1>
             <div class="text" inner_html=html></div>
-            <p class="text">{how}</p>
-            {(!is_led()).then(|| view! {
+            <p class="text">{explanation}</p>
+            {(!is_attendee()).then(|| view! {
                 <button
-                    id=WAY_ON
+                    id=CONTINUE_BUTTON
                     class="button primary large"
                     type="button"
                     on:click=move |_| session.start(start.clone())
@@ -71,7 +71,7 @@ fn second_half(session: Session, lesson: &Lesson, then: &SecondHalf) -> AnyView 
                     <Icon name="next" />
                 </button>
             })}
-            {edge(&lesson.entry.slug)}
+            {threshold_experiment(&lesson.entry.slug)}
         </div>
     }
     .into_any()
@@ -81,16 +81,16 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
     let room = use_context::<InRoom>();
     // Everyone in a room sees Part 2, whatever they have finished on their own.
     let finished = if room.is_some() { Vec::new() } else { storage::finished(&lesson.entry.slug) };
-    let planned = room.filter(|room| room.has_other_stops() || !lesson.entry.is_numbered());
-    let is_ahead =
-        |then: &&SecondHalf| then.variant != variant && !finished.contains(&then.variant);
-    if let Some(then) = lesson.then.as_ref().filter(is_ahead) {
-        return second_half(session, lesson, then);
+    let room_with_plan = room.filter(|room| room.has_other_stops() || !lesson.entry.is_numbered());
+    let is_pending =
+        |part_two: &&SecondHalf| part_two.variant != variant && !finished.contains(&part_two.variant);
+    if let Some(part_two) = lesson.then.as_ref().filter(is_pending) {
+        return part_two_intro(session, lesson, part_two);
     }
-    let others = lesson.variants.iter().filter(|one| one.id != variant).map(|other| {
-        let then = lesson.then.as_ref().filter(|then| then.variant == other.id);
-        let whole = || Start { variant: Some(other.id.clone()), ..Start::default() };
-        let start = then.map_or_else(whole, |then| half(session, then));
+    let others = lesson.variants.iter().filter(|other| other.id != variant).map(|other| {
+        let part_two = lesson.then.as_ref().filter(|part_two| part_two.variant == other.id);
+        let from_beginning = || Start { variant: Some(other.id.clone()), ..Start::default() };
+        let start = part_two.map_or_else(from_beginning, |part_two| part_two_start(session, part_two));
         let run = move |_| session.start(start.clone());
         view! {
             <button class="button" type="button" on:click=run>{other.title.clone()}</button>
@@ -125,25 +125,25 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
                 node_ref=experiment::places()
                 inner_html=lesson.debrief_html.clone()
             ></div>
-            {edge(&lesson.entry.slug)}
+            {threshold_experiment(&lesson.entry.slug)}
             {lesson.measure.as_deref().and_then(|text| script::parse(text).ok()).map(|script| {
-                // What is counted are transfers, or operations of shards.
+                // A script with shards measures throughput; others measure availability.
                 let is_shard = |node: &NodeId| node.object_kind() == Some(ObjectKind::Shard);
                 if script.cast.objects.iter().any(is_shard) {
-                    lazy_view!(simulator, |script: Script| view! { <Ladder script /> })
+                    lazy_view!(simulator, |script: Script| view! { <ThroughputExperiment script /> })
                 } else {
-                    lazy_view!(simulator, |script: Script| view! { <Share script /> })
+                    lazy_view!(simulator, |script: Script| view! { <AvailabilityExperiment script /> })
                 }
             })}
             {match number {
-                _ if planned.is_some() => planned.map(|room| (room.hooks.next_stop)(room, WAY_ON)).into_any(),
+                _ if room_with_plan.is_some() => room_with_plan.map(|room| (room.hooks.next_stop)(room, CONTINUE_BUTTON)).into_any(),
                 0 if lesson.entry.slug.is_empty() => ().into_any(),
                 0 if !lesson.entry.is_numbered() => {
-                    view! { <p><a id=WAY_ON href="/">"All lessons"</a></p> }.into_any()
+                    view! { <p><a id=CONTINUE_BUTTON href="/">"All lessons"</a></p> }.into_any()
                 }
                 _ => view! { <NextLesson number=number /> }.into_any(),
             }}
-            {(!others.is_empty() && !is_led())
+            {(!others.is_empty() && !is_attendee())
                 .then(|| {
                     view! {
                         <h2 class="eyebrow">"Run another variant"</h2>
@@ -168,13 +168,13 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
                 .then(|| {
                     let last = session.step_ids().last().cloned().unwrap_or_default();
                     let slug = &lesson.entry.slug;
-                    let address = format!("/lab#lesson={slug}&variant={variant}&step={last}");
-                    // A room stays open behind it.
+                    let url = format!("/lab#lesson={slug}&variant={variant}&step={last}");
+                    // In a room, open a new tab so that the room stays open.
                     let target = use_context::<InRoom>().map(|_| "_blank");
                     view! {
                         <p>
                             "Does your system work differently? "
-                            <a href=address target=target data-testid="to-workbench">
+                            <a href=url target=target data-testid="to-workbench">
                                 "Open this scenario in the Sandbox"
                             </a>
                             " to edit and share it."
@@ -193,7 +193,7 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
 
 /// Whether the reader is following the one-hour path: they skipped a lesson before this one, and
 /// opened none off the path. Lesson 0 leads to both paths, so it doesn't count.
-fn is_on_short_way(course: &[Entry], opened: &BTreeMap<String, Progress>, number: u32) -> bool {
+fn is_on_one_hour_path(course: &[Entry], opened: &BTreeMap<String, Progress>, number: u32) -> bool {
     let is_opened = |entry: &Entry| opened.contains_key(&entry.slug);
     let before = course.iter().filter(|entry| (1..number).contains(&entry.number));
     course.iter().all(|entry| entry.in_an_hour || entry.number == 0 || !is_opened(entry))
@@ -204,27 +204,27 @@ fn is_on_short_way(course: &[Entry], opened: &BTreeMap<String, Progress>, number
 fn NextLesson(number: u32) -> impl IntoView {
     let room = use_context::<InRoom>();
     if room.is_some_and(|room| room.role != Role::Presenter) {
-        // A link would lead out of the room.
+        // Only the presenter chooses the lesson; a link would leave the room.
         return ().into_any();
     }
     let index = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
-    let ways = move || {
+    let links = move || {
         let entries = index.get()?.ok()?;
-        let is_short_way =
+        let is_one_hour_lesson =
             number == 0 || entries.iter().any(|entry| entry.number == number && entry.in_an_hour);
-        let has_an_hour = is_on_short_way(&entries, &storage::all_progress(), number);
+        let prefers_one_hour_path = is_on_one_hour_path(&entries, &storage::all_progress(), number);
         let ahead = entries.iter().filter(|entry| entry.number > number);
         let next = ahead.clone().min_by_key(|entry| entry.number);
         // Both the one-hour path and the full course end with the production recipes.
-        let short = ahead.filter(|entry| entry.in_an_hour).min_by_key(|entry| entry.number);
-        let last = || (None, "Production recipes".to_owned());
+        let next_one_hour = ahead.filter(|entry| entry.in_an_hour).min_by_key(|entry| entry.number);
+        let recipes = || (None, "Production recipes".to_owned());
         let lesson = |entry: &Entry| (Some(entry.slug.clone()), entry.heading());
-        let on_short_way = short.map_or_else(last, lesson);
-        let on_long_way = next.map_or_else(last, lesson);
-        let is_fork = is_short_way && on_short_way != on_long_way;
+        let one_hour_target = next_one_hour.map_or_else(recipes, lesson);
+        let full_course_target = next.map_or_else(recipes, lesson);
+        let paths_diverge = is_one_hour_lesson && one_hour_target != full_course_target;
         let eyebrow = if next.is_some() { "Next lesson" } else { "After the last lesson" };
-        let way = |id: Option<&'static str>, eyebrow: &'static str, (slug, title)| {
-            let words = view! {
+        let link = |id: Option<&'static str>, eyebrow: &'static str, (slug, title)| {
+            let content = view! {
                 <span class="eyebrow">{eyebrow}</span>
                 <b>{title}</b>
                 <Icon name="arrow" />
@@ -233,34 +233,34 @@ fn NextLesson(number: u32) -> impl IntoView {
             match (room, slug) {
                 (Some(room), Some(slug)) => view! {
                     <button id=id type="button" on:click=move |_| (room.hooks.open_lesson)(room, &slug)>
-                        {words}
+                        {content}
                     </button>
                 }
                 .into_any(),
                 (None, Some(slug)) => {
-                    view! { <a id=id href=format!("/lessons/{slug}")>{words}</a> }.into_any()
+                    view! { <a id=id href=format!("/lessons/{slug}")>{content}</a> }.into_any()
                 }
-                // The room stays open behind it.
+                // Open a new tab so that the room stays open.
                 (Some(_), None) => {
-                    view! { <a id=id href="/in-our-system" target="_blank">{words}</a> }.into_any()
+                    view! { <a id=id href="/in-our-system" target="_blank">{content}</a> }.into_any()
                 }
-                (None, None) => view! { <a id=id href="/in-our-system">{words}</a> }.into_any(),
+                (None, None) => view! { <a id=id href="/in-our-system">{content}</a> }.into_any(),
             }
         };
-        let ways = match (is_fork, has_an_hour) {
+        let links = match (paths_diverge, prefers_one_hour_path) {
             (true, true) => vec![
-                way(Some(WAY_ON), "Next in the one-hour path", on_short_way),
-                way(None, "Next in the full course", on_long_way),
+                link(Some(CONTINUE_BUTTON), "Next in the one-hour path", one_hour_target),
+                link(None, "Next in the full course", full_course_target),
             ],
             (true, false) => vec![
-                way(Some(WAY_ON), eyebrow, on_long_way),
-                way(None, "Or follow the one-hour path", on_short_way),
+                link(Some(CONTINUE_BUTTON), eyebrow, full_course_target),
+                link(None, "Or follow the one-hour path", one_hour_target),
             ],
-            (false, _) => vec![way(Some(WAY_ON), eyebrow, on_long_way)],
+            (false, _) => vec![link(Some(CONTINUE_BUTTON), eyebrow, full_course_target)],
         };
-        Some(view! { <div class="next-lesson">{ways}</div> })
+        Some(view! { <div class="next-lesson">{links}</div> })
     };
-    ways.into_any()
+    links.into_any()
 }
 
 #[cfg(test)]
@@ -275,16 +275,16 @@ mod tests {
     }
 
     #[test]
-    fn whoever_leaves_out_the_others_is_shown_the_short_way_first() {
+    fn skipping_lessons_off_the_one_hour_path_selects_that_path() {
         let course = [(0, false), (1, false), (2, true), (3, false), (4, true)];
         let course = course.map(|(number, in_an_hour)| entry(number, in_an_hour));
         let opened = |numbers: &[u32]| {
             numbers.iter().map(|number| (number.to_string(), Progress::default())).collect()
         };
-        assert!(is_on_short_way(&course, &opened(&[2]), 2));
-        assert!(is_on_short_way(&course, &opened(&[2, 4]), 4));
-        assert!(is_on_short_way(&course, &opened(&[0, 2]), 2));
-        assert!(!is_on_short_way(&course, &opened(&[1, 2]), 2));
-        assert!(!is_on_short_way(&course, &opened(&[2, 3, 4]), 4));
+        assert!(is_on_one_hour_path(&course, &opened(&[2]), 2));
+        assert!(is_on_one_hour_path(&course, &opened(&[2, 4]), 4));
+        assert!(is_on_one_hour_path(&course, &opened(&[0, 2]), 2));
+        assert!(!is_on_one_hour_path(&course, &opened(&[1, 2]), 2));
+        assert!(!is_on_one_hour_path(&course, &opened(&[2, 3, 4]), 4));
     }
 }

@@ -1,4 +1,4 @@
-//! Before the first step: what the lesson is about, and under which rules it runs.
+//! The page before the first step: the lesson's introduction and its choice of variant.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
         view! { {citation(paper.name)} ", " <cite>{paper.title}</cite> {format!(": {sections}. ")} }
     });
     let papers = papers.collect_view();
-    let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
+    let is_attendee = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
     let is_expired = move || session.lab_error.get() == Some(LabError::Expired);
     let is_starting = move || session.mode.get() == Mode::Starting && !is_expired();
     let label = move || match (is_expired(), is_starting()) {
@@ -35,7 +35,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
             <p class="eyebrow">{entry.place()}</p>
             <h1 class="serif">{entry.title.clone()}</h1>
             <div class="text" inner_html=lesson.intro_html.clone()></div>
-            // A choice of rules means something to those who have met them.
+            // A two-part lesson offers the choice only after the learner has finished a variant.
             {(lesson.then.is_none() || !storage::finished(&entry.slug).is_empty())
                 .then(|| view! { <VariantSwitch session=session lesson=lesson.clone() /> })}
             <button
@@ -47,7 +47,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
                     if is_expired() {
                         session.restart();
                     } else {
-                        // A key presses it without a click to count.
+                        // `detail` is the click count, which is 0 for keyboard activation.
                         next::press_start(session, event.detail() > 0);
                     }
                 }
@@ -57,7 +57,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
             </button>
             <p class="small soft">
                 {papers}
-                {(!is_led).then(|| view! {
+                {(!is_attendee).then(|| view! {
                     "You can also start with the right arrow key. Press "
                     <kbd class="key">"?"</kbd>
                     " for all shortcuts."
@@ -68,24 +68,23 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     .into_any()
 }
 
-/// For each variant the place at which the coordinator dies, when that is what all of them
-/// are about.
-fn crash_places(session: Session, lesson: &Lesson) -> Option<Vec<f64>> {
+/// Each variant's y position in the crash point diagram, or `None` unless every variant has one.
+fn crash_positions(session: Session, lesson: &Lesson) -> Option<Vec<f64>> {
     let script = session.script();
-    let places = lesson.variants.iter().map(|one| crash_points::place(&script, &one.id));
-    places.collect()
+    let positions = lesson.variants.iter().map(|variant| crash_points::crash_y(&script, &variant.id));
+    positions.collect()
 }
 
-/// The settings of the rules under which the script can run.
+/// Lets the learner choose a variant, with buttons or the crash point diagram.
 #[component]
 fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
     if lesson.variants.len() < 2 {
         return ().into_any();
     }
-    let places = crash_places(session, &lesson);
+    let positions = crash_positions(session, &lesson);
     let prose: Vec<_> =
-        lesson.variants.iter().map(|one| (one.id.clone(), one.html.clone())).collect();
-    let about = move || {
+        lesson.variants.iter().map(|variant| (variant.id.clone(), variant.html.clone())).collect();
+    let description = move || {
         let variant = session.variant.get();
         prose
             .iter()
@@ -111,10 +110,10 @@ fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
         }
     });
     let buttons = buttons.collect_view();
-    let choice = match places {
-        Some(places) => view! {
+    let choice = match positions {
+        Some(positions) => view! {
             <p class="eyebrow">"Where the coordinator crashes"</p>
-            <CrashPoints session=session lesson=lesson.clone() places=places />
+            <CrashPoints session=session lesson=lesson.clone() positions=positions />
         }
         .into_any(),
         None => view! {
@@ -128,7 +127,7 @@ fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
     view! {
         <div class="variants">
             {choice}
-            <div class="text small" inner_html=about></div>
+            <div class="text small" inner_html=description></div>
         </div>
     }
     .into_any()

@@ -1,4 +1,4 @@
-//! What came of a step: the answer to its question, refusals, and what is no longer true.
+//! A step's results: the grading of its question, rejections and invariant violations.
 
 use leptos::prelude::*;
 use lessons::answer::answer;
@@ -11,7 +11,7 @@ use crate::components::rejection_card::RejectionCard;
 use crate::explain;
 use crate::session::Session;
 
-/// Whether a step is over.
+/// Whether the step has finished running.
 pub(super) fn has_run(session: Session, step: usize) -> bool {
     let n_run = session.n_run.get();
     n_run > step || (n_run == step && !session.stepping.get())
@@ -41,26 +41,27 @@ pub(super) fn grading(session: Session, step: usize, is_attendee: bool) -> Optio
     }
 }
 
-/// The range of events of a step that the cursor has seen.
-fn seen(session: Session, step: usize) -> (usize, usize) {
+/// The half-open range of the step's event indexes that the cursor has passed.
+fn visible_range(session: Session, step: usize) -> (usize, usize) {
     let start = session.end_of_step(step - 1);
     (start, session.end_of_step(step).min(session.cursor.get()))
 }
 
+/// A card for each rejection in the step, up to the cursor.
 #[component]
-pub(super) fn Refusals(session: Session, step: usize, on_source: Callback<()>) -> impl IntoView {
-    let refused = Memo::new(move |_| {
-        let (start, end) = seen(session, step);
+pub(super) fn Rejections(session: Session, step: usize, on_source: Callback<()>) -> impl IntoView {
+    let rejected = Memo::new(move |_| {
+        let (start, end) = visible_range(session, step);
         session.playback.with(|log| {
-            let is_refusal = |index: &usize| {
+            let is_rejection = |index: &usize| {
                 log.event(*index)
                     .is_some_and(|event| crate::playback::rejection::refusal(&event.kind).is_some())
             };
-            (start..end).filter(is_refusal).collect::<Vec<_>>()
+            (start..end).filter(is_rejection).collect::<Vec<_>>()
         })
     });
     view! {
-        <For each=move || refused.get() key=|index| *index let:index>
+        <For each=move || rejected.get() key=|index| *index let:index>
             {lazy_view!(panels, |session: Session, index: usize, on_source: Callback<()>| {
                 rejection_card(session, index, on_source)
             })}
@@ -77,29 +78,30 @@ fn rejection_card(session: Session, index: usize, on_source: Callback<()>) -> im
     rejection.map(|rejection| view! { <RejectionCard rejection on_source /> })
 }
 
+/// A card for each invariant that this step violates for the first time, up to the cursor.
 #[component]
 pub(super) fn Violations(session: Session, step: usize) -> impl IntoView {
-    let broken = Memo::new(move |_| {
-        let (start, end) = seen(session, step);
+    let violated = Memo::new(move |_| {
+        let (start, end) = visible_range(session, step);
         session.playback.with(|log| {
             let in_step =
                 |seq: u64| log.index_of_seq(seq).is_some_and(|index| start <= index && index < end);
-            // What was broken in an earlier step is no news in this one.
-            let is_news = |one: &&Violation| {
-                let mut before = log.violations().iter().take_while(|other| other.seq < one.seq);
-                in_step(one.seq) && before.all(|other| other.invariant != one.invariant)
+            // Report only the first violation of each invariant.
+            let is_first = |violation: &&Violation| {
+                let mut before = log.violations().iter().take_while(|other| other.seq < violation.seq);
+                in_step(violation.seq) && before.all(|other| other.invariant != violation.invariant)
             };
-            let violations = log.violations().iter().filter(is_news);
+            let violations = log.violations().iter().filter(is_first);
             violations
-                .map(|one| (one.seq, one.invariant.label(), one.sentence.clone()))
+                .map(|violation| (violation.seq, violation.invariant.label(), violation.sentence.clone()))
                 .collect::<Vec<_>>()
         })
     });
     view! {
-        <For each=move || broken.get() key=|one| (one.0, one.1) let:one>
+        <For each=move || violated.get() key=|violation| (violation.0, violation.1) let:violation>
             <section class="card broken" data-testid="broken">
-                <h3>"Violated: " {one.1}</h3>
-                <p>{with_code(&one.2)}</p>
+                <h3>"Violated: " {violation.1}</h3>
+                <p>{with_code(&violation.2)}</p>
             </section>
         </For>
     }

@@ -1,5 +1,7 @@
-//! Where the line is slow, a lease lasts longer than the script says, so that there is time for what
-//! is to happen in it. The words of the step give the script's time; this gives the lab's.
+//! Tells the learner when a lease's TTL was extended.
+//!
+//! On a slow connection the runner scales TTLs up, so that the step can finish before the lease
+//! expires. The lesson text quotes the scripted TTL, so this notice gives the actual one.
 
 use leptos::prelude::*;
 use lessons::script::{Act, Command, Step};
@@ -10,50 +12,50 @@ use crate::playback::Playback;
 use crate::session::Session;
 use crate::wording::span;
 
-/// Up to so much more, in per cent, is the same time to a reader.
-const SAME: u64 = 10;
+/// Extensions up to this size are too small to mention.
+const TOLERANCE_PERCENT: u64 = 10;
 
-/// One line, once a lease of this step has been granted for longer.
+/// Appears once this step has granted a lease for longer than the script requested.
 #[component]
-pub(super) fn Stretched(session: Session, step: usize) -> impl IntoView {
-    let found = Memo::new(move |_| {
+pub(super) fn TtlNotice(session: Session, step: usize) -> impl IntoView {
+    let extension = Memo::new(move |_| {
         let ids = session.step_ids();
         let script = session.script();
         let id = ids.get(step - 1)?;
-        let asked = asked(script.steps.iter().find(|one| one.id == *id)?);
+        let requested = scripted_ttls(script.steps.iter().find(|step| step.id == *id)?);
         let (from, to) = (session.end_of_step(step - 1), session.end_of_step(step));
-        session.playback.with(|log| stretched(&asked, log, from, to))
+        session.playback.with(|log| find_extension(&requested, log, from, to))
     });
     move || {
-        let (said_ms, lasts_ms) = found.get()?;
+        let (scripted_ms, granted_ms) = extension.get()?;
         Some(view! {
             <p class="small soft" data-testid="stretched">
                 {format!(
                     "Slow connection: the lease was extended from {} to {} so that this step has \
-                     time to finish.", span(said_ms), span(lasts_ms)
+                     time to finish.", span(scripted_ms), span(granted_ms)
                 )}
             </p>
         })
     }
 }
 
-/// Who asks for a lease in a step, and for how long.
-fn asked(step: &Step) -> Vec<(Label, u64)> {
-    let asked = step.lines.iter().filter_map(|line| match &line.command {
+/// The client and TTL, in milliseconds, of each acquire command in a step.
+fn scripted_ttls(step: &Step) -> Vec<(Label, u64)> {
+    let requested = step.lines.iter().filter_map(|line| match &line.command {
         Command::Act { client, act: Act::Acquire { ttl_ms, .. }, .. } => {
             Some((client.clone(), ttl_ms.get()))
         }
         _ => None,
     });
-    asked.collect()
+    requested.collect()
 }
 
-/// What was asked for and what was granted, of the first lease that is longer.
-fn stretched(asked: &[(Label, u64)], log: &Playback, from: usize, to: usize) -> Option<(u64, u64)> {
+/// The scripted and granted TTLs of the first extended lease among the events in `from..to`.
+fn find_extension(requested: &[(Label, u64)], log: &Playback, from: usize, to: usize) -> Option<(u64, u64)> {
     (from..to).filter_map(|index| log.event(index)).find_map(|event| {
         let TraceKind::LeaseGranted { holder, ttl_ms, .. } = &event.kind else { return None };
-        let (_, said_ms) = asked.iter().find(|(client, _)| client == holder)?;
-        (*ttl_ms > said_ms + said_ms * SAME / 100).then_some((*said_ms, *ttl_ms))
+        let (_, scripted_ms) = requested.iter().find(|(client, _)| client == holder)?;
+        (*ttl_ms > scripted_ms + scripted_ms * TOLERANCE_PERCENT / 100).then_some((*scripted_ms, *ttl_ms))
     })
 }
 
@@ -65,17 +67,17 @@ mod tests {
     use crate::test_logs::{lesson, play};
 
     #[test]
-    fn a_lease_is_called_longer_only_where_it_is() {
+    fn extension_is_reported_only_when_the_grant_exceeds_the_scripted_ttl() {
         let text = include_str!("../../../../../lessons/scripts/the-paused-holder.txt");
         let script = parse(text).expect("a script");
         let pause = script.steps.iter().find(|step| step.id == "pause").expect("a step");
-        let asked = asked(pause);
-        assert_eq!(asked, [("A".try_into().expect("a name"), 1_000)]);
+        let requested = scripted_ttls(pause);
+        assert_eq!(requested, [("A".try_into().expect("a name"), 1_000)]);
         let log = lesson("the-paused-holder", "strict");
-        assert_eq!(stretched(&asked, &log, 0, log.len()), None);
+        assert_eq!(find_extension(&requested, &log, 0, log.len()), None);
 
         let slow = text.replace("ttl=1s", "ttl=4s");
         let log = play(parse(&slow).expect("a script"), "strict");
-        assert_eq!(stretched(&asked, &log, 0, log.len()), Some((1_000, 4_000)));
+        assert_eq!(find_extension(&requested, &log, 0, log.len()), Some((1_000, 4_000)));
     }
 }

@@ -1,8 +1,8 @@
-//! One trial: A is stopped, or misled by its clock, for a length that the reader chooses, and B
-//! takes over where the authority lets it.
+//! One trial: A pauses, or its clock jumps back, by a chosen duration. B then takes over if the
+//! lease authority allows it.
 //!
-//! Invariant: nothing here knows where the edge lies. Who is granted the lease and whose write is
-//! stored is asked of the objects, which are the machines in the page or real ones.
+//! Invariant: the threshold is not hard-coded. The objects, simulated or live, decide which client
+//! gets the lease and which write is stored.
 
 use lessons::client::Outcome;
 use lessons::driver::Driver;
@@ -11,37 +11,37 @@ use lessons::script::{self, Script};
 use protocol::lease::LeaseReply;
 use protocol::object::Reply;
 
-/// What the length is of.
+/// The fault whose duration the learner chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Length {
-    /// A's pause.
+pub(crate) enum TimingFault {
+    /// A pauses.
     Pause,
-    /// The jump by which A's clock is set back.
-    Jump,
+    /// A's clock is set back.
+    ClockJump,
 }
 
-/// How a trial ended.
+/// The result of a trial.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Ending {
-    /// For how long A was granted the lease, in ms: a slow line makes it longer.
+pub(crate) struct TrialResult {
+    /// The TTL granted to A, which is longer than scripted on a slow connection.
     pub(crate) ttl_ms: u64,
-    /// B was granted the lease, and has written.
+    /// Whether B acquired the lease and wrote.
     pub(crate) b_wrote: bool,
-    /// What the ledger answered to A; nothing when A saw by its clock that its time was over.
-    pub(crate) answer: Option<String>,
-    /// What is in the ledger.
+    /// The ledger's response to A's last write. `None` if A saw its lease expire and did not write.
+    pub(crate) a_response: Option<String>,
+    /// The ledger's final balance.
     pub(crate) balance: i64,
 }
 
-impl Ending {
-    /// What B wrote has been overwritten by somebody who had not seen it.
+impl TrialResult {
+    /// Whether A's stale write overwrote B's update.
     pub(crate) fn is_lost(&self) -> bool {
-        self.b_wrote && self.answer.as_deref() == Some("applied")
+        self.b_wrote && self.a_response.as_deref() == Some("applied")
     }
 }
 
-/// Who takes part.
-pub(crate) fn cast(has_fence: bool) -> Script {
+/// A script that declares the clients and objects, and has no steps.
+pub(crate) fn setup_script(has_fence: bool) -> Script {
     let guard = if has_fence { "at_least" } else { "none" };
     let text = format!(
         "clients A B\nlease orders\nresource ledger\nrules orders repaired\n\
@@ -50,52 +50,52 @@ pub(crate) fn cast(has_fence: bool) -> Script {
     script::parse(&text).expect("a test has read it")
 }
 
-/// Lets it happen.
+/// Runs a trial in which `fault` has a duration of `ms` milliseconds.
 pub(crate) async fn run<D: Driver + 'static>(
     runner: &mut Runner<D>,
-    length: Length,
+    fault: TimingFault,
     ms: u64,
-) -> Result<Ending, String> {
+) -> Result<TrialResult, String> {
     let granted = perform(runner, "A acquire orders ttl=2s").await?;
     let Some(Outcome::Reply(Reply::Lease(LeaseReply::Granted { ttl_ms, .. }))) = granted else {
         return Err("A was not granted the lease".to_owned());
     };
     perform(runner, "A write ledger balance=100").await?;
     perform(runner, "A read ledger balance").await?;
-    match length {
-        Length::Pause => {
+    match fault {
+        TimingFault::Pause => {
             perform(runner, "pause A").await?;
             perform(runner, &format!("wait {ms}ms")).await?;
         }
-        Length::Jump => {
+        TimingFault::ClockJump => {
             perform(runner, &format!("clock A -{ms}ms")).await?;
-            // Half as long again as the lease: by every other clock A's time is over.
+            // Wait 1.5 times the TTL, so that the lease has expired by every clock except A's.
             perform(runner, &format!("wait {}ms", ttl_ms * 3 / 2)).await?;
         }
     }
-    let b_wrote = word(perform(runner, "B acquire orders ttl=1h").await?) == "granted";
+    let b_wrote = outcome_name(perform(runner, "B acquire orders ttl=1h").await?) == "granted";
     if b_wrote {
         perform(runner, "B read ledger balance").await?;
         perform(runner, "B write ledger balance=B.balance+20").await?;
     }
-    let writes = match length {
-        Length::Pause => {
+    let a_writes = match fault {
+        TimingFault::Pause => {
             perform(runner, "resume A").await?;
             true
         }
-        Length::Jump => word(perform(runner, "A check orders").await?) == "valid",
+        TimingFault::ClockJump => outcome_name(perform(runner, "A check orders").await?) == "valid",
     };
-    let answer = match writes {
-        true => Some(word(perform(runner, "A write ledger balance=A.balance-5").await?).to_owned()),
+    let a_response = match a_writes {
+        true => Some(outcome_name(perform(runner, "A write ledger balance=A.balance-5").await?).to_owned()),
         false => None,
     };
     perform(runner, "B read ledger balance token=none").await?;
-    let balance = runner.clients().find(|client| client.name().as_str() == "B");
-    let balance = balance.and_then(|b| b.known(&script::Term::Read(b.name().clone(), key())));
-    Ok(Ending {
+    let client_b = runner.clients().find(|client| client.name().as_str() == "B");
+    let balance = client_b.and_then(|b| b.known(&script::Term::Read(b.name().clone(), key())));
+    Ok(TrialResult {
         ttl_ms,
         b_wrote,
-        answer,
+        a_response,
         balance: balance.ok_or("the ledger returned no balance")?,
     })
 }
@@ -104,7 +104,7 @@ fn key() -> protocol::ids::Label {
     "balance".try_into().expect("a key")
 }
 
-fn word(outcome: Option<Outcome>) -> &'static str {
+fn outcome_name(outcome: Option<Outcome>) -> &'static str {
     outcome.as_ref().map_or("silence", Outcome::word)
 }
 
@@ -121,36 +121,39 @@ async fn perform<D: Driver + 'static>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pages::lesson::experiments::threshold::in_page;
+    use crate::pages::lesson::experiments::threshold::simulate;
 
-    /// The shortest length at which B's work is lost, or would be if there were no fence.
-    fn edge(length: Length, has_fence: bool) -> u64 {
-        let breaks = |ms: &u64| {
-            let ending = in_page(length, *ms, has_fence).expect("it runs");
-            let is_late = ending.b_wrote && ending.answer.is_some();
-            assert_eq!(ending.is_lost(), is_late && !has_fence, "{ending:?}");
-            let left = match (ending.b_wrote, ending.is_lost()) {
+    /// The shortest duration at which B's update is lost, or would be without fencing.
+    fn threshold(fault: TimingFault, has_fence: bool) -> u64 {
+        let has_stale_write = |ms: &u64| {
+            let result = simulate(fault, *ms, has_fence).expect("the trial completes");
+            let is_stale = result.b_wrote && result.a_response.is_some();
+            assert_eq!(result.is_lost(), is_stale && !has_fence, "{result:?}");
+            let expected = match (result.b_wrote, result.is_lost()) {
                 (true, false) => 120,
                 _ => 95,
             };
-            assert_eq!(ending.balance, left, "{ending:?}");
-            is_late
+            assert_eq!(result.balance, expected, "{result:?}");
+            is_stale
         };
-        let lengths: Vec<u64> = (1..=50).map(|tenth| tenth * 100).collect();
-        let first = *lengths.iter().find(|ms| breaks(ms)).expect("one that is too long");
-        assert!(lengths.iter().filter(|ms| **ms >= first).all(breaks), "it breaks from there on");
+        let durations: Vec<u64> = (1..=50).map(|tenth| tenth * 100).collect();
+        let first = *durations.iter().find(|ms| has_stale_write(ms)).expect("a stale write");
+        assert!(
+            durations.iter().filter(|ms| **ms >= first).all(has_stale_write),
+            "every longer duration also causes a stale write"
+        );
         first
     }
 
     #[test]
-    fn a_pause_breaks_it_from_the_end_of_the_lease_on_and_a_fence_mends_it() {
-        assert_eq!(edge(Length::Pause, false), edge(Length::Pause, true));
-        assert!((1_900..=2_000).contains(&edge(Length::Pause, false)));
+    fn pause_longer_than_the_ttl_loses_an_update_unless_fenced() {
+        assert_eq!(threshold(TimingFault::Pause, false), threshold(TimingFault::Pause, true));
+        assert!((1_900..=2_000).contains(&threshold(TimingFault::Pause, false)));
     }
 
     #[test]
-    fn a_jump_breaks_it_as_soon_as_it_hides_the_time_that_has_passed() {
-        assert_eq!(edge(Length::Jump, false), edge(Length::Jump, true));
-        assert!((1_000..=1_200).contains(&edge(Length::Jump, false)));
+    fn clock_jump_that_hides_expiry_loses_an_update_unless_fenced() {
+        assert_eq!(threshold(TimingFault::ClockJump, false), threshold(TimingFault::ClockJump, true));
+        assert!((1_000..=1_200).contains(&threshold(TimingFault::ClockJump, false)));
     }
 }

@@ -1,0 +1,5 @@
+//! The interactive experiments in lesson debriefs.
+
+pub(super) mod availability;
+pub(super) mod threshold;
+pub(super) mod throughput;
