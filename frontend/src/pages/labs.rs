@@ -1,6 +1,6 @@
-//! A lab of one's own: what a program does in it, drawn and judged as in a lesson.
+//! Labs for the user's own client, with the same diagram and invariant checks as a lesson.
 //!
-//! `/labs` makes one, or plays the recording of one, `/labs/{lab}` shows it.
+//! `/labs` creates a lab or opens a recording. `/labs/{lab}` shows a lab.
 
 mod elector;
 mod faults;
@@ -39,7 +39,7 @@ use crate::inspector::dock::{Dock, initial_pane};
 use crate::playback::{Playback, Snapshot};
 use crate::sharing::recording::Recording;
 
-/// How much faster than in a lesson a program's events are shown: it does not wait for a reader.
+/// Scales the delay between events relative to a lesson, to keep up with a real client.
 const PACE: f64 = 0.25;
 
 /// `/labs`
@@ -50,7 +50,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
     let problem = RwSignal::new(None);
     let busy = RwSignal::new(false);
     let recorded = RwSignal::new(None::<Recording>);
-    let make = move |_| {
+    let create = move |_| {
         busy.set(true);
         spawn_local(async move {
             match api::create_lab(PRESET).await {
@@ -62,7 +62,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
             }
         });
     };
-    let begin = move || {
+    let landing_page = move || {
         view! {
             <main id="main" class="lone" tabindex="-1">
                 <p class="eyebrow">"Connect your client"</p>
@@ -78,7 +78,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
                     type="button"
                     data-testid="make-lab"
                     aria-disabled=move || busy.get().to_string()
-                    on:click=make
+                    on:click=create
                 >
                     {move || if busy.get() { "Creating…" } else { "Create a lab" }}
                 </button>
@@ -97,13 +97,13 @@ pub(crate) fn LabsPage() -> impl IntoView {
                      example of every request, see the " <a href="/docs/http-api">"HTTP API reference"</a> "."
                 </p>
                 <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
-                <usage::UsedToday />
+                <usage::DailyUsage />
             </main>
         }
     };
     move || match recorded.get() {
         Some(events) => view! { <RecordingPage recording=events /> }.into_any(),
-        None => begin().into_any(),
+        None => landing_page().into_any(),
     }
 }
 
@@ -117,14 +117,14 @@ pub(super) fn RecordingPage(recording: Recording) -> impl IntoView {
     lab_view.pace.set(PACE);
     lab_view.show_recording(recording.events);
     lab_view.skip();
-    view! { <Shown lab_view=lab_view lab=None view_name=RwSignal::default() title=recording.title /> }
+    view! { <LabViewer lab_view=lab_view lab=None view_id=RwSignal::default() title=recording.title /> }
 }
 
-/// The name for those who look on is longer than the one that permits to act.
-const VIEW_LENGTH: usize = 64;
+/// The length of a lab's read-only ID, which distinguishes it from the shorter read-write ID.
+const VIEW_ID_LENGTH: usize = 64;
 
-/// What stands beside the picture.
-const PARTS: [Tab; 4] = [
+/// The tabs beside the diagram.
+const TABS: [Tab; 4] = [
     ("round", "Quickstart"),
     ("verdicts", "Results"),
     ("elector", "Kubernetes"),
@@ -137,44 +137,44 @@ pub(crate) fn LabPage(lab: String) -> impl IntoView {
     set_title("Your lab");
     let lab_view = LabView::new(Playback::new(PRESET));
     lab_view.pace.set(PACE);
-    let view_name = RwSignal::new(String::new());
-    spawn_local(open(lab_view, lab.clone(), view_name));
-    view! { <Shown lab_view=lab_view lab=Some(lab) view_name=view_name /> }
+    let view_id = RwSignal::new(String::new());
+    spawn_local(open(lab_view, lab.clone(), view_id));
+    view! { <LabViewer lab_view=lab_view lab=Some(lab) view_id=view_id /> }
 }
 
-/// What happens in a lab, or has happened in one that is gone.
+/// Shows a live lab, or a recording if `lab` is `None`.
 #[component]
-fn Shown(
+fn LabViewer(
     lab_view: LabView,
     lab: Option<String>,
-    view_name: RwSignal<String>,
-    /// What a recording shows.
+    view_id: RwSignal<String>,
+    /// The recording's title.
     #[prop(optional)]
     title: String,
 ) -> impl IntoView {
-    let own_lab = lab.clone().filter(|lab| lab.len() != VIEW_LENGTH);
+    let writable_lab = lab.clone().filter(|lab| lab.len() != VIEW_ID_LENGTH);
     let is_live = lab.is_some();
     let snapshot = lab_view.snapshot();
     let pane = initial_pane();
-    let taken = RwSignal::new(None::<Target>);
-    let offers = |thing: Target| matches!(thing, Target::Node(NodeId::Object(..)));
-    let hold = Selection { taken, offers: Callback::new(offers), menus: None };
+    let selected = RwSignal::new(None::<Target>);
+    let is_object = |target: Target| matches!(target, Target::Node(NodeId::Object(..)));
+    let selection = Selection { taken: selected, offers: Callback::new(is_object), menus: None };
     // Clicking an object opens it in the Objects tab.
     let object = RwSignal::new(None);
     Effect::new(move |_| {
-        if let Some(Target::Node(node)) = taken.get() {
+        if let Some(Target::Node(node)) = selected.get() {
             object.set(Some(node));
             pane.set("tables");
-            taken.set(None);
+            selected.set(None);
         }
     });
-    let part = initial_tab(lab_view);
-    let mistakes = mistakes_of(lab_view);
+    let tab = initial_tab(lab_view);
+    let mistakes = track_mistakes(lab_view);
     let seek = move |n: usize| lab_view.jump(n);
     let on_again = Callback::new(|_: Option<usize>| go_to("/labs"));
-    keys::listen(move |wish| {
+    keys::listen(move |action| {
         let cursor = lab_view.cursor.get_untracked();
-        match wish {
+        match action {
             KeyAction::Next | KeyAction::NextEvent => lab_view.jump(cursor + 1),
             KeyAction::Back | KeyAction::PreviousEvent => lab_view.jump(cursor.saturating_sub(1)),
             KeyAction::First => lab_view.jump(0),
@@ -183,13 +183,13 @@ fn Shown(
             _ => {}
         }
     });
-    let stage = Memo::new(move |_| snapshot.with(Snapshot::latest));
+    let latest = Memo::new(move |_| snapshot.with(Snapshot::latest));
     let crumb = view! {
         <p class="crumb">
             <a href="/labs">"Connect your client"</a>
             <span aria-hidden="true">"/"</span>
             <b class="mono">
-                {match (&own_lab, &lab) {
+                {match (&writable_lab, &lab) {
                     (Some(lab), _) => lab.clone(),
                     (None, Some(_)) => "read-only view".to_owned(),
                     (None, None) => "recording".to_owned(),
@@ -206,10 +206,10 @@ fn Shown(
             </Toolbar>
             <main id="main" class="lesson" tabindex="-1">
                 <section class="prose" aria-label="Your client" tabindex="0">
-                    {match own_lab {
-                        Some(lab) => own_panels((lab_view, mistakes), lab, part, view_name).into_any(),
+                    {match writable_lab {
+                        Some(lab) => owner_panels((lab_view, mistakes), lab, tab, view_id).into_any(),
                         None => view! {
-                            <verdicts::Verdicts lab_view=lab_view mistakes=mistakes looks_on=true title=title.clone() />
+                            <verdicts::Results lab_view=lab_view mistakes=mistakes is_read_only=true title=title.clone() />
                             {is_live.then(|| view! {
                                 <p class="soft">"This view is read-only. Sending requests or injecting faults \
                                  requires the lab's own URL."</p>
@@ -219,7 +219,7 @@ fn Shown(
                     }}
                 </section>
                 <section class="figure" id="stage" aria-label="Diagram">
-                    <Diagram snapshot=stage now_ms=diagram_clock(lab_view, stage) hold=hold draw_object=objects::draw />
+                    <Diagram snapshot=latest now_ms=diagram_clock(lab_view, latest) hold=selection draw_object=objects::draw />
                     <InvariantStrip playback=lab_view.playback cursor=lab_view.cursor on_seek=seek />
                 </section>
                 <Dock lab_view snapshot pane on_seek=seek object />
@@ -248,16 +248,16 @@ fn initial_tab(lab_view: LabView) -> RwSignal<&'static str> {
     tab
 }
 
-/// What only whoever has made the lab can do.
-fn own_panels(
+/// The tabs that require the lab's read-write ID.
+fn owner_panels(
     (lab_view, mistakes): (LabView, RwSignal<Mistakes>),
     lab: String,
-    part: RwSignal<&'static str>,
-    view_name: RwSignal<String>,
+    tab: RwSignal<&'static str>,
+    view_id: RwSignal<String>,
 ) -> impl IntoView {
-    let hidden = |id: &'static str| move || part.get() != id;
-    let others = move || {
-        let name = view_name.get();
+    let hidden = |id: &'static str| move || tab.get() != id;
+    let share_link = move || {
+        let name = view_id.get();
         (!name.is_empty()).then(|| {
             view! {
                 <p class="soft">
@@ -268,13 +268,13 @@ fn own_panels(
         })
     };
     view! {
-        <Tabs label="Your client" tabs=&PARTS selected=part />
+        <Tabs label="Your client" tabs=&TABS selected=tab />
         <div role="tabpanel" id="panel-verdicts" aria-labelledby="tab-verdicts" hidden=hidden("verdicts")>
-            <verdicts::Verdicts lab_view=lab_view mistakes=mistakes looks_on=false />
-            {others}
+            <verdicts::Results lab_view=lab_view mistakes=mistakes is_read_only=false />
+            {share_link}
         </div>
         <div role="tabpanel" id="panel-round" aria-labelledby="tab-round" hidden=hidden("round")>
-            <quickstart::Round lab=lab.clone() />
+            <quickstart::Quickstart lab=lab.clone() />
         </div>
         <div role="tabpanel" id="panel-elector" aria-labelledby="tab-elector" hidden=hidden("elector")>
             <elector::Elector lab=lab />
@@ -285,14 +285,14 @@ fn own_panels(
     }
 }
 
-/// Shows everything that has happened, and then what happens.
-async fn open(lab_view: LabView, lab: String, view_name: RwSignal<String>) {
+/// Connects to the lab and follows its log, or jumps to the event in the URL fragment.
+async fn open(lab_view: LabView, lab: String, view_id: RwSignal<String>) {
     match LabDriver::reach(&lab).await {
         Ok((driver, status)) => {
-            view_name.set(status.view);
+            view_id.set(status.view);
             lab_view.attach(Rc::new(driver), Mode::Live(lab));
             lab_view.skip();
-            let index = asked_event()
+            let index = linked_event()
                 .and_then(|seq| lab_view.playback.with_untracked(|log| log.index_of_seq(seq)));
             if let Some(index) = index {
                 lab_view.jump(index + 1);
@@ -303,13 +303,13 @@ async fn open(lab_view: LabView, lab: String, view_name: RwSignal<String>) {
     }
 }
 
-/// The event that a link names: `/labs/{lab}#40`.
-fn asked_event() -> Option<u64> {
+/// The sequence number in the URL fragment, such as `/labs/{lab}#40`.
+fn linked_event() -> Option<u64> {
     web_sys::window()?.location().hash().ok()?.strip_prefix('#')?.parse().ok()
 }
 
-/// What the program got wrong, found as its events come in.
-fn mistakes_of(lab_view: LabView) -> RwSignal<Mistakes> {
+/// Detects the client's mistakes incrementally as events arrive.
+fn track_mistakes(lab_view: LabView) -> RwSignal<Mistakes> {
     let mistakes = RwSignal::new(Mistakes::default());
     Effect::new(move |n_seen: Option<usize>| {
         let n_seen = n_seen.unwrap_or(0);
@@ -327,7 +327,7 @@ fn mistakes_of(lab_view: LabView) -> RwSignal<Mistakes> {
     mistakes
 }
 
-/// The bar at the bottom: one event back or on, anywhere, and what happens now.
+/// The playback bar: previous and next event, a position slider, and a button for the latest event.
 #[component]
 fn Scrubber(lab_view: LabView) -> impl IntoView {
     let n_events = move || lab_view.playback.with(Playback::len);

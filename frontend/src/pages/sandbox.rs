@@ -1,9 +1,8 @@
-//! The workbench: a scene of one's own. Everything that a lesson lets its reader do, with no prose
-//! around it; what is done is written down as a script, which can be edited, played again and passed
-//! on.
+//! The sandbox: a lesson's controls without its text, for building your own scenario. Manual
+//! actions are recorded as a script, which can be edited, replayed and shared.
 //!
-//! Invariant: what is opened plays in the page, and changes nothing of one's own. Real objects are
-//! used after a press, and not before.
+//! Invariant: opening a scenario simulates it in the browser and never modifies a saved scenario.
+//! Durable Objects are used only after the user asks for them.
 
 mod builder;
 mod editor;
@@ -43,19 +42,19 @@ use crate::sharing::link;
 use crate::sharing::recording::Recording;
 
 use crate::sharing::opening::{self, Opening};
-use builder::Build;
+use builder::Builder;
 use editor::Editor;
-use suggestions::TURN;
+use suggestions::SUGGESTION_CARD;
 
-/// What stands beside the picture.
-const PARTS: [Tab; 3] =
+/// The tabs beside the diagram.
+const TABS: [Tab; 3] =
     [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
 
 /// `/lab`
 #[component]
 pub(crate) fn SandboxPage() -> impl IntoView {
     set_title("Sandbox");
-    // Somebody has put another link into the address.
+    // Reload when the user navigates to another scenario link, but not for the skip link.
     let handle = window_event_listener(leptos::ev::hashchange, |_| {
         let location = window().location();
         if !location.hash().unwrap_or_default().ends_with(link::CONTENT) {
@@ -65,18 +64,18 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     on_cleanup(move || handle.remove());
     history::reload_on_traversal();
     let recording = RwSignal::new(None::<Recording>);
-    let opened = arrival(opening::of_address());
-    move || match (recording.get(), opened.get()) {
+    let loaded = arrival(opening::of_address());
+    move || match (recording.get(), loaded.get()) {
         (Some(events), _) => view! { <RecordingPage recording=events /> }.into_any(),
-        (None, None) => nothing_yet(),
-        (None, Some(Err(problem))) => unreadable(problem),
+        (None, None) => loading_view(),
+        (None, Some(Err(problem))) => error_view(problem),
         (None, Some(Ok(opening))) => {
             view! { <Sandbox opening=opening recording=recording /> }.into_any()
         }
     }
 }
 
-fn nothing_yet() -> AnyView {
+fn loading_view() -> AnyView {
     view! {
         <main id="main" class="lone" aria-busy="true" tabindex="-1">
             <p class="soft">"Loading the scenario…"</p>
@@ -85,13 +84,13 @@ fn nothing_yet() -> AnyView {
     .into_any()
 }
 
-fn unreadable(problem: String) -> AnyView {
+fn error_view(problem: String) -> AnyView {
     view! {
         <main id="main" class="lone" tabindex="-1">
             <p class="eyebrow">"Sandbox"</p>
             <h1 class="serif">"This scenario can't be opened"</h1>
             <p class="serif" role="alert" data-testid="unreadable">{problem}</p>
-            // A link to the same page would only change what stands behind the `#`.
+            // A link to `/lab` would only change the URL fragment.
             <button class="button primary large" type="button" on:click=|_| history::go_to("/lab?")>
                 "Start a new scenario"
             </button>
@@ -100,63 +99,64 @@ fn unreadable(problem: String) -> AnyView {
     .into_any()
 }
 
-/// A scene on the workbench; cheap to copy.
+/// The sandbox's reactive state. Cheap to copy.
 #[derive(Clone, Copy)]
-struct Bench {
+struct SandboxState {
     session: Session,
-    /// What there is of it now.
+    /// The current script, including recorded actions.
     script: Memo<Script>,
-    /// The script as it was opened: until it changes, it is nobody's own.
-    opened: RwSignal<String>,
-    /// Under which name it is kept; nothing before it is one's own.
-    own: RwSignal<Option<u64>>,
-    /// Its steps, by their ids: whoever goes on before the end of them tells another story.
-    steps: StoredValue<Vec<String>>,
-    /// What was there is kept beside it.
+    /// The script's text when it was opened. It is not saved until it differs from this.
+    original_text: RwSignal<String>,
+    /// The scenario's ID in local storage, or `None` until it has been saved.
+    saved_id: RwSignal<Option<u64>>,
+    /// The step IDs as last opened or saved. Acting from an earlier step changes this prefix, which
+    /// forks the scenario.
+    step_ids: StoredValue<Vec<String>>,
+    /// Whether this is a fork of a saved scenario, which was kept unchanged.
     is_copy: RwSignal<bool>,
-    /// Real objects are used.
-    is_real: RwSignal<bool>,
-    /// Which part stands beside the picture.
-    part: RwSignal<&'static str>,
-    /// A script that was opened and has a mistake: it can be mended here.
+    /// Whether the scenario runs on Durable Objects rather than in simulation.
+    is_live: RwSignal<bool>,
+    /// The ID of the selected tab.
+    tab: RwSignal<&'static str>,
+    /// The text of an imported script that failed to parse, for the editor to show.
     draft: RwSignal<Option<String>>,
 }
 
-impl Bench {
-    /// Plays something else from now on; what was there stays kept.
+impl SandboxState {
+    /// Switches to another scenario. The previous one stays in storage if it was saved.
     fn open(self, opening: Opening) {
         let Opening { script, variant, step } = opening;
-        self.own.set(None);
+        self.saved_id.set(None);
         self.is_copy.set(false);
-        self.opened.set(script.to_string());
-        self.steps.set_value(ids(&script));
+        self.original_text.set(script.to_string());
+        self.step_ids.set_value(ids(&script));
         let start = Start { variant: Some(variant), up_to: step, and_on: false };
         self.session.play_script(script, start);
-        // On a phone the picture is above all this.
+        // On a phone the diagram is above the tabs.
         scroll_up();
     }
 
-    /// The same scene with another script.
-    fn rewrite(self, script: Script, up_to: usize) {
-        self.steps.set_value(ids(&script));
+    /// Replaces this scenario's script and runs its first `up_to` steps.
+    fn replace_script(self, script: Script, up_to: usize) {
+        self.step_ids.set_value(ids(&script));
         let start = Start { variant: None, up_to, and_on: false };
         self.session.play_script(script, start);
     }
 
-    /// Keeps what has become one's own.
-    fn keep(self, script: &Script) {
+    /// Saves the script if it has changed. A fork is saved under a new ID.
+    fn autosave(self, script: &Script) {
         let text = script.to_string();
-        if text == self.opened.get_untracked() {
+        if text == self.original_text.get_untracked() {
             return;
         }
         let steps = ids(script);
-        if !self.steps.with_value(|before| steps.starts_with(before)) {
-            self.is_copy.set(self.own.get_untracked().is_some());
-            self.own.set(None);
+        if !self.step_ids.with_value(|previous| steps.starts_with(previous)) {
+            self.is_copy.set(self.saved_id.get_untracked().is_some());
+            self.saved_id.set(None);
         }
-        self.steps.set_value(steps);
-        let id = self.own.get_untracked().unwrap_or_else(|| js_sys::Date::now() as u64);
-        self.own.set(Some(id));
+        self.step_ids.set_value(steps);
+        let id = self.saved_id.get_untracked().unwrap_or_else(|| js_sys::Date::now() as u64);
+        self.saved_id.set(Some(id));
         storage::save_scenario(SavedScenario { id, script: text });
     }
 }
@@ -165,7 +165,7 @@ impl Bench {
 fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl IntoView {
     let Opening { script, variant, step } = opening;
     let (text, steps) = (script.to_string(), ids(&script));
-    let own = storage::scenes().into_iter().find(|one| one.script == text).map(|one| one.id);
+    let saved_id = storage::scenes().into_iter().find(|saved| saved.script == text).map(|saved| saved.id);
     let session = Session::new("", script);
     session.stay_in_page(true);
     session.keep_deeds();
@@ -174,25 +174,25 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
         session.rewritten.track();
         (*session.script()).clone()
     });
-    let bench = Bench {
+    let sandbox = SandboxState {
         session,
         script,
-        opened: RwSignal::new(text),
-        own: RwSignal::new(own),
-        steps: StoredValue::new(steps),
+        original_text: RwSignal::new(text),
+        saved_id: RwSignal::new(saved_id),
+        step_ids: StoredValue::new(steps),
         is_copy: RwSignal::new(false),
-        is_real: RwSignal::new(false),
-        part: RwSignal::new("scene"),
+        is_live: RwSignal::new(false),
+        tab: RwSignal::new("scene"),
         draft: RwSignal::new(None),
     };
-    let shown = Memo::new(move |_| {
+    let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
         Shown { script: script.get(), variant: session.variant.get(), step }
     });
-    Effect::new(move |_| bench.keep(&script.read()));
-    Effect::new(move |_| keep_in_address(shown.get()));
+    Effect::new(move |_| sandbox.autosave(&script.read()));
+    Effect::new(move |_| sync_url(shared.get()));
 
-    let part = bench.part;
+    let tab = sandbox.tab;
     let narrow = narrow_screen();
     let pane = initial_pane();
     let tray = RwSignal::new(false);
@@ -200,34 +200,34 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
     let on_next = Callback::new(move |()| {
         let end = untrack(|| session.n_steps());
         match untrack(|| session.next_press()) {
-            // Nothing is written after it: the next move is the reader's.
+            // The script ends here, so move focus to the suggested action.
             Press::Show(step) if step > end => {
-                part.set("scene");
-                scroll::after_paint(|| focus(TURN));
+                tab.set("scene");
+                scroll::after_paint(|| focus(SUGGESTION_CARD));
             }
             Press::GoOn => session.show_step(end),
             _ => session.next(),
         }
     });
-    // What a lesson ends with is here what one goes away with.
+    // After the last step, where a lesson has its debrief, open the "Share and export" tab.
     Effect::new(move |_| {
         if session.step.get() > session.n_steps() && session.n_steps() > 0 {
-            part.set("along");
+            tab.set("along");
         }
     });
     let on_again = Callback::new(move |up_to: Option<usize>| {
         let before = || session.step.get_untracked().saturating_sub(1);
         session.run_again(up_to.unwrap_or_else(before));
     });
-    keys::listen(move |wish| match wish {
+    keys::listen(move |action| match action {
         KeyAction::Next => on_next.run(()),
         KeyAction::Break => tray.update(|open| *open = !*open),
         KeyAction::Keys => keys_open.set(true),
         KeyAction::Close => tray.set(false),
-        wish => move_about(session, wish),
+        action => move_about(session, action),
     });
-    let on_file = Callback::new(move |file: File| open_file(bench, recording, file));
-    let opens_drops = [
+    let on_file = Callback::new(move |file: File| open_file(sandbox, recording, file));
+    let drop_listeners = [
         window_event_listener(leptos::ev::dragover, |event| event.prevent_default()),
         window_event_listener(leptos::ev::drop, move |event: DragEvent| {
             event.prevent_default();
@@ -235,7 +235,7 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
             files.and_then(|files| files.get(0)).into_iter().for_each(|file| on_file.run(file));
         }),
     ];
-    on_cleanup(move || opens_drops.into_iter().for_each(|one| one.remove()));
+    on_cleanup(move || drop_listeners.into_iter().for_each(|listener| listener.remove()));
 
     let snapshot = session.snapshot();
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
@@ -245,13 +245,13 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
         steps.chain(["Share and export".to_owned()]).collect::<Vec<_>>()
     });
     let title = Signal::derive(move || title_of(&script.read()));
-    let hidden = move |id: &'static str| part.get() != id;
+    let hidden = move |id: &'static str| tab.get() != id;
     let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
     view! {
         <div class="lesson-page lab-page workbench">
             <Toolbar crumb=crumb>
                 <Badge lab_view=session />
-                <Share lab_view=session title=title scenario=Some(shown.into()) />
+                <Share lab_view=session title=title scenario=Some(shared.into()) />
                 <KeysButton open=keys_open />
             </Toolbar>
             <main
@@ -260,19 +260,19 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
                 data-pane=move || pane.get()
                 tabindex="-1"
             >
-                <section class="prose" aria-label="Scenario" tabindex="0" on:click=move |event| if narrow.get_untracked() { to_part(&event) }>
+                <section class="prose" aria-label="Scenario" tabindex="0" on:click=move |event| if narrow.get_untracked() { scroll_to_tabs(&event) }>
                     <h1 class="serif" data-testid="scene-title">{title}</h1>
-                    <Tabs label="Scenario" tabs=&PARTS selected=part />
+                    <Tabs label="Scenario" tabs=&TABS selected=tab />
                     <div role="tabpanel" id="panel-scene" aria-labelledby="tab-scene" hidden=move || hidden("scene")>
-                        <Build bench=bench newest=newest on_file=on_file />
+                        <Builder sandbox=sandbox newest=newest on_file=on_file />
                     </div>
                     <div role="tabpanel" id="panel-script" aria-labelledby="tab-script" hidden=move || hidden("script")>
-                        <Editor bench=bench />
+                        <Editor sandbox=sandbox />
                     </div>
                     <div role="tabpanel" id="panel-along" aria-labelledby="tab-along" hidden=move || hidden("along")>
-                        // Its links are made anew with each step.
+                        // Mount only while visible: it rebuilds its links on every step.
                         <Show when=move || !hidden("along")>
-                            <TakeAlong lab_view=session title=title scenario=Some(shown.into()) />
+                            <TakeAlong lab_view=session title=title scenario=Some(shared.into()) />
                         </Show>
                     </div>
                 </section>
@@ -287,10 +287,10 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
     }
 }
 
-/// On a phone the part that has just been chosen is below the end of the screen.
-fn to_part(event: &MouseEvent) {
-    let pressed = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let tabs = pressed.and_then(|pressed| pressed.closest("[role=tablist]").ok().flatten());
+/// Scrolls a clicked tab list to the top. On a phone its panel would otherwise be off screen.
+fn scroll_to_tabs(event: &MouseEvent) {
+    let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let tabs = element.and_then(|element| element.closest("[role=tablist]").ok().flatten());
     if let Some(tabs) = tabs {
         scroll::after_paint(move || scroll::begin_with(&tabs));
     }
@@ -304,34 +304,34 @@ fn title_of(script: &Script) -> String {
     if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
 }
 
-/// So that a reload, and a copy of the address, has the scene.
-fn keep_in_address(shown: Shown) {
+/// Stores the scenario in the URL fragment, so that a reload or a copied URL restores it.
+fn sync_url(shared: Shown) {
     spawn_local(async move {
-        let Shown { script, variant, step } = shown;
+        let Shown { script, variant, step } = shared;
         let Some(fragment) = link::fragment(&script, &variant, step).await else { return };
         replace_address(&format!("/lab#{fragment}"));
     });
 }
 
-/// Opens a script, a picture or a recording, or says what it is.
-fn open_file(bench: Bench, recording: RwSignal<Option<Recording>>, file: File) {
+/// Imports a script, an exported image or a recording, or reports why it cannot.
+fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file: File) {
     spawn_local(async move {
-        let opened = match file::open(file).await {
+        let result = match file::open(file).await {
             Ok(OpenedFile::Recording(events)) => return recording.set(Some(events)),
             Ok(OpenedFile::Script(text)) => {
                 let opening = Opening::of_text(&text);
                 if opening.is_err() {
-                    bench.part.set("script");
-                    return bench.draft.set(Some(text));
+                    sandbox.tab.set("script");
+                    return sandbox.draft.set(Some(text));
                 }
                 opening
             }
             Ok(OpenedFile::Fragment(fragment)) => Opening::of_fragment(&fragment).await,
             Err(problem) => Err(problem),
         };
-        match opened {
-            Ok(opening) => bench.open(opening),
-            Err(problem) => bench.session.lab_error.set(Some(LabError::Unreadable(problem))),
+        match result {
+            Ok(opening) => sandbox.open(opening),
+            Err(problem) => sandbox.session.lab_error.set(Some(LabError::Unreadable(problem))),
         }
     });
 }

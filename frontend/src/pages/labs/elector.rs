@@ -1,10 +1,10 @@
-//! An elector for Kubernetes that takes the lab for its cluster, with a ready command for each step.
+//! Instructions for pointing a Kubernetes leader election client at the lab.
 
 use leptos::prelude::*;
 
-use super::quickstart::Copied;
+use super::quickstart::CodeBlock;
 
-/// The commands, and what to look for.
+/// The Kubernetes tab.
 #[component]
 pub(super) fn Elector(lab: String) -> impl IntoView {
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
@@ -12,7 +12,7 @@ pub(super) fn Elector(lab: String) -> impl IntoView {
     let is_deployed = lab.starts_with("https://");
     let config =
         format!("curl -s {lab}/kubernetes/config > lab.yaml\nexport KUBECONFIG=$PWD/lab.yaml");
-    let fence = format!(
+    let fenced_write = format!(
         "VERSION=$(kubectl get lease NAME -o jsonpath='{{.metadata.resourceVersion}}')\n\
          curl -s {lab}/resources/ledger/claim -d '{{\"lease\":\"NAME\",\"token\":'$VERSION'}}'\n\
          curl -s {lab}/resources/ledger/write -d '{{\"lease\":\"NAME\",\"token\":'$VERSION',\"key\":\"k\",\"value\":1}}'"
@@ -23,18 +23,18 @@ pub(super) fn Elector(lab: String) -> impl IntoView {
             "Point your operator or job at this lab instead of a cluster. Its leader election \
              code needs no changes. Load this kubeconfig, then start two replicas."
         </p>
-        <Copied text=config />
+        <CodeBlock text=config />
         <h2>"Pause the leader"</h2>
         <p>"Replace PID with the leader's process ID. The other replica takes over, and then the old \
          leader resumes."</p>
-        <Copied text="kill -STOP PID; sleep 25; kill -CONT PID".to_owned() />
+        <CodeBlock text="kill -STOP PID; sleep 25; kill -CONT PID".to_owned() />
         <h2>"Detect split brain"</h2>
         <p>
             "Leader election doesn't report what a leader is working on. Have each replica write \
              to the lab when it becomes leader, and every second after that. As the fencing \
              token, use the resourceVersion from the start of its term:"
         </p>
-        <Copied text=fence />
+        <CodeBlock text=fenced_write />
         <p>
             <a href="/electors">"Kubernetes leader election"</a>
             " has a complete program, and results for common libraries."

@@ -1,4 +1,4 @@
-//! Directed cases: what tells a right program from one that is right in quiet times only.
+//! Preset faults that expose clients that are correct only when nothing fails.
 
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
@@ -11,53 +11,53 @@ use crate::client::lab_view::{LabError, LabView};
 use crate::playback::Playback;
 use crate::wording::{capital, the};
 
-/// A case, what it is done to, and what it does.
-type Case = (&'static str, fn() -> Control);
+/// A button label and a function that builds the control request.
+type FaultPreset = (&'static str, fn() -> Control);
 
 fn once(action: FaultAction, message: &str) -> Fault {
     Fault { times: Some(1), ..Fault::new(action, message) }
 }
 
-fn lost(message: &str, reply: bool, then: Option<Then>) -> Control {
+fn drop_once(message: &str, reply: bool, then: Option<Then>) -> Control {
     Control::AddFault(Fault { reply, then, ..once(FaultAction::Drop, message) })
 }
 
-fn doubled() -> Control {
+fn duplicate_write() -> Control {
     Control::AddFault(once(FaultAction::Duplicate, "write"))
 }
 
-const OF_RESOURCE: [Case; 5] = [
+const RESOURCE_FAULTS: [FaultPreset; 5] = [
     ("Apply the next write, drop its response, and let another client take over", || {
-        lost("write", true, Some(Then::AnotherHolder))
+        drop_once("write", true, Some(Then::AnotherHolder))
     }),
-    ("Apply the next write and drop its response", || lost("write", true, None)),
-    ("Drop the next write", || lost("write", false, None)),
-    ("Duplicate the next write", doubled),
-    ("Drop the response to the next read", || lost("read", true, None)),
+    ("Apply the next write and drop its response", || drop_once("write", true, None)),
+    ("Drop the next write", || drop_once("write", false, None)),
+    ("Duplicate the next write", duplicate_write),
+    ("Drop the response to the next read", || drop_once("read", true, None)),
 ];
-const OF_LEASE: [Case; 2] = [
-    ("Grant the next acquire and drop its response", || lost("acquire", true, None)),
+const LEASE_FAULTS: [FaultPreset; 2] = [
+    ("Grant the next acquire and drop its response", || drop_once("acquire", true, None)),
     ("Crash after the next state change, before responding", || {
         Control::Crash(Crash::new(CrashPoint::AfterPersist, false))
     }),
 ];
 
-/// By its deadline a leader of Kubernetes has tried five times.
-const OF_APISERVER: [Case; 3] = [
+/// Six dropped updates outlast a Kubernetes leader, which tries five times before its deadline.
+const APISERVER_FAULTS: [FaultPreset; 3] = [
     ("Drop the next six updates", || {
         Control::AddFault(Fault { times: Some(6), ..Fault::new(FaultAction::Drop, "put") })
     }),
-    ("Apply the next update and drop its response", || lost("put", true, None)),
+    ("Apply the next update and drop its response", || drop_once("put", true, None)),
     ("Lose storage now, so that versions go backward as after a restore from backup", || {
         let storage = Some(Storage::Lost);
         Control::Crash(Crash { storage, ..Crash::new(CrashPoint::Now, false) })
     }),
 ];
 
-/// The cases for the leases and resources that there are.
+/// The "Inject faults" tab, with presets for each lease, resource and API server in the lab.
 #[component]
 pub(super) fn Faults(lab_view: LabView) -> impl IntoView {
-    let done = RwSignal::new(None::<&'static str>);
+    let last_injected = RwSignal::new(None::<&'static str>);
     let objects = Memo::new(move |_| {
         lab_view.playback.with(|log: &Playback| {
             let snapshot = log.snapshot_at(log.len());
@@ -67,13 +67,13 @@ pub(super) fn Faults(lab_view: LabView) -> impl IntoView {
     let groups = move || {
         let all = objects.get().into_iter();
         all.filter_map(|node| {
-            let cases: &[Case] = match node.object_kind()? {
-                ObjectKind::Lease => &OF_LEASE,
-                ObjectKind::Resource => &OF_RESOURCE,
-                ObjectKind::Apiserver => &OF_APISERVER,
+            let presets: &[FaultPreset] = match node.object_kind()? {
+                ObjectKind::Lease => &LEASE_FAULTS,
+                ObjectKind::Resource => &RESOURCE_FAULTS,
+                ObjectKind::Apiserver => &APISERVER_FAULTS,
                 _ => return None,
             };
-            Some(group(lab_view, done, &node, cases))
+            Some(group(lab_view, last_injected, &node, presets))
         })
         .collect_view()
     };
@@ -89,30 +89,30 @@ pub(super) fn Faults(lab_view: LabView) -> impl IntoView {
         </Show>
         {groups}
         <p class="soft" role="status">
-            {move || done.get().map(|case| format!("Fault set: {case}."))}
+            {move || last_injected.get().map(|label| format!("Fault set: {label}."))}
         </p>
     }
 }
 
 fn group(
     lab_view: LabView,
-    done: RwSignal<Option<&'static str>>,
+    last_injected: RwSignal<Option<&'static str>>,
     node: &NodeId,
-    cases: &'static [Case],
+    presets: &'static [FaultPreset],
 ) -> AnyView {
     let heading = capital(&the(node));
-    let buttons = cases.iter().map(|(case, control)| {
+    let buttons = presets.iter().map(|(label, control)| {
         let node = node.clone();
-        let act = move |_| {
+        let inject = move |_| {
             let (Some(driver), node) = (lab_view.driver(), node.clone()) else { return };
             spawn_local(async move {
                 match driver.control(&node, &control()).await {
-                    Ok(_) => _ = done.try_set(Some(case)),
+                    Ok(_) => _ = last_injected.try_set(Some(label)),
                     Err(error) => _ = lab_view.lab_error.try_set(Some(LabError::Refused(error.0))),
                 }
             });
         };
-        view! { <li><button class="button" type="button" on:click=act>{*case}</button></li> }
+        view! { <li><button class="button" type="button" on:click=inject>{*label}</button></li> }
     });
     view! {
         <h2>{heading}</h2>

@@ -1,57 +1,58 @@
-//! The round in its order, with a ready command for each call, and the same as a program.
+//! A `curl` command for each request in one round of work, and a client that does the same.
 
 use leptos::prelude::*;
 
 use crate::components::copy_button::CopyButton;
 use crate::components::inline_code::with_code;
 
-/// A program that gets it right; the Worker's tests run it under faults.
-const PROGRAM: &str = include_str!("quickstart.mjs");
+/// A correct example client. The Worker's tests run it with injected faults.
+const EXAMPLE_CLIENT: &str = include_str!("quickstart.mjs");
 
-/// One call: its name, why it comes here, where it goes, its body, and what the answers mean.
+/// One request in the round.
 struct Call {
     name: &'static str,
-    why: &'static str,
+    explanation: &'static str,
     path: &'static str,
     body: &'static str,
-    answers: &'static [(&'static str, &'static str)],
+    /// Pairs of a response's outcome and what it means.
+    responses: &'static [(&'static str, &'static str)],
 }
 
 const ROUND: [Call; 5] = [
     Call {
         name: "Acquire",
-        why: "The response contains a fencing token. Use it in place of `1` in the `token` field of \
+        explanation: "The response contains a fencing token. Use it in place of `1` in the `token` field of \
          the requests below.",
         path: "leases/job/acquire",
         body: r#"{"holder":"A","ttl_ms":60000,"request_id":"A-1"}"#,
-        answers: &[
+        responses: &[
             ("granted", "You hold the lease for `ttl_ms`, counted from when you sent the request."),
             ("refused", "Another client holds the lease. Retry later, or queue with `wait_ms`."),
         ],
     },
     Call {
         name: "Claim",
-        why: "Claim the resource before you read. From then on, it rejects older tokens.",
+        explanation: "Claim the resource before you read. From then on, it rejects older tokens.",
         path: "resources/ledger/claim",
         body: r#"{"lease":"job","token":1}"#,
-        answers: &[
+        responses: &[
             ("claimed", "Continue with the read."),
             ("fenced", "The resource has seen a newer token. Start again from `acquire`."),
         ],
     },
     Call {
         name: "Read",
-        why: "Read with your token. Values that you cached earlier may be stale.",
+        explanation: "Read with your token. Values that you cached earlier may be stale.",
         path: "resources/ledger/read",
         body: r#"{"lease":"job","token":1,"key":"counter"}"#,
-        answers: &[("value", "Keep the `version` for your write.")],
+        responses: &[("value", "Keep the `version` for your write.")],
     },
     Call {
         name: "Write",
-        why: "Send a unique idempotency key (`write_id`) and the version that you read (`if_version`).",
+        explanation: "Send a unique idempotency key (`write_id`) and the version that you read (`if_version`).",
         path: "resources/ledger/write",
         body: r#"{"lease":"job","token":1,"key":"counter","value":1,"write_id":"A-1","if_version":0}"#,
-        answers: &[
+        responses: &[
             ("applied", "The write is stored."),
             ("duplicate", "An earlier attempt already stored this write."),
             ("fenced", "Nothing is stored for this `write_id`. Start again from `acquire`."),
@@ -60,22 +61,22 @@ const ROUND: [Call; 5] = [
     },
     Call {
         name: "Release",
-        why: "Release the lease so that the next client doesn't have to wait for it to expire.",
+        explanation: "Release the lease so that the next client doesn't have to wait for it to expire.",
         path: "leases/job/release",
         body: r#"{"token":1}"#,
-        answers: &[
+        responses: &[
             ("released", "This request or an earlier attempt released the lease."),
             ("not_holder", "The lease had already expired, possibly before your last write."),
         ],
     },
 ];
 
-/// The five calls, and the program.
+/// The Quickstart tab.
 #[component]
-pub(super) fn Round(lab: String) -> impl IntoView {
+pub(super) fn Quickstart(lab: String) -> impl IntoView {
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
     let lab = format!("{}/api/labs/{lab}", origin.unwrap_or_default());
-    let calls = ROUND.iter().map(|call| one(&lab, call)).collect_view();
+    let calls = ROUND.iter().map(|call| call_item(&lab, call)).collect_view();
     let start = format!("LAB={lab} NAME=host-1 node quickstart.mjs");
     view! {
         <h1 class="serif">"Quickstart"</h1>
@@ -89,33 +90,33 @@ pub(super) fn Round(lab: String) -> impl IntoView {
             "Save the code below as " <code>"round.mjs"</code>
             " and run two instances with different names. It needs Node 18 or later."
         </p>
-        <Copied text=start />
+        <CodeBlock text=start />
         <details>
             <summary>"round.mjs"</summary>
-            <Copied text=PROGRAM.to_owned() />
+            <CodeBlock text=EXAMPLE_CLIENT.to_owned() />
         </details>
     }
 }
 
-fn one(lab: &str, call: &'static Call) -> AnyView {
+fn call_item(lab: &str, call: &'static Call) -> AnyView {
     let command = format!("curl -s {lab}/{} -d '{}'", call.path, call.body);
-    let answers = call.answers.iter().map(|(word, meaning)| {
-        view! { <dt><code>{*word}</code></dt> <dd>{with_code(meaning)}</dd> }
+    let responses = call.responses.iter().map(|(outcome, meaning)| {
+        view! { <dt><code>{*outcome}</code></dt> <dd>{with_code(meaning)}</dd> }
     });
     view! {
         <li>
             <h2>{call.name}</h2>
-            <p>{with_code(call.why)}</p>
-            <Copied text=command />
-            <dl>{answers.collect_view()}</dl>
+            <p>{with_code(call.explanation)}</p>
+            <CodeBlock text=command />
+            <dl>{responses.collect_view()}</dl>
         </li>
     }
     .into_any()
 }
 
-/// A text to be taken along.
+/// A code block with a copy button.
 #[component]
-pub(super) fn Copied(text: String) -> impl IntoView {
+pub(super) fn CodeBlock(text: String) -> impl IntoView {
     view! {
         <div class="copied">
             <pre tabindex="0"><code>{text.clone()}</code></pre>

@@ -1,4 +1,4 @@
-//! A recording that somebody chooses, of a trial in a pipeline say.
+//! Opens a recording from a file, such as one from a failed CI test.
 
 use leptos::ev::Event;
 use leptos::prelude::*;
@@ -7,21 +7,21 @@ use wasm_bindgen_futures::spawn_local;
 use crate::sharing::file::{self, Opened};
 use crate::sharing::recording::Recording;
 
-/// Lets somebody choose a file, and gives its events on.
+/// A file input that passes the parsed recording to `on_events`, or shows an error.
 #[component]
 pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
     let problem = RwSignal::new(None::<String>);
     let on_change = move |event: Event| {
         let Some(file) = file::chosen(&event) else { return };
         spawn_local(async move {
-            let why = match file::open(file).await {
+            let message = match file::open(file).await {
                 Ok(Opened::Recording(events)) => return on_events.run(events),
                 Ok(_) => {
                     "This file is a scenario, not a recording. Open it in the sandbox.".to_owned()
                 }
-                Err(why) => why,
+                Err(message) => message,
             };
-            problem.set(Some(why));
+            problem.set(Some(message));
         });
     };
     view! {

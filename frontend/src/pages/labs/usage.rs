@@ -1,16 +1,16 @@
-//! What this copy has used today, for whoever has deployed it.
+//! Shows the operator how much of the daily quota this deployment has used.
 
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::client::api::{self, Today};
 
-/// The figures of the whole account; Cloudflare puts the account into the address.
-const ACCOUNT: &str = "https://dash.cloudflare.com/?to=/:account/workers/overview";
+/// Account-wide usage. Cloudflare replaces `:account` with the signed-in user's account.
+const DASHBOARD_URL: &str = "https://dash.cloudflare.com/?to=/:account/workers/overview";
 
-/// Nothing until the figures are there, or where none are kept.
+/// Renders nothing while loading, or if the deployment does not track usage.
 #[component]
-pub(super) fn UsedToday() -> impl IntoView {
+pub(super) fn DailyUsage() -> impl IntoView {
     let today = RwSignal::new(None::<Today>);
     spawn_local(async move { today.set(api::today().await.ok()) });
     let sentence = move || today.get().and_then(|today| sentence(&today));
@@ -19,7 +19,7 @@ pub(super) fn UsedToday() -> impl IntoView {
             view! {
                 <p class="soft" data-testid="used-today">
                     {text} " Other projects on the same account share that quota. See the "
-                    <a href=ACCOUNT>"Cloudflare dashboard"</a> "."
+                    <a href=DASHBOARD_URL>"Cloudflare dashboard"</a> "."
                 </p>
             }
         })
@@ -43,16 +43,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_share_is_rounded_up() {
+    fn quota_percentage_is_rounded_up() {
         let mut today = Today {
             requests: Some(120),
             rows_written: Some(90),
             awake_ms: Some(150_000),
             share_of_free_day: Some(0.0012),
         };
-        let said = sentence(&today).unwrap();
-        assert!(said.contains("made 120 Durable Object requests, written 90 rows"), "{said}");
-        assert!(said.contains("active for 2 min. That is less than 1%"), "{said}");
+        let text = sentence(&today).unwrap();
+        assert!(text.contains("made 120 Durable Object requests, written 90 rows"), "{text}");
+        assert!(text.contains("active for 2 min. That is less than 1%"), "{text}");
         today.share_of_free_day = Some(0.0112);
         assert!(sentence(&today).unwrap().contains("That is 2%"));
         today.requests = None;

@@ -1,4 +1,4 @@
-//! How the program's work went: one line on top, and a sentence for each mistake.
+//! The results of a client's run: a trial verdict, or a summary and a list of mistakes.
 
 use leptos::prelude::*;
 use protocol::mistake::{Mistake, Mistakes, Tally};
@@ -9,19 +9,19 @@ use crate::client::lab_view::LabView;
 use crate::components::inline_code::with_code;
 use crate::playback::Playback;
 
-/// How many events a lab takes.
+/// The capacity of a lab's event log.
 const EVENTS_MAX: usize = 20_000;
-/// How many are shown, the latest first.
-const SHOWN: usize = 50;
+/// The most mistakes to list, newest first.
+const MISTAKES_SHOWN: usize = 50;
 
-/// The line, and the sentences.
+/// The Results tab.
 #[component]
-pub(super) fn Verdicts(
+pub(super) fn Results(
     lab_view: LabView,
     mistakes: RwSignal<Mistakes>,
-    /// The program is somebody else's.
-    looks_on: bool,
-    /// What a recording of something else than a program shows.
+    /// Whether this is a recording or a read-only view, so the client is not the user's own.
+    is_read_only: bool,
+    /// A recording's title. If not empty, it replaces the summary.
     #[prop(optional)]
     title: String,
 ) -> impl IntoView {
@@ -31,12 +31,12 @@ pub(super) fn Verdicts(
         true => title.clone(),
         false => mistakes.with(|mistakes| headline(mistakes.tally())),
     });
-    let is_broken = Memo::new(move |_| lab_view.playback.with(|log| !log.violations().is_empty()));
-    let verdict = Memo::new(move |_| lab_view.playback.with(verdict_of));
+    let has_violation = Memo::new(move |_| lab_view.playback.with(|log| !log.violations().is_empty()));
+    let verdict = Memo::new(move |_| lab_view.playback.with(trial_verdict));
     let list = move || {
         let found = mistakes.with(|mistakes| mistakes.found().to_vec());
-        let n_more = found.len().saturating_sub(SHOWN);
-        let rows = found.into_iter().rev().take(SHOWN).map(|one| row(lab_view, one));
+        let n_more = found.len().saturating_sub(MISTAKES_SHOWN);
+        let rows = found.into_iter().rev().take(MISTAKES_SHOWN).map(|mistake| mistake_row(lab_view, mistake));
         view! {
             <ol class="verdicts">{rows.collect_view()}</ol>
             {(n_more > 0).then(|| view! { <p class="soft">"Earlier mistakes not shown: " {n_more} "."</p> })}
@@ -57,7 +57,7 @@ pub(super) fn Verdicts(
             fallback=move || {
                 view! {
                     <h1 class="serif">"No requests yet"</h1>
-                    {(!looks_on).then(|| view! {
+                    {(!is_read_only).then(|| view! {
                         <p>
                             "Run the first command in the " <b>"Quickstart"</b>
                             " tab, or start your client. Results appear here immediately."
@@ -66,20 +66,20 @@ pub(super) fn Verdicts(
                 }
             }
         >
-            {move || verdict.get().map(|verdict| on_trial(lab_view, verdict))}
+            {move || verdict.get().map(|verdict| verdict_view(lab_view, verdict))}
             <h1 class="serif" data-testid="tally" hidden=move || verdict.read().is_some()>{headline}</h1>
             <Show
                 when=move || {
                     verdict.read().is_some() || mistakes.with(|mistakes| !mistakes.found().is_empty())
                 }
                 fallback=move || {
-                    if is_broken.get() {
+                    if has_violation.get() {
                         view! {
                             <p>"An invariant was violated. Select it below the diagram to jump to \
                              the event."</p>
                         }
                         .into_any()
-                    } else if looks_on {
+                    } else if is_read_only {
                         view! { <p>"No mistakes found in this client's requests."</p> }.into_any()
                     } else {
                         view! {
@@ -100,18 +100,18 @@ pub(super) fn Verdicts(
     }
 }
 
-/// What came of a program on trial, if one was in this lab and has ended.
-fn verdict_of(log: &Playback) -> Option<Verdict> {
-    let is_of_trial =
+/// The verdict of a trial, if one ran in this lab and has finished.
+fn trial_verdict(log: &Playback) -> Option<Verdict> {
+    let is_trial_event =
         |event: &TraceEvent| matches!(event.kind, TraceKind::Noted { program: Some(_), .. });
     let events = || (0..log.len()).filter_map(|index| log.event(index));
-    if !events().any(is_of_trial) {
+    if !events().any(is_trial_event) {
         return None;
     }
     trial::judge(&events().cloned().collect::<Vec<_>>())
 }
 
-fn on_trial(lab_view: LabView, verdict: Verdict) -> AnyView {
+fn verdict_view(lab_view: LabView, verdict: Verdict) -> AnyView {
     let Verdict { outcome, sentence, proof, advice } = verdict;
     let heading = match outcome {
         Outcome::Held => "Passed",
@@ -128,26 +128,26 @@ fn on_trial(lab_view: LabView, verdict: Verdict) -> AnyView {
     .into_any()
 }
 
-/// `68 rounds, 3 written twice, 1 refused`
+/// Summarizes a run, such as `68 rounds, 3 written twice, 1 rejected`.
 fn headline(tally: Tally) -> String {
     let Tally { n_rounds, n_transfers, n_doubled, n_refused } = tally;
-    let counted =
-        |n: u64, what: &str| if n == 1 { format!("1 {what}") } else { format!("{n} {what}s") };
+    let pluralize =
+        |n: u64, label: &str| if n == 1 { format!("1 {label}") } else { format!("{n} {label}s") };
     let rounds = match (n_rounds, n_transfers) {
-        (_, 0) => counted(n_rounds, "round"),
-        (0, _) => counted(n_transfers, "transfer"),
-        _ => format!("{}, {}", counted(n_rounds, "round"), counted(n_transfers, "transfer")),
+        (_, 0) => pluralize(n_rounds, "round"),
+        (0, _) => pluralize(n_transfers, "transfer"),
+        _ => format!("{}, {}", pluralize(n_rounds, "round"), pluralize(n_transfers, "transfer")),
     };
     let more = [(n_doubled, "written twice"), (n_refused, "rejected")];
-    let more = more.into_iter().filter(|(n, _)| *n > 0).map(|(n, what)| format!(", {n} {what}"));
+    let more = more.into_iter().filter(|(n, _)| *n > 0).map(|(n, label)| format!(", {n} {label}"));
     format!("{rounds}{}", more.collect::<String>())
 }
 
-fn row(lab_view: LabView, mistake: Mistake) -> AnyView {
+fn mistake_row(lab_view: LabView, mistake: Mistake) -> AnyView {
     fact_row(lab_view, mistake.seq, &mistake.sentence)
 }
 
-/// What happened at an event; a press shows it.
+/// A list item that describes an event and jumps to it when clicked.
 fn fact_row(lab_view: LabView, seq: u64, sentence: &str) -> AnyView {
     let show = move |_| {
         let index = lab_view.playback.with_untracked(|log: &Playback| log.index_of_seq(seq));
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_line_names_what_there_is() {
+    fn headline_omits_zero_counts() {
         let tally = |n_rounds, n_doubled, n_refused| {
             headline(Tally { n_rounds, n_doubled, n_refused, n_transfers: 0 })
         };

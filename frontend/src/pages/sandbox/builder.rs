@@ -1,4 +1,5 @@
-//! What a scene is made of: who and what takes part, what one begins with, and where it plays.
+//! The sandbox's Scenario tab: adds clients and objects, runs commands, opens examples and saved
+//! scenarios, and selects the runtime.
 
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
@@ -9,8 +10,8 @@ use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::{RuleValue, RulesUpdate};
 use web_sys::File;
 
-use super::suggestions::turn;
-use super::{Bench, reference, title_of};
+use super::suggestions::suggestion_card;
+use super::{SandboxState, reference, title_of};
 use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::model_checker;
@@ -19,7 +20,7 @@ use crate::session::open::Start;
 use crate::sharing::file;
 use crate::sharing::opening::Opening;
 
-/// What can be added, in words, with the names that the first ones get.
+/// The kinds of object that can be added, each with its label and default names.
 const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
     (ObjectKind::Lease, "Lease", &["orders", "jobs", "mail"]),
     (ObjectKind::Resource, "Fenced resource", &["ledger", "files", "stock"]),
@@ -31,27 +32,27 @@ const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
     (ObjectKind::Apiserver, "Kubernetes API server", &["elections"]),
 ];
 
-/// The panel.
+/// The Scenario tab.
 #[component]
-pub(super) fn Build(
-    bench: Bench,
-    /// How things stand now.
+pub(super) fn Builder(
+    sandbox: SandboxState,
+    /// The snapshot after the latest event.
     newest: Memo<Snapshot>,
     on_file: Callback<File>,
 ) -> impl IntoView {
-    let session = bench.session;
+    let session = sandbox.session;
     let add_client = move |_| {
         if let Some(name) = name_for_client(&session.cast().clients) {
             session.declare(NodeId::Client(name), RulesUpdate::default());
         }
     };
-    let kinds = KINDS.map(|(kind, word, names)| {
+    let kinds = KINDS.map(|(kind, label, names)| {
         let add = move |_| {
             if let Some(name) = name_for(kind, names, &session.cast()) {
-                session.declare(NodeId::Object(kind, name), rules_of(kind));
+                session.declare(NodeId::Object(kind, name), default_rules(kind));
             }
         };
-        view! { <button class="chip" type="button" data-add=kind.as_str() on:click=add>{word}</button> }
+        view! { <button class="chip" type="button" data-add=kind.as_str() on:click=add>{label}</button> }
     });
     view! {
         <p>
@@ -60,10 +61,10 @@ pub(super) fn Build(
             " The clients here are built in. To use your own code, "
             <a href="/labs">"connect your client"</a> "."
         </p>
-        {move || place(bench)}
-        {move || turn(bench, newest)}
-        <Rules bench=bench />
-        <Show when=move || bench.is_copy.get()>
+        {move || fork_prompt(sandbox)}
+        {move || suggestion_card(sandbox, newest)}
+        <VariantSwitch sandbox=sandbox />
+        <Show when=move || sandbox.is_copy.get()>
             <p class="card">"You are now editing a copy. The original is saved under “Your scenarios”."</p>
         </Show>
         <h2>"Add"</h2>
@@ -71,7 +72,7 @@ pub(super) fn Build(
             <button class="chip" type="button" data-add="client" on:click=add_client>"Client"</button>
             {kinds.into_iter().collect_view()}
         </div>
-        <Line bench=bench />
+        <CommandLine sandbox=sandbox />
         <h2>"Examples"</h2>
         <ul class="scenes" data-testid="scenes">
             {SCENES
@@ -79,11 +80,11 @@ pub(super) fn Build(
                 .filter_map(|text| {
                     let script = parse(text).ok()?;
                     let step = script.steps.len();
-                    Some(view! { <li>{scene_button(bench, script, step)}</li> })
+                    Some(view! { <li>{example_button(sandbox, script, step)}</li> })
                 })
                 .collect_view()}
         </ul>
-        <OwnScenes bench=bench />
+        <SavedScenarios sandbox=sandbox />
         <p>
             <label class="small">
                 "Import a script, an exported image or a recording. Drop the file here, or choose \
@@ -91,80 +92,80 @@ pub(super) fn Build(
                 <input type="file" data-testid="open-file" on:change=move |event| file::chosen(&event).into_iter().for_each(|file| on_file.run(file)) />
             </label>
         </p>
-        <Elsewhere bench=bench />
+        <RuntimeOptions sandbox=sandbox />
     }
 }
 
-/// The rules that an object begins with here. A store's fence takes the first write of a new holder as
-/// it comes: to have it claimed before is one press more, for who knows why.
-fn rules_of(kind: ObjectKind) -> RulesUpdate {
+/// The initial rules for an added object. A resource uses the at-least guard, so that a new holder
+/// can write without claiming it first.
+fn default_rules(kind: ObjectKind) -> RulesUpdate {
     let guard = ("guard".to_owned(), RuleValue::Choice("at_least".to_owned()));
-    let is_store = kind == ObjectKind::Resource;
-    RulesUpdate { preset: None, set: is_store.then_some(guard).into_iter().collect() }
+    let is_resource = kind == ObjectKind::Resource;
+    RulesUpdate { preset: None, set: is_resource.then_some(guard).into_iter().collect() }
 }
 
-/// The first free name for another object.
+/// The first unused name in `names`, or else a numbered name such as `lease-1`.
 fn name_for(kind: ObjectKind, names: &[&str], cast: &Cast) -> Option<Name> {
     let is_free = |name: &String| {
-        cast.objects.iter().all(|one| one.name() != name)
-            && cast.clients.iter().all(|one| one.as_str() != name)
+        cast.objects.iter().all(|object| object.name() != name)
+            && cast.clients.iter().all(|client| client.as_str() != name)
     };
     let numbered = (1_u32..).map(|n| format!("{}-{n}", kind.as_str()));
     let name = names.iter().map(|name| (*name).to_owned()).chain(numbered).find(is_free)?;
     Name::try_from(name.as_str()).ok()
 }
 
-fn scene_button(bench: Bench, script: Script, step: usize) -> impl IntoView {
+fn example_button(sandbox: SandboxState, script: Script, step: usize) -> impl IntoView {
     let title = title_of(&script);
     let open = move |_| {
         let (script, variant) = (script.clone(), String::new());
-        bench.open(Opening { script, variant, step });
+        sandbox.open(Opening { script, variant, step });
     };
     view! { <button class="link-button" type="button" on:click=open>{title}</button> }
 }
 
-/// Where one looks at, if that is not the end: from there one can go on, in a copy.
-fn place(bench: Bench) -> Option<AnyView> {
-    let session = bench.session;
+/// Before the end of the script, shows the current step and offers to continue from it in a copy.
+fn fork_prompt(sandbox: SandboxState) -> Option<AnyView> {
+    let session = sandbox.session;
     let (step, n_steps) = (session.step.get(), session.n_steps());
     if step >= n_steps || session.stepping.get() {
         return None;
     }
-    let go_on = move |_| {
-        let (mut script, variant) = (bench.script.get_untracked(), session.variant.get_untracked());
+    let fork = move |_| {
+        let (mut script, variant) = (sandbox.script.get_untracked(), session.variant.get_untracked());
         let kept: Vec<String> =
-            script.steps_of(&variant).take(step).map(|one| one.id.clone()).collect();
-        script.steps.retain(|one| kept.contains(&one.id));
-        bench.open(Opening { script, variant, step });
+            script.steps_of(&variant).take(step).map(|step| step.id.clone()).collect();
+        script.steps.retain(|step| kept.contains(&step.id));
+        sandbox.open(Opening { script, variant, step });
     };
     Some(
         view! {
             <p class="card" data-testid="place">
                 {format!("You are at step {step} of {n_steps}. ")}
-                <button class="link-button" type="button" on:click=go_on>"Continue from here in a copy"</button>
+                <button class="link-button" type="button" on:click=fork>"Continue from here in a copy"</button>
             </p>
         }
         .into_any(),
     )
 }
 
-/// The settings of a script that has several.
+/// Buttons that select a variant, if the script has more than one.
 #[component]
-fn Rules(bench: Bench) -> impl IntoView {
-    let session = bench.session;
+fn VariantSwitch(sandbox: SandboxState) -> impl IntoView {
+    let session = sandbox.session;
     move || {
-        let variants = bench.script.read().variants.clone();
+        let variants = sandbox.script.read().variants.clone();
         (variants.len() > 1).then(|| {
-            let buttons = variants.into_iter().map(|one| {
-                let id = one.id.clone();
+            let buttons = variants.into_iter().map(|choice| {
+                let id = choice.id.clone();
                 let play = move |_| {
-                    // As far as one was, under the other rules.
+                    // Run the new variant up to the current step.
                     let up_to = untrack(|| session.step.get().min(session.n_steps()));
-                    let variant = Some(one.id.clone());
+                    let variant = Some(choice.id.clone());
                     session.start(Start { variant, up_to, and_on: false });
                 };
                 let is_on = move || (*session.variant.read() == id).to_string();
-                view! { <button class="chip" type="button" aria-pressed=is_on on:click=play>{one.title}</button> }
+                view! { <button class="chip" type="button" aria-pressed=is_on on:click=play>{choice.title}</button> }
             });
             view! {
                 <h2>"Rules"</h2>
@@ -174,18 +175,18 @@ fn Rules(bench: Bench) -> impl IntoView {
     }
 }
 
-/// One line of the script language, for who would rather type.
+/// An input that runs a single script command.
 #[component]
-fn Line(bench: Bench) -> impl IntoView {
+fn CommandLine(sandbox: SandboxState) -> impl IntoView {
     let text = RwSignal::new(String::new());
     let problem = RwSignal::new(None::<String>);
     let shows_help = RwSignal::new(false);
     let on_submit = move |event: SubmitEvent| {
         event.prevent_default();
         let input = text.get_untracked();
-        match parse_command(&bench.session.cast(), &input) {
+        match parse_command(&sandbox.session.cast(), &input) {
             Ok(command) => {
-                bench.session.perform(command);
+                sandbox.session.perform(command);
                 shows_help.set(false);
                 text.set(String::new());
                 problem.set(None);
@@ -227,32 +228,32 @@ fn Line(bench: Bench) -> impl IntoView {
     }
 }
 
-/// What one has made before.
+/// Lists the saved scenarios other than the open one.
 #[component]
-fn OwnScenes(bench: Bench) -> impl IntoView {
-    let forgotten = RwSignal::new(0_u32);
+fn SavedScenarios(sandbox: SandboxState) -> impl IntoView {
+    let n_deleted = RwSignal::new(0_u32);
     move || {
-        bench.own.track();
-        forgotten.track();
-        let scenes = storage::scenes().into_iter().filter(|one| Some(one.id) != bench.own.get());
-        let rows = scenes.filter_map(|one| {
-            let script = parse(&one.script).ok()?;
+        sandbox.saved_id.track();
+        n_deleted.track();
+        let saved_scenarios = storage::scenes().into_iter().filter(|saved| Some(saved.id) != sandbox.saved_id.get());
+        let rows = saved_scenarios.filter_map(|saved| {
+            let script = parse(&saved.script).ok()?;
             let title = title_of(&script);
-            let about = format!("{} steps, {}", script.steps.len(), day_and_time(one.id));
+            let summary = format!("{} steps, {}", script.steps.len(), format_timestamp(saved.id));
             let open = move |_| {
                 let (script, variant) = (script.clone(), String::new());
-                bench.open(Opening { script, variant, step: 0 });
-                bench.own.set(Some(one.id));
+                sandbox.open(Opening { script, variant, step: 0 });
+                sandbox.saved_id.set(Some(saved.id));
             };
-            let forget = move |_| {
-                storage::delete_scenario(one.id);
-                forgotten.update(|n| *n += 1);
+            let delete = move |_| {
+                storage::delete_scenario(saved.id);
+                n_deleted.update(|n| *n += 1);
             };
             Some(view! {
                 <li>
                     <button class="link-button" type="button" on:click=open>{title.clone()}</button>
-                    <span class="small soft">{about}</span>
-                    <button class="icon-button" type="button" aria-label=format!("Delete {title}") on:click=forget>
+                    <span class="small soft">{summary}</span>
+                    <button class="icon-button" type="button" aria-label=format!("Delete {title}") on:click=delete>
                         <Icon name="close" />
                     </button>
                 </li>
@@ -268,8 +269,8 @@ fn OwnScenes(bench: Bench) -> impl IntoView {
     }
 }
 
-/// `23 Dec 2026, 13:12`, by the reader's clock.
-fn day_and_time(at_ms: u64) -> String {
+/// Formats a timestamp in local time, such as `23 Dec 2026, 13:12`.
+fn format_timestamp(at_ms: u64) -> String {
     let options = js_sys::Object::new();
     for (part, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
         let _ = js_sys::Reflect::set(&options, &part.into(), &style.into());
@@ -278,39 +279,39 @@ fn day_and_time(at_ms: u64) -> String {
     date.to_locale_string("en-GB", &options).into()
 }
 
-/// The real objects, and the search.
+/// Switches between simulation and Durable Objects, and links to the model checker.
 #[component]
-fn Elsewhere(bench: Bench) -> impl IntoView {
-    let session = bench.session;
+fn RuntimeOptions(sandbox: SandboxState) -> impl IntoView {
+    let session = sandbox.session;
     let switch = move |_| {
-        let is_real = !bench.is_real.get_untracked();
-        bench.is_real.set(is_real);
-        session.stay_in_page(!is_real);
+        let is_live = !sandbox.is_live.get_untracked();
+        sandbox.is_live.set(is_live);
+        session.stay_in_page(!is_live);
         let step = untrack(|| session.step.get().min(session.n_steps()));
-        if is_real && step > 0 {
-            // To be seen as it happens.
+        if is_live && step > 0 {
+            // Replay from the start, so that the user can watch the live run.
             session.run_again(0);
             session.toggle_playing();
         } else {
             session.run_again(step);
         }
     };
-    let search = move |_| {
-        let address = model_checker::from_scenario::address(
-            &bench.script.read_untracked(),
+    let open_model_checker = move |_| {
+        let url = model_checker::from_scenario::address(
+            &sandbox.script.read_untracked(),
             &session.variant.get_untracked(),
         );
-        crate::browser::history::go_to(&address);
+        crate::browser::history::go_to(&url);
     };
     view! {
         <h2>"Runtime"</h2>
         <p>
-            {move || match bench.is_real.get() {
+            {move || match sandbox.is_live.get() {
                 false => "This scenario is simulated in your browser. ",
                 true => "This scenario is running on real Durable Objects. ",
             }}
             <button class="link-button" type="button" data-testid="real" on:click=switch>
-                {move || match bench.is_real.get() {
+                {move || match sandbox.is_live.get() {
                     false => "Run on Durable Objects",
                     true => "Switch to simulation",
                 }}
@@ -318,7 +319,7 @@ fn Elsewhere(bench: Bench) -> impl IntoView {
         </p>
         <p>
             "Are this scenario's rules safe? "
-            <button class="link-button" type="button" data-testid="search-scene" on:click=search>
+            <button class="link-button" type="button" data-testid="search-scene" on:click=open_model_checker>
                 "Open them in the model checker"
             </button>
             "."

@@ -1,35 +1,35 @@
-//! The script of a scene, to be read, changed and played again.
+//! The sandbox's script editor.
 
 use leptos::html::Textarea;
 use leptos::prelude::*;
 use lessons::script::{ScriptError, parse};
 
-use super::{Bench, reference};
+use super::{SandboxState, reference};
 use crate::sharing::opening::without_questions;
 
-/// The panel.
+/// The Script tab.
 #[component]
-pub(super) fn Editor(bench: Bench) -> impl IntoView {
-    let played = Memo::new(move |_| bench.script.read().to_string());
+pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
+    let current_text = Memo::new(move |_| sandbox.script.read().to_string());
     let text = RwSignal::new(String::new());
     let is_changed = RwSignal::new(false);
     let problem = RwSignal::new(None::<ScriptError>);
     let field = NodeRef::<Textarea>::new();
-    // What is done by hand is added, as long as nobody is writing here.
+    // Show newly recorded actions, unless the editor has unapplied changes.
     Effect::new(move |_| {
-        let played = played.get();
+        let current_text = current_text.get();
         if !is_changed.get() {
-            text.set(played);
+            text.set(current_text);
             problem.set(None);
         }
     });
     let play = move |to_end: bool| match parse(&text.get_untracked()) {
         Ok(script) => {
             let script = without_questions(script);
-            let n_steps = script.steps_of(&bench.session.variant.get_untracked()).count();
+            let n_steps = script.steps_of(&sandbox.session.variant.get_untracked()).count();
             is_changed.set(false);
             problem.set(None);
-            bench.rewrite(script, if to_end { n_steps } else { 0 });
+            sandbox.replace_script(script, if to_end { n_steps } else { 0 });
         }
         Err(error) => {
             if let Some(field) = field.get_untracked() {
@@ -39,18 +39,18 @@ pub(super) fn Editor(bench: Bench) -> impl IntoView {
         }
     };
     Effect::new(move |_| {
-        if let Some(draft) = bench.draft.get() {
-            bench.draft.set(None);
+        if let Some(draft) = sandbox.draft.get() {
+            sandbox.draft.set(None);
             text.set(draft);
             is_changed.set(true);
-            // It says what is wrong, at its line.
+            // Parsing fails again, which shows the error at its line.
             play(false);
         }
     });
     let numbers = move || {
-        let wrong = problem.read().as_ref().map(|error| error.line);
+        let error_line = problem.read().as_ref().map(|error| error.line);
         let n_lines = text.read().split('\n').count();
-        let number = |n: usize| view! { <i class:wrong=wrong == Some(n)>{n}</i> };
+        let number = |n: usize| view! { <i class:wrong=error_line == Some(n)>{n}</i> };
         (1..=n_lines).map(number).collect_view()
     };
     view! {
@@ -63,7 +63,7 @@ pub(super) fn Editor(bench: Bench) -> impl IntoView {
                 spellcheck="false"
                 autocapitalize="off"
                 wrap="off"
-                // What is wrong stands below its line, which may be the last.
+                // Leave space for the error, which appears below its line, even the last one.
                 rows=move || text.read().split('\n').count() + if problem.read().is_some() { 4 } else { 1 }
                 aria-invalid=move || problem.read().is_some().to_string()
                 node_ref=field
@@ -109,9 +109,9 @@ pub(super) fn Editor(bench: Bench) -> impl IntoView {
     }
 }
 
-/// Marks a line in the field, from 1, and brings it into sight.
+/// Selects a line, counting from 1, and focuses the field.
 fn select_line(field: &web_sys::HtmlTextAreaElement, line: usize) {
-    // The field counts as its script does, in units of UTF-16.
+    // Selection offsets are in UTF-16 code units.
     let text = field.value();
     let length = |line: &str| u32::try_from(line.encode_utf16().count()).unwrap_or(0);
     let lines: Vec<&str> = text.split('\n').collect();

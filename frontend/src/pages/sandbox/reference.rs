@@ -21,9 +21,9 @@ pub(super) fn entries(include: impl Fn(&str) -> bool) -> AnyView {
 
 /// Whether the command line accepts this example. Declarations are valid only in scripts.
 pub(super) fn is_command(example: &str) -> bool {
-    const CAST: &str =
+    const DECLARATIONS: &str =
         "clients A B\nlease orders\nresource ledger\naccount alice bob\ntransaction rent";
-    parse(CAST).is_ok_and(|script| parse_command(&script.cast, example).is_ok())
+    parse(DECLARATIONS).is_ok_and(|script| parse_command(&script.cast, example).is_ok())
 }
 
 /// Whether the input asks for help.

@@ -1,39 +1,39 @@
-//! What one could do next where a script ends: with a lease and a store, what leads to the question
-//! that fences are about.
+//! Suggests the next action at the end of a script. Given a lease and a resource, the suggestions
+//! lead to a stale write, the problem that fencing solves.
 
 use leptos::prelude::*;
 use lessons::runner::delivery;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::Bench;
+use super::SandboxState;
 use crate::components::inline_code::with_code;
 use crate::playback::{Client, Playback, Snapshot};
 
-/// Where to find [`turn`].
-pub(super) const TURN: &str = "turn";
+/// The element ID of the [`suggestion_card`].
+pub(super) const SUGGESTION_CARD: &str = "turn";
 
-/// Something to do, in words and as a line of the script.
+/// A suggested action, as a description and a script command.
 #[derive(Clone, Debug, PartialEq)]
-struct Act {
-    words: String,
+struct Suggestion {
+    text: String,
     line: String,
 }
 
-/// At the end of a script somebody has to go on by hand: with what, if that is plain.
-pub(super) fn turn(bench: Bench, newest: Memo<Snapshot>) -> Option<AnyView> {
-    let session = bench.session;
+/// At the end of the script, prompts the user for a manual action and suggests one if possible.
+pub(super) fn suggestion_card(sandbox: SandboxState, newest: Memo<Snapshot>) -> Option<AnyView> {
+    let session = sandbox.session;
     if session.step.get() < session.n_steps() || session.stepping.get() {
         return None;
     }
-    let act = newest.with(|snapshot| session.playback.with(|log| next_act(snapshot, log)));
-    let waits = session.playback.with(|log| !delivery::waiting(log.events()).is_empty());
-    let what = match act {
-        Some(Act { words, line }) => {
+    let suggestion = newest.with(|snapshot| session.playback.with(|log| next_suggestion(snapshot, log)));
+    let has_held_message = session.playback.with(|log| !delivery::waiting(log.events()).is_empty());
+    let content = match suggestion {
+        Some(Suggestion { text, line }) => {
             let title = line.clone();
             let perform = move |_| session.perform_line(&line);
             view! {
-                {with_code(&words)}
+                {with_code(&text)}
                 " "
                 <button class="chip strong" type="button" data-testid="do-turn" title=title on:click=perform>
                     "Run"
@@ -41,18 +41,18 @@ pub(super) fn turn(bench: Bench, newest: Memo<Snapshot>) -> Option<AnyView> {
             }
             .into_any()
         }
-        None if waits => "A message is waiting in the diagram. Deliver it or drop it.".into_any(),
+        None if has_held_message => "A message is waiting in the diagram. Deliver it or drop it.".into_any(),
         None => "Select a client in the diagram and choose an action.".into_any(),
     };
-    Some(view! { <p class="card" id=TURN tabindex="-1"><b>"Your turn: "</b>{what}</p> }.into_any())
+    Some(view! { <p class="card" id=SUGGESTION_CARD tabindex="-1"><b>"Your turn: "</b>{content}</p> }.into_any())
 }
 
 /// The next step toward a stale write. `None` after that write, or without a lease and a resource.
 ///
-/// Steps follow what each client believes, as the diagram does, rather than who holds the lease right
+/// Steps follow what each client believes, as the diagram does, rather than who holds the lease
 /// now. A lease that expires while the user is reading therefore leads to the same stale write.
-fn next_act(snapshot: &Snapshot, log: &Playback) -> Option<Act> {
-    let of_kind = |kind| snapshot.objects.iter().find(|one| one.node.object_kind() == Some(kind));
+fn next_suggestion(snapshot: &Snapshot, log: &Playback) -> Option<Suggestion> {
+    let of_kind = |kind| snapshot.objects.iter().find(|object| object.node.object_kind() == Some(kind));
     let (authority, resource) =
         (&of_kind(ObjectKind::Lease)?.node, &of_kind(ObjectKind::Resource)?.node);
     let grant = snapshot.lease(authority)?;
@@ -66,10 +66,10 @@ fn next_act(snapshot: &Snapshot, log: &Playback) -> Option<Act> {
     let newest = running().find(|client| token_of(client) == Some(grant.token));
     let newest = newest.map(|client| client.node.name());
     let (lease, store) = (authority.name(), resource.name());
-    let act = |words, line| Some(Act { words, line });
+    let suggest = |text, line| Some(Suggestion { text, line });
     let acquire = || {
         let name = running().next()?.node.name();
-        act(
+        suggest(
             format!("Have {name} acquire lease `{lease}`."),
             format!("{name} acquire {lease} ttl=1min"),
         )
@@ -78,17 +78,17 @@ fn next_act(snapshot: &Snapshot, log: &Playback) -> Option<Act> {
     if let Some(paused) = snapshot.clients.iter().find(|client| client.is_paused()) {
         let name = paused.node.name();
         return match (token_of(paused), newest) {
-            (None, _) => act(format!("{name} is paused. Resume it."), format!("resume {name}")),
-            (Some(token), _) if token == grant.token && is_held => act(
+            (None, _) => suggest(format!("{name} is paused. Resume it."), format!("resume {name}")),
+            (Some(token), _) if token == grant.token && is_held => suggest(
                 format!("{name} is paused and can't renew lease `{lease}`. Let the lease expire."),
                 format!("wait until {lease} expires"),
             ),
             (Some(token), _) if token == grant.token => acquire(),
-            (_, Some(next)) if !has_written(grant.token) => act(
+            (_, Some(next)) if !has_written(grant.token) => suggest(
                 format!("{next} took over with fencing token {}. Have it write.", grant.token),
                 format!("{next} write {store} balance=20"),
             ),
-            _ => act(
+            _ => suggest(
                 format!("Resume {name}, which still believes it holds lease `{lease}`."),
                 format!("resume {name}"),
             ),
@@ -97,14 +97,14 @@ fn next_act(snapshot: &Snapshot, log: &Playback) -> Option<Act> {
     let is_stale = |token| token != grant.token && !has_written(token);
     if let Some(stale) = running().find(|client| token_of(client).is_some_and(is_stale)) {
         let name = stale.node.name();
-        return act(
+        return suggest(
             format!("{name} still believes it holds lease `{lease}`. Have it write."),
             format!("{name} write {store} balance=10"),
         );
     }
     match newest {
         _ if grant.token > 1 => None,
-        Some(name) => act(
+        Some(name) => suggest(
             format!("{name} acquired lease `{lease}`. Pause {name} before it writes."),
             format!("pause {name}"),
         ),
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
     use crate::test_logs::play;
 
-    fn hint_after(commands: &str) -> Option<Act> {
+    fn hint_after(commands: &str) -> Option<Suggestion> {
         let script = parse(&format!(
             "clients A B\nlease orders\nresource ledger\nrules orders repaired\n\
              rules ledger guard=at_least\nstep one \"One\"\nwait 1ms\n{commands}"
@@ -142,14 +142,14 @@ mod tests {
         .expect("a script");
         let mut log = crate::session::log(&script, "");
         play(script, "").events().cloned().for_each(|event| log.push(event));
-        next_act(&log.snapshot_at(log.len()), &log)
+        next_suggestion(&log.snapshot_at(log.len()), &log)
     }
 
     /// Follows the hints to the end, waiting for `delay` after each one.
     fn follow_hints(delay: &str) -> Vec<String> {
         let (mut commands, mut lines) = (String::new(), Vec::new());
         for _ in 0..12 {
-            let Some(Act { line, .. }) = hint_after(&commands) else { break };
+            let Some(Suggestion { line, .. }) = hint_after(&commands) else { break };
             commands.push_str(&format!("{line}\nwait {delay}\n"));
             lines.push(line);
         }
@@ -170,7 +170,7 @@ mod tests {
         let released = format!("A acquire orders ttl=1min\nA release orders\n{never_held}");
         for commands in [&fenced, never_held, &released] {
             let hint = hint_after(&format!("{commands}\npause A")).expect("a hint");
-            assert_eq!(hint.words, "A is paused. Resume it.", "{commands}");
+            assert_eq!(hint.text, "A is paused. Resume it.", "{commands}");
         }
     }
 
