@@ -1,7 +1,7 @@
-//! Geometry of the two pictures, in plain Rust: no reactive types, no DOM.
+//! Geometry for the diagram and the timeline, in plain Rust without reactive types or the DOM.
 //!
-//! [`lanes`] is the space-time diagram, [`stage`] and [`motion`] are the stage. All of them
-//! give pixels; the components turn pixels into SVG.
+//! [`diagram`] places the nodes, [`motion`] routes the messages between them, and [`timeline`] lays
+//! out the space-time diagram. They produce pixel coordinates, which the components render as SVG.
 
 mod curve;
 mod detour;

@@ -2,12 +2,12 @@
 
 use super::frame::Point;
 
-/// A cubic curve.
+/// A cubic Bézier curve: the start point, two control points, and the end point.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Curve(pub [Point; 4]);
 
 impl Curve {
-    /// The point at this share of the way.
+    /// The point at parameter `t`, from 0 to 1.
     pub fn at(&self, t: f64) -> Point {
         let [a, b, c, d] = self.0;
         let s = 1.0 - t;
@@ -17,7 +17,7 @@ impl Curve {
         Point::new(mix(a.x, b.x, c.x, d.x), mix(a.y, b.y, c.y, d.y))
     }
 
-    /// The part of the way up to this share, as an SVG path.
+    /// SVG path data for the curve from 0 to `t`, split with de Casteljau's algorithm.
     pub fn path_until(&self, t: f64) -> String {
         let [a, b, c, d] = self.0;
         let mix = |p: Point, q: Point| Point::new(p.x + (q.x - p.x) * t, p.y + (q.y - p.y) * t);
@@ -30,7 +30,7 @@ impl Curve {
         )
     }
 
-    /// Direction at this share of the way, in degrees.
+    /// The direction of the tangent at `t`, in degrees.
     pub fn angle(&self, t: f64) -> f64 {
         let (p, q) = (self.at((t - 0.02).max(0.0)), self.at((t + 0.02).min(1.0)));
         (q.y - p.y).atan2(q.x - p.x).to_degrees()

@@ -1,87 +1,87 @@
-//! A way around the cards that stand between two others.
+//! Reroutes a message path around the cards between its endpoints.
 
 use super::curve::Curve;
 use super::frame::{Frame, Point};
 
-/// How far a way swings out from either end, as shares of the distance between them.
+/// Candidate control point distances, as fractions of the distance between the endpoints.
 const REACHES: [f64; 4] = [0.1, 0.3, 0.55, 0.9];
-/// At how many points a way is looked at.
+/// The number of segments into which a curve is divided for collision and length checks.
 const N_POINTS: u32 = 28;
 
-/// Where a way may begin or end, and in which direction it leaves the card there.
+/// A point where a path can attach to a card, and the outward direction there.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Door {
+pub(super) struct Door/*=>Anchor*/ {
     at: Point,
     out: Point,
 }
 
 impl Door {
-    /// The one at which a way ends already.
-    pub(super) fn last(Curve([.., from, at]): Curve) -> Self {
+    /// The anchor at which a curve already ends.
+    pub(super) fn last/*=>from_curve_end*/(Curve([.., from, at]): Curve) -> Self {
         let (dx, dy) = (from.x - at.x, from.y - at.y);
         let length = dx.hypot(dy).max(1.0);
         Self { at, out: Point::new(dx / length, dy / length) }
     }
 
-    /// Three in each edge of a card.
-    pub(super) fn of_card(card: Frame) -> Vec<Self> {
-        let door = |x, y, dx, dy| Self { at: Point::new(x, y), out: Point::new(dx, dy) };
-        let doors = [0.0, -0.3, 0.3].map(|aside| {
-            let (x, y) = (card.middle.x + aside * card.width, card.middle.y + aside * card.height);
+    /// Three anchors on each edge of a card.
+    pub(super) fn of_card/*=>on_card*/(card: Frame) -> Vec<Self> {
+        let anchor = |x, y, dx, dy| Self { at: Point::new(x, y), out: Point::new(dx, dy) };
+        let anchors = [0.0, -0.3, 0.3].map(|offset| {
+            let (x, y) = (card.middle.x + offset * card.width, card.middle.y + offset * card.height);
             [
-                door(card.right() + 4.0, y, 1.0, 0.0),
-                door(card.left() - 4.0, y, -1.0, 0.0),
-                door(x, card.bottom() + 4.0, 0.0, 1.0),
-                door(x, card.top() - 4.0, 0.0, -1.0),
+                anchor(card.right() + 4.0, y, 1.0, 0.0),
+                anchor(card.left() - 4.0, y, -1.0, 0.0),
+                anchor(x, card.bottom() + 4.0, 0.0, 1.0),
+                anchor(x, card.top() - 4.0, 0.0, -1.0),
             ]
         });
-        doors.into_iter().flatten().collect()
+        anchors.into_iter().flatten().collect()
     }
 }
 
-/// The usual way if it is clear of all cards, else the shortest one that is. Where there is none, a
-/// line over a card says more than no line.
+/// Returns `direct` if it avoids all cards, or else the shortest candidate that does. If none does,
+/// returns `direct`, because a line over a card is better than no line.
 pub(super) fn around(
-    usual: Curve,
+    direct: Curve,
     starts: &[Door],
     ends: &[Door],
     cards: &[Frame],
-    room: Frame,
+    bounds: Frame,
 ) -> Curve {
-    if is_clear(&usual, cards, room) {
-        return usual;
+    if is_clear(&direct, cards, bounds) {
+        return direct;
     }
-    let ways = starts.iter().flat_map(|start| ends.iter().map(move |end| (start, end)));
-    let reaches = || REACHES.iter().flat_map(|one| REACHES.iter().map(move |other| (one, other)));
-    let ways = ways.flat_map(|(start, end)| {
-        reaches().map(move |(one, other)| between(start, end, *one, *other))
+    let candidates = starts.iter().flat_map(|start| ends.iter().map(move |end| (start, end)));
+    let reaches = || REACHES.iter().flat_map(|a| REACHES.iter().map(move |b| (a, b)));
+    let candidates = candidates.flat_map(|(start, end)| {
+        reaches().map(move |(a, b)| between(start, end, *a, *b))
     });
-    let clear = ways.filter(|way| is_clear(way, cards, room));
-    clear.min_by(|one, other| length(one).total_cmp(&length(other))).unwrap_or(usual)
+    let clear = candidates.filter(|curve| is_clear(curve, cards, bounds));
+    clear.min_by(|a, b| length(a).total_cmp(&length(b))).unwrap_or(direct)
 }
 
 fn between(start: &Door, end: &Door, from_start: f64, from_end: f64) -> Curve {
     let distance = (end.at.x - start.at.x).hypot(end.at.y - start.at.y);
-    let pull = |door: &Door, reach: f64| {
+    let pull = |anchor: &Door, reach: f64| {
         let reach = distance * reach;
-        Point::new(door.at.x + door.out.x * reach, door.at.y + door.out.y * reach)
+        Point::new(anchor.at.x + anchor.out.x * reach, anchor.at.y + anchor.out.y * reach)
     };
     Curve([start.at, pull(start, from_start), pull(end, from_end), end.at])
 }
 
-fn points(way: &Curve) -> impl Iterator<Item = Point> {
-    (0..=N_POINTS).map(|nth| way.at(f64::from(nth) / f64::from(N_POINTS)))
+fn points(curve: &Curve) -> impl Iterator<Item = Point> {
+    (0..=N_POINTS).map(|index| curve.at(f64::from(index) / f64::from(N_POINTS)))
 }
 
-/// Whether it crosses no card and stays in the picture.
-pub(super) fn is_clear(way: &Curve, cards: &[Frame], room: Frame) -> bool {
-    points(way).all(|middle| {
+/// Whether `curve` avoids all cards and stays within `bounds`.
+pub(super) fn is_clear(curve: &Curve, cards: &[Frame], bounds: Frame) -> bool {
+    points(curve).all(|middle| {
         let point = Frame { middle, width: 0.0, height: 0.0 };
-        room.overlaps(&point) && !cards.iter().any(|card| card.overlaps(&point))
+        bounds.overlaps(&point) && !cards.iter().any(|card| card.overlaps(&point))
     })
 }
 
-fn length(way: &Curve) -> f64 {
-    let points: Vec<Point> = points(way).collect();
-    points.windows(2).map(|two| (two[1].x - two[0].x).hypot(two[1].y - two[0].y)).sum()
+fn length(curve: &Curve) -> f64 {
+    let points: Vec<Point> = points(curve).collect();
+    points.windows(2).map(|pair| (pair[1].x - pair[0].x).hypot(pair[1].y - pair[0].y)).sum()
 }

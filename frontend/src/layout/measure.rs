@@ -1,20 +1,20 @@
-//! How wide a text will be, near enough to keep labels apart.
+//! Estimates text widths, accurately enough to keep labels apart.
 //!
-//! Inter at weight 500 to 650; a few percent too wide rather than too narrow, since a
-//! gap is better than a collision.
+//! The metrics approximate Inter at weights 500 to 650. They overestimate by a few percent, because
+//! a gap is better than an overlap.
 
-/// Width in pixels of a text in the sans face at this size.
+/// The width in pixels of `text` in the sans-serif font at `size`.
 pub fn sans(text: &str, size: f64) -> f64 {
     text.chars().map(em).sum::<f64>() * size
 }
 
-/// Width in pixels of a text in the mono face at this size.
+/// The width in pixels of `text` in the monospace font at `size`.
 pub fn mono(text: &str, size: f64) -> f64 {
     text.chars().count() as f64 * 0.602 * size
 }
 
-fn em(letter: char) -> f64 {
-    match letter {
+fn em(ch: char) -> f64 {
+    match ch {
         'i' | 'j' | 'l' | '.' | ',' | ':' | ';' | '\'' | '’' | '|' | '!' | ' ' => 0.285,
         'f' | 't' | 'r' | '(' | ')' | '-' | '/' | 'I' => 0.38,
         'm' | 'w' | 'M' | 'W' | '@' => 0.87,
@@ -25,19 +25,19 @@ fn em(letter: char) -> f64 {
     }
 }
 
-/// The text, cut with an ellipsis to what fits into this width in the sans face.
+/// Truncates `text` with an ellipsis to fit `width` in the sans-serif font.
 pub fn fit(text: &str, size: f64, width: f64) -> String {
     if sans(text, size) <= width {
         return text.to_owned();
     }
     let mut kept = String::new();
     let mut used = sans("…", size);
-    for letter in text.chars() {
-        used += em(letter) * size;
+    for ch in text.chars() {
+        used += em(ch) * size;
         if used > width {
             break;
         }
-        kept.push(letter);
+        kept.push(ch);
     }
     kept.truncate(kept.trim_end().len());
     kept.push('…');

@@ -1,7 +1,7 @@
 //! Shorter labels for a message whose full summary does not fit beside its arrow.
 //!
-//! Labels come from the `operation`, `outcome` and `asked` fields, so they also work for logs
-//! from releases that worded their summaries differently.
+//! Labels come from the operation, outcome and request parameters, so they also work for logs from
+//! releases that worded their summaries differently.
 
 use crate::playback::{Message, Phase};
 use crate::wording::message_name;
@@ -76,7 +76,7 @@ mod tests {
             "what a long summary this is, far too long for any gap between two boxes";
         let mut n_shortened = 0;
         for (name, log) in all_lessons() {
-            // A finished message stays in the scene for more events than this step skips.
+            // A finished message stays in the snapshot for more events than this loop skips.
             for cursor in (0..=log.len()).rev().step_by(5) {
                 let mut snapshot = log.snapshot_at(cursor);
                 for message in &mut snapshot.messages {
@@ -88,8 +88,8 @@ mod tests {
                     message.reply = Some(SENTENCE.to_owned());
                 }
                 let layout = diagram::layout(&snapshot, 728.0, 500.0);
-                let drawn = motion::messages(&snapshot, &layout);
-                for label in labels::place(&drawn, &layout, &[]).into_iter().flatten() {
+                let paths = motion::messages(&snapshot, &layout);
+                for label in labels::place(&paths, &layout, &[]).into_iter().flatten() {
                     if !label.text.starts_with(SENTENCE) {
                         assert!(!SENTENCE.starts_with(&label.text), "{name}: {label:?}");
                         n_shortened += 1;

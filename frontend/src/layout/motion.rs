@@ -1,7 +1,7 @@
-//! The way of a message over the stage, and where it is at a moment of its motion.
+//! Routes messages through the diagram and computes their animation.
 //!
-//! A way is a cubic curve. Motion only shows causality: the half that the event in the
-//! spotlight stands for is played once, 0 to 1; everything else stands still.
+//! A path is a cubic Bézier curve, with `t` from 0 to 1. Animation shows only causality, not
+//! timing: the current event's request or response plays once, and all other messages are static.
 
 use protocol::ids::{Label, ObjectKind};
 use protocol::trace::MessageId;
@@ -15,66 +15,64 @@ use super::placement::{Layout, Placed, ring_radius};
 use crate::playback::{Fence, Message, Phase, Resource, Snapshot, State};
 use crate::wording::span;
 
-/// How far along its way a request on its way is drawn.
-pub const UNDER_WAY: f64 = 0.56;
-/// How far a lost message gets.
+/// The `t` at which an in-flight request is drawn.
+pub const UNDER_WAY/*=>IN_FLIGHT_AT*/: f64 = 0.56;
+/// The `t` at which a lost message stops.
 pub const LOST_AT: f64 = 0.72;
-/// The share of a motion's time after which the message has arrived. The rest belongs to what
-/// it leads to.
+/// The animation progress at which the message arrives. The remainder shows its effect.
 pub const ARRIVED: f64 = 0.68;
-/// How close to somebody else's card a way may pass.
-const PASSING: f64 = 3.0;
-/// How many finished messages are shown, the latest ones.
+/// The minimum distance between a path and an unrelated card.
+const CLEARANCE: f64 = 3.0;
+/// The number of most recently finished messages that stay visible.
 const PAST_SHOWN: usize = 3;
 
-/// One message as it is drawn.
+/// The path, state and label of a message in the diagram.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Drawn {
-    /// Which.
+pub struct Drawn/*=>MessagePath*/ {
     pub id: MessageId,
-    /// The way of the half that is shown.
+    /// The curve of the request or the response, whichever is shown.
     pub curve: Curve,
-    /// A reply, not a request.
+    /// Whether this is a response.
     pub is_reply: bool,
-    /// From which share to which it moves; equal when it stands still.
+    /// The `t` at which the animation starts. Equals `to_t` for a static message.
     pub from_t: f64,
-    /// See `from_t`.
+    /// The `t` at which the animation ends.
     pub to_t: f64,
-    /// It hits a fence, or a ring, and is thrown back.
+    /// Whether the message is rejected, and so bounces off the fence or ring.
     pub bounces: bool,
-    /// It is lost where it ends.
+    /// Whether the message is lost at `to_t`.
     pub is_lost: bool,
-    /// It has not left: it waits for a person. All of its way is shown, and nothing moves on it.
+    /// Whether the message is held for manual delivery. Its whole path is drawn, without animation.
     pub is_held: bool,
-    /// It is over, and shown faintly for memory.
+    /// Whether the message is finished and drawn faded.
     pub is_past: bool,
-    /// The event in the spotlight is about it.
+    /// Whether the current event belongs to this message.
     pub is_spotlit: bool,
-    /// What it says.
+    /// The full label.
     pub text: String,
     /// Shorter labels for when `text` does not fit, longest first.
     pub fallbacks: Vec<String>,
 }
 
 impl Drawn {
-    /// How long its motion takes, in ms.
+    /// The duration of the animation, or 0 for a static message.
     pub fn duration_ms(&self) -> f64 {
-        let way = (self.to_t - self.from_t).abs();
-        if way < 0.01 { 0.0 } else { (260.0 + 420.0 * way) / ARRIVED }
+        let distance = (self.to_t - self.from_t).abs();
+        if distance < 0.01 { 0.0 } else { (260.0 + 420.0 * distance) / ARRIVED }
     }
 
-    /// Where the head of the line is at this moment, 0 to 1.
+    /// The `t` of the path's tip at the given animation progress.
     pub fn head(&self, progress: f64) -> f64 {
         self.from_t + (self.to_t - self.from_t) * ease(progress / ARRIVED)
     }
 
-    /// How far the message itself has been thrown back, as a share of its way.
-    pub fn thrown_back(&self, progress: f64) -> f64 {
+    /// How far a rejected message has bounced back at the given progress, as an offset in `t`.
+    pub fn thrown_back/*=>bounce*/(&self, progress: f64) -> f64 {
         if !self.bounces || progress < ARRIVED {
             return 0.0;
         }
-        let share = (progress - ARRIVED) / (1.0 - ARRIVED);
-        0.13 * (1.0 - (1.0 - share) * (1.0 - share))
+        let fraction = (progress - ARRIVED) / (1.0 - ARRIVED);
+        0.13 * (1.0 - (1.0 - fraction) * (1.0 - fraction))
     }
 }
 
@@ -83,24 +81,24 @@ fn ease(t: f64) -> f64 {
     if t < 0.5 { 2.0 * t * t } else { 1.0 - (2.0 - 2.0 * t) * (2.0 - 2.0 * t) / 2.0 }
 }
 
-/// Every message of the scene as it is drawn, the spotlit one last.
+/// The snapshot's visible messages in paint order: finished, then active, then spotlit.
 pub fn messages(snapshot: &Snapshot, layout: &Layout) -> Vec<Drawn> {
     let spotlit = snapshot.spotlight.as_ref().and_then(|event| event.request.as_ref());
-    let mut drawn: Vec<Drawn> = Vec::new();
-    let n_over = snapshot.messages.iter().filter(|message| message.is_over()).count();
-    let mut n_to_skip = n_over.saturating_sub(PAST_SHOWN);
+    let mut paths: Vec<Drawn> = Vec::new();
+    let n_finished = snapshot.messages.iter().filter(|message| message.is_over()).count();
+    let mut n_to_skip = n_finished.saturating_sub(PAST_SHOWN);
     for message in &snapshot.messages {
         let is_spotlit = spotlit == Some(&message.id);
         if message.is_over() && !is_spotlit && n_to_skip > 0 {
             n_to_skip -= 1;
             continue;
         }
-        let Some(one) = draw(snapshot, layout, message, is_spotlit) else { continue };
-        let rank = |one: &Drawn| (one.is_spotlit, !one.is_past);
-        let place = drawn.iter().rposition(|other| rank(other) <= rank(&one));
-        drawn.insert(place.map_or(0, |before| before + 1), one);
+        let Some(path) = draw(snapshot, layout, message, is_spotlit) else { continue };
+        let rank = |path: &Drawn| (path.is_spotlit, !path.is_past);
+        let previous = paths.iter().rposition(|other| rank(other) <= rank(&path));
+        paths.insert(previous.map_or(0, |index| index + 1), path);
     }
-    drawn
+    paths
 }
 
 fn draw(
@@ -113,8 +111,8 @@ fn draw(
     let is_first = message.sent_at + 1 == snapshot.cursor;
     let is_held = message.phase == Phase::Held;
     let sender = snapshot.object(&message.from);
-    if message.phase == Phase::Requesting && sender.is_some_and(|one| !one.unsent.is_empty()) {
-        // It is inside its sender, whose card tells.
+    if message.phase == Phase::Requesting && sender.is_some_and(|sender| !sender.unsent.is_empty()) {
+        // The sender crashed before sending it. The sender's card shows that instead.
         return None;
     }
     let (is_reply, from_t, to_t, is_lost) = match &message.phase {
@@ -124,7 +122,7 @@ fn draw(
         }
         Phase::Handled | Phase::Refused(_) => {
             let arrives = is_now && is_arrival(snapshot, message);
-            // Nobody stops to look at a letter that has only been sent: it makes its way at once.
+            // Playback skips a message's send event between objects, so animate the whole path.
             let from_t = if message.is_letter() { 0.0 } else { UNDER_WAY };
             (false, if arrives { from_t } else { 1.0 }, 1.0, false)
         }
@@ -133,7 +131,7 @@ fn draw(
         Phase::Failed(_) => (false, if is_now { UNDER_WAY } else { 1.0 }, 1.0, true),
         Phase::Answered(_) => (true, if is_now { 0.0 } else { 1.0 }, 1.0, false),
     };
-    let refused_here = matches!(message.phase, Phase::Refused(_));
+    let is_rejected = matches!(message.phase, Phase::Refused(_));
     let is_past = message.is_over() && !is_spotlit;
     let text = match (is_reply, &message.reply) {
         (true, Some(reply)) => reply.clone(),
@@ -148,11 +146,11 @@ fn draw(
     };
     Some(Drawn {
         id: message.id.clone(),
-        curve: way(snapshot, layout, message, is_reply)?,
+        curve: route(snapshot, layout, message, is_reply)?,
         is_reply: is_reply || message.is_answer,
         from_t,
         to_t,
-        bounces: refused_here,
+        bounces: is_rejected,
         is_lost,
         is_held,
         is_past,
@@ -162,13 +160,13 @@ fn draw(
     })
 }
 
-/// Whether the event in the spotlight is the first of the handling.
+/// Whether the current event is the recipient's first event for `message`.
 fn is_arrival(snapshot: &Snapshot, message: &Message) -> bool {
     let event = snapshot.spotlight.as_ref();
     event.is_some_and(|event| event.node == message.to) && snapshot.is_arrival_of(message)
 }
 
-/// The way of a letter from one box to another; to and fro keep to their own side.
+/// The direct path between two objects. Opposite directions are offset so that they do not overlap.
 fn between(from: Frame, to: Frame) -> Curve {
     let is_beside = to.left() >= from.right() || to.right() <= from.left();
     if is_beside {
@@ -178,11 +176,11 @@ fn between(from: Frame, to: Frame) -> Curve {
             (from.left() - 3.0, to.right() + 4.0, 9.0)
         };
         let start = Point::new(start_x, from.middle.y + side);
-        return across(start, Point::new(end_x, to.middle.y + side));
+        return horizontal_curve(start, Point::new(end_x, to.middle.y + side));
     }
     let is_below = to.middle.y > from.middle.y;
     let side = if is_below { -9.0 } else { 9.0 };
-    // Where both have an edge, so that the way leads straight down or up.
+    // Use the middle of the cards' horizontal overlap, so that the path is vertical.
     let (low, high) = (from.left().max(to.left()), from.right().min(to.right()));
     let x = (low + high) / 2.0 + side;
     let (start_y, end_y) = if is_below {
@@ -190,16 +188,16 @@ fn between(from: Frame, to: Frame) -> Curve {
     } else {
         (from.top() - 3.0, to.bottom() + 4.0)
     };
-    down(Point::new(x, start_y), Point::new(x, end_y))
+    vertical_curve(Point::new(x, start_y), Point::new(x, end_y))
 }
 
-/// The way between a client and an object; requests and replies keep to their own side.
-fn way(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool) -> Option<Curve> {
+/// Routes a request or its response. The two are offset so that they do not overlap.
+fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool) -> Option<Curve> {
     let client = layout.frame(&message.from)?;
     let frame = layout.frame(&message.to)?;
     if message.is_letter() {
-        let usual = between(client, frame);
-        return Some(past_others(layout, usual, client, frame, &Door::of_card(frame)));
+        let direct = between(client, frame);
+        return Some(avoid_cards(layout, direct, client, frame, &Door::of_card(frame)));
     }
     let object = snapshot.object(&message.to)?;
     let side = if is_reply { 9.0 } else { -9.0 };
@@ -209,66 +207,65 @@ fn way(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool) 
         (_, true) => {
             let end = match &object.state {
                 State::Resource(resource) if !is_reply => {
-                    let from = Point::new(door(client), client.middle.y);
-                    gate(message, from, resource, &fence_post(resource, frame, true))
+                    let from = Point::new(attach_x(client), client.middle.y);
+                    fence_end_point(message, from, resource, &fence_post(resource, frame, true))
                 }
                 _ => Point::new(
-                    door(client).clamp(frame.left() + 24.0, frame.right() - 24.0) + side,
+                    attach_x(client).clamp(frame.left() + 24.0, frame.right() - 24.0) + side,
                     frame.top() - 3.0,
                 ),
             };
-            down(Point::new(door(client) + side, client.bottom() + 3.0), end)
+            vertical_curve(Point::new(attach_x(client) + side, client.bottom() + 3.0), end)
         }
         (_, false) => {
             let end = match &object.state {
                 State::Resource(resource) if !is_reply => {
-                    gate(message, client.middle, resource, &fence_post(resource, frame, false))
+                    fence_end_point(message, client.middle, resource, &fence_post(resource, frame, false))
                 }
                 State::Resource(_) => Point::new(frame.left() - 3.0, frame.bottom() - 12.0),
                 _ => Point::new(frame.left() - 4.0, frame.middle.y + side),
             };
             let start = Point::new(client.right() + 3.0, client.middle.y + side);
-            below_leases(layout, across(start, end))
+            below_leases(layout, horizontal_curve(start, end))
         }
     };
-    // At a fence, and at a ring, it matters where a message arrives.
+    // The end point on a fence or ring is meaningful, so a detour must keep it.
     let ends = match object.state {
         State::Resource(_) | State::Lease(_) => vec![Door::last(curve)],
         _ => Door::of_card(frame),
     };
-    let curve = past_others(layout, curve, client, frame, &ends);
+    let curve = avoid_cards(layout, curve, client, frame, &ends);
     let Curve([a, b, c, d]) = curve;
     Some(if is_reply { Curve([d, c, b, a]) } else { curve })
 }
 
-/// The same way, around all cards that are not its own. It ends at one of these doors.
-fn past_others(layout: &Layout, usual: Curve, from: Frame, to: Frame, ends: &[Door]) -> Curve {
+/// Reroutes `direct` around other cards if necessary. A detour ends at one of `ends`.
+fn avoid_cards(layout: &Layout, direct: Curve, from: Frame, to: Frame, ends: &[Door]) -> Curve {
     let others = layout.nodes.iter().filter(|placed| placed.frame != from && placed.frame != to);
-    let mut cards: Vec<Frame> = others.map(|placed| placed.frame.grown(PASSING)).collect();
-    // Nor does it lead back over its own.
-    cards.extend([from, to].map(|own| own.grown(-PASSING)));
+    let mut cards: Vec<Frame> = others.map(|placed| placed.frame.grown(CLEARANCE)).collect();
+    // The path must not double back over its own two cards either.
+    cards.extend([from, to].map(|own| own.grown(-CLEARANCE)));
     let middle = Point::new(layout.width / 2.0, layout.height / 2.0);
-    let room = Frame { middle, width: layout.width, height: layout.height };
-    detour::around(usual, &Door::of_card(from), ends, &cards, room)
+    let bounds = Frame { middle, width: layout.width, height: layout.height };
+    detour::around(direct, &Door::of_card(from), ends, &cards, bounds)
 }
 
-/// Where messages leave and enter a card when things stand one below the other: left of
-/// its note.
-fn door(client: Frame) -> f64 {
+/// The x at which messages attach to a client in the narrow layout, to the left of its note.
+fn attach_x(client: Frame) -> f64 {
     client.middle.x - client.width * 0.24
 }
 
-/// Where a request ends at the fence that it comes to: that of its key, if keys have their own.
-fn gate(message: &Message, from: Point, resource: &Resource, post: &FencePost) -> Point {
+/// The end point of a request at a resource's fence. With per-key fences, it uses its key's fence.
+fn fence_end_point(message: &Message, from: Point, resource: &Resource, post: &FencePost) -> Point {
     let key = message.asked.key.as_ref().map(Label::as_str);
-    let is_of_key = |fence: &Fence| key.is_some() && fence.scope.strip_prefix("key/") == key;
-    let nth = resource.fences.iter().position(is_of_key).unwrap_or(0);
-    let mark = resource.fences.get(nth).map_or(0, |fence| fence.high_water_mark);
+    let matches_key = |fence: &Fence| key.is_some() && fence.scope.strip_prefix("key/") == key;
+    let index = resource.fences.iter().position(matches_key).unwrap_or(0);
+    let mark = resource.fences.get(index).map_or(0, |fence| fence.high_water_mark);
     let is_at_mark = message.asked.token.is_some_and(|token| token.get() == mark);
-    post.gate(from, message.refused, nth, is_at_mark)
+    post.gate(from, message.refused, index, is_at_mark)
 }
 
-fn across(start: Point, end: Point) -> Curve {
+fn horizontal_curve(start: Point, end: Point) -> Curve {
     let dx = end.x - start.x;
     Curve([
         start,
@@ -278,9 +275,9 @@ fn across(start: Point, end: Point) -> Curve {
     ])
 }
 
-/// The same way, bent down until it passes below the names of the leases between its ends.
+/// Bends `curve` down until it passes below the lease titles. Returns it unchanged if that fails.
 fn below_leases(layout: &Layout, curve: Curve) -> Curve {
-    let Curve([start, mut one, mut two, end]) = curve;
+    let Curve([start, mut control1, mut control2, end]) = curve;
     let is_lease = |placed: &&Placed| placed.node.object_kind() == Some(ObjectKind::Lease);
     let names = layout.nodes.iter().filter(is_lease).map(|placed| {
         let ring = placed.frame;
@@ -292,22 +289,22 @@ fn below_leases(layout: &Layout, curve: Curve) -> Curve {
     });
     let names: Vec<Frame> = names.collect();
     let is_clear = |curve: &Curve| {
-        let points = (1..20).map(|nth| curve.at(f64::from(nth) / 20.0));
+        let points = (1..20).map(|index| curve.at(f64::from(index) / 20.0));
         let mut points = points.map(|middle| Frame { middle, width: 0.0, height: 0.0 });
         points.all(|point| !names.iter().any(|name| name.overlaps(&point)))
     };
     for _ in 0..14 {
-        let bent = Curve([start, one, two, end]);
+        let bent = Curve([start, control1, control2, end]);
         if is_clear(&bent) {
             return bent;
         }
-        one = Point::new(start.x + (one.x - start.x) * 0.9, one.y + 14.0);
-        two.y += 10.0;
+        control1 = Point::new(start.x + (control1.x - start.x) * 0.9, control1.y + 14.0);
+        control2.y += 10.0;
     }
     curve
 }
 
-fn down(start: Point, end: Point) -> Curve {
+fn vertical_curve(start: Point, end: Point) -> Curve {
     let dy = end.y - start.y;
     Curve([
         start,
@@ -317,7 +314,7 @@ fn down(start: Point, end: Point) -> Curve {
     ])
 }
 
-/// From the side of a client's card up to the lower edge of one above it.
+/// A path from the top of a client's card to the bottom of a card above it.
 fn up_to(client: Frame, card: Frame, side: f64) -> Curve {
     let end = Point::new(card.middle.x + side, card.bottom() + 4.0);
     let x = end.x.clamp(client.left() + 14.0, client.right() - 14.0);
@@ -331,9 +328,10 @@ fn up_to(client: Frame, card: Frame, side: f64) -> Curve {
     ])
 }
 
+/// A path from a client's card to the edge of a lease's ring.
 fn to_ring(client: Frame, ring: Frame, radius: f64, is_narrow: bool, side: f64) -> Curve {
     let start = if is_narrow {
-        Point::new(door(client) + side, client.top() - 3.0)
+        Point::new(attach_x(client) + side, client.top() - 3.0)
     } else {
         let is_above = client.middle.y - ring.middle.y > 120.0;
         let dy = if is_above { -client.height / 4.0 } else { 0.0 };
@@ -341,7 +339,7 @@ fn to_ring(client: Frame, ring: Frame, radius: f64, is_narrow: bool, side: f64) 
     };
     let (dx, dy) = (start.x - ring.middle.x, start.y - ring.middle.y);
     let angle = if is_narrow {
-        // Into the lower half, beside the title under the ring.
+        // Aim for the lower half of the ring, beside the title below it.
         let lean = if dx.abs() < 8.0 { -1.0 } else { dx.signum() };
         (std::f64::consts::FRAC_PI_2 - lean * 0.9) + side * 0.02
     } else {

@@ -1,39 +1,37 @@
-//! The places on the stage, however they were found.
+//! The output types and helpers shared by the diagram layouts.
 
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::frame::Frame;
 use crate::playback::Snapshot;
 
-/// The drawing is never smaller than this share: before it has been measured it has no size.
+/// The minimum zoom. It keeps the layout finite before the container has a measured size.
 pub(super) const ZOOM_MIN: f64 = 0.4;
 
-/// One node on the stage.
+/// A node and its position.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Placed {
-    /// Which.
     pub node: NodeId,
-    /// Its box, or the square around its ring.
+    /// The node's card, or the bounding square of a lease's ring.
     pub frame: Frame,
 }
 
-/// Everything's place.
+/// The size of a diagram and the positions of its nodes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Layout {
-    /// Parts stand one below the other.
+    /// Whether the nodes are stacked vertically for a narrow screen.
     pub is_narrow: bool,
-    /// Width of the drawing.
+    /// The width in diagram pixels.
     pub width: f64,
-    /// Height of the drawing.
+    /// The height in diagram pixels.
     pub height: f64,
-    /// Pixels of the screen for one of the drawing.
+    /// Screen pixels per diagram pixel.
     pub zoom: f64,
-    /// The nodes.
     pub nodes: Vec<Placed>,
 }
 
 impl Layout {
-    /// Where this node stands.
+    /// The frame of `node`, or `None` if it is not in the layout.
     pub fn frame(&self, node: &NodeId) -> Option<Frame> {
         self.nodes.iter().find(|placed| placed.node == *node).map(|placed| placed.frame)
     }
@@ -47,13 +45,13 @@ pub fn ring_radius(layout: &Layout) -> f64 {
     if layout.is_narrow { RADIUS_NARROW } else { RADIUS_WIDE }
 }
 
-/// The clients, in their order.
+/// The clients, in snapshot order.
 pub(super) fn client_nodes(snapshot: &Snapshot) -> Vec<NodeId> {
     snapshot.clients.iter().map(|client| client.node.clone()).collect()
 }
 
-/// The objects of these kinds, in their order.
-pub(super) fn nodes_of(snapshot: &Snapshot, wanted: impl Fn(ObjectKind) -> bool) -> Vec<NodeId> {
+/// The objects whose kind matches `predicate`, in snapshot order.
+pub(super) fn nodes_of(snapshot: &Snapshot, predicate: impl Fn(ObjectKind) -> bool) -> Vec<NodeId> {
     let nodes = snapshot.objects.iter().map(|object| &object.node);
-    nodes.filter(|node| node.object_kind().is_some_and(&wanted)).cloned().collect()
+    nodes.filter(|node| node.object_kind().is_some_and(&predicate)).cloned().collect()
 }

@@ -1,6 +1,7 @@
-//! The space-time diagram in pixels: which marks are in view, and where.
+//! Lays out the timeline, a space-time diagram of the event log.
 //!
-//! x is the log from its first step on, by order or by time. Only what is in view is laid out.
+//! The x axis starts at the first step and shows either event order or time. Only the visible part
+//! is laid out.
 
 mod bars;
 mod dots;
@@ -27,70 +28,71 @@ use scale::MARGIN_LEFT;
 /// Space above the first lane and below the last.
 const HEAD: f64 = 27.0;
 const FOOT: f64 = 22.0;
-/// Size of the names of steps, and of times.
+/// The font size of step titles and tick labels.
 pub const SMALL: f64 = 10.5;
-/// How far a message that is still under way is drawn.
-const UNDER_WAY_MAX: f64 = 90.0;
+/// The maximum horizontal extent of a message that has not arrived.
+const UNDER_WAY_MAX/*=>IN_FLIGHT_WIDTH_MAX*/: f64 = 90.0;
 
-/// Where a lane is that is not shown.
+/// The y coordinate of a hidden lane.
 pub const HIDDEN: f64 = -100.0;
 
-/// y of each of so many lanes, and the height of the whole. `order` is those that are shown,
-/// from top to bottom.
+/// Returns the y coordinate of each lane and the total height. `order` lists the visible lanes from
+/// top to bottom.
 pub fn rows(n_lanes: usize, order: &[usize], height: f64) -> (Vec<f64>, f64) {
     let n = order.len().max(1) as f64;
     let step = ((height - HEAD - FOOT) / n).clamp(29.0, 54.0);
     let mut ys = vec![HIDDEN; n_lanes];
-    for (place, lane) in order.iter().enumerate() {
-        ys[*lane] = HEAD + step * (place as f64 + 0.5);
+    for (position, lane) in order.iter().enumerate() {
+        ys[*lane] = HEAD + step * (position as f64 + 0.5);
     }
     (ys, HEAD + step * n + FOOT)
 }
 
-/// Lays out what is in view.
-pub fn picture(log: &Playback, scale: &Scale, view: View, cursor: usize) -> Picture {
+/// Lays out the part of the timeline that is in `view`.
+pub fn picture/*=>layout_view*/(log: &Playback, scale: &Scale, view: View, cursor: usize) -> Picture {
     let tracks = log.tracks();
     let (rows, height) =
         rows(tracks.lanes.len(), &visible::lanes(tracks, scale, view), view.height);
     let (from_x, to_x) = (view.from_x - 40.0, view.from_x + view.width + 40.0);
     let (low, high) = scale.in_view(from_x, to_x);
-    let mut picture = Picture { height, ..Picture::default() };
+    let mut layout = Picture { height, ..Picture::default() };
     let mut labels = Labels::default();
-    picture.cursor_x = match cursor {
+    layout.cursor_x = match cursor {
         _ if cursor <= scale.first => MARGIN_LEFT - 9.0,
         _ => scale.x(At::Event(cursor - 1)),
     };
-    place_edges(&mut picture, tracks, scale, &rows, (from_x, to_x), log, cursor);
-    place_dots(&mut picture, log, scale, &rows, (low, high), cursor);
-    let dots = picture.dots.clone();
+    place_edges(&mut layout, tracks, scale, &rows, (from_x, to_x), log, cursor);
+    place_dots(&mut layout, log, scale, &rows, (low, high), cursor);
+    let dots = layout.dots.clone();
     labels.dots = dots.iter().map(|dot| (dot.x, dot.y)).collect();
     let ranked = ranked_captions(log, &dots, cursor);
     for (dot, text, tone, _) in ranked.iter().filter(|(_, _, _, rank)| *rank == 0) {
-        // Clear of the cursor's line.
+        // A wider gap keeps the current event's label clear of the cursor line.
         labels.beside(dot.x, dot.y, text, *tone, view, 9.0);
     }
-    place_bars(&mut picture, &mut labels, tracks, scale, &rows, view);
+    place_bars(&mut layout, &mut labels, tracks, scale, &rows, view);
     for (dot, text, tone, _) in ranked.iter().filter(|(_, _, _, rank)| *rank > 0) {
         labels.beside(dot.x, dot.y, text, *tone, view, 3.0);
     }
-    picture.labels = labels.placed;
+    layout.labels = labels.placed;
     let right_edge = view.from_x + view.width;
-    picture.ticks = scale.ticks(from_x.max(0.0), to_x.min(right_edge));
-    picture.ticks.retain(|(x, text)| {
+    layout.ticks = scale.ticks(from_x.max(0.0), to_x.min(right_edge));
+    layout.ticks.retain(|(x, text)| {
         let half = measure::mono(text, SMALL) / 2.0;
         view.shows(x - half, x + half)
     });
-    picture.cuts = scale.cuts(from_x, to_x);
-    picture.chapters = chapters(tracks, scale, from_x, to_x);
-    for (x, text) in &mut picture.chapters {
+    layout.cuts = scale.cuts(from_x, to_x);
+    layout.chapters = chapters(tracks, scale, from_x, to_x);
+    for (x, text) in &mut layout.chapters {
         if !view.shows(*x, *x + 5.0 + measure::sans(text, SMALL)) {
             text.clear();
         }
     }
-    picture.rows = rows;
-    picture
+    layout.rows = rows;
+    layout
 }
 
+/// The x coordinate and title of each step. A title that would overlap the previous one is blank.
 fn chapters(tracks: &Tracks, scale: &Scale, from_x: f64, to_x: f64) -> Vec<(f64, String)> {
     let placed = tracks
         .chapters
@@ -98,16 +100,16 @@ fn chapters(tracks: &Tracks, scale: &Scale, from_x: f64, to_x: f64) -> Vec<(f64,
         .map(|chapter| (scale.x(At::Event(chapter.index)), chapter.text.clone()));
     let mut kept: Vec<(f64, String)> = Vec::new();
     for (x, text) in placed.filter(|(x, _)| (from_x - 200.0..to_x).contains(x)) {
-        let before =
+        let previous_end =
             kept.last().map_or(f64::MIN, |(x, text)| x + measure::sans(text, SMALL) + 14.0);
-        let text = if x < before { String::new() } else { text };
+        let text = if x < previous_end { String::new() } else { text };
         kept.push((x, text));
     }
     kept
 }
 
 fn place_edges(
-    picture: &mut Picture,
+    layout: &mut Picture,
     tracks: &Tracks,
     scale: &Scale,
     rows: &[f64],
@@ -118,11 +120,11 @@ fn place_edges(
     let spotlit = cursor.checked_sub(1).and_then(|index| log.event(index)?.request.as_ref());
     let end = At::Event(tracks.times_ms.len().saturating_sub(1));
     let is_shown = |edge: &&Edge| {
-        let is_in_vain = edge.fate == Fate::Failed && scale.is_retry(edge.known_at);
-        edge.fate != Fate::Held && (!is_in_vain || spotlit == Some(&edge.request))
+        let is_failed_retry = edge.fate == Fate::Failed && scale.is_retry(edge.known_at);
+        edge.fate != Fate::Held && (!is_failed_retry || spotlit == Some(&edge.request))
     };
     for edge in tracks.edges.iter().filter(is_shown) {
-        // Not in the order of x: a reply is known only when it has arrived.
+        // Edges are not sorted by x, because a response is recorded only when it arrives.
         let x0 = scale.x(edge.from.1);
         if x0 > to_x {
             continue;
@@ -137,14 +139,14 @@ fn place_edges(
         }
         let (y0, y1) = (rows[edge.from.0], rows[edge.to.0]);
         let pad = if y1 > y0 { 4.5 } else { -4.5 };
-        let share = match edge.fate {
+        let fraction = match edge.fate {
             Fate::Lost => 0.55,
             Fate::Pending => 0.5,
             _ => 1.0,
         };
-        let end = (x0 + (x1 - x0) * share, y0 + (y1 - y0) * share);
-        picture.edges.push(PlacedEdge {
-            ends: [(x0, y0 + pad), (end.0, end.1 - if share < 1.0 { 0.0 } else { pad })],
+        let end = (x0 + (x1 - x0) * fraction, y0 + (y1 - y0) * fraction);
+        layout.edges.push(PlacedEdge {
+            ends: [(x0, y0 + pad), (end.0, end.1 - if fraction < 1.0 { 0.0 } else { pad })],
             request: edge.request.clone(),
             fate: edge.fate,
             is_reply: edge.is_reply,

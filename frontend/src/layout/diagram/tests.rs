@@ -1,4 +1,4 @@
-//! The stage: everything has its place, and no two things the same.
+//! Tests for node placement, message routing and label placement.
 
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -40,36 +40,36 @@ fn shards() -> Rehearsal {
     lab
 }
 
-/// Every way in which the stage can be set.
+/// Logs that cover each kind of diagram layout.
 fn logs(guard: &str) -> Vec<Playback> {
     let labs = [paused_holder(guard), crowd(), seven_clients(), shards(), transfer()];
-    let of = |lab: &Rehearsal| Playback::of(Preset::Repaired, lab.world.log().to_vec());
-    labs.iter().map(of).chain([lesson("redlock", "jump"), lesson("partition", "adds")]).collect()
+    let to_playback = |lab: &Rehearsal| Playback::of(Preset::Repaired, lab.world.log().to_vec());
+    labs.iter().map(to_playback).chain([lesson("redlock", "jump"), lesson("partition", "adds")]).collect()
 }
 
 #[test]
-fn nothing_overlaps_and_nothing_sticks_out() {
+fn nodes_stay_in_bounds_and_do_not_overlap() {
     for log in logs("strict") {
-        let desks = [(728.0, 500.0), (390.0, 480.0), (1100.0, 700.0), (560.0, 380.0)];
-        let low = [(456.0, 300.0), (520.0, 290.0), (660.0, 240.0)];
-        for (width, height) in desks.into_iter().chain(low) {
+        let typical = [(728.0, 500.0), (390.0, 480.0), (1100.0, 700.0), (560.0, 380.0)];
+        let short = [(456.0, 300.0), (520.0, 290.0), (660.0, 240.0)];
+        for (width, height) in typical.into_iter().chain(short) {
             for cursor in 0..=log.len() {
                 let snapshot = log.snapshot_at(cursor);
                 let layout = layout(&snapshot, width, height);
                 assert!(layout.height * layout.zoom <= height + 0.1, "{width} {height}");
                 assert!(layout.width * layout.zoom <= width + 0.1, "{width} {height}");
-                for (nth, one) in layout.nodes.iter().enumerate() {
-                    let frame = one.frame;
+                for (index, placed) in layout.nodes.iter().enumerate() {
+                    let frame = placed.frame;
                     assert!(
                         frame.left() >= 0.0 && frame.right() <= layout.width,
-                        "{one:?} {width}"
+                        "{placed:?} {width}"
                     );
                     assert!(
                         frame.top() >= 0.0 && frame.bottom() <= layout.height,
-                        "{one:?} {width}"
+                        "{placed:?} {width}"
                     );
-                    for other in &layout.nodes[nth + 1..] {
-                        assert!(!frame.overlaps(&other.frame), "{one:?} {other:?} {width}");
+                    for other in &layout.nodes[index + 1..] {
+                        assert!(!frame.overlaps(&other.frame), "{placed:?} {other:?} {width}");
                     }
                 }
             }
@@ -78,22 +78,22 @@ fn nothing_overlaps_and_nothing_sticks_out() {
 }
 
 #[test]
-fn words_of_messages_cover_no_node_and_no_other_words() {
+fn message_labels_overlap_no_node_or_other_label() {
     for log in logs("claimed") {
         for (width, height) in [(728.0, 500.0), (390.0, 560.0)] {
             for cursor in 0..=log.len() {
                 let snapshot = log.snapshot_at(cursor);
                 let layout = layout(&snapshot, width, height);
-                let drawn = motion::messages(&snapshot, &layout);
+                let paths = motion::messages(&snapshot, &layout);
                 let placed: Vec<_> =
-                    labels::place(&drawn, &layout, &[]).into_iter().flatten().collect();
-                for (nth, one) in placed.iter().enumerate() {
+                    labels::place(&paths, &layout, &[]).into_iter().flatten().collect();
+                for (index, label) in placed.iter().enumerate() {
                     assert!(
-                        layout.nodes.iter().all(|node| !node.frame.overlaps(&one.frame)),
-                        "{one:?}"
+                        layout.nodes.iter().all(|node| !node.frame.overlaps(&label.frame)),
+                        "{label:?}"
                     );
                     assert!(
-                        placed[nth + 1..].iter().all(|other| !other.frame.overlaps(&one.frame))
+                        placed[index + 1..].iter().all(|other| !other.frame.overlaps(&label.frame))
                     );
                 }
             }
@@ -101,23 +101,23 @@ fn words_of_messages_cover_no_node_and_no_other_words() {
     }
 }
 
-/// On a phone it may have to: cards there are as wide as the picture.
+/// Checks only a wide screen. On a phone, cards span the diagram, so crossings can be unavoidable.
 #[test]
-fn no_message_leads_over_somebody_elses_card() {
+fn message_paths_avoid_unrelated_cards() {
     let is_in = |frame: &Frame, middle| frame.overlaps(&Frame { middle, width: 0.0, height: 0.0 });
     for (name, log) in all_lessons() {
         for cursor in 0..=log.len() {
             let snapshot = log.snapshot_at(cursor);
             let layout = layout(&snapshot, 866.0, 480.0);
-            for one in motion::messages(&snapshot, &layout) {
-                let ends = [0.0, 1.0].map(|end| one.curve.at(end));
+            for path in motion::messages(&snapshot, &layout) {
+                let ends = [0.0, 1.0].map(|end| path.curve.at(end));
                 let others = layout.nodes.iter().filter(|placed| {
                     !ends.iter().any(|end| is_in(&placed.frame.grown(12.0), *end))
                 });
                 for placed in others {
-                    let mut way = (1..40).map(|nth| one.curve.at(f64::from(nth) / 40.0));
-                    let is_over = way.any(|at| is_in(&placed.frame, at));
-                    assert!(!is_over, "{name}, {cursor}: {} over {}", one.text, placed.node);
+                    let mut points = (1..40).map(|index| path.curve.at(f64::from(index) / 40.0));
+                    let is_over = points.any(|at| is_in(&placed.frame, at));
+                    assert!(!is_over, "{name}, {cursor}: {} over {}", path.text, placed.node);
                 }
             }
         }
@@ -125,14 +125,14 @@ fn no_message_leads_over_somebody_elses_card() {
 }
 
 #[test]
-fn a_stale_write_is_stopped_at_the_fence_and_a_fresh_one_goes_over() {
+fn rejected_write_stops_at_the_fence_and_accepted_write_passes_over() {
     let lab = paused_holder("strict");
     let log = Playback::of(Preset::Repaired, lab.world.log().to_vec());
     let snapshot = log.snapshot_at(log.len());
     let layout = layout(&snapshot, 728.0, 500.0);
     let ledger = snapshot.object(&node("resource/ledger")).expect("a resource");
     let State::Resource(resource) = &ledger.state else { panic!("a resource") };
-    let frame = layout.frame(&ledger.node).expect("a place");
+    let frame = layout.frame(&ledger.node).expect("the resource is in the layout");
     let post = fence_post(resource, frame, false);
     assert_eq!(post.plates[0].text, "> 2");
     let from = Point::new(100.0, 100.0);
@@ -143,33 +143,33 @@ fn a_stale_write_is_stopped_at_the_fence_and_a_fresh_one_goes_over() {
 }
 
 #[test]
-fn a_letter_goes_from_its_coordinator_to_its_account_and_is_inside_a_sender_that_is_down() {
+fn message_runs_from_coordinator_to_account_and_is_hidden_while_unsent() {
     let log = Playback::of(Preset::Repaired, transfer().world.log().to_vec());
-    let letters = |cursor: usize| {
+    let layout_at = |cursor: usize| {
         let snapshot = log.snapshot_at(cursor);
         let layout = layout(&snapshot, 728.0, 400.0);
         let frame = |name: &str| layout.frame(&node(name));
         (motion::messages(&snapshot, &layout), frame("transaction/rent"), frame("account/alice"))
     };
-    let cursor_of = |is_it: fn(&TraceKind) -> bool| {
+    let cursor_of = |predicate: fn(&TraceKind) -> bool| {
         let at_alice = |event: &TraceEvent| event.node == node("account/alice");
-        let found = log.events().position(|event| at_alice(event) && is_it(&event.kind));
-        found.expect("it happens at alice") + 1
+        let found = log.events().position(|event| at_alice(event) && predicate(&event.kind));
+        found.expect("alice logs the event") + 1
     };
     let arrives = cursor_of(|kind| matches!(kind, TraceKind::MessageDelivered { .. }));
-    let (drawn, coordinator, account) = letters(arrives);
-    let prepare = drawn.last().expect("the letter that arrives is in the spotlight");
+    let (paths, coordinator, account) = layout_at(arrives);
+    let prepare = paths.last().expect("the arriving message is drawn");
     assert_eq!((prepare.text.as_str(), prepare.is_spotlit), ("PREPARE -$30", true));
-    assert!(prepare.curve.at(0.0).x > coordinator.expect("asked").right());
-    assert!(prepare.curve.at(1.0).x < account.expect("opened").left());
+    assert!(prepare.curve.at(0.0).x > coordinator.expect("the coordinator's frame").right());
+    assert!(prepare.curve.at(1.0).x < account.expect("the account's frame").left());
 
-    // It has decided and died: the decision waits on its disk, for both.
-    let asks = cursor_of(|kind| matches!(kind, TraceKind::DecisionInquired { .. }));
-    assert!(letters(asks).0.iter().all(|one| one.text != "commit"));
+    // The coordinator crashed after logging its decision, before sending it to either account.
+    let inquires = cursor_of(|kind| matches!(kind, TraceKind::DecisionInquired { .. }));
+    assert!(layout_at(inquires).0.iter().all(|path| path.text != "commit"));
     let unsent = |cursor: usize| {
         let snapshot = log.snapshot_at(cursor);
-        snapshot.object(&node("transaction/rent")).expect("asked").unsent.clone()
+        snapshot.object(&node("transaction/rent")).expect("the coordinator").unsent.clone()
     };
-    assert_eq!(unsent(asks), [node("account/alice"), node("account/bob")]);
+    assert_eq!(unsent(inquires), [node("account/alice"), node("account/bob")]);
     assert_eq!(unsent(log.len()), []);
 }

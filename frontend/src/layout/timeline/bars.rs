@@ -1,4 +1,4 @@
-//! What lasts: a lease held, a belief, a pause, money in doubt.
+//! Lays out bars for states that have a duration, such as a held lease, a pause or being in doubt.
 
 use protocol::ids::ObjectKind;
 use protocol::transaction::Decision;
@@ -9,7 +9,7 @@ use super::shapes::{Look, Picture, PlacedBar, Tone, View};
 use crate::playback::tracks::{At, BarKind, Tracks};
 
 pub(super) fn place_bars(
-    picture: &mut Picture,
+    layout: &mut Picture,
     labels: &mut Labels,
     tracks: &Tracks,
     scale: &Scale,
@@ -28,7 +28,7 @@ pub(super) fn place_bars(
         if x0 > right {
             break;
         }
-        // What is open reaches a little beyond the last event: it goes on.
+        // An open bar extends slightly past the last event, to show that it continues.
         let open_x = scale.x(now) + 26.0;
         let x1 = match bar.to {
             Some(to) if bar.closed => scale.x(to),
@@ -43,7 +43,7 @@ pub(super) fn place_bars(
         let from_index = bar.from.known_from();
         let mut push = |x0: f64, x1: f64, look: Look| {
             if x1 > left && x1 > x0 {
-                picture.bars.push(PlacedBar { x0, x1, y, look, from_index });
+                layout.bars.push(PlacedBar { x0, x1, y, look, from_index });
             }
         };
         match &bar.kind {
@@ -62,7 +62,7 @@ pub(super) fn place_bars(
                 let split = split.map_or(x1, |at| scale.x(at)).clamp(x0, x1);
                 push(x0, split, Look::True);
                 push(split, x1, Look::False);
-                // Of a candidate nobody knows whether it works: only for how long it may.
+                // The log shows how long an elected leader may act, not whether it does.
                 let is_elected = lease.object_kind() == Some(ObjectKind::Apiserver);
                 let (holds, believes) = if is_elected {
                     (format!("leads · {token}"), "may still act as leader".to_owned())
@@ -82,8 +82,8 @@ pub(super) fn place_bars(
                 let split = false_from.map_or(x1, |at| scale.x(at)).clamp(x0, x1);
                 push(x0, split, Look::True);
                 push(split, x1, Look::False);
-                let share = format!("{} of {}", belief.n_locked, belief.n_servers);
-                let texts = [format!("has {share} locks"), share];
+                let lock_count = format!("{} of {}", belief.n_locked, belief.n_servers);
+                let texts = [format!("has {lock_count} locks"), lock_count];
                 labels.inside(x0, split, y, &texts, Tone::Holds, view);
                 let texts = ["still believes it has the lock".to_owned(), "stale".to_owned()];
                 labels.inside(split, x1, y, &texts, Tone::Bad, view);

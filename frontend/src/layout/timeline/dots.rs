@@ -1,4 +1,4 @@
-//! A dot for each event, and the few words beside it.
+//! Lays out a dot and a short caption for each event.
 
 use protocol::trace::{TraceEvent, TraceKind};
 
@@ -9,7 +9,7 @@ use crate::playback::Playback;
 use crate::playback::rejection::refusal;
 
 pub(super) fn place_dots(
-    picture: &mut Picture,
+    layout: &mut Picture,
     log: &Playback,
     scale: &Scale,
     rows: &[f64],
@@ -21,11 +21,11 @@ pub(super) fn place_dots(
         let (Some(event), Some(Some(lane))) = (log.event(index), tracks.lane_of.get(index)) else {
             continue;
         };
-        let is_seen_elsewhere = is_seen_elsewhere(&event.kind) || scale.is_retry(index);
-        if is_seen_elsewhere && index + 1 != cursor {
+        let is_hidden = is_shown_elsewhere(&event.kind) || scale.is_retry(index);
+        if is_hidden && index + 1 != cursor {
             continue;
         }
-        picture.dots.push(PlacedDot {
+        layout.dots.push(PlacedDot {
             index,
             x: scale.xs[index],
             y: rows[*lane],
@@ -35,9 +35,9 @@ pub(super) fn place_dots(
     }
 }
 
-/// Whether the event is seen elsewhere: where the line of its letter begins or ends, or on the
-/// stage, where it is set.
-fn is_seen_elsewhere(kind: &TraceKind) -> bool {
+/// Whether an event needs no dot, because it appears as the end of a message's line or as a setting
+/// in the diagram.
+fn is_shown_elsewhere(kind: &TraceKind) -> bool {
     matches!(
         kind,
         TraceKind::MessageSent { .. }
@@ -50,7 +50,7 @@ fn is_seen_elsewhere(kind: &TraceKind) -> bool {
     )
 }
 
-/// What an event looks like.
+/// The dot style for an event.
 pub fn dot(event: &TraceEvent) -> Dot {
     if refusal(&event.kind).is_some() {
         return Dot::Refused;
@@ -92,9 +92,10 @@ pub fn dot(event: &TraceEvent) -> Dot {
     }
 }
 
+/// A dot with its caption's text, color and rank. A lower rank is placed first.
 pub(super) type Ranked<'a> = (&'a PlacedDot, String, Tone, u8);
 
-/// Captions of the dots, the most important first; rank 0 goes before the bars' texts.
+/// The dots' captions, most important first. Rank 0 is placed before the bars' labels.
 pub(super) fn ranked_captions<'a>(
     log: &Playback,
     dots: &'a [PlacedDot],

@@ -1,33 +1,34 @@
-//! Texts in the picture, placed so that no two cover each other.
+//! Places the timeline's labels so that they do not overlap.
 
 use super::shapes::{BAR, LABEL, PlacedLabel, Tone, View};
 use crate::layout::measure;
 
-/// Texts placed so far, so that no two cover each other.
+/// The labels placed so far, and the obstacles that new labels must avoid.
 #[derive(Default)]
 pub(super) struct Labels {
     pub(super) placed: Vec<PlacedLabel>,
-    /// Dots, which no text in a bar may cover.
+    /// The centers of the dots, which a label inside a bar must not cover.
     pub(super) dots: Vec<(f64, f64)>,
-    /// Stretches with a line of their own: left, right, middle.
+    /// Horizontal lines that a label inside a bar must not cover, as (left, right, y).
     pub(super) lines: Vec<(f64, f64, f64)>,
-    taken: Vec<(f64, f64, f64)>,
+    /// The extent of each placed label, as (left, right, baseline).
+    occupied: Vec<(f64, f64, f64)>,
 }
 
 impl Labels {
     fn is_free(&self, x0: f64, x1: f64, baseline: f64) -> bool {
-        self.taken
+        self.occupied
             .iter()
             .all(|(a, b, y)| (y - baseline).abs() > LABEL + 1.0 || x1 + 6.0 < *a || *b + 6.0 < x0)
     }
 
     fn put(&mut self, x: f64, y: f64, width: f64, text: String, tone: Tone) {
-        self.taken.push((x, x + width, y));
+        self.occupied.push((x, x + width, y));
         self.placed.push(PlacedLabel { x, y, text, tone });
     }
 
-    /// Beside a dot: above to the right, above to the left, below to the right; else not. Nor where
-    /// the edge of what can be seen would cut it.
+    /// Places a label beside a dot, trying above right, below right, then above left. Omits the
+    /// label if every position is occupied or would be clipped.
     pub(super) fn beside(&mut self, x: f64, y: f64, text: &str, tone: Tone, view: View, gap: f64) {
         let width = measure::sans(text, LABEL);
         let right_edge = view.from_x + view.width;
@@ -41,7 +42,7 @@ impl Labels {
         }
     }
 
-    /// Inside a bar, as far left as there is a gap between its dots: the longest that fits.
+    /// Places the first of `texts` that fits inside a bar, in the leftmost gap between its dots.
     pub(super) fn inside(
         &mut self,
         x0: f64,
@@ -76,7 +77,7 @@ impl Labels {
         }
     }
 
-    /// Above the middle of a stretch.
+    /// Places a label above a bar: centered if possible, otherwise at either end.
     pub(super) fn above(&mut self, x0: f64, x1: f64, y: f64, text: &str, tone: Tone, view: View) {
         let (x0, x1) = (x0.max(view.from_x), x1.min(view.from_x + view.width));
         let width = measure::sans(text, LABEL);

@@ -1,7 +1,7 @@
-//! x: where each event and each time is on the axis, and which ticks it has.
+//! The timeline's x axis: maps events and times to x coordinates and chooses the ticks.
 //!
-//! By time, events that stand closer than [`GAP_MIN`] are drawn apart, and the ticks move with
-//! them, so that nothing overlaps and no tick lies.
+//! On the time axis, events closer than [`GAP_MIN`] are spread apart. The ticks move with them, so
+//! that nothing overlaps and every tick stays accurate.
 
 use crate::playback::tracks::{At, Tracks};
 
@@ -9,106 +9,104 @@ use crate::playback::tracks::{At, Tracks};
 pub(super) const MARGIN_LEFT: f64 = 18.0;
 const MARGIN_RIGHT: f64 = 64.0;
 
-/// The least distance between two events.
+/// The minimum distance between two events.
 pub const GAP_MIN: f64 = 9.0;
 
-/// So many times [`IDLE_WIDTH`] is the room for all that is tried again in vain.
+/// The width of a collapsed run of failed retries, as a multiple of [`IDLE_WIDTH`].
 const RETRIES_WIDTH: f64 = 1.8;
 
-/// When nothing happens for longer than this, somebody reads, and the story must not shrink
-/// while they do.
+/// A longer gap between events is collapsed. It usually means that the user is reading, and at full
+/// scale it would compress the rest of the timeline.
 const IDLE_MS: u64 = 1_500;
-/// So wide is such a time drawn, where all of them together leave enough for the others.
+/// The width of a collapsed gap. It is reduced if the gaps together would crowd out the events.
 const IDLE_WIDTH: f64 = 60.0;
 
-/// So many ticks in view, if the events allow it.
+/// The minimum number of visible ticks to aim for.
 const TICKS_MIN: usize = 5;
-/// Half of the widest name of a tick.
+/// Half the width of the widest tick label.
 pub(super) const TICK_HALF: f64 = 18.0;
-/// Below this nothing can be told apart.
+/// The smallest interval between ticks.
 const TICK_STEP_MIN_MS: u64 = 10;
 
-/// What x means.
+/// The quantity on the x axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum Axis {
-    /// One step for each event.
+    /// Events are evenly spaced.
     Order,
-    /// The time.
+    /// Events are spaced by elapsed time.
     #[default]
     Time,
 }
 
-/// What lies between an event and the one before it.
+/// The interval between an event and its predecessor.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Gap {
-    /// So many ms.
+    /// An interval drawn to scale, in milliseconds.
     Time(u64),
-    /// A long time in which nothing happened.
+    /// An interval longer than [`IDLE_MS`].
     Idle,
-    /// The event is one more try in vain; all of them share one place.
+    /// The event is part of a failed retry. Consecutive retries share one x coordinate.
     Retry,
 }
 
-/// A stretch of the log that is drawn shorter than it was.
+/// An interval of the log that is drawn collapsed.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Cut {
-    /// Its left edge.
+pub struct Cut/*=>CollapsedSpan*/ {
     pub left: f64,
-    /// Its right edge.
     pub right: f64,
-    /// How long it was.
+    /// The actual duration.
     pub ms: u64,
-    /// How often the same was tried again in it; 0 when nothing happened at all.
+    /// The number of retries in the interval, or 0 if it was idle.
     pub n_retries: u32,
 }
 
-/// Where each event is on the axis.
+/// The mapping from events and times to x coordinates.
 #[derive(Clone, Debug, PartialEq, Default)]
 pub struct Scale {
-    /// For each event its x.
+    /// The x coordinate of each event.
     pub xs: Vec<f64>,
     times_ms: Vec<u64>,
     n_retries: Vec<u32>,
-    /// The first event of the story; what was set up before it takes no room.
+    /// The index of the first event after setup. Setup events take no space.
     pub(super) first: usize,
-    /// Pixels for one ms; only by time.
+    /// Pixels per millisecond, or 0 on the order axis.
     slope: f64,
-    /// How wide the whole diagram is.
+    /// The total width of the timeline.
     pub width: f64,
 }
 
 impl Scale {
-    /// Places the events from the first of the story on so that all of them fit into `width`, or
-    /// as many as there is room for. `zoom` stretches that.
+    /// Spaces the events to fit `width * zoom`. The scale grows wider if they do not fit at the
+    /// minimum spacing.
     pub fn new(tracks: &Tracks, axis: Axis, width: f64, zoom: f64) -> Self {
         let (times_ms, n_retries) = (tracks.times_ms.clone(), tracks.n_retries.clone());
         let n = times_ms.len();
         let first = tracks.begun_at.unwrap_or(n);
         let mut scale = Self { first, times_ms, n_retries, width, ..Self::default() };
         let gaps: Vec<Gap> = (first + 1..n).map(|index| scale.gap_before(index)).collect();
-        let room = (width * zoom - MARGIN_LEFT - MARGIN_RIGHT).max(80.0);
-        let is_run =
-            |nth: usize| gaps[nth] == Gap::Retry && (nth == 0 || gaps[nth - 1] != Gap::Retry);
-        let n_runs = (0..gaps.len()).filter(|nth| is_run(*nth)).count() as f64;
+        let available = (width * zoom - MARGIN_LEFT - MARGIN_RIGHT).max(80.0);
+        let starts_run =
+            |index: usize| gaps[index] == Gap::Retry && (index == 0 || gaps[index - 1] != Gap::Retry);
+        let n_runs = (0..gaps.len()).filter(|index| starts_run(*index)).count() as f64;
         let n_idle = gaps.iter().filter(|gap| **gap == Gap::Idle).count() as f64;
-        let n_cut = n_idle + n_runs * RETRIES_WIDTH;
-        let idle_width = IDLE_WIDTH.min(room * 0.4 / n_cut.max(1.0)).max(GAP_MIN);
+        let n_collapsed = n_idle + n_runs * RETRIES_WIDTH;
+        let idle_width = IDLE_WIDTH.min(available * 0.4 / n_collapsed.max(1.0)).max(GAP_MIN);
         let step = match axis {
             Axis::Order => {
                 let n_steps = gaps.iter().filter(|gap| **gap != Gap::Retry).count() as f64;
-                let room = room - n_runs * idle_width * RETRIES_WIDTH;
-                (room / n_steps.max(1.0)).clamp(14.0 * zoom.max(1.0), 84.0 * zoom)
+                let available = available - n_runs * idle_width * RETRIES_WIDTH;
+                (available / n_steps.max(1.0)).clamp(14.0 * zoom.max(1.0), 84.0 * zoom)
             }
             Axis::Time => {
-                scale.slope = time_slope(&gaps, room - n_cut * idle_width);
+                scale.slope = time_slope(&gaps, available - n_collapsed * idle_width);
                 GAP_MIN
             }
         };
         let mut x = MARGIN_LEFT;
         scale.xs = vec![x; (first + 1).min(n)];
-        for (nth, gap) in gaps.iter().enumerate() {
+        for (index, gap) in gaps.iter().enumerate() {
             x += match gap {
-                Gap::Retry if is_run(nth) => idle_width * RETRIES_WIDTH,
+                Gap::Retry if starts_run(index) => idle_width * RETRIES_WIDTH,
                 Gap::Retry => 0.0,
                 Gap::Idle if axis == Axis::Time => idle_width,
                 Gap::Idle => step,
@@ -128,38 +126,38 @@ impl Scale {
         }
     }
 
-    /// Whether this event is one more try in vain, which shares its place with the others.
+    /// Whether an event is part of a failed retry, and so shares its x with adjacent retries.
     pub fn is_retry(&self, index: usize) -> bool {
         index > self.first && self.n_retries[index] > 0
     }
 
-    /// Where this point is. A time beyond the log is as far as the picture goes.
+    /// The x coordinate of a point in the log. A time after the last event is capped at the width.
     pub fn x(&self, at: At) -> f64 {
         match at {
             At::Event(index) => self.xs.get(index).copied().unwrap_or(MARGIN_LEFT),
-            At::Between(one, other) => (self.x(At::Event(one)) + self.x(At::Event(other))) / 2.0,
+            At::Between(first, second) => (self.x(At::Event(first)) + self.x(At::Event(second))) / 2.0,
             At::Time(time_ms) => self.x_of_time(time_ms),
         }
     }
 
     fn x_of_time(&self, time_ms: u64) -> f64 {
-        let after = self.times_ms.partition_point(|known| *known <= time_ms);
+        let after = self.times_ms.partition_point(|value| *value <= time_ms);
         if after == 0 {
             return MARGIN_LEFT;
         }
         let (x0, t0) = (self.xs[after - 1], self.times_ms[after - 1]);
         match self.xs.get(after) {
             Some(x1) => {
-                let share = (time_ms - t0) as f64 / (self.times_ms[after] - t0).max(1) as f64;
-                x0 + (x1 - x0) * share
+                let fraction = (time_ms - t0) as f64 / (self.times_ms[after] - t0).max(1) as f64;
+                x0 + (x1 - x0) * fraction
             }
             None => (x0 + (time_ms - t0) as f64 * self.slope).min(self.width),
         }
     }
 
-    /// The cursor that a click at this x stands for: the nearest event has happened.
+    /// The cursor for a click at `x`: the position just after the nearest event.
     pub fn cursor_at(&self, x: f64) -> usize {
-        let after = self.xs.partition_point(|known| *known <= x);
+        let after = self.xs.partition_point(|value| *value <= x);
         if after == 0 {
             return usize::from(self.xs.first().is_some_and(|first| first - x < GAP_MIN));
         }
@@ -167,7 +165,7 @@ impl Scale {
         after + usize::from(nearer_next)
     }
 
-    /// Times worth a tick between two x, with their labels.
+    /// The position and label of each tick between `from_x` and `to_x`.
     pub fn ticks(&self, from_x: f64, to_x: f64) -> Vec<(f64, String)> {
         let Some(start_ms) = self.times_ms.get(self.first) else { return Vec::new() };
         if self.slope == 0.0 {
@@ -176,7 +174,7 @@ impl Scale {
         let mut step_ms = nice_step(90.0 / self.slope);
         loop {
             let ticks = self.ticks_every(step_ms, *start_ms, (from_x, to_x));
-            // Where many events stand apart a step of the slope is wider than the view.
+            // Spreading out dense events can stretch an interval beyond the view. Try a finer one.
             if ticks.len() >= TICKS_MIN || step_ms <= TICK_STEP_MIN_MS {
                 return ticks;
             }
@@ -203,7 +201,7 @@ impl Scale {
             for n in first..=((until_ms - start_ms) / step_ms).min(first + 400) {
                 let x = self.x_of_time(start_ms + n * step_ms);
                 let is_clear = ticks.last().is_none_or(|(before, _)| x - before > 44.0);
-                // A name at the very edge would be cut.
+                // Skip a label that the right edge would clip.
                 if is_clear && x >= from_x && x <= to_x - TICK_HALF {
                     ticks.push((x, seconds(n * step_ms)));
                 }
@@ -212,10 +210,10 @@ impl Scale {
         ticks
     }
 
-    /// The stretches in view that are drawn shorter than they were.
-    pub fn cuts(&self, from_x: f64, to_x: f64) -> Vec<Cut> {
+    /// The collapsed intervals between `from_x` and `to_x`.
+    pub fn cuts/*=>collapsed_spans*/(&self, from_x: f64, to_x: f64) -> Vec<Cut> {
         let (low, high) = self.in_view(from_x, to_x);
-        let mut cuts = Vec::new();
+        let mut spans = Vec::new();
         for index in low.max(self.first + 1)..(high + 1).min(self.xs.len()) {
             let until = match self.gap_before(index) {
                 Gap::Idle if self.slope > 0.0 => index,
@@ -225,14 +223,14 @@ impl Scale {
                 }
                 _ => continue,
             };
-            cuts.push(Cut {
+            spans.push(Cut {
                 left: self.xs[index - 1],
                 right: self.xs[index],
                 ms: self.times_ms[until] - self.times_ms[index - 1],
                 n_retries: self.n_retries[until],
             });
         }
-        cuts
+        spans
     }
 
     fn order_ticks(&self, from_x: f64, to_x: f64) -> Vec<(f64, String)> {
@@ -247,7 +245,7 @@ impl Scale {
     }
 
     fn time_at(&self, x: f64) -> u64 {
-        let after = self.xs.partition_point(|known| *known <= x);
+        let after = self.xs.partition_point(|value| *value <= x);
         if after == 0 {
             return self.times_ms[0];
         }
@@ -259,7 +257,7 @@ impl Scale {
         }
     }
 
-    /// The events between two x: first, and one past the last.
+    /// The half-open range of event indexes between `from_x` and `to_x`.
     pub fn in_view(&self, from_x: f64, to_x: f64) -> (usize, usize) {
         let low = self.xs.partition_point(|x| *x < from_x).max(self.first);
         let high = self.xs.partition_point(|x| *x <= to_x);
@@ -267,20 +265,21 @@ impl Scale {
     }
 }
 
-/// Pixels for one ms, so that the gaps that are wider than the least fill the room.
-fn time_slope(gaps: &[Gap], room: f64) -> f64 {
+/// Finds the pixels per millisecond at which the gaps fill `available`, given that each gap takes
+/// at least [`GAP_MIN`].
+fn time_slope(gaps: &[Gap], available: f64) -> f64 {
     let in_ms = |gap: &Gap| if let Gap::Time(ms) = gap { Some(*ms as f64) } else { None };
     let gaps_ms: Vec<f64> = gaps.iter().filter_map(in_ms).collect();
-    let mut slope = room / gaps_ms.iter().sum::<f64>().max(1.0);
+    let mut slope = available / gaps_ms.iter().sum::<f64>().max(1.0);
     for _ in 0..6 {
         let (mut narrow, mut wide_ms) = (0.0, 0.0);
-        for passed_ms in &gaps_ms {
-            if passed_ms * slope < GAP_MIN { narrow += GAP_MIN } else { wide_ms += passed_ms }
+        for gap_ms in &gaps_ms {
+            if gap_ms * slope < GAP_MIN { narrow += GAP_MIN } else { wide_ms += gap_ms }
         }
         if wide_ms == 0.0 {
             break;
         }
-        slope = ((room - narrow) / wide_ms).max(0.004);
+        slope = ((available - narrow) / wide_ms).max(0.004);
     }
     slope.clamp(0.004, 3.0)
 }
@@ -295,7 +294,7 @@ fn nice_step(at_least_ms: f64) -> u64 {
     STEPS_MS.into_iter().find(|step| *step as f64 >= at_least_ms).unwrap_or(7_200_000)
 }
 
-/// The next smaller one.
+/// The next smaller tick interval.
 fn finer_step(step_ms: u64) -> u64 {
     STEPS_MS.into_iter().rev().find(|step| *step < step_ms).unwrap_or(TICK_STEP_MIN_MS)
 }

@@ -1,4 +1,4 @@
-//! What has a place in the picture: dots, lines, bars and texts, as plain numbers and looks.
+//! The output of the timeline layout: positioned dots, lines, bars and labels.
 
 use protocol::trace::MessageId;
 use protocol::transaction::Decision;
@@ -8,104 +8,100 @@ use crate::playback::tracks::Fate;
 
 /// Thickness of a bar.
 pub const BAR: f64 = 16.0;
-/// Size of the labels.
+/// The font size of labels.
 pub const LABEL: f64 = 11.0;
 
-/// What one event looks like.
+/// The style of an event's dot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dot {
-    /// Something was sent or heard.
+    /// Any event without a more specific style, such as a request or response.
     Plain,
-    /// A belief, an alarm: worth a tick.
+    /// A minor event, such as a change of belief or an alarm.
     Minor,
-    /// A grant.
+    /// A grant, renewal, claim or prepared transaction.
     Granted,
-    /// An effect.
+    /// An applied write, operation or commit.
     Applied,
-    /// A refusal.
-    Refused,
+    /// A rejected request.
+    Refused/*=>Rejected*/,
     /// A crash.
     Crashed,
-    /// A person interfered, or the network did.
+    /// An injected fault or a network failure.
     Fault,
-    /// A coordinator has decided: the one write that everything hangs on.
+    /// A coordinator's logged decision: the commit point.
     Decided,
 }
 
-/// A dot in view.
+/// A positioned dot.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedDot {
-    /// Which event.
+    /// The index of the event in the log.
     pub index: usize,
-    /// Where.
     pub x: f64,
-    /// Where.
     pub y: f64,
-    /// What it looks like.
     pub dot: Dot,
-    /// An invariant broke here.
+    /// Whether the event violated an invariant.
     pub violates: bool,
 }
 
-/// A line in view.
+/// A positioned message line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedEdge {
-    /// From, to.
+    /// The start and end points.
     pub ends: [(f64, f64); 2],
     /// The ID of its request or message.
     pub request: MessageId,
-    /// What became of it.
+    /// The outcome of the delivery.
     pub fate: Fate,
-    /// A reply.
+    /// Whether this is a response.
     pub is_reply: bool,
-    /// It belongs to the spotlighted event.
+    /// Whether the current event belongs to this message.
     pub is_spotlit: bool,
-    /// Where it was known last, for dimming what is yet to come.
+    /// The index of the event at which the line starts. It is dimmed until the cursor passes that.
     pub from_index: usize,
 }
 
-/// What a placed bar looks like.
+/// The style of a bar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Look {
+pub enum Look/*=>BarStyle*/ {
     /// A lease is held.
     Held,
-    /// A belief that is true.
-    True,
-    /// A belief that is false.
-    False,
-    /// A pause.
+    /// The client correctly believes that it holds the lease or lock.
+    True/*=>ValidBelief*/,
+    /// The client still believes that it holds a lease or lock that it has lost.
+    False/*=>StaleBelief*/,
+    /// The client is paused.
     Paused,
-    /// Down.
+    /// The object is down.
     Down,
-    /// In doubt: money is held, and its owner waits to be told.
+    /// The participant has voted yes and is waiting for the decision.
     InDoubt,
-    /// Asked, not decided.
+    /// The coordinator is collecting votes.
     Preparing,
-    /// Decided, to be told.
-    Telling(Decision),
+    /// The coordinator has decided and is waiting for acknowledgments.
+    Telling/*=>AwaitingAcks*/(Decision),
 }
 
-/// A bar in view.
+/// A positioned bar.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedBar {
     /// Left edge.
     pub x0: f64,
     /// Right edge.
     pub x1: f64,
-    /// Middle.
+    /// Vertical center.
     pub y: f64,
-    /// What it looks like.
-    pub look: Look,
-    /// Position of the event with which it begins.
+    pub look/*=>style*/: Look,
+    /// The index of the event at which the bar starts.
     pub from_index: usize,
 }
 
 /// The color of a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
-    /// Grey.
+    /// Gray.
     Soft,
-    /// Ink, bold: the spotlighted event.
+    /// Bold, in the text color. Used for the current event and for decisions.
     Strong,
     /// Blue.
     Holds,
@@ -119,41 +115,35 @@ pub enum Tone {
     Doubt,
 }
 
-/// A text in view.
+/// A positioned label.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedLabel {
     /// Left edge.
     pub x: f64,
     /// Baseline.
     pub y: f64,
-    /// What it says.
     pub text: String,
-    /// Its color.
     pub tone: Tone,
 }
 
-/// Everything in view.
+/// The shapes in the visible part of the timeline.
 #[derive(Clone, Debug, PartialEq, Default)]
-pub struct Picture {
-    /// y of each lane.
+pub struct Picture/*=>TimelineLayout*/ {
+    /// The y coordinate of each lane.
     pub rows: Vec<f64>,
-    /// Height of the whole.
+    /// The total height.
     pub height: f64,
-    /// Bars, to be drawn first.
+    /// The bars, which are drawn below the other shapes.
     pub bars: Vec<PlacedBar>,
-    /// Lines.
     pub edges: Vec<PlacedEdge>,
-    /// Dots.
     pub dots: Vec<PlacedDot>,
-    /// Texts.
     pub labels: Vec<PlacedLabel>,
-    /// Ticks of the axis.
+    /// The x coordinate and label of each tick.
     pub ticks: Vec<(f64, String)>,
-    /// Stretches that are drawn shorter than they were.
-    pub cuts: Vec<Cut>,
-    /// Steps: x and text.
+    /// The intervals that are drawn collapsed.
+    pub cuts/*=>collapsed*/: Vec<Cut>,
+    /// The x coordinate and title of each step.
     pub chapters: Vec<(f64, String)>,
-    /// Where the cursor is.
     pub cursor_x: f64,
 }
 
@@ -176,19 +166,18 @@ impl Picture {
     }
 }
 
-/// The part that is looked at.
+/// The visible part of the timeline.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct View {
-    /// Left edge, in the diagram's own pixels.
+    /// The left edge, in timeline pixels.
     pub from_x: f64,
-    /// How wide.
     pub width: f64,
-    /// How high; lanes get closer, but not too close.
+    /// The available height. Lanes move closer to fit it, down to a minimum spacing.
     pub height: f64,
 }
 
 impl View {
-    /// Whether all of a text between these two x can be seen: none is better than half of one.
+    /// Whether the range from `left` to `right` is fully visible. Labels are omitted, not clipped.
     pub fn shows(&self, left: f64, right: f64) -> bool {
         self.from_x <= left && right <= self.from_x + self.width
     }

@@ -1,4 +1,4 @@
-//! The space-time diagram: edges, bars, scale, and what is left out.
+//! Tests for the timeline's edges, bars, scale and virtualization.
 
 use protocol::control::{Clock, Control};
 use protocol::rules::Preset;
@@ -17,8 +17,8 @@ fn scale(log: &Playback, axis: Axis, width: f64, zoom: f64) -> Scale {
     Scale::new(log.tracks(), axis, width, zoom)
 }
 
-/// Events at these times, and nothing else about them.
-fn at(times_ms: &[u64]) -> Tracks {
+/// Tracks that contain only event times.
+fn tracks_at(times_ms: &[u64]) -> Tracks {
     let n_retries = vec![0; times_ms.len()];
     let mut tracks = Tracks::default();
     (tracks.times_ms, tracks.n_retries) = (times_ms.to_vec(), n_retries);
@@ -31,7 +31,7 @@ fn view(from_x: f64) -> View {
 }
 
 #[test]
-fn a_client_stands_above_what_it_first_talks_to() {
+fn client_lane_is_above_the_first_object_it_calls() {
     let log = log_of(&paused_holder("strict"));
     let tracks = log.tracks();
     let names: Vec<_> =
@@ -51,12 +51,12 @@ fn edges_join_exactly_the_events_of_one_message() {
         assert_eq!(to.request.as_ref(), Some(&edge.request));
         assert_ne!(from.node, to.node);
     }
-    let n_refused = log.tracks().edges.iter().filter(|edge| edge.fate == Fate::Refused).count();
-    assert_eq!(n_refused, 2, "B's first acquire and A's last write");
+    let n_rejected = log.tracks().edges.iter().filter(|edge| edge.fate == Fate::Refused).count();
+    assert_eq!(n_rejected, 2, "B's first acquire and A's last write");
 }
 
 #[test]
-fn a_belief_turns_false_where_the_grant_ends() {
+fn belief_becomes_stale_when_the_grant_ends() {
     let log = log_of(&paused_holder("strict"));
     let tracks = log.tracks();
     let is_of_a = |bar: &&Bar| {
@@ -65,11 +65,11 @@ fn a_belief_turns_false_where_the_grant_ends() {
     let belief = tracks.bars.iter().find(is_of_a).expect("A believes");
     let held = tracks.bars.iter().find(|bar| matches!(bar.kind, BarKind::Held { .. }));
     assert_eq!(tracks.false_from(belief), held.expect("A holds").to);
-    assert!(belief.to.is_none(), "nobody told A");
+    assert!(belief.to.is_none(), "A never learns that it lost the lease");
 }
 
 #[test]
-fn a_clock_that_jumps_ahead_ends_a_lease_no_earlier_than_now() {
+fn forward_clock_jump_ends_the_lease_at_the_time_of_the_jump() {
     let mut lab = Rehearsal::new(Preset::Repaired);
     lab.ask("A", "lease/orders", acquire("A", 3_600_000));
     lab.world.advance(10_000);
@@ -82,19 +82,19 @@ fn a_clock_that_jumps_ahead_ends_a_lease_no_earlier_than_now() {
 }
 
 #[test]
-fn no_two_labels_cover_each_other() {
+fn labels_do_not_overlap() {
     for guard in ["none", "strict", "claimed"] {
         let log = log_of(&paused_holder(guard));
         for axis in [Axis::Time, Axis::Order] {
             let scale = scale(&log, axis, 900.0, 1.0);
             for cursor in 0..=log.len() {
                 let labels = picture(&log, &scale, view(0.0), cursor).labels;
-                for (nth, one) in labels.iter().enumerate() {
-                    for other in &labels[nth + 1..] {
-                        let apart = (one.y - other.y).abs() >= LABEL
-                            || one.x + measure::sans(&one.text, LABEL) <= other.x
-                            || other.x + measure::sans(&other.text, LABEL) <= one.x;
-                        assert!(apart, "{one:?} and {other:?}");
+                for (index, label) in labels.iter().enumerate() {
+                    for other in &labels[index + 1..] {
+                        let apart = (label.y - other.y).abs() >= LABEL
+                            || label.x + measure::sans(&label.text, LABEL) <= other.x
+                            || other.x + measure::sans(&other.text, LABEL) <= label.x;
+                        assert!(apart, "{label:?} and {other:?}");
                     }
                 }
             }
@@ -103,20 +103,20 @@ fn no_two_labels_cover_each_other() {
 }
 
 #[test]
-fn a_short_log_fits_and_events_keep_their_distance() {
+fn short_log_fits_the_width_with_minimum_spacing() {
     let log = log_of(&paused_holder("strict"));
     let scale = scale(&log, Axis::Time, 900.0, 1.0);
     assert!(scale.width <= 901.0, "{}", scale.width);
-    let story = &scale.xs[log.tracks().begun_at.expect("a story")..];
-    assert!(story.windows(2).all(|pair| pair[1] - pair[0] >= GAP_MIN - 1e-9));
+    let xs = &scale.xs[log.tracks().begun_at.expect("a first step")..];
+    assert!(xs.windows(2).all(|pair| pair[1] - pair[0] >= GAP_MIN - 1e-9));
 }
 
 #[test]
-fn a_click_on_a_dot_goes_to_its_event() {
+fn clicking_a_dot_seeks_to_its_event() {
     let log = log_of(&paused_holder("strict"));
     for axis in [Axis::Time, Axis::Order] {
         let scale = scale(&log, axis, 900.0, 1.0);
-        let begun_at = log.tracks().begun_at.expect("a story");
+        let begun_at = log.tracks().begun_at.expect("a first step");
         for (index, x) in scale.xs.iter().enumerate().skip(begun_at) {
             assert_eq!(scale.cursor_at(*x), index + 1);
         }
@@ -125,7 +125,7 @@ fn a_click_on_a_dot_goes_to_its_event() {
 }
 
 #[test]
-fn of_ten_thousand_events_only_those_in_view_are_laid_out() {
+fn only_visible_events_of_a_long_log_are_laid_out() {
     let mut lab = Rehearsal::new(Preset::Repaired);
     while lab.world.log().len() < 10_000 {
         lab.ask("A", "lease/orders", acquire("A", 200));
@@ -134,18 +134,18 @@ fn of_ten_thousand_events_only_those_in_view_are_laid_out() {
     let log = log_of(&lab);
     let scale = scale(&log, Axis::Order, 900.0, 1.0);
     assert!(scale.width > 100_000.0);
-    let picture = picture(&log, &scale, view(scale.width / 2.0), 5_000);
-    assert!(picture.dots.len() < 80, "{}", picture.dots.len());
-    assert!(picture.edges.len() < 80 && picture.bars.len() < 40);
+    let layout = picture(&log, &scale, view(scale.width / 2.0), 5_000);
+    assert!(layout.dots.len() < 80, "{}", layout.dots.len());
+    assert!(layout.edges.len() < 80 && layout.bars.len() < 40);
 }
 
 #[test]
-fn there_are_ticks_to_read_and_none_is_cut() {
+fn ticks_are_spaced_apart_and_not_clipped() {
     // Bursts of events with a second between them, as when objects send each other messages.
     let times_ms: Vec<u64> =
         (0..4).flat_map(|burst| (0..30).map(move |n| burst * 1_000 + n)).collect();
     for zoom in [1.0, 2.0, 6.0] {
-        let scale = Scale::new(&at(&times_ms), Axis::Time, 900.0, zoom);
+        let scale = Scale::new(&tracks_at(&times_ms), Axis::Time, 900.0, zoom);
         let ticks = scale.ticks(0.0, 900.0);
         assert!(ticks.len() >= 2, "{zoom}: {ticks:?}");
         assert!(ticks.iter().all(|(x, _)| *x <= 900.0 - TICK_HALF), "{zoom}: {ticks:?}");
@@ -154,11 +154,11 @@ fn there_are_ticks_to_read_and_none_is_cut() {
 }
 
 #[test]
-fn a_reader_who_takes_their_time_does_not_shrink_the_story() {
+fn time_axis_collapses_idle_gaps() {
     // Two steps of ten events, and a quarter of an hour between them.
     let step = |from_ms: u64| (0..10).map(move |n| from_ms + n * 50);
     let times_ms: Vec<u64> = step(0).chain(step(900_000)).collect();
-    let scale = Scale::new(&at(&times_ms), Axis::Time, 900.0, 1.0);
+    let scale = Scale::new(&tracks_at(&times_ms), Axis::Time, 900.0, 1.0);
     assert!(scale.xs[9] - scale.xs[0] > 120.0, "{:?}", scale.xs);
     let [Cut { left, right, ms, .. }] = scale.cuts(0.0, 900.0)[..] else { panic!("one cut") };
     assert_eq!((left, right, ms), (scale.xs[9], scale.xs[10], 899_550));
@@ -168,7 +168,7 @@ fn a_reader_who_takes_their_time_does_not_shrink_the_story() {
 }
 
 #[test]
-fn an_account_is_in_doubt_from_its_yes_until_it_is_told() {
+fn participant_is_in_doubt_from_its_yes_vote_until_the_decision_arrives() {
     let log = log_of(&transfer());
     let tracks = log.tracks();
     let in_doubt: Vec<_> = tracks
@@ -176,7 +176,7 @@ fn an_account_is_in_doubt_from_its_yes_until_it_is_told() {
         .iter()
         .filter_map(|bar| match &bar.kind {
             BarKind::InDoubt { transaction, delta } => {
-                assert!(bar.closed, "everybody has been told in the end");
+                assert!(bar.closed, "every participant eventually receives the decision");
                 Some((tracks.lanes[bar.lane].to_string(), transaction.as_str(), *delta))
             }
             _ => None,
@@ -189,35 +189,35 @@ fn an_account_is_in_doubt_from_its_yes_until_it_is_told() {
 }
 
 #[test]
-fn what_is_set_up_before_the_first_step_takes_no_room() {
+fn setup_events_take_no_space() {
     let log = log_of(&paused_holder("strict"));
-    let begun_at = log.tracks().begun_at.expect("a story");
-    assert!(begun_at > 0, "the rule of the guard is set first");
+    let begun_at = log.tracks().begun_at.expect("a first step");
+    assert!(begun_at > 0, "setup sets the guard rule first");
     let scale = scale(&log, Axis::Time, 900.0, 1.0);
     assert_eq!(scale.xs[0], scale.xs[begun_at]);
-    let picture = picture(&log, &scale, view(0.0), log.len());
-    assert!(picture.dots.iter().all(|dot| dot.index >= begun_at));
+    let layout = picture(&log, &scale, view(0.0), log.len());
+    assert!(layout.dots.iter().all(|dot| dot.index >= begun_at));
 }
 
 #[test]
-fn what_is_tried_in_vain_for_minutes_takes_one_place() {
+fn failed_retries_collapse_into_one_span() {
     let mut lab = transfer_in_doubt();
     lab.world.advance(3_000);
     let early = log_of(&lab);
     lab.world.advance(300_000);
     let late = log_of(&lab);
-    assert!(late.len() > early.len() + 40, "both accounts go on asking");
+    assert!(late.len() > early.len() + 40, "both accounts keep retrying");
     for axis in [Axis::Time, Axis::Order] {
         let scale = scale(&late, axis, 900.0, 1.0);
         let retries: Vec<Cut> =
-            scale.cuts(0.0, scale.width).into_iter().filter(|cut| cut.n_retries > 0).collect();
-        let [cut] = retries[..] else { panic!("one place: {retries:?}") };
-        assert!(cut.n_retries >= 6 && cut.ms > 200_000, "{cut:?}");
-        assert_eq!(scale.xs.last(), Some(&cut.right));
-        assert!(scale.xs[early.len() - 1] > 300.0, "the story keeps its room");
+            scale.cuts(0.0, scale.width).into_iter().filter(|span| span.n_retries > 0).collect();
+        let [span] = retries[..] else { panic!("expected one collapsed span: {retries:?}") };
+        assert!(span.n_retries >= 6 && span.ms > 200_000, "{span:?}");
+        assert_eq!(scale.xs.last(), Some(&span.right));
+        assert!(scale.xs[early.len() - 1] > 300.0, "earlier events are not compressed");
     }
     let scale = scale(&late, Axis::Time, 900.0, 1.0);
     let now = picture(&late, &scale, view(0.0), late.len());
     let before = picture(&late, &scale, view(0.0), early.len());
-    assert!(now.dots.len() <= before.dots.len() + 1, "only the one at the cursor is drawn");
+    assert!(now.dots.len() <= before.dots.len() + 1, "only the retry at the cursor is drawn");
 }

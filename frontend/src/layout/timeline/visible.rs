@@ -55,12 +55,12 @@ mod tests {
         let log = transfers(FIXED_ROWS_MAX);
         let scale = Scale::new(log.tracks(), Axis::Order, 900.0, 1.0);
         for from_x in (0..scale.width as u32 - 900).step_by(170).map(f64::from) {
-            let picture = picture(&log, &scale, View { from_x, width: 900.0, height: 230.0 }, 0);
-            let n_rows = picture.rows.iter().filter(|y| **y != HIDDEN).count();
+            let layout = picture(&log, &scale, View { from_x, width: 900.0, height: 230.0 }, 0);
+            let n_rows = layout.rows.iter().filter(|y| **y != HIDDEN).count();
             assert!((4..16).contains(&n_rows), "{n_rows} rows at {from_x}");
-            assert!(picture.dots.iter().all(|dot| dot.y > 0.0));
-            assert!(picture.bars.iter().all(|bar| bar.y > 0.0));
-            assert!(picture.edges.iter().flat_map(|edge| edge.ends).all(|(_, y)| y > 0.0));
+            assert!(layout.dots.iter().all(|dot| dot.y > 0.0));
+            assert!(layout.bars.iter().all(|bar| bar.y > 0.0));
+            assert!(layout.edges.iter().flat_map(|edge| edge.ends).all(|(_, y)| y > 0.0));
         }
     }
 }
