@@ -1,5 +1,11 @@
-//! The reusable parts of the page. Each takes plain values and signals and reports by
-//! callback; none fetches (except `source`, which reads a static file) or knows a route.
+//! UI components shared by the pages.
+//!
+//! Most take values and signals as props and report user actions through callbacks. Some do more:
+//!
+//! - `playback_bar` and `fault_tray` control the page's `Session`.
+//! - `badge`, `notice` and `share_dialog` use the page's `LabView`.
+//! - `measured_run` starts a run in its own `Session`, and `experiment` builds on it.
+//! - `source` fetches the source file that it displays.
 
 pub mod invariant_strip;
 pub mod timeline;

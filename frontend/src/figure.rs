@@ -26,7 +26,7 @@ use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 pub(crate) use caption::point;
 
-/// The stage, with what can be done in it, and the invariants below it.
+/// The interactive diagram, with the held messages, money line and invariants below it.
 #[component]
 pub(crate) fn Figure(
     session: Session,
@@ -35,12 +35,13 @@ pub(crate) fn Figure(
     newest: Memo<Snapshot>,
 ) -> impl IntoView {
     let waiting = Memo::new(move |_| session.playback.with(|log| delivery::waiting(log.events())));
-    // Whoever follows looks on.
-    let is_led = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    let hold = if is_led { Selection::nothing() } else { actions::hold(session, newest, waiting) };
-    let point = Signal::derive(move || point(session));
-    let act = Callback::new(move |text: String| session.perform_line(&text));
-    let delivers = session
+    // Workshop attendees get a read-only diagram.
+    let is_attendee = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
+    let selection =
+        if is_attendee { Selection::nothing() } else { actions::hold(session, newest, waiting) };
+    let caption = Signal::derive(move || point(session));
+    let on_command = Callback::new(move |text: String| session.perform_line(&text));
+    let has_manual_delivery = session
         .script()
         .steps
         .iter()
@@ -49,15 +50,15 @@ pub(crate) fn Figure(
     let is_lost = Memo::new(move |_| {
         let cursor = session.cursor.get();
         session.playback.with(|log| {
-            let lost = |one: &&Violation| one.invariant == Invariant::MoneyConserved;
+            let lost = |violation: &&Violation| violation.invariant == Invariant::MoneyConserved;
             let lost = log.violations().iter().find(lost);
-            lost.and_then(|one| log.index_of_seq(one.seq)).is_some_and(|index| index < cursor)
+            lost.and_then(|violation| log.index_of_seq(violation.seq)).is_some_and(|index| index < cursor)
         })
     });
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
-            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) hold=hold point=point draw_object=objects::draw />
-            // Before a room, where the words of the step are not shown.
+            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) hold=selection point=caption draw_object=objects::draw />
+            // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {
                     let step = session.step.get();
@@ -77,7 +78,7 @@ pub(crate) fn Figure(
                 <Icon name="again" />
                 <span>"Replay step"</span>
             </button>
-            {(!is_led).then(|| view! { <MessageTray all=waiting keeps_place=delivers act=act /> })}
+            {(!is_attendee).then(|| view! { <MessageTray held=waiting always_visible=has_manual_delivery on_command /> })}
             <MoneyLine snapshot=snapshot is_lost=is_lost />
             <InvariantStrip
                 playback=session.playback
@@ -111,8 +112,8 @@ pub(crate) fn Details(
     }
 }
 
-/// Before the first step and after the last there are words, and nothing to watch.
-pub(crate) fn is_between_steps(session: Session) -> bool {
+/// Whether the page is at the introduction or the debrief, which have no events to show.
+pub(crate) fn is_between_steps/*=>is_outside_steps*/(session: Session) -> bool {
     let step = session.step.get();
     step == 0 || step > session.n_steps()
 }

@@ -9,7 +9,6 @@ use crate::client::socket::ConnectionState;
 /// LIVE, RECORDED or SIMULATED.
 #[component]
 pub(crate) fn Badge(
-    /// The lab.
     #[prop(into)]
     lab_view: LabView,
 ) -> impl IntoView {
@@ -23,13 +22,13 @@ pub(crate) fn Badge(
         (Mode::Live(_), _, ConnectionState::Connecting) => ("starting", "CONNECTING"),
         (Mode::Live(_), _, ConnectionState::Open) => ("live", "LIVE"),
     };
-    let place = move || match lab_view.mode.get() {
+    let location = move || match lab_view.mode.get() {
         Mode::Starting => view! { <span>"setting up a lab"</span> }.into_any(),
         Mode::Recorded => view! { <span>"until you interact"</span> }.into_any(),
         Mode::Simulated => view! { <span>"in your browser"</span> }.into_any(),
         Mode::Live(lab) => {
-            let short = short(&lab);
-            view! { <span>{runtime()} " · lab " <span class="mono">{short}</span></span> }
+            let id = short_id(&lab);
+            view! { <span>{runtime()} " · lab " <span class="mono">{id}</span></span> }
                 .into_any()
         }
     };
@@ -48,12 +47,13 @@ pub(crate) fn Badge(
         <span class="badge" data-testid="badge" data-state=move || state().0 title=title>
             <i aria-hidden="true"></i>
             <b>{move || state().1}</b>
-            <span class="badge-place">{place}</span>
+            <span class="badge-place">{location}</span>
         </span>
     }
 }
 
-fn short(lab: &str) -> String {
+/// Abbreviates a lab ID to its first four and last two characters.
+fn short_id(lab: &str) -> String {
     if lab.len() < 8 {
         lab.to_owned()
     } else {

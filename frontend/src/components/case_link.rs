@@ -5,7 +5,7 @@ use leptos::prelude::*;
 /// Links to the case that a rule addresses, if there is one.
 #[component]
 pub(crate) fn CaseLink(
-    /// Its number, or `–`.
+    /// The case number, or `–` if the rule has none.
     case: &'static str,
 ) -> impl IntoView {
     (case != "–").then(|| view! { <a href=format!("/claims#{case}")>"Why this rule exists"</a> })

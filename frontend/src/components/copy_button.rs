@@ -1,4 +1,4 @@
-//! A button that copies a text, and says what became of it.
+//! A button that copies text to the clipboard.
 
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -7,7 +7,7 @@ use crate::browser::clipboard;
 
 const COPY: &str = "Copy";
 
-/// The button; what it says is about the text that there is now.
+/// Copies `text` and shows the result as its label. The label resets when `text` changes.
 #[component]
 pub(crate) fn CopyButton(#[prop(into)] text: Signal<String>) -> impl IntoView {
     let label = RwSignal::new(COPY);

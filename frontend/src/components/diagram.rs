@@ -1,9 +1,9 @@
-//! The stage: actors, objects and messages as they stand at the cursor.
+//! The diagram: clients, objects and messages at the cursor.
 //!
-//! A figure of SVG over the geometry of [`crate::layout::diagram`]. The half-way that the
-//! event in the spotlight stands for is played once when the cursor goes one step
-//! forward; every other jump, and every jump for those who asked for less motion, is
-//! instant, with the spotlight as the mark of what changed.
+//! Renders the geometry from [`crate::layout::diagram`] as SVG. When the cursor steps forward, the
+//! current event's request or response is animated once. Other jumps are instant, as is everything
+//! under `prefers-reduced-motion`. The spotlight, which dims the nodes that the current event does
+//! not involve, then shows what changed.
 
 use leptos::html::Figure;
 use leptos::prelude::*;
@@ -31,23 +31,22 @@ mod verdict;
 
 use selection::{Picture, Selection, Target};
 
-/// The stage: actors, objects and messages as they stand at the cursor.
+/// Draws a snapshot as an SVG diagram with a caption.
 #[component]
 pub fn Diagram(
-    /// How things stand.
+    /// The state to draw.
     #[prop(into)]
     snapshot: Signal<Snapshot>,
-    /// The time that rings and spans are counted by: live the real clock, else the
-    /// scene's own.
+    /// The time for countdowns and durations: the real clock when live, otherwise the snapshot's.
     #[prop(into)]
     now_ms: Signal<f64>,
-    /// What the reader can take hold of; nothing for a picture that is only looked at.
+    /// Makes nodes and held messages selectable. Omit it for a read-only diagram.
     #[prop(optional)]
-    hold: Option<Selection>,
-    /// What the sentence below it says instead of what has happened last.
+    hold/*=>selection*/: Option<Selection>,
+    /// Replaces the default caption, which describes the current event.
     #[prop(optional, into)]
-    point: Signal<Option<String>>,
-    /// What an object looks like.
+    point/*=>caption_override*/: Signal<Option<String>>,
+    /// Renders one object.
     draw_object: DrawObject,
 ) -> impl IntoView {
     let figure = NodeRef::<Figure>::new();
@@ -60,7 +59,7 @@ pub fn Diagram(
     let context = Context { snapshot, layout, now_ms, spotlit };
     let progress = observe::progress(snapshot, layout);
     let has_arrived = Memo::new(move |_| progress.get() >= ARRIVED);
-    // Nothing changes before the message that changes it has arrived.
+    // Nodes show the previous snapshot until the animated message arrives.
     let nodes_context =
         Context { snapshot: observe::arrived(snapshot, has_arrived).into(), ..context };
     let nodes = Memo::new(move |_| {
@@ -68,9 +67,9 @@ pub fn Diagram(
             layout.nodes.iter().map(|placed| placed.node.clone()).collect::<Vec<_>>()
         })
     });
-    let shown = messages::shown(context);
-    let picture = Picture { snapshot, layout, shown };
-    let menus = hold.and_then(|hold| Some((hold, hold.menus?)));
+    let visible = messages::shown(context);
+    let diagram = Picture { snapshot, layout, visible };
+    let menus = hold.and_then(|selection| Some((selection, selection.menus?)));
     let caption = Memo::new(move |_| {
         point.get().unwrap_or_else(|| {
             snapshot.with(|snapshot| {
@@ -79,7 +78,7 @@ pub fn Diagram(
             })
         })
     });
-    let broken = Memo::new(move |_| snapshot.with(|snapshot| snapshot.broken.last().cloned()));
+    let violation = Memo::new(move |_| snapshot.with(|snapshot| snapshot.broken.last().cloned()));
     let view_box =
         move || layout.with(|layout| format!("0 0 {:.1} {:.1}", layout.width, layout.height));
     let pixels =
@@ -98,30 +97,30 @@ pub fn Diagram(
                     if nodes.with(Vec::is_empty) { "An empty lab.".to_owned() } else { plain(&caption.read()) }
                 }
             >
-                <Marks />
+                <Patterns />
                 <shared_host::Machines context=nodes_context />
-                <messages::PastMessages shown />
-                <messages::LiveWays shown progress />
+                <messages::PastMessages visible />
+                <messages::LiveWays visible progress />
                 <For each=move || nodes.get() key=|node| node.clone() let:node>
-                    <Node node context=nodes_context hold draw_object />
+                        <Node node context=nodes_context selection=hold draw_object />
                 </For>
-                <messages::LiveEnds shown progress />
-                <messages::Words shown />
+                <messages::LiveEnds visible progress />
+                <messages::Words visible />
                 <verdict::VerdictWords context has_arrived />
-                {menus.map(|(hold, menus)| (menus.letters)(picture, hold))}
+                {menus.map(|(selection, menus)| (menus.letters)(diagram, selection))}
             </svg>
             <Show when=move || nodes.with(Vec::is_empty)>
                 <p class="stage-empty">
                     "No events yet. Clients and Durable Objects appear here as they act."
                 </p>
             </Show>
-            {menus.map(|(hold, menus)| (menus.open)(picture, hold, menus.acts))}
+            {menus.map(|(selection, menus)| (menus.open)(diagram, selection, menus.acts))}
             </div>
             <figcaption class="stage-caption">
                 <Show when=move || !caption.with(String::is_empty)>
                     <span>
                         {move || with_code(&caption.read())}
-                        {move || broken.get().map(|sentence| view! {
+                        {move || violation.get().map(|sentence| view! {
                             <span class="stage-broken">
                                 <span aria-hidden="true">"✕ "</span>
                                 {with_code(&sentence)}
@@ -134,9 +133,9 @@ pub fn Diagram(
     }
 }
 
-/// Patterns and arrow heads. Their names are page-wide, and every stage has the same.
+/// The hatch patterns. Their IDs are global to the page, so every diagram defines the same ones.
 #[component]
-fn Marks() -> impl IntoView {
+fn Patterns() -> impl IntoView {
     view! {
         <defs>
             <pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
@@ -150,12 +149,12 @@ fn Marks() -> impl IntoView {
     }
 }
 
-/// One node: what is common to all kinds, around what is special to its own.
+/// Positions a node and adds its hit target. The drawing itself depends on the node's kind.
 #[component]
 fn Node(
     node: NodeId,
     context: Context,
-    hold: Option<Selection>,
+    selection: Option<Selection>,
     draw_object: DrawObject,
 ) -> impl IntoView {
     let Context { layout, spotlit, snapshot, .. } = context;
@@ -163,7 +162,7 @@ fn Node(
         let node = node.clone();
         Memo::new(move |_| layout.with(|layout| layout.frame(&node)))
     };
-    let place = move || {
+    let transform = move || {
         frame.get().map_or(String::new(), |frame| {
             format!("transform:translate({:.1}px,{:.1}px)", frame.middle.x, frame.middle.y)
         })
@@ -176,53 +175,53 @@ fn Node(
         let node = node.clone();
         move || snapshot.with(|snapshot| accessible_name(snapshot, &node))
     };
-    let thing = Target::Node(node.clone());
-    let id = hold.map(|_| thing.control_id());
-    // What nothing can be done to is part of the picture, and nothing to press.
-    let offers = {
-        let thing = thing.clone();
-        Memo::new(move |_| hold.is_some_and(|hold| hold.offers.run(thing.clone())))
+    let target = Target::Node(node.clone());
+    let id = selection.map(|_| target.control_id());
+    // A node without actions is an image, not a button.
+    let is_selectable = {
+        let target = target.clone();
+        Memo::new(move |_| selection.is_some_and(|selection| selection.offers.run(target.clone())))
     };
-    let is_taken = {
-        let thing = thing.clone();
-        Memo::new(move |_| hold.is_some_and(|hold| hold.is_taken(&thing)))
+    let is_selected = {
+        let target = target.clone();
+        Memo::new(move |_| selection.is_some_and(|selection| selection.is_taken(&target)))
     };
-    let has_menu = hold.is_some_and(|hold| hold.menus.is_some());
-    let take = move || {
-        if let (Some(hold), true) = (hold, offers.get_untracked()) {
-            hold.toggle(&thing);
+    let has_menu = selection.is_some_and(|selection| selection.menus.is_some());
+    let toggle = move || {
+        if let (Some(selection), true) = (selection, is_selectable.get_untracked()) {
+            selection.toggle(&target);
         }
     };
     let on_key = {
-        let take = take.clone();
-        move |event: leptos::ev::KeyboardEvent| selection::on_key(&event, &take)
+        let toggle = toggle.clone();
+        move |event: leptos::ev::KeyboardEvent| selection::on_key(&event, &toggle)
     };
     let inner = match &node {
         NodeId::Client(_) => {
             view! { <client::ClientNode node=node.clone() context frame /> }.into_any()
         }
         NodeId::Object(kind, _) => draw_object(node.clone(), *kind, context, frame),
-        // It is where everybody else stands, not one of them.
+        // The lab contains the other nodes and is not drawn.
         NodeId::Lab => ().into_any(),
     };
     view! {
         <g
             class="node"
             class:dim=is_dim
-            class:offers=move || offers.get()
-            class:taken=move || is_taken.get()
-            style=place
+            class:offers=move || is_selectable.get()
+            class:taken=move || is_selected.get()
+            style=transform
         >
             <g aria-hidden="true">{inner}</g>
-            // It has no text of its own: its name says more than the picture does.
+            // The drawing is hidden from screen readers, because this label is more descriptive.
             <rect
                 class="hit"
                 id=id
-                role=move || if offers.get() { "button" } else { "img" }
-                tabindex=move || offers.get().then_some("0")
+                role=move || if is_selectable.get() { "button" } else { "img" }
+                tabindex=move || is_selectable.get().then_some("0")
                 aria-label=name
-                aria-expanded=move || (has_menu && offers.get()).then(|| is_taken.get().to_string())
-                on:click=move |_| take()
+                aria-expanded=move || (has_menu && is_selectable.get()).then(|| is_selected.get().to_string())
+                on:click=move |_| toggle()
                 on:keydown=on_key
                 x=move || frame.get().map_or(0.0, |frame| -frame.width / 2.0)
                 y=move || frame.get().map_or(0.0, |frame| -frame.height / 2.0)
@@ -233,38 +232,38 @@ fn Node(
     }
 }
 
-/// What a screen reader says of a node.
+/// Describes a node for screen readers.
 fn accessible_name(snapshot: &Snapshot, node: &NodeId) -> String {
     use crate::playback::Activity;
     if let Some(client) = snapshot.client(node) {
-        let mut words = vec![format!("client {}", node.name())];
+        let mut parts = vec![format!("client {}", node.name())];
         for belief in &client.beliefs {
             let is_true = snapshot.is_true(node, belief, snapshot.at_ms);
             let is_elected = belief.lease.object_kind() == Some(ObjectKind::Apiserver);
-            let how = match (is_true, is_elected) {
+            let verb = match (is_true, is_elected) {
                 (true, true) => "leads",
                 (false, true) => "may still act as leader of",
                 (true, false) => "holds",
                 (false, false) => "wrongly believes it holds",
             };
-            words.push(format!("{how} {} with token {}", belief.lease.name(), belief.token));
+            parts.push(format!("{verb} {} with token {}", belief.lease.name(), belief.token));
         }
         if let Some(majority) = &client.majority {
             let is_true = snapshot.has_majority(majority, snapshot.at_ms);
-            let how = if is_true { "holds" } else { "wrongly believes it holds" };
-            words.push(format!(
-                "{how} the lock on {} of {} servers",
+            let verb = if is_true { "holds" } else { "wrongly believes it holds" };
+            parts.push(format!(
+                "{verb} the lock on {} of {} servers",
                 majority.n_locked, majority.n_servers
             ));
         }
         match &client.activity {
             Activity::Idle => {}
-            Activity::Paused { .. } => words.push("paused".to_owned()),
+            Activity::Paused { .. } => parts.push("paused".to_owned()),
             Activity::Waiting { on } => {
-                words.push(format!("waiting for a response from {}", on.name()))
+                parts.push(format!("waiting for a response from {}", on.name()))
             }
         }
-        return words.join(", ");
+        return parts.join(", ");
     }
     let title = format!("{} {}", node.object_kind().map_or("", role), node.name());
     let Some(object) = snapshot.object(node) else { return title };

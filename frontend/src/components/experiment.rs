@@ -1,13 +1,13 @@
-//! A short script in a text: one button runs it, and what the lab's own table says at each step
-//! stands beside what PostgreSQL said.
+//! An experiment embedded in prose. A button runs a short script, and each step's result from the
+//! lab's table appears beside the recorded result from PostgreSQL.
 //!
-//! Invariant: what the table said is read from the lab's log. Before it has said anything there is
-//! nothing to read.
+//! Invariant: the lab's results come only from its event log, so a cell has no result until its
+//! step has run.
 
 use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
-use lessons::experiment::{ATTRIBUTE, Experiment as Given, LAB, POSTGRES, READY};
+use lessons::experiment::{ATTRIBUTE, Experiment as ExperimentSpec, LAB, POSTGRES, READY};
 use lessons::script::{Step, parse};
 use protocol::trace::TraceKind;
 use wasm_bindgen::JsCast as _;
@@ -19,63 +19,63 @@ use crate::chunks::lazy_view;
 use crate::playback::Playback;
 use crate::session::{LabError, Mode, Session};
 
-/// Belongs on an element with a text: puts the experiments of the text into their places.
-pub(crate) fn places() -> NodeRef<Div> {
-    let text = NodeRef::<Div>::new();
-    text.on_load(|text| mount_in(&text));
-    text
+/// Returns a `NodeRef` that mounts the experiments inside its element once the element loads.
+pub(crate) fn places/*=>container_ref*/() -> NodeRef<Div> {
+    let container = NodeRef::<Div>::new();
+    container.on_load(|container| mount_in(&container));
+    container
 }
 
-/// Mounts every experiment inside `text`.
-pub(crate) fn mount_in(text: &Element) {
-    let Ok(found) = text.query_selector_all(&format!("[{ATTRIBUTE}]")) else { return };
+/// Mounts every experiment inside `container`.
+pub(crate) fn mount_in(container: &Element) {
+    let Ok(found) = container.query_selector_all(&format!("[{ATTRIBUTE}]")) else { return };
     for index in 0..found.length() {
-        let place = found.get(index).and_then(|node| node.dyn_into::<HtmlElement>().ok());
-        place.into_iter().for_each(begin_in);
+        let placeholder = found.get(index).and_then(|node| node.dyn_into::<HtmlElement>().ok());
+        placeholder.into_iter().for_each(mount_experiment);
     }
 }
 
-/// In place of the table that the text came with.
-fn begin_in(place: HtmlElement) {
-    let json = Element::get_attribute(&place, ATTRIBUTE).unwrap_or_default();
-    let Ok(given) = protocol::json::from_str::<Given>(&json) else { return };
-    place.set_inner_html("");
-    // It goes when the text does.
-    let mounted = mount_to(place, move || {
-        lazy_view!(simulator, |given: Given| view! { <Experiment given /> })
+/// Replaces a prerendered table with the interactive experiment.
+fn mount_experiment(placeholder: HtmlElement) {
+    let json = Element::get_attribute(&placeholder, ATTRIBUTE).unwrap_or_default();
+    let Ok(spec) = protocol::json::from_str::<ExperimentSpec>(&json) else { return };
+    placeholder.set_inner_html("");
+    // Store the handle in the current reactive owner, which unmounts the experiment on cleanup.
+    let mounted = mount_to(placeholder, move || {
+        lazy_view!(simulator, |spec: ExperimentSpec| view! { <Experiment spec /> })
     });
     StoredValue::new_local(mounted);
 }
 
 #[component]
-fn Experiment(given: Given) -> impl IntoView {
-    let Ok(script) = parse(&given.script) else { return ().into_any() };
+fn Experiment(spec: ExperimentSpec) -> impl IntoView {
+    let Ok(script) = parse(&spec.script) else { return ().into_any() };
     let titles: Vec<String> = script.steps.iter().map(|step| step.title.clone()).collect();
-    let begin = script.variants.first().map_or("Run", |variant| variant.title.as_str());
-    let begin = begin.to_owned();
-    let counted = Counted::new(script);
-    let session = counted.session;
-    let answers = counted.count(answers);
-    let rows = titles.into_iter().zip(given.postgres).enumerate().map(|(index, (title, said))| {
-        let answer = move || answers.read().get(index).copied().flatten();
+    let run_label = script.variants.first().map_or("Run", |variant| variant.title.as_str());
+    let run_label = run_label.to_owned();
+    let run = Counted::new(script);
+    let session = run.session;
+    let results = run.count(results);
+    let rows = titles.into_iter().zip(spec.postgres).enumerate().map(|(index, (title, expected))| {
+        let result = move || results.read().get(index).copied().flatten();
         view! {
             <tr>
                 <th scope="row">{title}</th>
-                <td data-said=move || answer().is_some().then_some("")>
-                    {move || answer().unwrap_or("…")}
+                <td data-said=move || result().is_some().then_some("")>
+                    {move || result().unwrap_or("…")}
                 </td>
-                <td><code>{said}</code></td>
+                <td><code>{expected}</code></td>
             </tr>
         }
     });
     let rows = rows.collect_view();
-    let is_running = move || counted.has_begun.get() && is_running(session);
-    let label = move || match counted.has_begun.get() {
-        false => begin.clone(),
+    let is_running = move || run.has_begun.get() && is_running(session);
+    let label = move || match run.has_begun.get() {
+        false => run_label.clone(),
         true if is_running() => "Running…".to_owned(),
         true => "Run again".to_owned(),
     };
-    let state = move || if counted.has_begun.get() { state(session) } else { READY.to_owned() };
+    let status_text = move || if run.has_begun.get() { status_text(session) } else { READY.to_owned() };
     view! {
         <table>
             <thead>
@@ -88,36 +88,36 @@ fn Experiment(given: Given) -> impl IntoView {
             <tbody>{rows}</tbody>
         </table>
         <div class="experiment-run">
-            // A button that is switched off would lose the focus.
+            // Use `aria-disabled`, because a disabled button would lose focus.
             <button
                 class="button primary"
                 type="button"
                 aria-disabled=move || is_running().to_string()
                 on:click=move |_| {
                     if !untrack(is_running) {
-                        counted.begin();
+                        run.begin();
                     }
                 }
             >
                 {label}
             </button>
-            <p role="status">{move || with_code(&state())}</p>
+            <p role="status">{move || with_code(&status_text())}</p>
         </div>
     }
     .into_any()
 }
 
 fn is_running(session: Session) -> bool {
-    let is_over =
+    let has_failed =
         session.lab_error.with(|lab_error| matches!(lab_error, Some(LabError::Failed(_))));
-    !is_over && (session.stepping.get() || session.mode.get() == Mode::Starting)
+    !has_failed && (session.stepping.get() || session.mode.get() == Mode::Starting)
 }
 
-/// What there is to say about the run.
-fn state(session: Session) -> String {
+/// The status text beside the button.
+fn status_text(session: Session) -> String {
     let is_running = is_running(session);
     match (session.lab_error.get(), session.mode.get()) {
-        (Some(LabError::Failed(problem) | LabError::QuotaExceeded(problem)), _) => problem,
+        (Some(LabError::Failed(message) | LabError::QuotaExceeded(message)), _) => message,
         (Some(LabError::NoStore), _) => "The database did not respond. Try again.".to_owned(),
         (Some(LabError::Unexpected(check)), _) => {
             format!("This run diverged from the script. {check}")
@@ -131,19 +131,19 @@ fn state(session: Session) -> String {
     }
 }
 
-/// What the table said last in each step.
-fn answers(steps: &[Step], log: &Playback) -> Vec<Option<&'static str>> {
-    let mut answers = vec![None; steps.len()];
+/// The result of each step's last write, or `None` if the step has not written yet.
+fn results(steps: &[Step], log: &Playback) -> Vec<Option<&'static str>> {
+    let mut results = vec![None; steps.len()];
     for (index, event) in by_step(steps, log) {
-        let said = match &event.kind {
+        let result = match &event.kind {
             TraceKind::WriteApplied { .. } => "1 row changed",
             TraceKind::WriteRefused { .. } => "0 rows changed",
             TraceKind::StoreFailed { .. } => "no response",
             _ => continue,
         };
-        answers[index] = Some(said);
+        results[index] = Some(result);
     }
-    answers
+    results
 }
 
 #[cfg(test)]
@@ -157,8 +157,8 @@ mod tests {
         let text = include_str!("../../../lessons/experiments/late-payday.txt");
         let script = parse(text).expect("a script");
         let log = play(script.clone(), "paused");
-        let said = answers(&script.steps, &log);
-        assert_eq!(said, [Some("1 row changed"), Some("1 row changed"), Some("0 rows changed")]);
-        assert_eq!(answers(&script.steps, &Playback::new(log.preset())), [None; 3]);
+        let actual = results(&script.steps, &log);
+        assert_eq!(actual, [Some("1 row changed"), Some("1 row changed"), Some("0 rows changed")]);
+        assert_eq!(results(&script.steps, &Playback::new(log.preset())), [None; 3]);
     }
 }

@@ -1,5 +1,6 @@
-//! "Inject faults": what a person can do to the clients, their messages and the objects, at
-//! any time. Each button is one command of the script language and says so.
+//! The "Inject faults" panel: controls for clients, messages and objects.
+//!
+//! Each button runs one script command, which it shows as its tooltip.
 
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
@@ -16,21 +17,20 @@ use crate::playback::{Client, Object, Snapshot};
 use crate::session::{Mode, Session};
 use crate::wording::{self, span};
 
-/// The tray.
+/// The fault injection panel, with one row of controls per node.
 #[component]
 pub(crate) fn FaultTray(
-    /// The run.
     session: Session,
-    /// How things stand now.
+    /// The lab's latest state.
     snapshot: Memo<Snapshot>,
-    /// Whether it is open.
+    /// Whether the panel is open.
     open: RwSignal<bool>,
 ) -> impl IntoView {
     let scenario = Memo::new(move |_| {
         session.rewritten.track();
         scenario(session)
     });
-    let act = Callback::new(move |text: String| session.perform_line(&text));
+    let on_command = Callback::new(move |text: String| session.perform_line(&text));
     let close = move || {
         open.set(false);
         crate::browser::focus::focus("tray-button");
@@ -76,7 +76,7 @@ pub(crate) fn FaultTray(
                 </button>
             </header>
             <div class="tray-body">
-                {move || rows(&scenario.read(), session.stays_in_page(), snapshot, act)}
+                {move || rows(&scenario.read(), session.stays_in_page(), snapshot, on_command)}
             </div>
         </section>
     }
@@ -90,12 +90,12 @@ pub(crate) fn scenario(session: Session) -> Scenario {
 
 fn rows(
     scenario: &Scenario,
-    skips_time: bool,
+    can_skip_time: bool,
     snapshot: Memo<Snapshot>,
-    act: Callback<String>,
+    on_command: Callback<String>,
 ) -> impl IntoView + use<> {
     let has_messages =
-        scenario.cast.objects.iter().any(|node| node.object_kind().is_some_and(talks));
+        scenario.cast.objects.iter().any(|node| node.object_kind().is_some_and(sends_messages));
     let nodes = scenario
         .cast
         .clients
@@ -103,20 +103,20 @@ fn rows(
         .cloned()
         .map(NodeId::Client)
         .chain(scenario.cast.objects.clone());
-    let rows = nodes.map(|node| row(node, scenario, skips_time, snapshot, act)).collect_view();
-    (has_messages.then(|| delivery_row(act)), rows)
+    let rows = nodes.map(|node| row(node, scenario, can_skip_time, snapshot, on_command)).collect_view();
+    (has_messages.then(|| delivery_row(on_command)), rows)
 }
 
 /// Whether objects of this kind send each other messages.
-fn talks(kind: ObjectKind) -> bool {
+fn sends_messages(kind: ObjectKind) -> bool {
     !Message::sent_by(kind).is_empty()
 }
 
-/// How messages between objects are delivered.
-fn delivery_row(act: Callback<String>) -> AnyView {
+/// Switches messages between objects to manual or automatic delivery.
+fn delivery_row(on_command: Callback<String>) -> AnyView {
     let buttons = vec![
-        button(act, "Manual", "delivery manual".to_owned()),
-        button(act, "Automatic", "delivery auto".to_owned()),
+        button(on_command, "Manual", "delivery manual".to_owned()),
+        button(on_command, "Automatic", "delivery auto".to_owned()),
     ];
     view! {
         <fieldset class="tray-row">
@@ -129,7 +129,7 @@ fn delivery_row(act: Callback<String>) -> AnyView {
     .into_any()
 }
 
-/// Where an object can crash, with the words for it; a coordinator has points of its own.
+/// Crash points as (script syntax, label) pairs. A coordinator has extra points for 2PC.
 fn crash_points(kind: Option<ObjectKind>) -> Vec<(&'static str, &'static str)> {
     let mut points = vec![
         ("now", "immediately"),
@@ -150,19 +150,19 @@ fn crash_points(kind: Option<ObjectKind>) -> Vec<(&'static str, &'static str)> {
     points
 }
 
-/// A button that does one command.
-fn button(act: Callback<String>, word: &'static str, command: String) -> AnyView {
-    named_button(act, word.to_owned(), command)
+/// A button that runs `command`.
+fn button(on_command: Callback<String>, label: &'static str, command: String) -> AnyView {
+    named_button(on_command, label.to_owned(), command)
 }
 
-fn named_button(act: Callback<String>, word: String, command: String) -> AnyView {
-    choice(act, word, command, || None)
+fn named_button(on_command: Callback<String>, label: String, command: String) -> AnyView {
+    toggle_button(on_command, label, command, || None)
 }
 
-/// The same for one of several, which says whether it is the one that is set.
-fn choice(
-    act: Callback<String>,
-    word: String,
+/// A button that runs `command`. `is_set` supplies `aria-pressed`; `None` omits the attribute.
+fn toggle_button(
+    on_command: Callback<String>,
+    label: String,
     command: String,
     is_set: impl Fn() -> Option<bool> + Send + 'static,
 ) -> AnyView {
@@ -173,9 +173,9 @@ fn choice(
             type="button"
             title=title
             aria-pressed=move || is_set().map(|is_set| is_set.to_string())
-            on:click=move |_| act.run(command.clone())
+            on:click=move |_| on_command.run(command.clone())
         >
-            {word}
+            {label}
         </button>
     }
     .into_any()
@@ -191,18 +191,18 @@ fn group(label: &'static str, buttons: Vec<AnyView>) -> AnyView {
     .into_any()
 }
 
-/// What can be done to one of them.
+/// The controls for one client or object.
 pub(crate) fn row(
     node: NodeId,
     scenario: &Scenario,
-    // Here a lease of an hour runs out without an hour's wait.
-    skips_time: bool,
+    // Whether time can be fast-forwarded to a lease's expiry, which only the simulator can do.
+    can_skip_time: bool,
     snapshot: Memo<Snapshot>,
-    act: Callback<String>,
+    on_command: Callback<String>,
 ) -> AnyView {
     match node {
-        NodeId::Client(_) => client_row(node, scenario, snapshot, act),
-        NodeId::Object(..) | NodeId::Lab => object_row(node, scenario, skips_time, snapshot, act),
+        NodeId::Client(_) => client_row(node, scenario, snapshot, on_command),
+        NodeId::Object(..) | NodeId::Lab => object_row(node, scenario, can_skip_time, snapshot, on_command),
     }
 }
 
@@ -210,7 +210,7 @@ fn client_row(
     node: NodeId,
     scenario: &Scenario,
     snapshot: Memo<Snapshot>,
-    act: Callback<String>,
+    on_command: Callback<String>,
 ) -> AnyView {
     let name = node.name().to_owned();
     let title = name.clone();
@@ -218,30 +218,30 @@ fn client_row(
     let is_paused = Memo::new(move |_| {
         snapshot.with(|snapshot| snapshot.client(&node).is_some_and(Client::is_paused))
     });
-    // Each writes something else, so that one sees whose value stands.
-    let nth = scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
-    let value = RwSignal::new((50 + 10 * nth).to_string());
+    // Each client defaults to a different value, which shows whose write won.
+    let index = scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
+    let value = RwSignal::new((50 + 10 * index).to_string());
     let pause = {
         let name = name.clone();
         move |_| {
             let verb = if is_paused.get_untracked() { "resume" } else { "pause" };
-            act.run(format!("{verb} {name}"));
+            on_command.run(format!("{verb} {name}"));
         }
     };
-    let word = |verb: &str| format!("{verb} {name}");
+    let command = |verb: &str| format!("{verb} {name}");
     let on_request = vec![
-        button(act, "Drop", word("drop request from")),
-        button(act, "Delay 2 s", format!("delay request from {name} 2s")),
-        button(act, "Duplicate", word("duplicate request from")),
+        button(on_command, "Drop", command("drop request from")),
+        button(on_command, "Delay 2 s", format!("delay request from {name} 2s")),
+        button(on_command, "Duplicate", command("duplicate request from")),
     ];
     let on_reply = vec![
-        button(act, "Drop", word("drop reply to")),
-        button(act, "Delay 2 s", format!("delay reply to {name} 2s")),
+        button(on_command, "Drop", command("drop reply to")),
+        button(on_command, "Delay 2 s", format!("delay reply to {name} 2s")),
     ];
     let objects =
         scenario.cast.objects.iter().filter_map(|node| Some((node.object_kind()?, node.name())));
-    let acts = objects.flat_map(|(kind, object)| kinds::by_hand(kind, &name, object, scenario));
-    let acts = acts.map(|one| by_hand(one, value, act)).collect();
+    let actions = objects.flat_map(|(kind, object)| kinds::by_hand(kind, &name, object, scenario));
+    let actions = actions.map(|action| action_control(action, value, on_command)).collect();
     view! {
         <fieldset class="tray-row">
             <legend>
@@ -258,7 +258,7 @@ fn client_row(
                     if is_paused.get() { format!("Resume {title}") } else { format!("Pause {title}") }
                 }}
             </button>
-            {group("send request", acts)}
+            {group("send request", actions)}
             {group("next request", on_request)}
             {group("next response", on_reply)}
         </fieldset>
@@ -266,10 +266,10 @@ fn client_row(
     .into_any()
 }
 
-fn by_hand(one: ByHand, number: RwSignal<String>, act: Callback<String>) -> AnyView {
-    match one {
-        ByHand::Button { label, command } => named_button(act, label, command),
-        ByHand::Number { label, field, command } => number_form(label, field, command, number, act),
+fn action_control(action: ByHand, number: RwSignal<String>, on_command: Callback<String>) -> AnyView {
+    match action {
+        ByHand::Button { label, command } => named_button(on_command, label, command),
+        ByHand::Number { label, field, command } => number_form(label, field, command, number, on_command),
     }
 }
 
@@ -278,12 +278,12 @@ fn number_form(
     field: String,
     command: String,
     value: RwSignal<String>,
-    act: Callback<String>,
+    on_command: Callback<String>,
 ) -> AnyView {
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         let value = value.get_untracked();
-        act.run(format!("{command}{}", value.trim()));
+        on_command.run(format!("{command}{}", value.trim()));
     };
     view! {
         <form class="chip-form" on:submit=submit>
@@ -312,25 +312,25 @@ fn uses_preset(object: &Object, preset: Preset) -> bool {
 fn object_row(
     node: NodeId,
     scenario: &Scenario,
-    skips_time: bool,
+    can_skip_time: bool,
     snapshot: Memo<Snapshot>,
-    act: Callback<String>,
+    on_command: Callback<String>,
 ) -> AnyView {
     let name = node.name().to_owned();
     let kind = node.object_kind();
     let point = RwSignal::new("now".to_owned());
-    let stays = RwSignal::new(false);
-    let place = node.clone();
+    let stays_down = RwSignal::new(false);
+    let target = node.clone();
     let condition = Memo::new(move |_| {
         snapshot
             .with(|snapshot| {
-                snapshot.object(&node).map(|object| &object.condition).map(|one| {
+                snapshot.object(&node).map(|object| &object.condition).map(|host| {
                     (
-                        one.is_down(),
-                        one.will_crash,
-                        !one.faults.is_empty(),
-                        one.alarm_suppressed,
-                        one.clock_offset_ms,
+                        host.is_down(),
+                        host.will_crash,
+                        !host.faults.is_empty(),
+                        host.alarm_suppressed,
+                        host.clock_offset_ms,
                     )
                 })
             })
@@ -339,44 +339,44 @@ fn object_row(
     let crash = {
         let name = name.clone();
         move |_| {
-            let down = if stays.get_untracked() { " and stay down" } else { "" };
-            act.run(format!("crash {name} at {}{down}", point.get_untracked()));
+            let down = if stays_down.get_untracked() { " and stay down" } else { "" };
+            on_command.run(format!("crash {name} at {}{down}", point.get_untracked()));
         }
     };
-    let word = |text: &str| text.replace('@', &name);
+    let for_object = |text: &str| text.replace('@', &name);
     let clock = vec![
-        button(act, "−10 s", word("clock @ -10s")),
-        button(act, "+10 s", word("clock @ +10s")),
-        button(act, "+1 h", word("clock @ +1h")),
-        button(act, "Reset clock", word("clock @ 0")),
+        button(on_command, "−10 s", for_object("clock @ -10s")),
+        button(on_command, "+10 s", for_object("clock @ +10s")),
+        button(on_command, "+1 h", for_object("clock @ +1h")),
+        button(on_command, "Reset clock", for_object("clock @ 0")),
     ];
     let network = vec![
-        button(act, "Partition", word("unreachable @")),
-        button(act, "Fail the next call", word("unreachable @ times=1")),
-        button(act, "Heal", word("heal @")),
+        button(on_command, "Partition", for_object("unreachable @")),
+        button(on_command, "Fail the next call", for_object("unreachable @ times=1")),
+        button(on_command, "Heal", for_object("heal @")),
     ];
     let mut groups = Vec::new();
-    if skips_time && kind == Some(ObjectKind::Lease) {
-        let run_out = button(act, "Skip to expiry", word("wait until @ expires"));
-        groups.push(group("time", vec![run_out]));
+    if can_skip_time && kind == Some(ObjectKind::Lease) {
+        let skip_to_expiry = button(on_command, "Skip to expiry", for_object("wait until @ expires"));
+        groups.push(group("time", vec![skip_to_expiry]));
     }
-    // What somebody can ask of it that is about others as well.
-    let asked =
+    // A transaction involves other objects too. Its requests are sent from the first client.
+    let sender =
         kind.filter(|kind| *kind == ObjectKind::Transaction).zip(scenario.cast.clients.first());
-    if let Some((kind, client)) = asked {
-        let acts = kinds::by_hand(kind, client.as_str(), &name, scenario);
+    if let Some((kind, client)) = sender {
+        let actions = kinds::by_hand(kind, client.as_str(), &name, scenario);
         let value = RwSignal::new(String::new());
-        let acts = acts.into_iter().map(|one| by_hand(one, value, act)).collect();
-        groups.push(group("send request", acts));
+        let actions = actions.into_iter().map(|action| action_control(action, value, on_command)).collect();
+        groups.push(group("send request", actions));
     }
-    if kind.is_some_and(talks) {
+    if kind.is_some_and(sends_messages) {
         groups.push(group(
             "next message",
             vec![
-                button(act, "Drop", word("drop @ * times=1")),
-                button(act, "Hold", word("hold @ * times=1")),
-                button(act, "Delay 2 s", word("delay @ * 2s times=1")),
-                button(act, "Duplicate", word("duplicate @ * times=1")),
+                button(on_command, "Drop", for_object("drop @ * times=1")),
+                button(on_command, "Hold", for_object("hold @ * times=1")),
+                button(on_command, "Delay 2 s", for_object("delay @ * 2s times=1")),
+                button(on_command, "Duplicate", for_object("duplicate @ * times=1")),
             ],
         ));
     }
@@ -385,9 +385,9 @@ fn object_row(
         groups.push(group(
             "alarm",
             vec![
-                button(act, "Fire alarm", word("alarm @ fire")),
-                button(act, "Suspend alarm", word("alarm @ suppress")),
-                button(act, "Resume alarm", word("alarm @ resume")),
+                button(on_command, "Fire alarm", for_object("alarm @ fire")),
+                button(on_command, "Suspend alarm", for_object("alarm @ suppress")),
+                button(on_command, "Resume alarm", for_object("alarm @ resume")),
             ],
         ));
     }
@@ -399,9 +399,9 @@ fn object_row(
             ("claimed", "Claimed token only"),
         ];
         let guards = guards.map(|(guard, label)| {
-            let node = place.clone();
-            let is_set = |one: &Object| one.condition.is_set_to("guard", guard);
-            choice(act, label.to_owned(), word(&format!("rules @ guard={guard}")), move || {
+            let node = target.clone();
+            let is_set = |object: &Object| object.condition.is_set_to("guard", guard);
+            toggle_button(on_command, label.to_owned(), for_object(&format!("rules @ guard={guard}")), move || {
                 Some(snapshot.with(|snapshot| snapshot.object(&node).is_some_and(is_set)))
             })
         });
@@ -412,36 +412,36 @@ fn object_row(
         (Preset::Repaired, "Fixed", "rules @ repaired"),
     ];
     let presets = presets.map(|(preset, label, command)| {
-        let node = place.clone();
-        choice(act, label.to_owned(), word(command), move || {
+        let node = target.clone();
+        toggle_button(on_command, label.to_owned(), for_object(command), move || {
             Some(snapshot.with(|snapshot| {
                 snapshot.object(&node).is_some_and(|object| uses_preset(object, preset))
             }))
         })
     });
     groups.push(group("rules", presets.into()));
-    let heading = wording::title(&place);
-    let restart = word("restart @");
+    let heading = wording::title(&target);
+    let restart = for_object("restart @");
     let state = move || {
-        let (down, will_crash, cut, alarm, offset_ms) = condition.get();
-        let mut words = Vec::new();
+        let (down, will_crash, has_faults, alarm, offset_ms) = condition.get();
+        let mut flags = Vec::new();
         if down {
-            words.push("down".to_owned());
+            flags.push("down".to_owned());
         }
         if will_crash {
-            words.push("crash scheduled".to_owned());
+            flags.push("crash scheduled".to_owned());
         }
-        if cut {
-            words.push("faults active".to_owned());
+        if has_faults {
+            flags.push("faults active".to_owned());
         }
         if alarm {
-            words.push("alarm suspended".to_owned());
+            flags.push("alarm suspended".to_owned());
         }
         if offset_ms != 0 {
             let sign = if offset_ms < 0 { "−" } else { "+" };
-            words.push(format!("clock {sign}{}", span(offset_ms.unsigned_abs())));
+            flags.push(format!("clock {sign}{}", span(offset_ms.unsigned_abs())));
         }
-        words.join(" · ")
+        flags.join(" · ")
     };
     view! {
         <fieldset class="tray-row">
@@ -458,21 +458,21 @@ fn object_row(
                     >
                         {crash_points(kind)
                             .into_iter()
-                            .map(|(point, words)| view! { <option value=point>{words}</option> })
+                            .map(|(point, label)| view! { <option value=point>{label}</option> })
                             .collect_view()}
                     </select>
                     <label class="tick">
                         <input
                             type="checkbox"
-                            prop:checked=move || stays.get()
-                            on:change=move |event| stays.set(event_target_checked(&event))
+                            prop:checked=move || stays_down.get()
+                            on:change=move |event| stays_down.set(event_target_checked(&event))
                         />
                         "stay down"
                     </label>
                     <button class="chip strong" type="button" on:click=crash>
                         "Crash"
                     </button>
-                    {button(act, "Restart", restart)}
+                    {button(on_command, "Restart", restart)}
                 </div>
             </div>
             {groups}

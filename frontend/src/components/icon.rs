@@ -1,11 +1,11 @@
-//! The few pictures in the interface, drawn in one line weight.
+//! Inline SVG icons with a uniform stroke width.
 
 use leptos::prelude::*;
 
-/// A picture of 16 by 16; a word always stands beside it or in the control's label.
+/// A decorative 16×16 icon. Its control must have visible text or an accessible label.
 #[component]
 pub(crate) fn Icon(
-    /// Its name.
+    /// The icon's name. An unknown name renders an empty icon.
     name: &'static str,
 ) -> impl IntoView {
     let d = match name {

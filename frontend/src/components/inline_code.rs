@@ -1,8 +1,8 @@
-//! Names of the API in a sentence.
+//! Inline code in plain-text sentences.
 
 use leptos::prelude::*;
 
-/// Text in which words between backticks are code.
+/// Renders `text`, with the parts between backticks as `<code>`.
 pub(crate) fn with_code(text: &str) -> AnyView {
     let part = |(index, part): (usize, &str)| {
         let part = part.to_owned();

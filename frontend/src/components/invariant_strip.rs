@@ -6,25 +6,25 @@ use protocol::invariant::Invariant;
 use crate::components::inline_code::with_code;
 use crate::playback::{Playback, Status};
 
-/// One chip of the strip.
+/// The state of one invariant's chip.
 #[derive(Clone, Debug, PartialEq)]
 struct Chip {
     invariant: Invariant,
     status: Status,
-    /// Position of the event that broke it, and what happened.
-    broken: Option<(usize, String)>,
+    /// The event index and description of the first violation.
+    violation: Option<(usize, String)>,
 }
 
 /// One chip per invariant: green if it holds, red if it is violated, amber while it is blocked.
 #[component]
 pub fn InvariantStrip(
-    /// The log.
+    /// The event log.
     #[prop(into)]
     playback: Signal<Playback>,
-    /// How many events have happened.
+    /// The number of events played so far.
     #[prop(into)]
     cursor: Signal<usize>,
-    /// The reader wants to go there.
+    /// Called with the cursor position that the user selects.
     #[prop(into)]
     on_seek: Callback<usize>,
 ) -> impl IntoView {
@@ -36,7 +36,7 @@ pub fn InvariantStrip(
             all.map(|(invariant, _)| Chip {
                 invariant,
                 status: log.status(invariant, cursor),
-                broken: broken(log, invariant, cursor),
+                violation: first_violation(log, invariant, cursor),
             })
             .collect::<Vec<_>>()
         })
@@ -49,7 +49,7 @@ pub fn InvariantStrip(
             <For each=move || keys.get() key=|invariant| *invariant let:invariant>
                 {
                     let chip = Memo::new(move |_| {
-                        chips.with(|chips| chips.iter().find(|one| one.invariant == invariant).cloned())
+                        chips.with(|chips| chips.iter().find(|chip| chip.invariant == invariant).cloned())
                     });
                     view! { <ChipView invariant chip open on_seek /> }
                 }
@@ -58,7 +58,7 @@ pub fn InvariantStrip(
     }
 }
 
-fn broken(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
+fn first_violation(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
     let (index, violation) = log.violations_before(invariant, cursor).next()?;
     Some((index, violation.sentence.clone()))
 }
@@ -91,7 +91,7 @@ fn ChipView(
     open: RwSignal<Option<Invariant>>,
     on_seek: Callback<usize>,
 ) -> impl IntoView {
-    let broken = move || chip.get().and_then(|chip| chip.broken);
+    let violation = move || chip.get().and_then(|chip| chip.violation);
     let status = Memo::new(move |_| chip.get().map_or(Status::Holds, |chip| chip.status));
     let text = move || chip_text(invariant, status.get());
     let is_open = move || open.get() == Some(invariant);
@@ -121,7 +121,7 @@ fn ChipView(
             <Show when=is_open>
                 <div class="invariant-card" role="note">
                     <p>{invariant.explanation()}</p>
-                    {move || broken().map(|(index, sentence)| view! {
+                    {move || violation().map(|(index, sentence)| view! {
                         <p class="invariant-broken">{with_code(&sentence)}</p>
                         <button type="button" class="invariant-go" on:click=move |_| on_seek.run(index + 1)>
                             {format!("Go to event {}", index + 1)}

@@ -1,11 +1,11 @@
-//! The keyboard: one table for the keys and for the sheet that lists them.
+//! Keyboard shortcuts, the dialog that lists them, and the shared modal [`Dialog`].
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
 use super::icon::Icon;
 
-/// What a key asks for.
+/// The action bound to a shortcut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyAction {
     Next,
@@ -16,16 +16,16 @@ pub(crate) enum KeyAction {
     First,
     Last,
     Chapter(usize),
-    Picture,
+    Picture/*=>FocusDiagram*/,
     Compare,
-    Break,
+    Break/*=>InjectFaults*/,
     Present,
-    Keys,
+    Keys/*=>ShowShortcuts*/,
     Close,
 }
 
-/// What the sheet says.
-const SHEET: [(&[&str], &str); 12] = [
+/// The rows of the shortcuts dialog: keys and a description.
+const SHORTCUTS: [(&[&str], &str); 12] = [
     (&["→", "Page Down"], "Run or replay the next step"),
     (&["←", "Page Up"], "Go back one step"),
     (&["Shift →", "Shift ←"], "Next or previous event"),
@@ -40,19 +40,20 @@ const SHEET: [(&[&str], &str); 12] = [
     (&["?", "Esc"], "Show these shortcuts; close the open panel"),
 ];
 
-/// So many pixels from its end a text counts as read.
+/// A pane counts as scrolled to the end when it is within this many pixels of it.
 const SCROLL_SLACK: i32 = 4;
 
-/// The wish behind a key, unless the key is meant for the control that has the focus.
-pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
+/// Maps a key press to an action. Returns `None` if the key is unbound or the focused control
+/// should handle it.
+pub(crate) fn wish/*=>action_for*/(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     if event.ctrl_key() || event.meta_key() || event.alt_key() || event.default_prevented() {
         return None;
     }
     let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-    let is_inside = |place: &str| {
-        target.as_ref().is_some_and(|element| element.closest(place).ok().flatten().is_some())
+    let is_inside = |selector: &str| {
+        target.as_ref().is_some_and(|element| element.closest(selector).ok().flatten().is_some())
     };
-    // A dialog closes by itself, and nothing else closes with it.
+    // A dialog handles Escape natively, and the panels behind it must stay open.
     if is_inside("dialog") {
         return None;
     }
@@ -68,8 +69,8 @@ pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     if is_field {
         return None;
     }
-    // Where there is something to scroll, the keys that scroll go on doing so. At the end of a
-    // text the next page is the next step.
+    // In a scrollable pane, the scrolling keys keep their default behavior. At the end of the pane,
+    // Page Down advances to the next step.
     let closest = |selector| target.as_ref()?.closest(selector).ok()?;
     let pane = closest(".pane, .tray")
         .or_else(|| closest("main:has(.debrief)"))
@@ -100,20 +101,20 @@ pub(crate) fn wish(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     })
 }
 
-/// Listens as long as the page is there.
-pub(crate) fn listen(on_wish: impl Fn(KeyAction) + 'static) {
+/// Calls `on_action` for each shortcut until the calling component is unmounted.
+pub(crate) fn listen(on_action: impl Fn(KeyAction) + 'static) {
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
-        if let Some(wish) = wish(&event) {
-            if wish != KeyAction::Close {
+        if let Some(action) = wish(&event) {
+            if action != KeyAction::Close {
                 event.prevent_default();
             }
-            on_wish(wish);
+            on_action(action);
         }
     });
     on_cleanup(move || handle.remove());
 }
 
-/// Opens the list of keys.
+/// A button that opens the shortcuts dialog.
 #[component]
 pub(crate) fn KeysButton(open: RwSignal<bool>) -> impl IntoView {
     view! {
@@ -125,25 +126,25 @@ pub(crate) fn KeysButton(open: RwSignal<bool>) -> impl IntoView {
     }
 }
 
-/// The list of keys.
+/// The dialog that lists the shortcuts.
 #[component]
 pub(crate) fn KeySheet(
-    /// Whether it is open.
+    /// Whether the dialog is open.
     open: RwSignal<bool>,
-    /// Keys that do nothing on this page.
+    /// Shortcuts to omit because they do nothing on this page, each identified by its first key.
     #[prop(optional)]
     without: &'static [&'static str],
 ) -> impl IntoView {
-    let rows = SHEET
+    let rows = SHORTCUTS
         .into_iter()
         .filter(|(keys, _)| !without.contains(&keys[0]))
-        .map(|(keys, what)| {
+        .map(|(keys, description)| {
             let keys =
                 keys.iter().map(|key| view! { <kbd class="key">{*key}</kbd> }).collect_view();
             view! {
                 <div>
                     <dt>{keys}</dt>
-                    <dd>{what}</dd>
+                    <dd>{description}</dd>
                 </div>
             }
         })
@@ -155,14 +156,14 @@ pub(crate) fn KeySheet(
     }
 }
 
-/// A modal dialog; the browser keeps the focus in it and gives it back.
+/// A modal dialog. The browser traps focus inside it and restores focus when it closes.
 #[component]
 pub(crate) fn Dialog(
-    /// What it is.
+    /// The heading and accessible name.
     title: &'static str,
-    /// Whether it is open.
+    /// Whether the dialog is open.
     open: RwSignal<bool>,
-    /// As wide as the page.
+    /// Whether the dialog spans the page's width.
     #[prop(optional)]
     wide: bool,
     children: Children,

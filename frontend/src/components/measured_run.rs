@@ -1,4 +1,4 @@
-//! A script that is played to be counted: what its log says of each step.
+//! Runs a script in its own session and derives per-step measurements from the event log.
 
 use leptos::prelude::*;
 use lessons::script::{Script, Step};
@@ -8,14 +8,14 @@ use crate::playback::Playback;
 use crate::session::Session;
 use crate::session::open::Start;
 
-/// A run of its own, beside the lesson's; cheap to copy.
+/// A run that is independent of the lesson's run. This is a cheap, copyable handle.
 #[derive(Clone, Copy)]
-pub(crate) struct Counted {
+pub(crate) struct Counted/*=>MeasuredRun*/ {
     steps: StoredValue<Vec<Step>>,
-    /// How it goes.
+    /// The session that runs the script.
     pub(crate) session: Session,
-    /// Whether somebody has asked for it.
-    pub(crate) has_begun: RwSignal<bool>,
+    /// Whether the run has been started.
+    pub(crate) has_begun/*=>has_started*/: RwSignal<bool>,
 }
 
 impl Counted {
@@ -24,25 +24,25 @@ impl Counted {
         Self { steps, session: Session::new("", script), has_begun: RwSignal::new(false) }
     }
 
-    /// Plays all of it.
-    pub(crate) fn begin(self) {
+    /// Runs all steps of the script.
+    pub(crate) fn begin/*=>start*/(self) {
         self.has_begun.set(true);
         let up_to = self.steps.with_value(Vec::len);
         self.session.start(Start { up_to, ..Start::default() });
     }
 
-    /// What `count` makes of the log so far, anew with each event.
-    pub(crate) fn count<T: PartialEq + Send + Sync + 'static>(
+    /// Applies `compute` to the log so far, and again after each new event.
+    pub(crate) fn count/*=>measure*/<T: PartialEq + Send + Sync + 'static>(
         self,
-        count: fn(&[Step], &Playback) -> Vec<T>,
+        compute: fn(&[Step], &Playback) -> Vec<T>,
     ) -> Memo<Vec<T>> {
         Memo::new(move |_| {
-            self.steps.with_value(|steps| self.session.playback.with(|log| count(steps, log)))
+            self.steps.with_value(|steps| self.session.playback.with(|log| compute(steps, log)))
         })
     }
 }
 
-/// The events of the steps, each with the place of its step.
+/// Pairs each event with the index of its step. Skips events that belong to none of `steps`.
 pub(crate) fn by_step<'a>(
     steps: &'a [Step],
     log: &'a Playback,

@@ -1,60 +1,58 @@
-//! The messages between objects that wait for a person: what each says, and what can be done
-//! to it. Each button is one command of the script language.
+//! Lists the messages that are held for manual delivery. Each button runs one script command.
 //!
-//! Invariant: it is about the lab as it is now, wherever in the recording one looks, since
-//! that is what the buttons act on.
+//! Invariant: the list shows the lab's latest state, wherever the cursor is, because the buttons
+//! act on that state.
 
 use leptos::prelude::*;
 use lessons::runner::delivery::Waiting;
 
-/// With more than so many their list is folded: the picture, in which they wait as well, needs the
-/// room.
+/// A longer list is collapsed to leave space for the diagram, which also shows held messages.
 const LISTED_MAX: usize = 4;
 
-/// The tray.
+/// A collapsible list of held messages, each with Deliver, Drop and Duplicate buttons.
 #[component]
 pub(crate) fn MessageTray(
-    /// The messages that wait now.
-    all: Memo<Vec<Waiting>>,
-    /// It is there when no message waits, too, so that the picture above it keeps its place.
-    keeps_place: bool,
-    /// Does one command.
-    act: Callback<String>,
+    /// The messages that are currently held.
+    held: Memo<Vec<Waiting>>,
+    /// Keeps the tray visible when it is empty, so that the diagram above it does not shift.
+    always_visible: bool,
+    /// Runs a script command.
+    on_command: Callback<String>,
 ) -> impl IntoView {
-    let is_any = Memo::new(move |_| all.with(|all| !all.is_empty()));
-    // Never under the hand of somebody who works in it; and it does not unfold again while they
-    // become fewer, since that would shrink the picture.
+    let has_messages = Memo::new(move |_| held.with(|held| !held.is_empty()));
+    // Never collapse the list once the user has acted in it. A collapsed list stays collapsed as it
+    // drains, because expanding it would shrink the diagram.
     let is_in_use = RwSignal::new(false);
-    let is_folded = Memo::new(move |before: Option<&bool>| {
-        let n_waiting = all.with(Vec::len);
-        let is_long = n_waiting > LISTED_MAX || n_waiting > 0 && before == Some(&true);
+    let is_collapsed = Memo::new(move |was_collapsed: Option<&bool>| {
+        let n_waiting = held.with(Vec::len);
+        let is_long = n_waiting > LISTED_MAX || n_waiting > 0 && was_collapsed == Some(&true);
         is_long && !is_in_use.get()
     });
-    let act = Callback::new(move |command| {
+    let on_command = Callback::new(move |command| {
         is_in_use.set(true);
-        act.run(command);
+        on_command.run(command);
     });
     move || {
-        (keeps_place || is_any.get()).then(|| {
+        (always_visible || has_messages.get()).then(|| {
             view! {
                 <section class="message-tray" aria-label="Waiting messages" data-testid="messages">
-                    <details open=move || !is_folded.get()>
+                    <details open=move || !is_collapsed.get()>
                         <summary class="eyebrow">
-                            {move || match all.with(Vec::len) {
+                            {move || match held.with(Vec::len) {
                                 0 => "No messages to deliver".to_owned(),
                                 1 => "1 message to deliver".to_owned(),
                                 n => format!("{n} messages to deliver"),
                             }}
                         </summary>
                         <ul>
-                            // A row stays as it is when others come and go: whoever is about to
-                            // press one of its buttons must not find another in its place.
+                            // Key the rows, so that a button is never reused for a different
+                            // message just before the user clicks it.
                             <For
-                                each=move || all.get()
-                                key=|one| (one.from.clone(), one.number)
-                                let:one
+                                each=move || held.get()
+                                key=|message| (message.from.clone(), message.number)
+                                let:message
                             >
-                                {row(&one, all, act)}
+                                {row(&message, held, on_command)}
                             </For>
                         </ul>
                     </details>
@@ -64,33 +62,33 @@ pub(crate) fn MessageTray(
     }
 }
 
-fn row(one: &Waiting, all: Memo<Vec<Waiting>>, act: Callback<String>) -> AnyView {
+fn row(message: &Waiting, held: Memo<Vec<Waiting>>, on_command: Callback<String>) -> AnyView {
     view! {
         <li>
-            <span class="message-way">{one.from.name().to_owned()} " → " {one.to.name().to_owned()}</span>
-            <b class="mono">{one.summary.clone()}</b>
-            {acts(one, all, act)}
+            <span class="message-way">{message.from.name().to_owned()} " → " {message.to.name().to_owned()}</span>
+            <b class="mono">{message.summary.clone()}</b>
+            {acts(message, held, on_command)}
         </li>
     }
     .into_any()
 }
 
-/// What can be done to a message that waits.
-pub(crate) fn acts(one: &Waiting, all: Memo<Vec<Waiting>>, act: Callback<String>) -> AnyView {
-    let (from, to) = (one.from.name().to_owned(), one.to.name().to_owned());
+/// The Deliver, Drop and Duplicate buttons for a held message.
+pub(crate) fn acts/*=>action_buttons*/(message: &Waiting, held: Memo<Vec<Waiting>>, on_command: Callback<String>) -> AnyView {
+    let (from, to) = (message.from.name().to_owned(), message.to.name().to_owned());
     let button = |label: &'static str, verb: &'static str| {
-        let spoken = format!("{label}: {} from {from} to {to}", one.summary);
-        let one = one.clone();
-        // Which of several it is changes with the others.
-        let command = move || all.with(|all| format!("{verb} {}", words(all, &one)));
+        let accessible_name = format!("{label}: {} from {from} to {to}", message.summary);
+        let message = message.clone();
+        // The command's `nth` depends on the other held messages, so compute it lazily.
+        let command = move || held.with(|held| format!("{verb} {}", message_selector(held, &message)));
         let title = command.clone();
         view! {
             <button
                 class="chip"
                 type="button"
                 title=title
-                aria-label=spoken
-                on:click=move |_| act.run(untrack(&command))
+                aria-label=accessible_name
+                on:click=move |_| on_command.run(untrack(&command))
             >
                 {label}
             </button>
@@ -105,13 +103,13 @@ pub(crate) fn acts(one: &Waiting, all: Memo<Vec<Waiting>>, act: Callback<String>
     .into_any()
 }
 
-/// How a script names the message: `t commit to=bob nth=2`.
-fn words(all: &[Waiting], one: &Waiting) -> String {
-    let before = all.iter().take_while(|other| *other != one);
+/// The script syntax that identifies `message`, such as `t commit to=bob nth=2`.
+fn message_selector(held: &[Waiting], message: &Waiting) -> String {
+    let before = held.iter().take_while(|other| *other != message);
     let is_alike = |other: &&Waiting| {
-        (&other.from, &other.to, &other.operation) == (&one.from, &one.to, &one.operation)
+        (&other.from, &other.to, &other.operation) == (&message.from, &message.to, &message.operation)
     };
     let n_before = before.filter(is_alike).count();
-    let words = format!("{} {} to={}", one.from.name(), one.operation, one.to.name());
-    if n_before == 0 { words } else { format!("{words} nth={}", n_before + 1) }
+    let selector = format!("{} {} to={}", message.from.name(), message.operation, message.to.name());
+    if n_before == 0 { selector } else { format!("{selector} nth={}", n_before + 1) }
 }

@@ -1,17 +1,18 @@
-//! Conservation of money, always in sight: all balances, their sum, and what it should be.
+//! Shows conservation of money: each balance, their sum, and the expected total.
 
 use leptos::prelude::*;
 
 use crate::playback::{Money, Snapshot};
 use crate::wording::{dollars, signed_dollars};
 
-/// One line below the stage of a lab with accounts; nothing in other labs.
+/// A summary line below the diagram. Renders nothing if the lab has no accounts.
 #[component]
 pub fn MoneyLine(
-    /// How things stand at the cursor.
+    /// The state at the cursor.
     #[prop(into)]
     snapshot: Signal<Snapshot>,
-    /// Some of it is gone for good, whoever is still in doubt about something else.
+    /// Whether conservation has been violated. If so, a mismatch is reported even while a
+    /// participant is in doubt.
     #[prop(into)]
     is_lost: Signal<bool>,
 ) -> impl IntoView {
@@ -36,28 +37,29 @@ fn draw(money: &Money) -> impl IntoView + use<> {
     }
 }
 
+/// Returns the line's `data-state` value and its status text.
 fn verdict(money: &Money) -> (&'static str, String) {
     let opened_with = dollars(money.opened_with);
     match (money.surplus(), money.under_way) {
         (0, 0) => ("kept", format!("✓ Total unchanged: {opened_with}")),
-        (0, on_its_way) => (
+        (0, in_flight) => (
             "under-way",
             format!(
                 "… {} committed but not yet applied; total will be {opened_with}",
-                signed_dollars(on_its_way)
+                signed_dollars(in_flight)
             ),
         ),
-        (_, under_way) if money.is_in_doubt => {
-            let then = match under_way {
+        (_, in_flight) if money.is_in_doubt => {
+            let suffix = match in_flight {
                 0 => String::new(),
                 _ => " after pending commits".to_owned(),
             };
-            let total = money.total() + under_way;
-            let words = format!(
-                "… {}{then}, expected {opened_with}; a participant is still in doubt",
+            let total = money.total() + in_flight;
+            let text = format!(
+                "… {}{suffix}, expected {opened_with}; a participant is still in doubt",
                 dollars(total)
             );
-            ("under-way", words)
+            ("under-way", text)
         }
         (surplus, _) if surplus < 0 => {
             ("broken", format!("✕ ${} lost: the total was {opened_with}", -surplus))
@@ -77,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn the_line_tells_kept_from_under_way_from_broken() {
+    fn verdict_distinguishes_conserved_in_flight_and_violated() {
         assert_eq!(verdict(&money([100, 100], 0)).0, "kept");
         assert_eq!(verdict(&money([70, 100], 30)).0, "under-way");
         assert_eq!(verdict(&money([70, 100], 0)).1, "✕ $30 lost: the total was $200");

@@ -1,4 +1,4 @@
-//! What is wrong, in calm words, with the one thing to do about it.
+//! Banners for connection problems and lab errors, with a recovery action where one exists.
 
 use leptos::prelude::*;
 
@@ -10,35 +10,34 @@ use crate::browser::storage;
 use crate::client::lab_view::{LabError, LabView, Mode};
 use crate::client::socket::ConnectionState;
 
-/// The banners of a lab: the connection, and trouble with what is done in it.
+/// Shows a lab's connection banner and its current error, if any.
 #[component]
 pub(crate) fn Notices(
-    /// The lab.
     #[prop(into)]
     lab_view: LabView,
-    /// Begin again in a fresh lab with so many steps; with nothing, up to where it stopped.
+    /// Restarts in a new lab and reruns this many steps. `None` reruns up to where the run stopped.
     #[prop(into)]
-    on_again: Callback<Option<usize>>,
+    on_again/*=>on_restart*/: Callback<Option<usize>>,
 ) -> impl IntoView {
     let is_lost = move || {
         matches!(lab_view.mode.get(), Mode::Live(_)) && lab_view.link.get() == ConnectionState::Lost
     };
-    // A socket that comes back within a moment is not worth a word.
-    let shown = RwSignal::new(false);
+    // Delay the banner so that it does not flash during a quick reconnect.
+    let show_lost_banner = RwSignal::new(false);
     Effect::new(move |_| {
         if is_lost() {
-            let later = move || {
-                let still = lab_view.link.try_get_untracked() == Some(ConnectionState::Lost);
-                shown.try_set(still);
+            let show_if_still_lost = move || {
+                let is_still_lost = lab_view.link.try_get_untracked() == Some(ConnectionState::Lost);
+                show_lost_banner.try_set(is_still_lost);
             };
-            gloo_timers::callback::Timeout::new(900, later).forget();
+            gloo_timers::callback::Timeout::new(900, show_if_still_lost).forget();
         } else {
-            shown.set(false);
+            show_lost_banner.set(false);
         }
     });
     view! {
         <div class="notices">
-            {move || if shown.get() { connection_lost(lab_view) } else { PollingNotice().into_any() }}
+            {move || if show_lost_banner.get() { connection_lost(lab_view) } else { PollingNotice().into_any() }}
             {move || lab_view.lab_error.get().map(|lab_error| error_notice(lab_view, on_again, lab_error))}
         </div>
     }
@@ -61,10 +60,10 @@ fn connection_lost(lab_view: LabView) -> AnyView {
 
 fn error_notice(
     lab_view: LabView,
-    on_again: Callback<Option<usize>>,
+    on_restart: Callback<Option<usize>>,
     lab_error: LabError,
 ) -> AnyView {
-    // Somebody has to decide which tab goes on.
+    // The user must choose which tab continues.
     let needs_decision = lab_error == LabError::Elsewhere;
     let needs_code = lab_error == LabError::AccessRequired;
     let dismiss = move |_| {
@@ -73,7 +72,7 @@ fn error_notice(
         }
         lab_view.lab_error.set(None);
     };
-    let (kind, head, text, button) = match lab_error {
+    let (kind, heading, text, button) = match lab_error {
         LabError::Expired => (
             "amber",
             "This lab has expired.",
@@ -92,8 +91,8 @@ fn error_notice(
             "Rerun the lesson through this step in a new lab.".to_owned(),
             Some(("Rerun", Some(step))),
         ),
-        LabError::Failed(problem) => {
-            ("red", "The run stopped.", problem, Some(("Rerun up to here", None)))
+        LabError::Failed(message) => {
+            ("red", "The run stopped.", message, Some(("Rerun up to here", None)))
         }
         LabError::Unexpected(check) => (
             "amber",
@@ -109,14 +108,14 @@ fn error_notice(
                 .to_owned(),
             None,
         ),
-        LabError::Refused(problem) => ("amber", "That action failed.", problem, None),
-        LabError::Unreadable(problem) => {
-            ("amber", "Could not open this file or link.", problem, None)
+        LabError::Refused(message) => ("amber", "That action failed.", message, None),
+        LabError::Unreadable(message) => {
+            ("amber", "Could not open this file or link.", message, None)
         }
-        LabError::QuotaExceeded(problem) => (
+        LabError::QuotaExceeded(message) => (
             "amber",
             "Live labs are unavailable.",
-            format!("{problem} Until then, labs are simulated in your browser."),
+            format!("{message} Until then, labs are simulated in your browser."),
             None,
         ),
         LabError::AccessRequired => (
@@ -134,13 +133,13 @@ fn error_notice(
             None,
         ),
     };
-    // A run that stopped cannot go on, and what says so stays.
+    // A failed run cannot continue, so its notice cannot be dismissed.
     let can_dismiss = kind != "red" && !needs_decision;
     let role = if kind == "red" { "alert" } else { "status" };
     view! {
         <div class="notice" data-kind=kind role=role data-testid="trouble">
             <p>
-                <b>{head}</b>
+                <b>{heading}</b>
                 " "
                 {with_code(&text)}
             </p>
@@ -150,7 +149,7 @@ fn error_notice(
                         <button
                             class="button small"
                             type="button"
-                            on:click=move |_| on_again.run(up_to)
+                            on:click=move |_| on_restart.run(up_to)
                         >
                             {label}
                         </button>

@@ -1,7 +1,7 @@
-//! The one fixed bar: back, next, play, and a line with the chapters.
+//! The fixed playback bar: Back, Next and Play buttons, and a scrubber with chapter markers.
 //!
-//! The line is a range over the events and a list of chapter buttons at once: a chapter is
-//! as wide as any other, however many events it has.
+//! The scrubber is both a range input over the events and a list of chapter buttons. All chapters
+//! have the same width, however many events they contain.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
@@ -14,44 +14,43 @@ use crate::playback::Playback;
 use crate::session::Session;
 use crate::session::steps::Press;
 
-/// The id of the button "Next".
+/// The DOM ID of the Next button.
 pub(crate) const NEXT_BUTTON: &str = "next-button";
 
-/// Positions of the range between two chapters.
-const FINENESS: f64 = 1_000.0;
+/// The number of range input positions per chapter.
+const POSITIONS_PER_CHAPTER: f64 = 1_000.0;
 
 /// Context that handles Back before the first step, where the button is otherwise disabled.
 #[derive(Clone, Copy)]
 pub(crate) struct BackFromStart(pub(crate) Callback<()>);
 
-/// The bar.
+/// The playback controls for a session.
 #[component]
 pub(crate) fn PlaybackBar(
-    /// The run.
     session: Session,
-    /// What the chapters are called, from the first step to the debrief.
+    /// The chapter titles, from the first step to the debrief.
     #[prop(into)]
     chapters: Signal<Vec<String>>,
-    /// The fault tray is open.
+    /// Whether the fault tray is open.
     tray: RwSignal<bool>,
-    /// The reader wants the next step.
+    /// Called when the user presses Next.
     #[prop(into)]
     on_next: Callback<()>,
-    /// What the button for that says at a question.
+    /// The Next button's label while a question is open.
     #[prop(into)]
     ask_label: Signal<&'static str>,
-    /// What it says when every step has been shown.
+    /// The Next button's label after the last step.
     #[prop(default = "Next")]
     end_label: &'static str,
 ) -> impl IntoView {
     let press = Memo::new(move |_| session.next_press());
-    let leave = use_context::<BackFromStart>();
-    let back = move |_| match leave {
-        Some(BackFromStart(leave)) if session.step.get_untracked() == 0 => leave.run(()),
+    let back_from_start = use_context::<BackFromStart>();
+    let back = move |_| match back_from_start {
+        Some(BackFromStart(back_from_start)) if session.step.get_untracked() == 0 => back_from_start.run(()),
         _ => session.back(),
     };
-    let runs = move || press.get() == Press::Wait;
-    let waits = move || matches!(press.get(), Press::Ask | Press::Answer(_));
+    let is_running = move || press.get() == Press::Wait;
+    let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer(_));
     let next_label = move || match press.get() {
         Press::GoOn => "Continue",
         Press::Wait => "Running…",
@@ -67,7 +66,7 @@ pub(crate) fn PlaybackBar(
                     class="button"
                     type="button"
                     data-testid="back"
-                    disabled=move || session.step.get() == 0 && leave.is_none()
+                    disabled=move || session.step.get() == 0 && back_from_start.is_none()
                     on:click=back
                 >
                     <Icon name="back" />
@@ -78,11 +77,11 @@ pub(crate) fn PlaybackBar(
                     type="button"
                     id=NEXT_BUTTON
                     data-testid="next"
-                    data-running=move || runs().then_some("")
+                    data-running=move || is_running().then_some("")
                     data-walking=move || session.is_walking().then_some("")
-                    data-waits=move || waits().then_some("")
+                    data-waits=move || awaits_answer().then_some("")
                     data-by-hand=move || session.waits_for_hand(session.step.get()).then_some("")
-                    aria-disabled=move || runs().to_string()
+                    aria-disabled=move || is_running().to_string()
                     on:click=move |_| on_next.run(())
                 >
                     <span>{next_label}</span>
@@ -108,8 +107,8 @@ pub(crate) fn PlaybackBar(
             <Scrubber session=session chapters=chapters />
             <div class="transport-more">
                 {move || {
-                    let can_take_back = session.step.get() == 0 && session.before.read().is_some();
-                    if can_take_back {
+                    let has_previous_run = session.step.get() == 0 && session.before.read().is_some();
+                    if has_previous_run {
                         view! {
                             <button
                                 class="button"
@@ -155,17 +154,17 @@ pub(crate) fn PlaybackBar(
     }
 }
 
-/// What a key asks for that the bar offers as well.
-pub(crate) fn move_about(session: Session, wish: KeyAction) {
+/// Handles the playback and diagram-focus shortcuts, and ignores other actions.
+pub(crate) fn move_about/*=>handle_playback_key*/(session: Session, action: KeyAction) {
     let cursor = session.cursor.get_untracked();
-    match wish {
+    match action {
         KeyAction::Back => session.back(),
         KeyAction::NextEvent => session.show_event(cursor + 1),
         KeyAction::PreviousEvent => session.show_event(cursor.saturating_sub(1)),
         KeyAction::Play => session.toggle_playing(),
         KeyAction::First => session.show_step(0),
         KeyAction::Last => session.show_newest(),
-        KeyAction::Chapter(nth) => session.show_step(nth),
+        KeyAction::Chapter(step) => session.show_step(step),
         KeyAction::Picture => selection::focus_first(),
         _ => {}
     }
@@ -176,11 +175,11 @@ fn Scrubber(session: Session, chapters: Signal<Vec<String>>) -> impl IntoView {
     let n_stops = Memo::new(move |_| chapters.with(Vec::len).max(1));
     let position = Memo::new(move |_| position(session));
     let percent = move |stop: f64| format!("{:.3}%", 100.0 * stop / n_stops.get() as f64);
-    let spoken = move || {
+    let value_text = move || {
         let cursor = session.cursor.get();
         session.playback.with(|log| {
-            let here = cursor.checked_sub(1).and_then(|index| log.event(index));
-            let text = here.map_or("no events yet".to_owned(), narration::sentence);
+            let event = cursor.checked_sub(1).and_then(|index| log.event(index));
+            let text = event.map_or("no events yet".to_owned(), narration::sentence);
             format!("event {cursor} of {}: {text}", log.len())
         })
     };
@@ -188,7 +187,7 @@ fn Scrubber(session: Session, chapters: Signal<Vec<String>>) -> impl IntoView {
         let target = event.target().and_then(|target| target.dyn_into().ok());
         if let Some(range) = target.map(|input: web_sys::HtmlInputElement| input.value_as_number())
         {
-            session.show_event(event_at(session, range / FINENESS));
+            session.show_event(cursor_at(session, range / POSITIONS_PER_CHAPTER));
         }
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
@@ -213,10 +212,10 @@ fn Scrubber(session: Session, chapters: Signal<Vec<String>>) -> impl IntoView {
                 type="range"
                 class="scrubber-range"
                 aria-label="Position in the recording"
-                aria-valuetext=spoken
+                aria-valuetext=value_text
                 min="0"
-                max=move || n_stops.get() as f64 * FINENESS
-                prop:value=move || position.get() * FINENESS
+                max=move || n_stops.get() as f64 * POSITIONS_PER_CHAPTER
+                prop:value=move || position.get() * POSITIONS_PER_CHAPTER
                 on:input=on_input
                 on:keydown=on_key
             />
@@ -265,7 +264,7 @@ fn chapter(session: Session, n_stops: Memo<usize>, stop: usize, title: String) -
     .into_any()
 }
 
-/// Where the cursor is, in chapters: 2.5 is in the middle of the third step's events.
+/// The cursor's position in chapters. For example, 2.5 is halfway through the third step's events.
 fn position(session: Session) -> f64 {
     let (step, n_run) = (session.step.get(), session.n_run.get());
     if step > session.n_steps() {
@@ -279,18 +278,18 @@ fn position(session: Session) -> f64 {
     }
     let (start, end) = (session.end_of_step(step - 1), session.rest_of_step(step));
     let done = session.cursor.get().saturating_sub(start) as f64;
-    let share = if end > start { (done / (end - start) as f64).min(1.0) } else { 1.0 };
-    step as f64 - 1.0 + share
+    let fraction = if end > start { (done / (end - start) as f64).min(1.0) } else { 1.0 };
+    step as f64 - 1.0 + fraction
 }
 
-/// The number of events that such a position stands for.
-fn event_at(session: Session, position: f64) -> usize {
+/// Converts a position in chapters to a cursor.
+fn cursor_at(session: Session, position: f64) -> usize {
     untrack(|| {
         let n_run = session.n_run.get();
         let position = position.clamp(0.0, n_run as f64);
         let step = position.ceil().max(1.0) as usize;
         let (start, end) = (session.end_of_step(step - 1), session.end_of_step(step));
-        let share = position - (step as f64 - 1.0);
-        start + (share * end.saturating_sub(start) as f64).round() as usize
+        let fraction = position - (step as f64 - 1.0);
+        start + (fraction * end.saturating_sub(start) as f64).round() as usize
     })
 }

@@ -1,4 +1,4 @@
-//! Predict before you press: a question whose answer the run gives.
+//! A multiple-choice question that asks the learner to predict a step's outcome.
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
@@ -15,20 +15,19 @@ pub(crate) enum Grading {
     Ungraded,
 }
 
-/// A question before a step, and afterwards what each answer was worth.
+/// Shows a question before its step runs, and the explanation of each option afterward.
 #[component]
 pub(crate) fn PredictionCard(
-    /// The question.
     prediction: Prediction,
-    /// The option that is marked, before one is chosen.
+    /// The selected option, before it is submitted.
     picked: RwSignal<Option<usize>>,
-    /// The option chosen, once one is.
+    /// The submitted option, or [`NO_GUESS`] if the learner skipped the question.
     #[prop(into)]
     chosen: Signal<Option<usize>>,
     /// `None` until the step has run.
     #[prop(into)]
     grading: Signal<Option<Grading>>,
-    /// The reader has decided.
+    /// Called with the submitted option.
     #[prop(into)]
     on_answer: Callback<usize>,
 ) -> impl IntoView {
@@ -36,13 +35,13 @@ pub(crate) fn PredictionCard(
     let right = Memo::new(move |_| right_option.filter(|_| grading.get() == Some(Grading::Graded)));
     let is_ungraded = move || grading.get() == Some(Grading::Ungraded);
     let n_options = prediction.options.len();
-    let head = move || match (chosen.get(), right.get()) {
+    let heading = move || match (chosen.get(), right.get()) {
         (None, _) => "What will happen, and why?",
         _ if is_ungraded() => "Not graded: the run diverged from the script",
-        (Some(mine), None) if mine >= n_options => "Running…",
-        (Some(mine), Some(_)) if mine >= n_options => "Answer",
+        (Some(answer), None) if answer >= n_options => "Running…",
+        (Some(answer), Some(_)) if answer >= n_options => "Answer",
         (Some(_), None) => "Your prediction",
-        (Some(mine), Some(right)) if mine == right => "Correct",
+        (Some(answer), Some(right)) if answer == right => "Correct",
         (Some(_), Some(_)) => "Not quite",
     };
     let rows = prediction
@@ -69,7 +68,7 @@ pub(crate) fn PredictionCard(
         >
             <fieldset>
                 <legend>
-                    <span class="eyebrow">{head}</span>
+                    <span class="eyebrow">{heading}</span>
                     <span class="question" inner_html=prediction.question_html.clone()></span>
                 </legend>
                 {rows}
@@ -114,9 +113,9 @@ fn option_row(
     let explanation = option.explanation_html.clone();
     let state = move || match (right.get(), chosen.get()) {
         (Some(right), _) if right == index => "right",
-        (Some(_), Some(mine)) if mine == index => "wrong",
+        (Some(_), Some(answer)) if answer == index => "wrong",
         (Some(_), _) => "other",
-        (None, Some(mine)) if mine == index => "mine",
+        (None, Some(answer)) if answer == index => "mine",
         _ => "open",
     };
     let id = option_id(&prediction.id, index);
@@ -150,7 +149,7 @@ fn option_row(
     .into_any()
 }
 
-/// The id of an option's control on the page.
+/// The DOM ID of an option's radio button.
 pub(crate) fn option_id(question: &str, index: usize) -> String {
     format!("{question}-{index}")
 }

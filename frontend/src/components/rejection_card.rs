@@ -1,5 +1,5 @@
-//! The rejection card: what was presented, what was known, which rule decided, and what
-//! the same machine would have done without it.
+//! Explains a rejection: the value in the request, the value that the object had stored, the rule
+//! that compared them, and what the state machine would have done without that rule.
 
 use leptos::prelude::*;
 
@@ -8,17 +8,16 @@ use crate::components::inline_code::with_code;
 use crate::explain::Rejection;
 use crate::wording::capital;
 
-/// Why a request was refused, and what would have happened without the rule.
+/// Shows why a request was rejected, and what would have happened without the rule.
 #[component]
 pub fn RejectionCard(
-    /// The refusal.
     rejection: Rejection,
-    /// The reader wants to see the line that decided.
+    /// Called when the user clicks the source location. If omitted, the location is plain text.
     #[prop(into, optional)]
     on_source: Option<Callback<()>>,
 ) -> impl IntoView {
     let Rejection { title, presented, known, meaning, without, decided_by, .. } = rejection;
-    let place = decided_by.map(|decided_by| {
+    let location = decided_by.map(|decided_by| {
         let file = decided_by.file.rsplit('/').next().unwrap_or(&decided_by.file).to_owned();
         format!("{file}:{}", decided_by.line)
     });
@@ -38,13 +37,13 @@ pub fn RejectionCard(
                 })}
                 <dt>"Paper"</dt>
                 <dd>{meaning.paper}" "<CaseLink case=meaning.case /></dd>
-                {place.map(|place| view! {
+                {location.map(|location| view! {
                     <dt>"Decided in"</dt>
                     <dd>{match on_source {
                         Some(on_source) => view! {
-                            <button type="button" class="link-button mono" on:click=move |_| on_source.run(())>{place}</button>
+                            <button type="button" class="link-button mono" on:click=move |_| on_source.run(())>{location}</button>
                         }.into_any(),
-                        None => view! { <span class="mono">{place}</span> }.into_any(),
+                        None => view! { <span class="mono">{location}</span> }.into_any(),
                     }}</dd>
                 })}
             </dl>

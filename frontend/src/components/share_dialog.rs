@@ -1,4 +1,4 @@
-//! What can be taken along from a page: its scene in a link, the picture, what happened.
+//! Sharing and export: a link to the scenario, images of the diagram, and the event log.
 
 use leptos::prelude::*;
 use lessons::script::Script;
@@ -17,27 +17,25 @@ use crate::playback::Playback;
 use crate::sharing::link::LENGTH_SAFE;
 use crate::sharing::{file, image, link, mermaid, recording};
 
-/// A scene as it is shown.
+/// A scenario and the position at which a shared link opens it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Shown {
-    /// What is played.
+pub(crate) struct Shown/*=>SharedScenario*/ {
     pub(crate) script: Script,
-    /// Under which rules.
+    /// The name of the selected variant.
     pub(crate) variant: String,
-    /// After how many steps.
+    /// The number of steps to run on opening.
     pub(crate) step: usize,
 }
 
-/// The same behind a button, for pages with something else in their middle.
+/// A Share button that opens [`SharePanel`] in a dialog.
 #[component]
 pub(crate) fn Share(
-    /// The lab.
     #[prop(into)]
     lab_view: LabView,
-    /// What it shows, in a few words.
+    /// A short title for the exports and their file names.
     #[prop(into)]
     title: Signal<String>,
-    /// As in [`TakeAlong`].
+    /// See [`SharePanel`].
     #[prop(optional_no_strip)]
     scenario: Option<Signal<Shown>>,
 ) -> impl IntoView {
@@ -57,16 +55,15 @@ pub(crate) fn Share(
     }
 }
 
-/// The links and the files.
+/// The share link, embed code and export buttons.
 #[component]
-pub(crate) fn TakeAlong(
-    /// The lab.
+pub(crate) fn TakeAlong/*=>SharePanel*/(
     #[prop(into)]
     lab_view: LabView,
-    /// What it shows, in a few words.
+    /// A short title for the exports and their file names.
     #[prop(into)]
     title: Signal<String>,
-    /// The scene; nothing where a program of somebody's own acts, which no script has.
+    /// The scenario to link to. `None` if the user's own program, not a script, drives the lab.
     #[prop(optional_no_strip)]
     scenario: Option<Signal<Shown>>,
 ) -> impl IntoView {
@@ -82,19 +79,19 @@ pub(crate) fn TakeAlong(
             fragment.try_set(encoded);
         });
     });
-    let said = RwSignal::new("");
-    let save = move |ending: &'static str, kind: &'static str, bytes: &[u8]| {
+    let status = RwSignal::new("");
+    let save = move |extension: &'static str, mime_type: &'static str, bytes: &[u8]| {
         let name = file::name_of(&title.get_untracked());
-        file::save(&format!("{name}.{ending}"), kind, bytes);
-        said.set("");
+        file::save(&format!("{name}.{extension}"), mime_type, bytes);
+        status.set("");
     };
-    let no_picture =
+    let image_error =
         "The image could not be exported. Make sure that the diagram is visible, then try again.";
     let on_svg = Callback::new(move |()| {
         let fragment = fragment.read_untracked();
         match image::svg(&title.get_untracked(), fragment.as_deref()) {
             Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
-            None => said.set(no_picture),
+            None => status.set(image_error),
         }
     });
     let on_png = Callback::new(move |()| {
@@ -102,37 +99,37 @@ pub(crate) fn TakeAlong(
             let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
             match image::png(&title, fragment.as_deref()).await {
                 Some(bytes) => save("png", "image/png", &bytes),
-                None => said.set(no_picture),
+                None => status.set(image_error),
             }
         });
     });
-    let of_log = move |ending: &'static str, kind, write: fn(&str, &Playback) -> String| {
+    let export_log = move |extension: &'static str, mime_type, write: fn(&str, &Playback) -> String| {
         Callback::new(move |()| {
             let text = lab_view.playback.with_untracked(|log| write(&title.get_untracked(), log));
-            save(ending, kind, text.as_bytes());
+            save(extension, mime_type, text.as_bytes());
         })
     };
-    let on_recording = of_log("json", "application/json", recording_of);
-    let on_transcript = of_log("transcript.txt", "text/plain;charset=utf-8", transcript);
-    let on_mermaid = of_log("mmd", "text/plain;charset=utf-8", sequence);
+    let on_recording = export_log("json", "application/json", recording_json);
+    let on_transcript = export_log("transcript.txt", "text/plain;charset=utf-8", transcript);
+    let on_mermaid = export_log("mmd", "text/plain;charset=utf-8", sequence_diagram);
     let on_script = Callback::new(move |()| {
         if let Some(scenario) = scenario {
             let text = scenario.with_untracked(|scenario| scenario.script.to_string());
             save("txt", "text/plain;charset=utf-8", text.as_bytes());
         }
     });
-    let file = |name: &'static str, label: &'static str, what: &'static str, save: Callback<()>| {
+    let file = |name: &'static str, label: &'static str, description: &'static str, save: Callback<()>| {
         view! {
             <li>
                 <button class="chip" type="button" data-testid=format!("save-{name}") on:click=move |_| save.run(())>
                     {label}
                 </button>
-                <span class="small soft">{what}</span>
+                <span class="small soft">{description}</span>
             </li>
         }
     };
-    let has_scene = scenario.is_some();
-    let picture = match has_scene {
+    let has_scenario = scenario.is_some();
+    let png_description = match has_scenario {
         true => "The diagram, and the timeline if open. Can be imported into the sandbox.",
         false => "The diagram, and the timeline if open.",
     };
@@ -145,75 +142,75 @@ pub(crate) fn TakeAlong(
             })}
             <h2>"Export"</h2>
             <ul class="files">
-                {has_scene
+                {has_scenario
                     .then(|| file("script", "Script", "The scenario's commands, to edit and run.", on_script))}
-                {file("png", "PNG image", picture, on_png)}
+                {file("png", "PNG image", png_description, on_png)}
                 {file("svg", "SVG image", "The same image as a vector graphic.", on_svg)}
                 {file("recording", "Recording", "The event log. Replays on any Fencepost deployment.", on_recording)}
                 {file("transcript", "Transcript", "One sentence per event, in plain text.", on_transcript)}
                 {file("mermaid", "Mermaid", "A sequence diagram for Markdown.", on_mermaid)}
             </ul>
-            <p class="small" role="status">{said}</p>
+            <p class="small" role="status">{status}</p>
         </section>
     }
 }
 
-fn recording_of(title: &str, log: &Playback) -> String {
+fn recording_json(title: &str, log: &Playback) -> String {
     recording::write(title, log.events())
 }
 
-fn sequence(_: &str, log: &Playback) -> String {
+fn sequence_diagram(_: &str, log: &Playback) -> String {
     mermaid::diagram(log.events())
 }
 
 fn transcript(title: &str, log: &Playback) -> String {
     let start_ms = log.start_ms();
-    // As in the lanes: each node has a clock of its own, and none of them runs back here.
+    // Use the timeline's times, which are monotonic even though each node has its own clock.
     let times_ms = log.tracks().times_ms.iter();
-    let mut has_begun = false;
+    let mut has_started = false;
     let lines = log.events().zip(times_ms).filter_map(|(event, at_ms)| {
-        has_begun |= matches!(event.node, NodeId::Client(_));
-        // Under which rules it begins, the script says.
-        let is_worth_it = has_begun || !matches!(event.kind, TraceKind::RulesChanged { .. });
-        let passed_s = at_ms.saturating_sub(start_ms) as f64 / 1_000.0;
-        is_worth_it.then(|| format!("{passed_s:>9.3} s  {}\n", narration::sentence(event)))
+        has_started |= matches!(event.node, NodeId::Client(_));
+        // Omit the initial rule changes, which the script already lists.
+        let is_included = has_started || !matches!(event.kind, TraceKind::RulesChanged { .. });
+        let elapsed_s = at_ms.saturating_sub(start_ms) as f64 / 1_000.0;
+        is_included.then(|| format!("{elapsed_s:>9.3} s  {}\n", narration::sentence(event)))
     });
     format!("{title}\n\n{}", lines.collect::<String>())
 }
 
-/// The link, and the line that puts it into another page.
+/// The share link and the `<iframe>` code that embeds it.
 #[component]
 fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl IntoView {
-    let own = window().location().origin().unwrap_or_default();
-    let is_local = is_local(&own);
-    let copy = RwSignal::new(storage::deployment_url().filter(|_| is_local).unwrap_or(own));
-    let has_copy = move || !is_local || !self::is_local(&copy.read());
-    let address = move |page: &str| {
-        fragment.read().as_ref().map(|fragment| format!("{}/{page}#{fragment}", copy.read()))
+    let origin = window().location().origin().unwrap_or_default();
+    let is_local = is_local(&origin);
+    let base_url = RwSignal::new(storage::deployment_url().filter(|_| is_local).unwrap_or(origin));
+    let is_shareable = move || !is_local || !self::is_local(&base_url.read());
+    let page_url = move |page: &str| {
+        fragment.read().as_ref().map(|fragment| format!("{}/{page}#{fragment}", base_url.read()))
     };
-    let link = Memo::new(move |_| address("lab"));
-    let frame = Memo::new(move |_| {
+    let link = Memo::new(move |_| page_url("lab"));
+    let embed_code = Memo::new(move |_| {
         let title = title.get().replace('&', "&amp;").replace('"', "&quot;");
-        address("embed").map(|address| {
-            let address = address.replace('&', "&amp;");
+        page_url("embed").map(|url| {
+            let url = url.replace('&', "&amp;");
             format!(
-                "<iframe src=\"{address}\" title=\"{title}\" width=\"720\" height=\"520\" style=\"max-width:100%;border:0\" loading=\"lazy\"></iframe>"
+                "<iframe src=\"{url}\" title=\"{title}\" width=\"720\" height=\"520\" style=\"max-width:100%;border:0\" loading=\"lazy\"></iframe>"
             )
         })
     });
     let field = RwSignal::new(String::new());
-    let on_copy = move |event: web_sys::SubmitEvent| {
+    let on_submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
-        if let Some(address) = whole_address(&field.get_untracked()) {
-            storage::set_deployment_url(&address);
-            copy.set(address);
+        if let Some(url) = normalize_url(&field.get_untracked()) {
+            storage::set_deployment_url(&url);
+            base_url.set(url);
         }
     };
     view! {
         <h2>"Share a link"</h2>
         <p class="small soft">"The link contains the whole scenario and opens at this step. Recipients get their own \
          copy."</p>
-        <Copied text=link name="link" />
+        <CopyField text=link name="link" />
         {move || {
             let length = link.read().as_ref().map_or(0, String::len);
             (length > LENGTH_SAFE)
@@ -229,8 +226,8 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
                     }
                 })
         }}
-        <Show when=move || !has_copy()>
-            <form class="copy-address" on:submit=on_copy data-testid="copy-address">
+        <Show when=move || !is_shareable()>
+            <form class="copy-address" on:submit=on_submit data-testid="copy-address">
                 <label>
                     "This link points to localhost, so it works only on your computer. To share \
                      it, enter the URL of a deployment that others can reach."
@@ -248,13 +245,13 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
         <h2>"Embed"</h2>
         <p class="small soft">"Paste this HTML into your page. Readers can step through the scenario, simulated in \
          their browser."</p>
-        <Copied text=frame name="frame" />
+        <CopyField text=embed_code name="frame" />
     }
 }
 
-/// A text to be copied, in one line.
+/// A read-only text field with a Copy button.
 #[component]
-fn Copied(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
+fn CopyField(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
     let select = |event: web_sys::FocusEvent| {
         let field: web_sys::HtmlInputElement = event_target(&event);
         field.select();
@@ -277,13 +274,13 @@ fn Copied(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
     }
 }
 
-/// Whether nobody but this machine can open an address.
-fn is_local(address: &str) -> bool {
-    ["://localhost", "://127.", "://[::1]"].iter().any(|host| address.contains(host))
+/// Whether `url` points to a loopback address, which works only on this computer.
+fn is_local(url: &str) -> bool {
+    ["://localhost", "://127.", "://[::1]"].iter().any(|host| url.contains(host))
 }
 
-/// What somebody typed as the address of a copy.
-fn whole_address(typed: &str) -> Option<String> {
+/// Normalizes a deployment URL that the user typed, defaulting to HTTPS. `None` if it is invalid.
+fn normalize_url(typed: &str) -> Option<String> {
     let typed = typed.trim();
     let (scheme, host) = typed.split_once("://").unwrap_or(("https", typed));
     let host = host.trim_end_matches('/');
@@ -298,11 +295,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_address_of_a_copy_is_put_right() {
-        assert_eq!(whole_address(" x.workers.dev/ ").as_deref(), Some("https://x.workers.dev"));
-        assert_eq!(whole_address("http://10.0.0.7:8787").as_deref(), Some("http://10.0.0.7:8787"));
+    fn deployment_url_is_normalized_or_rejected() {
+        assert_eq!(normalize_url(" x.workers.dev/ ").as_deref(), Some("https://x.workers.dev"));
+        assert_eq!(normalize_url("http://10.0.0.7:8787").as_deref(), Some("http://10.0.0.7:8787"));
         for bad in ["", "https://", "a b", "x\"><b", "javascript://x"] {
-            assert_eq!(whole_address(bad), None, "{bad}");
+            assert_eq!(normalize_url(bad), None, "{bad}");
         }
         assert!(is_local("http://127.0.0.1:8787") && !is_local("https://x.workers.dev"));
     }

@@ -18,20 +18,20 @@ use crate::explain::excerpt::{Excerpt, excerpt};
 use crate::loading::await_into;
 
 thread_local! {
-    /// Files fetched so far; they do not change while the page lives.
+    /// Fetched files by URL. They do not change during the page's lifetime.
     static FILES: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
 }
 
 /// Shows the code that decided an event.
 #[component]
 pub fn Source(
-    /// The line that decided; `None` when the event was not decided by a rule.
+    /// The deciding source location, or `None` if no rule decided the event.
     #[prop(into)]
     decided_by: Signal<Option<DecidedBy>>,
 ) -> impl IntoView {
     let url = Memo::new(move |_| decided_by.get().map(|decided_by| source_url(&decided_by.file)));
     let file = RwSignal::new(None);
-    let ask = move |url: Option<String>| {
+    let load = move |url: Option<String>| {
         if let Some(url) = url {
             await_into(file, async move {
                 let text = fetch(&url).await;
@@ -39,7 +39,7 @@ pub fn Source(
             });
         }
     };
-    Effect::new(move |_| ask(url.get()));
+    Effect::new(move |_| load(url.get()));
     let panel = NodeRef::<Div>::new();
     Effect::new(move |_| {
         decided_by.track();
@@ -60,14 +60,14 @@ pub fn Source(
                     }
                     .into_any();
                 };
-                // What arrives late, when another file is wanted, is not for this event.
-                let arrived = file.get().filter(|(arrived, _)| Some(arrived) == url.get().as_ref());
-                match arrived {
+                // Ignore a late response for a file that is no longer selected.
+                let loaded = file.get().filter(|(loaded_url, _)| Some(loaded_url) == url.get().as_ref());
+                match loaded {
                     None => view! { <p class="panel-empty" aria-busy="true">"Loading the source…"</p> }.into_any(),
-                    Some((_, Err(problem))) => view! {
+                    Some((_, Err(error))) => view! {
                         <p class="panel-empty">
-                            {format!("Could not load {} ({problem}). ", decided_by.file)}
-                            <button type="button" class="link-button" on:click=move |_| ask(url.get_untracked())>"Try again"</button>
+                            {format!("Could not load {} ({error}). ", decided_by.file)}
+                            <button type="button" class="link-button" on:click=move |_| load(url.get_untracked())>"Try again"</button>
                         </p>
                     }
                     .into_any(),
@@ -79,16 +79,16 @@ pub fn Source(
 }
 
 async fn fetch(url: &str) -> Result<String, String> {
-    if let Some(known) = FILES.with_borrow(|files| files.get(url).cloned()) {
-        return Ok(known);
+    if let Some(cached) = FILES.with_borrow(|files| files.get(url).cloned()) {
+        return Ok(cached);
     }
-    let no_network = |_| "network error".to_owned();
-    let response = JsFuture::from(window().fetch_with_str(url)).await.map_err(no_network)?;
-    let response: web_sys::Response = response.dyn_into().map_err(no_network)?;
+    let network_error = |_| "network error".to_owned();
+    let response = JsFuture::from(window().fetch_with_str(url)).await.map_err(network_error)?;
+    let response: web_sys::Response = response.dyn_into().map_err(network_error)?;
     if !response.ok() {
         return Err(format!("HTTP {}", response.status()));
     }
-    let text = JsFuture::from(response.text().map_err(no_network)?).await.map_err(no_network)?;
+    let text = JsFuture::from(response.text().map_err(network_error)?).await.map_err(network_error)?;
     let text = text.as_string().unwrap_or_default();
     FILES.with_borrow_mut(|files| files.insert(url.to_owned(), text.clone()));
     Ok(text)
@@ -101,14 +101,14 @@ fn draw(decided_by: &DecidedBy, text: &str) -> AnyView {
         let message = format!("This release's {file} has no rule named {rule}.");
         return view! { <p class="panel-empty">{message}</p> }.into_any();
     };
-    let place = format!("{file}:{}", condition.start() + 1);
+    let location = format!("{file}:{}", condition.start() + 1);
     let rows = function.map(|index| {
-        let is_lit = condition.contains(&index);
+        let is_highlighted = condition.contains(&index);
         let html = line_html(lines[index].get(margin..).unwrap_or(""), RUST);
         view! {
-            <span class="code-line" class:lit=is_lit>
+            <span class="code-line" class:lit=is_highlighted>
                 <span class="code-number" aria-hidden="true">{index + 1}</span>
-                {is_lit.then(|| view! { <span class="sr-only">"Deciding line: "</span> })}
+                {is_highlighted.then(|| view! { <span class="sr-only">"Deciding line: "</span> })}
                 <span inner_html=html></span>
             </span>
         }
@@ -116,7 +116,7 @@ fn draw(decided_by: &DecidedBy, text: &str) -> AnyView {
     let rows = rows.collect_view();
     view! {
         <p class="source-rule">
-            "Decided by rule "<code>{rule.clone()}</code>" in "<span class="mono">{place}</span>
+            "Decided by rule "<code>{rule.clone()}</code>" in "<span class="mono">{location}</span>
         </p>
         <div class="source-scroll" tabindex="0" role="region" aria-label="Handler source code">
             <pre class="code">{rows}</pre>

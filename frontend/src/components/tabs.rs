@@ -1,27 +1,26 @@
-//! A row of tabs, as the pattern of the ARIA authoring guide has it.
+//! A tab list that follows the ARIA Authoring Practices tabs pattern.
 
 use leptos::prelude::*;
 
 use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::scroll;
 
-/// One tab: its id, and the word on it.
+/// A tab's ID and label.
 pub(crate) type Tab = (&'static str, &'static str);
 
-/// The row; the panels are the caller's, with the ids `panel-{id}`.
+/// Renders the tab list. The caller renders the panels, with the IDs `panel-{id}`.
 #[component]
 pub(crate) fn Tabs(
-    /// What the row is for.
+    /// The accessible name of the tab list.
     label: &'static str,
-    /// The tabs.
     tabs: &'static [Tab],
-    /// Which one is open.
+    /// The ID of the selected tab.
     selected: RwSignal<&'static str>,
 ) -> impl IntoView {
-    // The one that the keyboard gets to: with none open it is the first.
-    let reached = move || tabs.iter().position(|tab| tab.0 == selected.get()).unwrap_or(0);
+    // Roving tabindex: only the selected tab is in the tab order, or the first if none is selected.
+    let tab_stop = move || tabs.iter().position(|tab| tab.0 == selected.get()).unwrap_or(0);
     let on_key = move |event: web_sys::KeyboardEvent| {
-        let index = untrack(reached);
+        let index = untrack(tab_stop);
         let next = match event.key().as_str() {
             "ArrowRight" => (index + 1) % tabs.len(),
             "ArrowLeft" => (index + tabs.len() - 1) % tabs.len(),
@@ -39,7 +38,7 @@ pub(crate) fn Tabs(
             {tabs
                 .iter()
                 .enumerate()
-                .map(|(index, &(id, word))| {
+                .map(|(index, &(id, text))| {
                     view! {
                         <button
                             type="button"
@@ -47,17 +46,17 @@ pub(crate) fn Tabs(
                             id=format!("tab-{id}")
                             aria-controls=format!("panel-{id}")
                             aria-selected=move || (selected.get() == id).to_string()
-                            tabindex=move || if reached() == index { 0 } else { -1 }
+                            tabindex=move || if tab_stop() == index { 0 } else { -1 }
                             on:click=move |event| {
                                 selected.set(id);
-                                // Whoever has a pointer goes on with the keys of the page, and not
-                                // with those of this row.
+                                // After a pointer click, focus the panel so that the arrow keys
+                                // control the page instead of the tab list.
                                 if event.detail() > 0 {
                                     scroll::after_paint(move || focus_in_place(&format!("panel-{id}")));
                                 }
                             }
                         >
-                            {word}
+                            {text}
                         </button>
                     }
                 })

@@ -1,8 +1,8 @@
-//! The lanes: the whole log as a space-time diagram, with the cursor in it.
+//! The timeline: the event log as a space-time diagram, with one lane per node.
 //!
-//! The box scrolls like any other; the drawing inside it is only as wide as what can be
-//! seen, so that ten thousand events cost no more than a hundred. A click or a drag goes
-//! to that event, and so do the arrow keys while the diagram has the focus.
+//! The container scrolls natively, but the SVG is virtualized: it covers only the viewport, so ten
+//! thousand events render as cheaply as a hundred. Clicking or dragging moves the cursor, as do the
+//! arrow keys while the timeline has focus.
 
 use leptos::ev;
 use leptos::html::Div;
@@ -17,20 +17,20 @@ use crate::wording::{names_itself, role, title};
 
 pub(crate) mod drawing;
 
-/// How far the diagram can be stretched.
+/// The limits of the horizontal zoom.
 const ZOOM_MIN: f64 = 1.0;
 const ZOOM_MAX: f64 = 16.0;
 
 /// The space-time diagram of the whole log.
 #[component]
 pub fn Timeline(
-    /// The log.
+    /// The event log.
     #[prop(into)]
     playback: Signal<Playback>,
-    /// How many events have happened.
+    /// The number of events played so far.
     #[prop(into)]
     cursor: Signal<usize>,
-    /// The reader wants to go there.
+    /// Called with the cursor position that the user selects.
     #[prop(into)]
     on_seek: Callback<usize>,
     /// Called with the ID of a clicked message.
@@ -54,15 +54,15 @@ pub fn Timeline(
         let (width, _) = size.get();
         playback.with(|log| Scale::new(log.tracks(), axis.get(), width, zoom.get()))
     });
-    let picture = Memo::new(move |_| {
+    let layout = Memo::new(move |_| {
         let (width, height) = size.get();
         let view = View { from_x: from_x.get(), width, height: height - 2.0 };
         let cursor = cursor.get();
         playback.with(|log| scale.with(|scale| geometry::picture(log, scale, view, cursor)))
     });
-    follow_cursor(scroller, picture, size, from_x);
+    follow_cursor(scroller, layout, size, from_x);
     let total_width = move || format!("width:{:.0}px", scale.with(|scale| scale.width));
-    let height = move || picture.with(|picture| picture.height);
+    let height = move || layout.with(|layout| layout.height);
     let view_box = move || {
         let (width, _) = size.get();
         format!("{:.1} 0 {width:.1} {:.1}", from_x.get(), height())
@@ -73,23 +73,23 @@ pub fn Timeline(
         Some(scale.with_untracked(|scale| scale.cursor_at(x)))
     };
     let seek = move |event: &web_sys::PointerEvent| {
-        if let Some(wanted) = cursor_at(f64::from(event.client_x()))
-            && wanted != cursor.get_untracked()
+        if let Some(target) = cursor_at(f64::from(event.client_x()))
+            && target != cursor.get_untracked()
         {
-            on_seek.run(wanted);
+            on_seek.run(target);
         }
     };
     let message_at = move |event: &web_sys::PointerEvent| {
         let frame = scroller.get_untracked()?.get_bounding_client_rect();
         let x = f64::from(event.client_x()) - frame.left() + from_x.get_untracked();
         let y = f64::from(event.client_y()) - frame.top();
-        picture.with_untracked(|picture| picture.message_at(x, y).map(ToString::to_string))
+        layout.with_untracked(|layout| layout.message_at(x, y).map(ToString::to_string))
     };
     // The message under the pointer. Dragging off its line turns the click into a seek.
-    let pointed = RwSignal::new(None::<String>);
+    let hovered = RwSignal::new(None::<String>);
     let on_down = move |event: web_sys::PointerEvent| {
-        pointed.set(message_at(&event));
-        if event.button() == 0 && pointed.read_untracked().is_none() {
+        hovered.set(message_at(&event));
+        if event.button() == 0 && hovered.read_untracked().is_none() {
             seek(&event);
         }
     };
@@ -99,31 +99,31 @@ pub fn Timeline(
         }
         let message = message_at(&event);
         if event.buttons() != 1 {
-            pointed.set(message);
-        } else if message.is_none() || message != pointed.get_untracked() {
-            pointed.set(None);
+            hovered.set(message);
+        } else if message.is_none() || message != hovered.get_untracked() {
+            hovered.set(None);
             seek(&event);
         }
     };
     let on_click = move |_| {
-        if let Some(id) = pointed.get_untracked() {
+        if let Some(id) = hovered.get_untracked() {
             on_open.run(id);
         }
     };
     let on_key = move |event: ev::KeyboardEvent| {
-        let (now, last) = (cursor.get_untracked(), playback.with_untracked(Playback::len));
-        let wanted = match event.key().as_str() {
-            "ArrowLeft" => now.saturating_sub(1),
-            "ArrowRight" => (now + 1).min(last),
-            "PageUp" => now.saturating_sub(10),
-            "PageDown" => (now + 10).min(last),
+        let (current, last) = (cursor.get_untracked(), playback.with_untracked(Playback::len));
+        let target = match event.key().as_str() {
+            "ArrowLeft" => current.saturating_sub(1),
+            "ArrowRight" => (current + 1).min(last),
+            "PageUp" => current.saturating_sub(10),
+            "PageDown" => (current + 10).min(last),
             "Home" => 0,
             "End" => last,
             _ => return,
         };
         event.prevent_default();
         event.stop_propagation();
-        on_seek.run(wanted);
+        on_seek.run(target);
     };
     let value_text = move || {
         let cursor = cursor.get();
@@ -135,7 +135,7 @@ pub fn Timeline(
             <div class="lanes-body">
                 <div class="lanes-names" style=move || format!("height:{:.0}px", height())>
                     <Controls axis zoom />
-                    <Names playback picture />
+                    <Names playback layout />
                 </div>
                 <div
                     class="lanes-scroll"
@@ -156,7 +156,7 @@ pub fn Timeline(
                     on:pointerdown=on_down
                     on:pointermove=on_move
                     on:click=on_click
-                    class:over-message=move || pointed.read().is_some()
+                    class:over-message=move || hovered.read().is_some()
                 >
                     <div class="lanes-width" style=total_width>
                         <svg
@@ -178,7 +178,7 @@ pub fn Timeline(
                             {move || {
                                 let (width, _) = size.get_untracked();
                                 let (left, cursor) = (from_x.get_untracked(), cursor.get_untracked());
-                                picture.with(|picture| drawing::draw(picture, left, width, cursor))
+                                layout.with(|layout| drawing::draw(layout, left, width, cursor))
                             }}
                         </svg>
                     </div>
@@ -194,11 +194,11 @@ pub fn Timeline(
 /// Scrolls so that the cursor stays in view.
 fn follow_cursor(
     scroller: NodeRef<Div>,
-    picture: Memo<Picture>,
+    layout: Memo<Picture>,
     size: RwSignal<(f64, f64)>,
     from_x: RwSignal<f64>,
 ) {
-    let cursor_x = Memo::new(move |_| picture.with(|picture| picture.cursor_x));
+    let cursor_x = Memo::new(move |_| layout.with(|layout| layout.cursor_x));
     Effect::new(move |_| {
         let x = cursor_x.get();
         let (width, left) = (size.get_untracked().0, from_x.get_untracked());
@@ -206,18 +206,18 @@ fn follow_cursor(
             return;
         }
         if let Some(scroller) = scroller.get_untracked() {
-            let wanted = if x < left + 40.0 { x - width * 0.3 } else { x - width * 0.7 };
-            scroller.set_scroll_left(wanted.max(0.0) as i32);
+            let target = if x < left + 40.0 { x - width * 0.3 } else { x - width * 0.7 };
+            scroller.set_scroll_left(target.max(0.0) as i32);
             from_x.set(f64::from(scroller.scroll_left()));
         }
     });
 }
 
-/// The names at the left, each at the height of its lane.
+/// The node names on the left, each aligned with its lane.
 #[component]
-fn Names(playback: Signal<Playback>, picture: Memo<Picture>) -> impl IntoView {
+fn Names(playback: Signal<Playback>, layout: Memo<Picture>) -> impl IntoView {
     let names = Memo::new(move |_| {
-        let rows = picture.with(|picture| picture.rows.clone());
+        let rows = layout.with(|layout| layout.rows.clone());
         playback.with(|log| {
             let titles = log.tracks().lanes.iter().map(|node| {
                 let kind = node.object_kind();
@@ -231,10 +231,10 @@ fn Names(playback: Signal<Playback>, picture: Memo<Picture>) -> impl IntoView {
             titles.zip(rows).collect::<Vec<_>>()
         })
     });
-    // Two lines of words need so much.
+    // A name takes two lines only if the lanes are at least 34 pixels apart.
     let is_tight = Memo::new(move |_| {
-        picture.with(|picture| {
-            let mut rows = picture.rows.clone();
+        layout.with(|layout| {
+            let mut rows = layout.rows.clone();
             rows.retain(|y| *y > 0.0);
             rows.sort_by(f64::total_cmp);
             rows.windows(2).any(|pair| pair[1] - pair[0] < 34.0)
@@ -243,9 +243,9 @@ fn Names(playback: Signal<Playback>, picture: Memo<Picture>) -> impl IntoView {
     move || {
         let all = names.get().into_iter().filter(|(_, y)| *y > 0.0);
         all.map(|((kind, name), y)| {
-            let whole = name.clone();
+            let full_name = name.clone();
             view! {
-                <div class="lane-name" class:tight=is_tight style=format!("top:{y:.1}px") title=whole>
+                <div class="lane-name" class:tight=is_tight style=format!("top:{y:.1}px") title=full_name>
                     {kind.map(|kind| view! { <span class="lane-kind">{kind} " "</span> })}
                     {name}
                 </div>
@@ -255,7 +255,7 @@ fn Names(playback: Signal<Playback>, picture: Memo<Picture>) -> impl IntoView {
     }
 }
 
-/// What x means, and how far apart things stand.
+/// The axis mode and zoom controls.
 #[component]
 fn Controls(axis: RwSignal<Axis>, zoom: RwSignal<f64>) -> impl IntoView {
     let choice = move |value: Axis, label: &'static str| {
@@ -273,16 +273,16 @@ fn Controls(axis: RwSignal<Axis>, zoom: RwSignal<f64>) -> impl IntoView {
     let zoom_by = move |factor: f64| {
         zoom.update(|zoom| *zoom = (*zoom * factor).clamp(ZOOM_MIN, ZOOM_MAX));
     };
-    let is_least = move || zoom.get() <= ZOOM_MIN;
-    let is_most = move || zoom.get() >= ZOOM_MAX;
+    let is_min_zoom = move || zoom.get() <= ZOOM_MIN;
+    let is_max_zoom = move || zoom.get() >= ZOOM_MAX;
     view! {
         <div class="lanes-controls" role="group" aria-label="Axis">
             <span class="lanes-segments">
                 {choice(Axis::Time, "time")}
                 {choice(Axis::Order, "order")}
             </span>
-            <button type="button" class="lanes-zoom" aria-label="Zoom out" disabled=is_least on:click=move |_| zoom_by(1.0 / 1.6)>"−"</button>
-            <button type="button" class="lanes-zoom" aria-label="Zoom in" disabled=is_most on:click=move |_| zoom_by(1.6)>"+"</button>
+            <button type="button" class="lanes-zoom" aria-label="Zoom out" disabled=is_min_zoom on:click=move |_| zoom_by(1.0 / 1.6)>"−"</button>
+            <button type="button" class="lanes-zoom" aria-label="Zoom in" disabled=is_max_zoom on:click=move |_| zoom_by(1.6)>"+"</button>
         </div>
     }
 }

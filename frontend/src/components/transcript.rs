@@ -1,6 +1,6 @@
-//! The log as sentences: the full twin of the stage, with the same cursor.
+//! The event log as sentences: a complete text alternative to the diagram, with the same cursor.
 //!
-//! Of a long log only the part around the cursor is in the page; buttons lead on.
+//! A long log renders only a window around the cursor, with buttons for earlier and later events.
 
 use leptos::html::Ol;
 use leptos::prelude::*;
@@ -12,10 +12,10 @@ use crate::narration;
 use crate::playback::Playback;
 use crate::wording::title;
 
-/// How many sentences are in the page at once.
-const SHOWN_MAX: usize = 240;
+/// The maximum number of events rendered at once.
+const WINDOW_LEN: usize = 240;
 
-/// One line.
+/// One event in the transcript.
 #[derive(Clone, Debug, PartialEq)]
 struct Line {
     index: usize,
@@ -25,40 +25,40 @@ struct Line {
     class: &'static str,
 }
 
-/// The log as sentences, with the same cursor as every picture.
+/// Lists the events as sentences. Clicking one moves the cursor to it.
 #[component]
 pub fn Transcript(
-    /// The log.
+    /// The event log.
     #[prop(into)]
     playback: Signal<Playback>,
-    /// How many events have happened.
+    /// The number of events played so far.
     #[prop(into)]
     cursor: Signal<usize>,
-    /// The reader wants to go there.
+    /// Called with the cursor position that the user selects.
     #[prop(into)]
     on_seek: Callback<usize>,
-    /// The transcript can be seen: what is hidden has no place to scroll to.
+    /// Whether the transcript is visible. A hidden list cannot be scrolled to the cursor.
     #[prop(into)]
     is_shown: Signal<bool>,
 ) -> impl IntoView {
     let list = NodeRef::<Ol>::new();
-    // The part moves in steps, so that most steps of the cursor leave it alone.
-    let part = Memo::new(move |_| {
-        let middle = cursor.get() / (SHOWN_MAX / 4) * (SHOWN_MAX / 4);
-        let from = middle.saturating_sub(SHOWN_MAX / 2);
+    // The window moves a quarter of its length at a time, so most cursor moves do not change it.
+    let range = Memo::new(move |_| {
+        let middle = cursor.get() / (WINDOW_LEN / 4) * (WINDOW_LEN / 4);
+        let from = middle.saturating_sub(WINDOW_LEN / 2);
         let len = playback.with(Playback::len);
-        (from, (from + SHOWN_MAX).min(len))
+        (from, (from + WINDOW_LEN).min(len))
     });
     let lines = Memo::new(move |_| {
-        let (from, to) = part.get();
+        let (from, to) = range.get();
         playback.with(|log| (from..to).filter_map(|index| line(log, index)).collect::<Vec<_>>())
     });
     Effect::new(move |_| {
-        let here = cursor.get();
+        let position = cursor.get();
         lines.track();
         if let (true, Some(list)) = (is_shown.get(), list.get()) {
             request_animation_frame(move || {
-                if here == 0 {
+                if position == 0 {
                     scroll::to_top(&list);
                 } else {
                     scroll::into_view(&list, "[aria-current=step]");
@@ -67,23 +67,23 @@ pub fn Transcript(
         }
     });
     let len = move || playback.with(Playback::len);
-    let has_earlier = move || part.get().0 > 0;
-    let has_later = move || part.get().1 < len();
+    let has_earlier = move || range.get().0 > 0;
+    let has_later = move || range.get().1 < len();
     view! {
         <div class="transcript">
             <Show when=has_earlier>
-                <button type="button" class="transcript-more" on:click=move |_| on_seek.run(part.get_untracked().0)>
-                    {move || format!("{} earlier events", part.get().0)}
+                <button type="button" class="transcript-more" on:click=move |_| on_seek.run(range.get_untracked().0)>
+                    {move || format!("{} earlier events", range.get().0)}
                 </button>
             </Show>
-            <ol node_ref=list start=move || part.get().0 + 1>
+            <ol node_ref=list start=move || range.get().0 + 1>
                 <For each=move || lines.get() key=|line| line.index let:line>
                     <Entry line cursor on_seek />
                 </For>
             </ol>
             <Show when=has_later>
-                <button type="button" class="transcript-more" on:click=move |_| on_seek.run(part.get_untracked().1 + 1)>
-                    {move || format!("{} later events", len() - part.get().1)}
+                <button type="button" class="transcript-more" on:click=move |_| on_seek.run(range.get_untracked().1 + 1)>
+                    {move || format!("{} later events", len() - range.get().1)}
                 </button>
             </Show>
             <Show when=move || len() == 0>
@@ -96,13 +96,13 @@ pub fn Transcript(
 #[component]
 fn Entry(line: Line, cursor: Signal<usize>, on_seek: Callback<usize>) -> impl IntoView {
     let Line { index, time, node, sentence, class } = line;
-    let is_here = Memo::new(move |_| cursor.get() == index + 1);
+    let is_current = Memo::new(move |_| cursor.get() == index + 1);
     let is_future = Memo::new(move |_| cursor.get() <= index);
     view! {
         <li class=class class:future=move || is_future.get()>
             <button
                 type="button"
-                aria-current=move || is_here.get().then_some("step")
+                aria-current=move || is_current.get().then_some("step")
                 on:click=move |_| on_seek.run(index + 1)
             >
                 <span class="transcript-number mono">{index + 1}</span>
@@ -117,9 +117,9 @@ fn Entry(line: Line, cursor: Signal<usize>, on_seek: Callback<usize>) -> impl In
 
 fn line(log: &Playback, index: usize) -> Option<Line> {
     let event = log.event(index)?;
-    // As in the lanes: each node has a clock of its own, and none of them runs back here.
+    // Use the timeline's times, which are monotonic even though each node has its own clock.
     let at_ms = log.tracks().times_ms.get(index).copied().unwrap_or(event.at_ms);
-    let passed_ms = at_ms.saturating_sub(log.start_ms());
+    let elapsed_ms = at_ms.saturating_sub(log.start_ms());
     let class = match dot(event) {
         Dot::Refused | Dot::Crashed => "bad",
         Dot::Applied => "good",
@@ -130,21 +130,21 @@ fn line(log: &Playback, index: usize) -> Option<Line> {
     let is_broken = log.is_broken_at(event.seq);
     Some(Line {
         index,
-        time: format!("{:.3} s", passed_ms as f64 / 1000.0),
+        time: format!("{:.3} s", elapsed_ms as f64 / 1000.0),
         node: title(&event.node),
         sentence: narration::marked(event),
         class: if is_broken { "broken" } else { class },
     })
 }
 
-/// One polite sentence for each event that the cursor comes to; not to be seen. Mount it
-/// once on a page, outside of anything that is hidden.
+/// A visually hidden ARIA live region that announces the current event. Mount it once per page,
+/// outside any hidden element.
 #[component]
 pub fn LiveSentence(
-    /// The log.
+    /// The event log.
     #[prop(into)]
     playback: Signal<Playback>,
-    /// How many events have happened.
+    /// The number of events played so far.
     #[prop(into)]
     cursor: Signal<usize>,
 ) -> impl IntoView {

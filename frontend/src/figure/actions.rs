@@ -1,5 +1,5 @@
-//! What a reader can do in the picture of a lesson: to a client or an object what the tray "Inject
-//! faults" offers for it, to a letter that waits what the strip below offers.
+//! The action menus of a lesson's diagram. A node's menu is its row from the fault tray, and a held
+//! message's menu is its buttons from the message tray.
 
 use leptos::prelude::*;
 use lessons::runner::delivery::Waiting;
@@ -12,49 +12,49 @@ use crate::components::{fault_tray, message_tray};
 use crate::playback::Snapshot;
 use crate::session::Session;
 
-/// Everything that the script knows by name can be acted on, and each letter that waits now.
-pub(super) fn hold(
+/// Makes every node that the script declares, and every held message, selectable.
+pub(super) fn hold/*=>selection*/(
     session: Session,
     newest: Memo<Snapshot>,
     waiting: Memo<Vec<Waiting>>,
 ) -> Selection {
-    let taken = RwSignal::new(None::<Target>);
-    let offers = Callback::new(move |thing: Target| {
+    let selected = RwSignal::new(None::<Target>);
+    let is_selectable = Callback::new(move |target: Target| {
         session.rewritten.track();
-        match thing {
+        match target {
             Target::Node(NodeId::Client(name)) => session.cast().clients.contains(&name),
             Target::Node(node) => session.cast().objects.contains(&node),
-            Target::Letter(letter) => {
-                waiting.with(|all| all.iter().any(|one| one.message == letter))
+            Target::Letter(message_id) => {
+                waiting.with(|all| all.iter().any(|held| held.message == message_id))
             }
         }
     });
-    let act = Callback::new(move |text: String| {
-        taken.set(None);
+    let on_command = Callback::new(move |text: String| {
+        selected.set(None);
         session.perform_line(&text);
     });
-    let acts = Callback::new(move |thing: Target| match thing {
+    let actions = Callback::new(move |target: Target| match target {
         Target::Node(node) => {
             lazy_view!(panels, |node: NodeId,
                                 session: Session,
                                 newest: Memo<Snapshot>,
-                                act: Callback<String>| {
+                                on_command: Callback<String>| {
                 move || {
                     let scenario = fault_tray::scenario(session);
-                    fault_tray::row(node.clone(), &scenario, session.stays_in_page(), newest, act)
+                    fault_tray::row(node.clone(), &scenario, session.stays_in_page(), newest, on_command)
                 }
             })
         }
-        Target::Letter(letter) => {
+        Target::Letter(message_id) => {
             let found =
-                waiting.with_untracked(|all| all.iter().find(|one| one.message == letter).cloned());
-            found.map(|one| message_tray::acts(&one, waiting, act)).into_any()
+                waiting.with_untracked(|all| all.iter().find(|held| held.message == message_id).cloned());
+            found.map(|held| message_tray::acts(&held, waiting, on_command)).into_any()
         }
     });
     Effect::new(move |_| {
-        // A menu is about the picture that it was opened in.
+        // Close the menu when the step changes, because its target may no longer apply.
         session.step.track();
-        taken.set(None);
+        selected.set(None);
     });
-    Selection { taken, offers, menus: Some(menus(acts)) }
+    Selection { taken: selected, offers: is_selectable, menus: Some(menus(actions)) }
 }

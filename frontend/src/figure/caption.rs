@@ -1,26 +1,27 @@
-//! The sentence under the picture of a lesson: while a step is shown, what happens; when it has been
-//! shown, what it came to.
+//! The caption below a lesson's diagram. It describes each event while a step plays, and then the
+//! step's outcome.
 
 use leptos::prelude::*;
 
 use crate::narration;
 use crate::session::{Session, divergence};
 
-/// Nothing while events are shown one after the other: each has its own sentence.
-pub(crate) fn point(session: Session) -> Option<String> {
+/// The step's outcome, or a prompt to deliver a held message. Returns `None` while events are
+/// playing, so that the diagram captions each one.
+pub(crate) fn point/*=>step_caption*/(session: Session) -> Option<String> {
     let step = session.step.get();
     if session.waits_for_hand(step) {
         return Some(
             "Your turn: select the message in the diagram to deliver it, or press Next.".to_owned(),
         );
     }
-    // A question is about what the step before it came to.
+    // While a question is open, its step has not run, so show the previous step's outcome.
     let step = step.min(session.n_run.get());
-    let is_shown = step > 0
+    let has_finished = step > 0
         && !session.stepping.get()
         && !session.is_walking()
         && session.cursor.get() >= session.rest_of_step(step);
-    if !is_shown {
+    if !has_finished {
         return None;
     }
     let (from, to) = (session.end_of_step(step - 1), session.end_of_step(step));
@@ -32,7 +33,7 @@ pub(crate) fn point(session: Session) -> Option<String> {
         }
         let sentence = log.event(index).map(narration::marked)?;
         Some(match narration::late(log, index) {
-            Some(why) => format!("{sentence} {why}"),
+            Some(reason) => format!("{sentence} {reason}"),
             None => sentence,
         })
     })

@@ -1,4 +1,4 @@
-//! A client: what it does, and what it believes.
+//! A client's card: its activity and the leases that it believes it holds.
 
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
@@ -9,17 +9,19 @@ use crate::layout::measure;
 use crate::playback::{Activity, Client, Snapshot};
 use crate::wording::{clock_off, span};
 
-/// What the card shows.
+/// The contents of the card.
 #[derive(Clone, Debug, PartialEq)]
 struct Card {
     name: String,
-    /// Token and whether the belief is true.
+    /// Each token or lock count that the client believes it holds, and whether that is still true.
     chips: Vec<(String, bool)>,
     state: String,
+    /// The last value read, or else the last transaction outcome received.
     memory: Option<String>,
     is_paused: bool,
-    is_wrong: bool,
-    /// Below the card, with the class that it is drawn in.
+    /// Whether any of the client's beliefs is stale.
+    is_stale: bool,
+    /// The note below the card, and its CSS class.
     note: Option<(String, &'static str)>,
 }
 
@@ -34,9 +36,9 @@ pub(super) fn ClientNode(
     let card = Memo::new(move |_| {
         let width = frame.get().map_or(136.0, |frame| frame.width);
         let now_ms = now_ms.get();
-        let room = if is_narrow.get() { width * 0.68 } else { width + 44.0 };
+        let note_width = if is_narrow.get() { width * 0.68 } else { width + 44.0 };
         snapshot.with(|snapshot| {
-            snapshot.client(&node).map(|client| card(snapshot, client, now_ms, width, room))
+            snapshot.client(&node).map(|client| card(snapshot, client, now_ms, width, note_width))
         })
     });
     move || {
@@ -45,8 +47,8 @@ pub(super) fn ClientNode(
     }
 }
 
-/// `width` is the card's, `note_room` what a note below it may take.
-fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_room: f64) -> Card {
+/// `width` is the card's width, and `note_width` is the maximum width of the note below it.
+fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_width: f64) -> Card {
     let now = now_ms.max(0.0) as u64;
     let beliefs: Vec<(String, bool)> = client
         .beliefs
@@ -54,23 +56,23 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_room
         .map(|belief| (belief.token.to_string(), snapshot.is_true(&client.node, belief, now)))
         .collect();
     let majority = client.majority.as_ref().map(|majority| {
-        let share = format!("{} of {}", majority.n_locked, majority.n_servers);
-        (share, snapshot.has_majority(majority, now))
+        let lock_count = format!("{} of {}", majority.n_locked, majority.n_servers);
+        (lock_count, snapshot.has_majority(majority, now))
     });
     let chips: Vec<_> = beliefs.iter().cloned().chain(majority.clone()).collect();
-    let is_wrong = chips.iter().any(|(_, is_true)| !is_true);
-    let room = width - 20.0;
+    let is_stale = chips.iter().any(|(_, is_true)| !is_true);
+    let text_width = width - 20.0;
     let longest_that_fits = |texts: &[&str]| {
-        let fits = texts.iter().find(|text| measure::sans(text, 12.0) <= room);
+        let fits = texts.iter().find(|text| measure::sans(text, 12.0) <= text_width);
         (*fits.unwrap_or(&texts[texts.len() - 1])).to_owned()
     };
     let is_elected =
-        client.beliefs.iter().any(|one| one.lease.object_kind() == Some(ObjectKind::Apiserver));
+        client.beliefs.iter().any(|belief| belief.lease.object_kind() == Some(ObjectKind::Apiserver));
     let mut state = match &client.activity {
-        _ if is_wrong && is_elected => {
+        _ if is_stale && is_elected => {
             longest_that_fits(&["may still act as leader", "stale leader", "stale"])
         }
-        _ if is_wrong => longest_that_fits(&["thinks it's the holder", "stale holder", "stale"]),
+        _ if is_stale => longest_that_fits(&["thinks it's the holder", "stale holder", "stale"]),
         _ if is_elected => "leader".to_owned(),
         _ if !beliefs.is_empty() => {
             let names: Vec<_> = client.beliefs.iter().map(|belief| belief.lease.name()).collect();
@@ -87,18 +89,18 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_room
     let memory = client.reads.last().map(|read| {
         let value = read.value.map_or("–".to_owned(), |value| value.to_string());
         let long = format!("read {} {value}", read.key);
-        if measure::mono(&long, 11.0) <= room { long } else { format!("read {value}") }
+        if measure::mono(&long, 11.0) <= text_width { long } else { format!("read {value}") }
     });
     let memory = memory.or_else(|| {
-        let (transaction, word) = client.told.as_ref()?;
-        let long = format!("{transaction}: {word}");
-        if measure::mono(&long, 11.0) <= room {
+        let (transaction, outcome) = client.told.as_ref()?;
+        let long = format!("{transaction}: {outcome}");
+        if measure::mono(&long, 11.0) <= text_width {
             return Some(long);
         }
         if state.is_empty() {
             state = format!("{transaction}:");
         }
-        Some(word.clone())
+        Some(outcome.clone())
     });
     let is_paused = client.is_paused();
     let note = match (&client.activity, client.woke) {
@@ -114,12 +116,12 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_room
                 span(paused_ms)
             );
             let short = format!("{} pause", span(paused_ms));
-            let fits = measure::sans(&long, 11.0) <= note_room;
+            let fits = measure::sans(&long, 11.0) <= note_width;
             Some((if fits { long } else { short }, "note bad"))
         }
         _ => None,
     };
-    Card { name: client.node.name().to_owned(), chips, state, memory, is_paused, is_wrong, note }
+    Card { name: client.node.name().to_owned(), chips, state, memory, is_paused, is_stale, note }
 }
 
 /// The CSS class and text of a name. A long name gets a smaller font before it is truncated.
@@ -153,11 +155,11 @@ fn draw(card: Card, frame: Frame, is_narrow: bool) -> impl IntoView {
         })
         .collect();
     let (name_class, name) = fit_name(&card.name, (chip_right - left).max(16.0));
-    // Narrow, messages come and go at the left.
+    // In the narrow layout, messages attach on the left, so the note is right-aligned.
     let (note_x, anchor) = if is_narrow { (half_w - 2.0, "end") } else { (0.0, "middle") };
     let memory_y = -half_h + if card.state.is_empty() { 50.0 } else { 68.0 };
     view! {
-        <g class="client" class:paused=card.is_paused class:wrong=card.is_wrong>
+        <g class="client" class:paused=card.is_paused class:wrong=card.is_stale>
             <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
             <rect class="box" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" />
             {card.is_paused.then(|| view! {

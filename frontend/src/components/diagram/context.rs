@@ -1,4 +1,4 @@
-//! What the stage hands to everything that is drawn on it.
+//! State shared by everything that is drawn in the diagram.
 
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
@@ -7,19 +7,19 @@ use crate::layout::frame::Frame;
 use crate::layout::placement::Layout;
 use crate::playback::Snapshot;
 
-/// Draws an object into its frame. The page hands it in: the program of the first page has the
-/// drawings of few kinds.
+/// Draws an object into its frame. Each page supplies this function, so that the home page's wasm
+/// bundle includes only the object kinds that it shows.
 pub type DrawObject = fn(NodeId, ObjectKind, Context, Memo<Option<Frame>>) -> AnyView;
 
-/// What every node of the stage needs.
+/// The reactive inputs for drawing a node.
 #[derive(Clone, Copy)]
 pub struct Context {
-    /// How things stand.
+    /// The state to draw.
     pub(crate) snapshot: Signal<Snapshot>,
-    /// Where everything is.
+    /// The position of each node.
     pub(crate) layout: Memo<Layout>,
-    /// The time that rings and spans are counted by.
+    /// The time for countdowns and durations.
     pub(crate) now_ms: Signal<f64>,
-    /// The nodes that the event in the spotlight concerns.
+    /// The nodes involved in the current event.
     pub(crate) spotlit: Memo<Vec<NodeId>>,
 }

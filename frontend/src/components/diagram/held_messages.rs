@@ -1,8 +1,7 @@
-//! The controls over the letters that wait for a person.
+//! Buttons over the messages that are held for manual delivery.
 //!
-//! Invariant: a letter keeps its control, and the control its focus, as long as it waits, however
-//! often the picture is drawn anew. When it has gone, the focus goes on to the next letter that
-//! waits, and after the last one to where the reader would go on anyway.
+//! Invariant: a held message keeps its button, and the button keeps its focus, across redraws. When
+//! the message is released, focus moves to the next held message, or to Next if none remains.
 
 use leptos::prelude::*;
 use protocol::trace::MessageId;
@@ -13,81 +12,81 @@ use crate::browser::focus::{self, focus};
 use crate::components::playback_bar::NEXT_BUTTON;
 use crate::layout::frame::Frame;
 
-/// So much further than its words the control of a letter reaches, for a finger.
-const REACH: f64 = 7.0;
+/// How far a button extends beyond its label, to make a larger touch target.
+const TOUCH_PADDING: f64 = 7.0;
 
-/// Where the words of a waiting letter are.
-pub(super) fn place(shown: &Shown, letter: &MessageId) -> Option<Frame> {
-    let (_, words) = shown.iter().find(|(drawn, _)| drawn.is_held && drawn.id == *letter)?;
-    words.as_ref().map(|words| words.frame)
+/// The frame of a held message's label.
+pub(super) fn place/*=>label_frame*/(visible: &Shown, message_id: &MessageId) -> Option<Frame> {
+    let (_, label) = visible.iter().find(|(path, _)| path.is_held && path.id == *message_id)?;
+    label.as_ref().map(|label| label.frame)
 }
 
-/// A control over each of them.
-pub(super) fn letters(picture: Picture, hold: Selection) -> AnyView {
-    let Picture { shown, .. } = picture;
+/// Renders a button over each selectable held message.
+pub(super) fn letters/*=>controls*/(diagram: Picture, selection: Selection) -> AnyView {
+    let Picture { visible, .. } = diagram;
     let waiting = Memo::new(move |_| {
-        let held: Vec<MessageId> = shown.with(|shown| {
-            let held = shown.iter().filter(|(drawn, words)| drawn.is_held && words.is_some());
-            held.map(|(drawn, _)| drawn.id.clone()).collect()
+        let held: Vec<MessageId> = visible.with(|visible| {
+            let held = visible.iter().filter(|(path, label)| path.is_held && label.is_some());
+            held.map(|(path, _)| path.id.clone()).collect()
         });
-        let is_offered = |letter: &MessageId| hold.offers.run(Target::Letter(letter.clone()));
-        held.into_iter().filter(is_offered).collect::<Vec<_>>()
+        let is_selectable = |message_id: &MessageId| selection.offers.run(Target::Letter(message_id.clone()));
+        held.into_iter().filter(is_selectable).collect::<Vec<_>>()
     });
     let focused = StoredValue::new(None::<MessageId>);
-    Effect::new(move |before: Option<Vec<MessageId>>| {
-        let now = waiting.get();
-        let left = focused.get_value().filter(|letter| !now.contains(letter));
-        if let (Some(letter), Some(before)) = (left, before) {
+    Effect::new(move |previous: Option<Vec<MessageId>>| {
+        let current = waiting.get();
+        let released = focused.get_value().filter(|message_id| !current.contains(message_id));
+        if let (Some(message_id), Some(previous)) = (released, previous) {
             focused.set_value(None);
-            let nth = before.iter().position(|one| *one == letter).unwrap_or(0);
-            let next = now.get(nth.min(now.len().saturating_sub(1)));
-            let next = next.map(|letter| Target::Letter(letter.clone()).control_id());
+            let index = previous.iter().position(|id| *id == message_id).unwrap_or(0);
+            let next = current.get(index.min(current.len().saturating_sub(1)));
+            let next = next.map(|message_id| Target::Letter(message_id.clone()).control_id());
             request_animation_frame(move || {
                 if focus::is_lost() {
                     focus(next.as_deref().unwrap_or(NEXT_BUTTON));
                 }
             });
         }
-        now
+        current
     });
     view! {
-        <For each=move || waiting.get() key=|letter| letter.clone() let:letter>
-            {control(letter, picture, hold, focused)}
+        <For each=move || waiting.get() key=|message_id| message_id.clone() let:message_id>
+            {control(message_id, diagram, selection, focused)}
         </For>
     }
     .into_any()
 }
 
 fn control(
-    letter: MessageId,
-    picture: Picture,
-    hold: Selection,
+    message_id: MessageId,
+    diagram: Picture,
+    selection: Selection,
     focused: StoredValue<Option<MessageId>>,
 ) -> AnyView {
-    let Picture { snapshot, shown, .. } = picture;
-    let thing = Target::Letter(letter.clone());
-    let id = thing.control_id();
+    let Picture { snapshot, visible, .. } = diagram;
+    let target = Target::Letter(message_id.clone());
+    let id = target.control_id();
     let name = {
-        let letter = letter.clone();
+        let message_id = message_id.clone();
         move || {
             snapshot.with(|snapshot| {
-                let found = snapshot.messages.iter().find(|one| one.id == letter);
-                found.map(|one| {
-                    let (from, to) = (one.from.name(), one.to.name());
-                    format!("{} from {from} to {to}, held for manual delivery", one.request)
+                let found = snapshot.messages.iter().find(|message| message.id == message_id);
+                found.map(|message| {
+                    let (from, to) = (message.from.name(), message.to.name());
+                    format!("{} from {from} to {to}, held for manual delivery", message.request)
                 })
             })
         }
     };
     let frame = {
-        let letter = letter.clone();
+        let message_id = message_id.clone();
         Memo::new(move |_| {
-            let frame = shown.with(|shown| place(shown, &letter));
-            frame.map(|frame| frame.grown(REACH))
+            let frame = visible.with(|visible| place(visible, &message_id));
+            frame.map(|frame| frame.grown(TOUCH_PADDING))
         })
     };
-    let side = move |of: fn(&Frame) -> f64| move || frame.get().as_ref().map_or(0.0, of);
-    let (is_taken, by_click, by_key) = (thing.clone(), thing.clone(), thing);
+    let dimension = move |field: fn(&Frame) -> f64| move || frame.get().as_ref().map_or(0.0, field);
+    let (for_aria, for_click, for_key) = (target.clone(), target.clone(), target);
     view! {
         <rect
             class="letter-hold"
@@ -95,14 +94,14 @@ fn control(
             role="button"
             tabindex="0"
             aria-label=name
-            aria-expanded=move || hold.is_taken(&is_taken).to_string()
-            on:click=move |_| hold.toggle(&by_click)
-            on:keydown=move |event| on_key(&event, || hold.toggle(&by_key))
-            on:focus=move |_| focused.set_value(Some(letter.clone()))
-            x=side(Frame::left)
-            y=side(Frame::top)
-            width=side(|frame| frame.width)
-            height=side(|frame| frame.height)
+            aria-expanded=move || selection.is_taken(&for_aria).to_string()
+            on:click=move |_| selection.toggle(&for_click)
+            on:keydown=move |event| on_key(&event, || selection.toggle(&for_key))
+            on:focus=move |_| focused.set_value(Some(message_id.clone()))
+            x=dimension(Frame::left)
+            y=dimension(Frame::top)
+            width=dimension(|frame| frame.width)
+            height=dimension(|frame| frame.height)
             rx="9"
         />
     }

@@ -1,4 +1,4 @@
-//! What the stage learns from the world outside: its size, and the passing of a moment.
+//! Signals that track the diagram's size and the progress of its animation.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -11,19 +11,19 @@ use crate::layout::motion;
 use crate::layout::placement::Layout;
 use crate::playback::Snapshot;
 
-/// The size that a figure has before it has been measured, in pixels.
+/// Context that sets a diagram's width and height, in pixels, until it has been measured.
 #[derive(Clone, Copy)]
-pub(crate) struct FirstSize(pub(crate) f64, pub(crate) f64);
+pub(crate) struct FirstSize/*=>InitialSize*/(pub(crate) f64, pub(crate) f64);
 
-/// The size of the room inside the figure, in pixels.
+/// Tracks the size of the figure's drawing area, in pixels.
 pub(super) fn size_of(figure: NodeRef<Figure>) -> RwSignal<(f64, f64)> {
     let FirstSize(width, height) = use_context().unwrap_or(FirstSize(728.0, 480.0));
     let size = RwSignal::new((width, height));
     Effect::new(move |_| {
         let Some(figure) = figure.get() else { return };
-        let Ok(Some(room)) = figure.query_selector(".stage-room") else { return };
-        watch_size(&room, move |width, height| {
-            if width > 0.0 && size.try_get_untracked().is_some_and(|now| now != (width, height)) {
+        let Ok(Some(area)) = figure.query_selector(".stage-room") else { return };
+        watch_size(&area, move |width, height| {
+            if width > 0.0 && size.try_get_untracked().is_some_and(|current| current != (width, height)) {
                 size.set((width, height));
             }
         });
@@ -31,28 +31,28 @@ pub(super) fn size_of(figure: NodeRef<Figure>) -> RwSignal<(f64, f64)> {
     size
 }
 
-/// One step of the cursor may pass over a few events that nobody looks at.
+/// The longest forward jump that is animated. One step may skip a few insignificant events.
 const STEP_MAX: usize = 6;
 
-/// How far the motion of the spotlit event has come, 0 to 1.
+/// The progress of the current event's animation, from 0 to 1.
 pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSignal<f64> {
     let progress = RwSignal::new(1.0);
-    let running = Rc::new(RefCell::new(0_u32));
-    Effect::new(move |before: Option<usize>| {
+    let generation = Rc::new(RefCell::new(0_u32));
+    Effect::new(move |previous: Option<usize>| {
         let cursor = snapshot.with(|snapshot| snapshot.cursor);
         let is_step =
-            before.is_some_and(|before| (before + 1..=before + STEP_MAX).contains(&cursor));
-        *running.borrow_mut() += 1;
+            previous.is_some_and(|previous| (previous + 1..=previous + STEP_MAX).contains(&cursor));
+        *generation.borrow_mut() += 1;
         if !is_step || prefers_reduced_motion() {
             progress.set(1.0);
             return cursor;
         }
-        let drawn = snapshot.with_untracked(|snapshot| {
+        let paths = snapshot.with_untracked(|snapshot| {
             layout.with_untracked(|layout| motion::messages(snapshot, layout))
         });
-        let duration_ms = drawn
+        let duration_ms = paths
             .iter()
-            .filter(|one| one.is_spotlit)
+            .filter(|path| path.is_spotlit)
             .map(motion::Drawn::duration_ms)
             .fold(0.0, f64::max);
         if duration_ms == 0.0 {
@@ -60,52 +60,51 @@ pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSi
             return cursor;
         }
         progress.set(0.0);
-        play(progress, duration_ms, running.clone());
+        play(progress, duration_ms, generation.clone());
         cursor
     });
     progress
 }
 
-/// The scene as it is for who waits for the message in motion: until that has arrived, the one
-/// before.
-pub(super) fn arrived(snapshot: Signal<Snapshot>, has_arrived: Memo<bool>) -> Memo<Snapshot> {
-    let last_two = Memo::new(move |before: Option<&(Snapshot, Snapshot)>| {
-        let now = snapshot.get();
-        let before = before.map_or_else(|| now.clone(), |(latest, _)| latest.clone());
-        (now, before)
+/// Follows `snapshot`, but stays at the previous value until the animated message has arrived.
+pub(super) fn arrived/*=>snapshot_after_arrival*/(snapshot: Signal<Snapshot>, has_arrived: Memo<bool>) -> Memo<Snapshot> {
+    let last_two = Memo::new(move |previous: Option<&(Snapshot, Snapshot)>| {
+        let current = snapshot.get();
+        let previous = previous.map_or_else(|| current.clone(), |(latest, _)| latest.clone());
+        (current, previous)
     });
     Memo::new(move |_| {
         let has_arrived = has_arrived.get();
-        last_two.with(|(now, before)| if has_arrived { now.clone() } else { before.clone() })
+        last_two.with(|(current, previous)| if has_arrived { current.clone() } else { previous.clone() })
     })
 }
 
-/// Runs `progress` from 0 to 1, unless another run begins or the page goes away.
-fn play(progress: RwSignal<f64>, duration_ms: f64, running: Rc<RefCell<u32>>) {
-    let run = *running.borrow();
+/// Animates `progress` from 0 to 1. Stops early if `generation` changes or the signal is disposed.
+fn play(progress: RwSignal<f64>, duration_ms: f64, generation: Rc<RefCell<u32>>) {
+    let own_generation = *generation.borrow();
     let started_ms = now_ms();
-    next_frame(move || frame(progress, duration_ms, running, run, started_ms));
+    next_frame(move || animate_frame(progress, duration_ms, generation, own_generation, started_ms));
 }
 
-fn frame(
+fn animate_frame(
     progress: RwSignal<f64>,
     duration_ms: f64,
-    running: Rc<RefCell<u32>>,
-    run: u32,
+    generation: Rc<RefCell<u32>>,
+    own_generation: u32,
     started_ms: f64,
 ) {
-    if *running.borrow() != run || progress.try_get_untracked().is_none() {
+    if *generation.borrow() != own_generation || progress.try_get_untracked().is_none() {
         return;
     }
-    let share = ((now_ms() - started_ms) / duration_ms).clamp(0.0, 1.0);
-    progress.try_set(share);
-    if share < 1.0 {
-        next_frame(move || frame(progress, duration_ms, running, run, started_ms));
+    let fraction = ((now_ms() - started_ms) / duration_ms).clamp(0.0, 1.0);
+    progress.try_set(fraction);
+    if fraction < 1.0 {
+        next_frame(move || animate_frame(progress, duration_ms, generation, own_generation, started_ms));
     }
 }
 
-fn next_frame(act: impl FnOnce() + 'static) {
-    request_animation_frame(act);
+fn next_frame(callback: impl FnOnce() + 'static) {
+    request_animation_frame(callback);
 }
 
 fn now_ms() -> f64 {

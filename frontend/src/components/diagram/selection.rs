@@ -1,8 +1,7 @@
-//! What a person can take hold of in the picture: a card, or a letter that waits.
+//! Selection of nodes and held messages in the diagram.
 //!
-//! The picture knows where things are and which has the focus. What can be done to them is for the
-//! page to say, which hands in a [`Hold`]. What offers nothing is part of the picture, and no
-//! control.
+//! The diagram handles position and focus. The page passes in a [`Selection`], which defines the
+//! selectable targets and their actions. Other targets are drawn but are not interactive.
 
 use leptos::prelude::*;
 use protocol::ids::NodeId;
@@ -13,17 +12,17 @@ use crate::browser::focus::focus;
 use crate::layout::placement::Layout;
 use crate::playback::Snapshot;
 
-/// Something in the picture.
+/// A part of the diagram that can be selected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
     /// A client or an object.
     Node(NodeId),
-    /// A letter that waits for a person.
-    Letter(MessageId),
+    /// A message that is held for manual delivery.
+    Letter/*=>Message*/(MessageId),
 }
 
 impl Target {
-    /// The id of its control in the page.
+    /// The DOM ID of the target's button.
     pub(super) fn control_id(&self) -> String {
         match self {
             Self::Node(node) => format!("hold-{node}"),
@@ -32,68 +31,68 @@ impl Target {
     }
 }
 
-/// What a page lets its reader take hold of.
+/// The selection state of a diagram, and the page's rules for it.
 #[derive(Clone, Copy)]
 pub struct Selection {
-    /// What has been taken hold of.
-    pub(crate) taken: RwSignal<Option<Target>>,
-    /// Whether something can be done to it.
-    pub(crate) offers: Callback<Target, bool>,
-    /// What can be done to it; nothing where to take hold of it is all.
+    /// The selected target.
+    pub(crate) taken/*=>selected*/: RwSignal<Option<Target>>,
+    /// Whether a target can be selected.
+    pub(crate) offers/*=>is_selectable*/: Callback<Target, bool>,
+    /// The action menus, or `None` if selecting a target opens no menu.
     pub(crate) menus: Option<Menus>,
 }
 
 impl Selection {
-    /// Everything is only to be looked at.
-    pub(crate) fn nothing() -> Self {
+    /// A selection in which no target is selectable.
+    pub(crate) fn nothing/*=>disabled*/() -> Self {
         Self { taken: RwSignal::new(None), offers: Callback::new(|_| false), menus: None }
     }
 }
 
-/// The picture as it is drawn.
+/// The diagram state that menus and message buttons need.
 #[derive(Clone, Copy)]
-pub struct Picture {
+pub struct Picture/*=>DiagramState*/ {
     pub(super) snapshot: Signal<Snapshot>,
     pub(super) layout: Memo<Layout>,
-    pub(super) shown: Memo<Shown>,
+    pub(super) visible: Memo<Shown>,
 }
 
-/// Menus in the picture. They are handed in, since the program of the first page does without.
+/// Renderers for the action menus. Pages pass them in, so that the home page's wasm bundle can omit
+/// the code.
 #[derive(Clone, Copy)]
 pub struct Menus {
-    /// The controls of one thing.
-    pub(super) acts: Callback<Target, AnyView>,
-    /// Draws what opens the menus of letters.
-    pub(super) letters: fn(Picture, Selection) -> AnyView,
-    /// Draws the menu that is open.
+    /// Renders the actions for one target.
+    pub(super) acts/*=>actions*/: Callback<Target, AnyView>,
+    /// Renders the buttons that open the menus of held messages.
+    pub(super) letters/*=>message_controls*/: fn(Picture, Selection) -> AnyView,
+    /// Renders the open menu.
     pub(super) open: fn(Picture, Selection, Callback<Target, AnyView>) -> AnyView,
 }
 
 impl Selection {
-    /// Takes hold of it, or lets it go.
-    pub(super) fn toggle(self, thing: &Target) {
-        self.taken.update(|taken| {
-            *taken = if taken.as_ref() == Some(thing) { None } else { Some(thing.clone()) };
+    /// Selects `target`, or deselects it if it is already selected.
+    pub(super) fn toggle(self, target: &Target) {
+        self.taken.update(|selected| {
+            *selected = if selected.as_ref() == Some(target) { None } else { Some(target.clone()) };
         });
     }
 
-    /// Whether it is taken hold of.
-    pub(super) fn is_taken(self, thing: &Target) -> bool {
-        self.taken.with(|taken| taken.as_ref() == Some(thing))
+    pub(super) fn is_taken/*=>is_selected*/(self, target: &Target) -> bool {
+        self.taken.with(|selected| selected.as_ref() == Some(target))
     }
 }
 
-/// Moves the focus to the first thing in the picture that something can be done to.
+/// Focuses the first selectable node in the diagram.
 pub(crate) fn focus_first() {
     let first = document().query_selector(".stage .hit[tabindex]").ok().flatten();
     first.iter().for_each(|first| focus(&first.id()));
 }
 
-/// Enter and the space bar take hold of what has the focus, as they press a button.
-pub(super) fn on_key(event: &web_sys::KeyboardEvent, take: impl FnOnce()) {
+/// Calls `activate` on Enter or Space, as a native button would.
+pub(super) fn on_key(event: &web_sys::KeyboardEvent, activate: impl FnOnce()) {
     if event.key() == "Enter" || event.key() == " " {
         event.prevent_default();
         event.stop_propagation();
-        take();
+        activate();
     }
 }

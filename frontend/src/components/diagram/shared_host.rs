@@ -1,4 +1,4 @@
-//! The machine that several objects share: a frame behind them, since they die together.
+//! Draws a frame behind objects that share a host and therefore crash together.
 
 use leptos::prelude::*;
 use protocol::ids::NodeId;
@@ -7,40 +7,41 @@ use crate::components::diagram::context::Context;
 use crate::layout::frame::{Frame, Point};
 use crate::layout::placement::Layout;
 
-/// Between the frame and what runs on the machine; at its lower end there may be words as well.
+/// Padding between the frame and the cards inside it.
 const PAD: f64 = 10.0;
-const WORDS: f64 = 16.0;
+/// Extra space at the bottom for the last card's verdict.
+const VERDICT_HEIGHT: f64 = 16.0;
 
-/// Around all of them that are on the stage.
-fn around(objects: &[NodeId], layout: &Layout) -> Option<Frame> {
+/// The padded bounding box of the `objects` that are in the layout, or `None` if none is.
+fn bounding_frame(objects: &[NodeId], layout: &Layout) -> Option<Frame> {
     let frames = objects.iter().filter_map(|node| layout.frame(node));
-    let all = frames.map(|frame| frame.grown(PAD)).reduce(|one, other| {
-        let (left, right) = (one.left().min(other.left()), one.right().max(other.right()));
-        let (top, bottom) = (one.top().min(other.top()), one.bottom().max(other.bottom()));
+    let bounds = frames.map(|frame| frame.grown(PAD)).reduce(|a, b| {
+        let (left, right) = (a.left().min(b.left()), a.right().max(b.right()));
+        let (top, bottom) = (a.top().min(b.top()), a.bottom().max(b.bottom()));
         let middle = Point::new((left + right) / 2.0, (top + bottom) / 2.0);
         Frame { middle, width: right - left, height: bottom - top }
     });
-    let Frame { middle, width, height } = all?;
-    let middle = Point::new(middle.x, middle.y + WORDS / 2.0);
-    Some(Frame { middle, width, height: height + WORDS })
+    let Frame { middle, width, height } = bounds?;
+    let middle = Point::new(middle.x, middle.y + VERDICT_HEIGHT / 2.0);
+    Some(Frame { middle, width, height: height + VERDICT_HEIGHT })
 }
 
-/// The frames of a lesson that says what runs together.
+/// One frame for each group of objects that the scenario places on the same host.
 #[component]
-pub(super) fn Machines(context: Context) -> impl IntoView {
+pub(super) fn Machines/*=>SharedHosts*/(context: Context) -> impl IntoView {
     let Context { snapshot, layout, .. } = context;
-    // Each with whether it is down.
-    let machines = Memo::new(move |_| {
+    // A host is down when all of its objects are.
+    let hosts = Memo::new(move |_| {
         layout.with(|layout| {
             snapshot.with(|snapshot| {
                 let is_down = |node: &NodeId| {
                     snapshot.object(node).is_some_and(|object| object.condition.is_down())
                 };
-                let machines = snapshot.machines.iter();
-                let drawn = machines.filter_map(|objects| {
-                    Some((around(objects, layout)?, objects.iter().all(is_down)))
+                let hosts = snapshot.machines.iter();
+                let frames = hosts.filter_map(|objects| {
+                    Some((bounding_frame(objects, layout)?, objects.iter().all(is_down)))
                 });
-                drawn.collect::<Vec<_>>()
+                frames.collect::<Vec<_>>()
             })
         })
     });
@@ -53,7 +54,7 @@ pub(super) fn Machines(context: Context) -> impl IntoView {
                 </g>
             }
         };
-        machines.get().into_iter().map(draw).collect_view()
+        hosts.get().into_iter().map(draw).collect_view()
     }
 }
 
@@ -63,7 +64,7 @@ mod tests {
     use crate::layout::placement::Placed;
 
     #[test]
-    fn the_frame_is_around_those_who_are_there() {
+    fn frame_encloses_only_objects_in_the_layout() {
         let node = |name: &str| NodeId::try_from(format!("transaction/{name}")).unwrap();
         let place = |name, y| Placed {
             node: node(name),
@@ -71,9 +72,9 @@ mod tests {
         };
         let nodes = vec![place("rent", 50.0), place("car", 150.0), place("late", 250.0)];
         let layout = Layout { is_narrow: false, width: 200.0, height: 300.0, zoom: 1.0, nodes };
-        let frame = around(&["rent", "car", "gift"].map(node), &layout).unwrap();
+        let frame = bounding_frame(&["rent", "car", "gift"].map(node), &layout).unwrap();
         assert_eq!((frame.top(), frame.bottom()), (20.0, 196.0));
         assert_eq!((frame.left(), frame.right()), (50.0, 150.0));
-        assert_eq!(around(&[node("gift")], &layout), None);
+        assert_eq!(bounding_frame(&[node("gift")], &layout), None);
     }
 }

@@ -1,7 +1,7 @@
-//! What the columns of the objects' tables hold, for whoever points at one.
+//! Tooltips for the columns of the objects' tables.
 
-/// One sentence for a column that does not explain itself.
-pub(super) fn meaning(column: &str) -> Option<&'static str> {
+/// Describes a column. Returns `None` if its name is self-explanatory.
+pub(super) fn meaning/*=>description*/(column: &str) -> Option<&'static str> {
     Some(match column {
         "acked" => "Whether this participant has acknowledged the decision.",
         "attempts" => "The number of attempts the coordinator has made.",

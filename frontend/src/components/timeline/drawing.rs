@@ -1,4 +1,4 @@
-//! The picture as SVG. Lines of one look are one path, so that there are few elements.
+//! Renders the timeline as SVG. Lines of the same style share a path, which keeps the DOM small.
 
 use std::collections::BTreeMap;
 
@@ -12,33 +12,33 @@ use crate::playback::tracks::Fate;
 use crate::wording::span;
 use protocol::transaction::Decision;
 
-/// Everything in view.
-pub(crate) fn draw(picture: &Picture, left: f64, width: f64, cursor: usize) -> AnyView {
+/// Draws the visible part of the timeline.
+pub(crate) fn draw(layout: &Picture, left: f64, width: f64, cursor: usize) -> AnyView {
     let right = left + width;
-    let lanes: String = picture
+    let lanes: String = layout
         .rows
         .iter()
         .filter(|y| **y > 0.0)
         .map(|y| format!("M{left:.1} {y:.1}H{right:.1}"))
         .collect();
-    let bottom = picture.height - 22.0;
-    let cursor_x = picture.cursor_x;
+    let bottom = layout.height - 22.0;
+    let cursor_x = layout.cursor_x;
     view! {
         <path class="lane" d=lanes />
-        {cuts(picture, bottom, View { from_x: left, width, height: picture.height })}
-        {chapters(picture, bottom)}
-        {picture.bars.iter().map(|bar| draw_bar(bar, cursor)).collect::<Vec<_>>()}
-        {edges(&picture.edges, cursor)}
-        {picture.dots.iter().map(|dot| draw_dot(dot, cursor)).collect::<Vec<_>>()}
-        {labels(picture)}
-        {ticks(picture)}
-        {(!picture.rows.is_empty()).then(|| now(cursor_x, bottom))}
+        {collapsed_spans(layout, bottom, View { from_x: left, width, height: layout.height })}
+        {chapters(layout, bottom)}
+        {layout.bars.iter().map(|bar| draw_bar(bar, cursor)).collect::<Vec<_>>()}
+        {edges(&layout.edges, cursor)}
+        {layout.dots.iter().map(|dot| draw_dot(dot, cursor)).collect::<Vec<_>>()}
+        {labels(layout)}
+        {ticks(layout)}
+        {(!layout.rows.is_empty()).then(|| cursor_line(cursor_x, bottom))}
     }
     .into_any()
 }
 
-/// The cursor: a line through all lanes.
-fn now(x: f64, bottom: f64) -> AnyView {
+/// Draws the cursor as a vertical line across all lanes.
+fn cursor_line(x: f64, bottom: f64) -> AnyView {
     view! {
         <path class="now" d=format!("M{x:.1} 20V{bottom:.1}") />
         <path class="now-head" d=format!("M{:.1} 15h11l-5.5 7.5z", x - 5.5) />
@@ -46,10 +46,10 @@ fn now(x: f64, bottom: f64) -> AnyView {
     .into_any()
 }
 
-/// Where nothing new happened for a while, the picture is cut, and says so.
-fn cuts(picture: &Picture, bottom: f64, view: View) -> Vec<AnyView> {
-    let all = picture.cuts.iter();
-    all.map(|Cut { left, right, ms, n_retries }| {
+/// Shades and labels the intervals that are collapsed because they were idle or held only retries.
+fn collapsed_spans(layout: &Picture, bottom: f64, view: View) -> Vec<AnyView> {
+    let items = layout.cuts.iter();
+    items.map(|Cut { left, right, ms, n_retries }| {
         let time = span(*ms).replace(".0 s", " s");
         let text = match n_retries {
             0 => format!("{time} idle"),
@@ -58,19 +58,19 @@ fn cuts(picture: &Picture, bottom: f64, view: View) -> Vec<AnyView> {
         };
         let (middle, half) = ((left + right) / 2.0, measure::sans(&text, SMALL) / 2.0);
         let (left, width) = (left + 9.0, right - left - 18.0);
-        let has_room = width > 44.0 && view.shows(middle - half, middle + half);
+        let label_fits = width > 44.0 && view.shows(middle - half, middle + half);
         view! {
             <rect class="idle" x=left y="20" width=width.max(0.0) height=bottom - 20.0 rx="6" />
-            {has_room.then(|| view! { <text class="idle-name" x=middle y=bottom + 14.0 text-anchor="middle">{text}</text> })}
+            {label_fits.then(|| view! { <text class="idle-name" x=middle y=bottom + 14.0 text-anchor="middle">{text}</text> })}
         }
         .into_any()
     })
     .collect()
 }
 
-fn chapters(picture: &Picture, bottom: f64) -> Vec<AnyView> {
-    let all = picture.chapters.iter();
-    all.map(|(x, text)| {
+fn chapters(layout: &Picture, bottom: f64) -> Vec<AnyView> {
+    let items = layout.chapters.iter();
+    items.map(|(x, text)| {
         view! {
             <path class="chapter" d=format!("M{x:.1} 4V{bottom:.1}") />
             <text class="chapter-name" x=x + 5.0 y="11">{text.clone()}</text>
@@ -199,9 +199,9 @@ fn draw_dot(dot: &PlacedDot, cursor: usize) -> AnyView {
     view! { <g class=class>{ring}{mark}</g> }.into_any()
 }
 
-fn labels(picture: &Picture) -> Vec<AnyView> {
-    let all = picture.labels.iter();
-    all.map(|label| {
+fn labels(layout: &Picture) -> Vec<AnyView> {
+    let items = layout.labels.iter();
+    items.map(|label| {
         let class = match label.tone {
             Tone::Soft => "label",
             Tone::Strong => "label strong",
@@ -216,10 +216,10 @@ fn labels(picture: &Picture) -> Vec<AnyView> {
     .collect()
 }
 
-fn ticks(picture: &Picture) -> Vec<AnyView> {
-    let y = picture.height - 8.0;
-    let all = picture.ticks.iter();
-    all.map(|(x, text)| {
+fn ticks(layout: &Picture) -> Vec<AnyView> {
+    let y = layout.height - 8.0;
+    let items = layout.ticks.iter();
+    items.map(|(x, text)| {
         view! {
             <path class="tick" d=format!("M{x:.1} {:.1}v4", y - 15.0) />
             <text class="mono tick-name" x=*x y=y text-anchor="middle">{text.clone()}</text>

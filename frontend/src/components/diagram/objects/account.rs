@@ -1,4 +1,4 @@
-//! An account: what is in it, what of that is promised, and to whom.
+//! An account's card: its balance, its reserved funds, and the transactions that block it.
 
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
@@ -12,27 +12,28 @@ use crate::layout::measure;
 use crate::playback::{Object, Snapshot};
 use crate::wording::dollars;
 
-/// Draws it, anew whenever it changes.
+/// Draws the account and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let (snapshot, account) = (context.snapshot, node.clone());
-    let round = Memo::new(move |_| snapshot.with(|snapshot| known_round(snapshot, &account)));
+    let epoch = Memo::new(move |_| snapshot.with(|snapshot| known_epoch(snapshot, &account)));
     let scale = Memo::new(move |_| snapshot.with(bar_scale));
     draw_card(node, context, frame, move |account, frame| {
-        face(account, round.get(), scale.get(), frame)
+        face(account, epoch.get(), scale.get(), frame)
     })
 }
 
-/// The round that the account knows of its latest transfer, once there has been more than one.
-fn known_round(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
+/// The coordinator epoch that the account has seen for its latest transfer. `None` while the
+/// transfer has had only one epoch.
+fn known_epoch(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
     let record = snapshot.object(account)?.record_of::<Account>()?;
     let (txn, hold) = record.holds.iter().max_by_key(|(_, hold)| hold.since_ms)?;
     let coordinator = snapshot.object(&NodeId::Object(ObjectKind::Transaction, txn.clone()));
-    let asked = coordinator.and_then(|object| object.record_of::<TxnCoordinator>());
-    let n_rounds = asked.map_or(0, |record| record.fence).max(hold.fence);
-    (n_rounds > 1).then_some(hold.fence)
+    let coordinator_record = coordinator.and_then(|object| object.record_of::<TxnCoordinator>());
+    let latest_epoch = coordinator_record.map_or(0, |record| record.fence).max(hold.fence);
+    (latest_epoch > 1).then_some(hold.fence)
 }
 
-fn face(account: &Object, round: Option<u64>, scale: i64, frame: Frame) -> Face {
+fn face(account: &Object, epoch: Option<u64>, scale: i64, frame: Frame) -> Face {
     let record = account.record_of::<Account>();
     let is_in_doubt = record.is_some_and(|record| record.in_doubt().next().is_some());
     let badge = match (account.condition.is_down(), is_in_doubt) {
@@ -40,23 +41,22 @@ fn face(account: &Object, round: Option<u64>, scale: i64, frame: Frame) -> Face 
         (false, true) => Some(("in doubt", "badge doubt")),
         (false, false) => None,
     };
-    let inside = match record.filter(|record| record.balance.is_some()) {
-        Some(record) => draw_money(account, record, round, scale, frame).into_any(),
+    let body = match record.filter(|record| record.balance.is_some()) {
+        Some(record) => draw_money(account, record, epoch, scale, frame).into_any(),
         None => {
             let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0 + 50.0);
             view! { <text class="mono foot" x=x y=y>"not opened yet"</text> }.into_any()
         }
     };
-    Face { class: if is_in_doubt { "account doubtful" } else { "account" }, badge, inside }
+    Face { class: if is_in_doubt { "account doubtful" } else { "account" }, badge, body }
 }
 
-/// The money as a bar: what can be spent, what is promised away, what is promised to come. Without a
-/// rule that reserves, the balance alone.
-/// Below it the same in numbers, and who is waited for.
+/// Draws the available, reserved and incoming funds as a bar. Without `reserve_holds`, the bar is
+/// the whole balance. Below it are the amounts and the transactions that block the account.
 fn draw_money(
     account: &Object,
     record: &AccountRecord,
-    round: Option<u64>,
+    epoch: Option<u64>,
     scale: i64,
     frame: Frame,
 ) -> impl IntoView + use<> {
@@ -64,43 +64,43 @@ fn draw_money(
     let width = frame.width - 2.0 * PAD;
     let reserves = account.is_on("reserve_holds");
     let amounts @ [available, reserved, expected] = amounts(account, record);
-    let [free, held, to_come] = shares(amounts, scale).map(|share| share * width);
-    let promised = match (reserved, expected) {
+    let [free, held, incoming] = shares(amounts, scale).map(|share| share * width);
+    let pending = match (reserved, expected) {
         (0, 0) => String::new(),
         (0, _) => format!("+${expected} pending"),
         (_, 0) => format!("${reserved} reserved"),
         _ => format!("-${reserved} · +${expected}"),
     };
-    let words = if reserves {
+    let balance_text = if reserves {
         format!("{} available", dollars(available))
     } else {
         format!("balance {}", dollars(available))
     };
-    let is_tight = measure::mono(&words, NUMBERS) + measure::mono(&promised, NUMBERS) + 8.0 > width;
-    let words = if is_tight && !promised.is_empty() { dollars(available) } else { words };
+    let is_tight = measure::mono(&balance_text, AMOUNT_FONT_SIZE) + measure::mono(&pending, AMOUNT_FONT_SIZE) + 8.0 > width;
+    let balance_text = if is_tight && !pending.is_empty() { dollars(available) } else { balance_text };
     let y = top + 36.0;
-    let round = round.map_or(String::new(), |round| format!("epoch {round}"));
-    let foot_room = width - if round.is_empty() { 0.0 } else { measure::sans(&round, 11.0) + 8.0 };
+    let epoch = epoch.map_or(String::new(), |epoch| format!("epoch {epoch}"));
+    let foot_width = width - if epoch.is_empty() { 0.0 } else { measure::sans(&epoch, 11.0) + 8.0 };
     let foot = match account.unsent.first() {
         Some(_) => "reply not sent".to_owned(),
-        None => waits(record, account.condition.is_cut_off(), foot_room),
+        None => blocked_label(record, account.condition.is_cut_off(), foot_width),
     };
     view! {
         <rect class="purse" x=left y=y width=width height="13" rx="3.5" />
         <rect class="available" x=left y=y width=free height="13" rx="3.5" />
         <rect class="reserved" x=left + free y=y width=held height="13" rx="2" />
-        <rect class="expected" x=left + free + held y=y width=to_come height="13" rx="2" />
-        <text class="mono money-free" class:overdrawn=available < 0 x=left y=y + 28.0>{words}</text>
-        <text class="mono doubt" x=left + width y=y + 28.0 text-anchor="end">{promised}</text>
+        <rect class="expected" x=left + free + held y=y width=incoming height="13" rx="2" />
+        <text class="mono money-free" class:overdrawn=available < 0 x=left y=y + 28.0>{balance_text}</text>
+        <text class="mono doubt" x=left + width y=y + 28.0 text-anchor="end">{pending}</text>
         <text class="foot" x=left y=y + 44.0>{foot}</text>
-        <text class="foot" x=left + width y=y + 44.0 text-anchor="end">{round}</text>
+        <text class="foot" x=left + width y=y + 44.0 text-anchor="end">{epoch}</text>
     }
 }
 
-/// Size of the numbers below the bar.
-const NUMBERS: f64 = 11.5;
+/// The font size of the amounts below the bar.
+const AMOUNT_FONT_SIZE: f64 = 11.5;
 
-/// The available, reserved and incoming funds. Without reservations, the whole balance is available.
+/// The available, reserved and incoming funds. Without reservations, all funds are available.
 fn amounts(account: &Object, record: &AccountRecord) -> [i64; 3] {
     if !account.is_on("reserve_holds") {
         return [record.balance.unwrap_or(0), 0, 0];
@@ -124,23 +124,23 @@ fn shares(amounts: [i64; 3], scale: i64) -> [f64; 3] {
 }
 
 /// `blocked on rent · asked twice`, or the longest shorter label that fits.
-fn waits(record: &AccountRecord, is_cut_off: bool, room: f64) -> String {
+fn blocked_label(record: &AccountRecord, is_partitioned: bool, max_width: f64) -> String {
     let names: Vec<_> = record.in_doubt().map(|(txn, _)| txn.as_str()).collect();
     if names.is_empty() {
-        return if is_cut_off { "partitioned".to_owned() } else { String::new() };
+        return if is_partitioned { "partitioned".to_owned() } else { String::new() };
     }
-    let cut = if is_cut_off { "partitioned · " } else { "" };
-    let words = format!("{cut}blocked on {}", names.join(", "));
-    let n_asked = record.in_doubt().map(|(_, hold)| hold.n_inquiries).max().unwrap_or(0);
-    let asked = match n_asked {
+    let prefix = if is_partitioned { "partitioned · " } else { "" };
+    let short = format!("{prefix}blocked on {}", names.join(", "));
+    let n_inquiries = record.in_doubt().map(|(_, hold)| hold.n_inquiries).max().unwrap_or(0);
+    let inquiries = match n_inquiries {
         0 => String::new(),
         1 => " · asked once".to_owned(),
         2 => " · asked twice".to_owned(),
         n => format!(" · asked {n} times"),
     };
-    let whole = format!("{words}{asked}");
-    let fitting = [whole, words].into_iter().find(|text| measure::sans(text, 11.0) <= room);
-    fitting.unwrap_or_else(|| if is_cut_off { "partitioned" } else { "blocked" }.to_owned())
+    let full = format!("{short}{inquiries}");
+    let fitting = [full, short].into_iter().find(|text| measure::sans(text, 11.0) <= max_width);
+    fitting.unwrap_or_else(|| if is_partitioned { "partitioned" } else { "blocked" }.to_owned())
 }
 
 #[cfg(test)]
@@ -149,18 +149,18 @@ mod tests {
     use crate::test_logs::lesson;
 
     #[test]
-    fn an_account_shows_the_round_that_it_knows() {
-        let rounds = |variant| {
+    fn account_shows_the_epoch_it_has_seen() {
+        let epochs = |variant| {
             let log = lesson("the-fence-of-a-coordinator", variant);
             let alice = NodeId::try_from("account/alice".to_owned()).unwrap();
-            let all = (0..=log.len()).map(|cursor| known_round(&log.snapshot_at(cursor), &alice));
-            let mut rounds: Vec<_> = all.collect();
-            rounds.dedup();
-            rounds
+            let all = (0..=log.len()).map(|cursor| known_epoch(&log.snapshot_at(cursor), &alice));
+            let mut epochs: Vec<_> = all.collect();
+            epochs.dedup();
+            epochs
         };
-        assert_eq!(rounds("published"), [None, Some(1)]);
-        assert_eq!(rounds("fence"), [None, Some(1), Some(2)]);
-        assert_eq!(rounds("repaired"), [None, Some(1)]);
+        assert_eq!(epochs("published"), [None, Some(1)]);
+        assert_eq!(epochs("fence"), [None, Some(1), Some(2)]);
+        assert_eq!(epochs("repaired"), [None, Some(1)]);
     }
 
     #[test]

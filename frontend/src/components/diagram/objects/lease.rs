@@ -1,4 +1,4 @@
-//! A lease: a ring that empties as the time runs out.
+//! Draws a lease as a ring that empties as its TTL elapses.
 
 use leptos::prelude::*;
 use protocol::control::FaultAction;
@@ -11,7 +11,7 @@ use crate::layout::placement::ring_radius;
 use crate::playback::{Lease, Object, State};
 use crate::wording::{clock_off, span, title};
 
-/// What the ring shows, apart from its arc.
+/// The text in and around the ring.
 #[derive(Clone, Debug, PartialEq)]
 struct Face {
     above: String,
@@ -23,7 +23,7 @@ struct Face {
     notes: Vec<(String, bool)>,
 }
 
-/// Draws it, anew whenever it changes.
+/// Draws the lease and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let Context { snapshot, now_ms, layout, .. } = context;
     let heading = title(&node);
@@ -36,7 +36,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
         })
     });
     let radius = Memo::new(move |_| layout.with(ring_radius));
-    let share = move || {
+    let remaining_fraction = move || {
         let now_ms = now_ms.get();
         object.with(|object| {
             let Some(lease) = object.as_ref().and_then(lease_of) else { return 0.0 };
@@ -44,8 +44,8 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
             (lease.remaining_ms(now_ms) / ttl_ms).clamp(0.0, 1.0)
         })
     };
-    let dash = move || format!("{:.4} 2", share());
-    let arc_class = move || if share() > 0.0005 { "arc" } else { "arc gone" };
+    let dash = move || format!("{:.4} 2", remaining_fraction());
+    let arc_class = move || if remaining_fraction() > 0.0005 { "arc" } else { "arc gone" };
     let drawing = move || {
         frame.get()?;
         let r = radius.get();
@@ -63,9 +63,9 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
     drawing.into_any()
 }
 
-/// A token with a word before it. After a lost disk tokens are so long that they have no room for one.
-fn marked(word: &str, token: u64) -> String {
-    if token < 1_000_000 { format!("{word} {token}") } else { token.to_string() }
+/// Formats a token with a prefix. Tokens issued after storage loss are too long to fit one.
+fn token_label(prefix: &str, token: u64) -> String {
+    if token < 1_000_000 { format!("{prefix} {token}") } else { token.to_string() }
 }
 
 fn lease_of(object: &Object) -> Option<&Lease> {
@@ -75,23 +75,23 @@ fn lease_of(object: &Object) -> Option<&Lease> {
 fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
     let now = now_ms.max(0.0) as u64;
     let holder = lease.holder_at(now);
-    let left_ms = lease.remaining_ms(now_ms) as u64;
+    let remaining_ms = lease.remaining_ms(now_ms) as u64;
     let (above, top, middle, bottom) = match holder {
         Some(holder) => (
-            format!("{} left", span(left_ms)),
+            format!("{} left", span(remaining_ms)),
             "held by",
             holder.to_string(),
-            marked("token", lease.token),
+            token_label("token", lease.token),
         ),
         None if lease.delayed_until_ms.is_some_and(|until_ms| now < until_ms) => {
-            ("lock delay".to_owned(), "", "on hold".to_owned(), marked("last:", lease.token))
+            ("lock delay".to_owned(), "", "on hold".to_owned(), token_label("last:", lease.token))
         }
-        // The row still names somebody. Whether that counts is what one is asked about.
+        // The row of an expired lease still names its holder. Lessons ask about this state.
         None if let Some(holder) = &lease.holder => {
-            ("expired".to_owned(), "was held by", holder.to_string(), marked("token", lease.token))
+            ("expired".to_owned(), "was held by", holder.to_string(), token_label("token", lease.token))
         }
         None if lease.token > 0 => {
-            (String::new(), "", "free".to_owned(), marked("last:", lease.token))
+            (String::new(), "", "free".to_owned(), token_label("last:", lease.token))
         }
         None => (String::new(), "", "free".to_owned(), String::new()),
     };
@@ -106,7 +106,7 @@ fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
     }
 }
 
-/// Lines below the ring, and whether each tells of a fault.
+/// The notes below the ring, each with whether it describes a fault.
 pub(crate) fn notes(object: &Object, lease: &Lease) -> Vec<(String, bool)> {
     let condition = &object.condition;
     let mut notes = Vec::new();
@@ -122,7 +122,7 @@ pub(crate) fn notes(object: &Object, lease: &Lease) -> Vec<(String, bool)> {
     }
     let mut faults = condition.faults.iter();
     if let Some(fault) = faults.find(|fault| fault.action == FaultAction::Unreachable) {
-        // The others can reach it.
+        // A fault with `from` set partitions the lease from only that sender.
         let from = fault.from.as_ref();
         notes.push((
             from.map_or("partitioned".to_owned(), |from| format!("partitioned from {from}")),
@@ -146,7 +146,7 @@ fn draw_face(face: Face, r: f64) -> impl IntoView {
         (false, true) => "face free",
         (false, false) => "face",
     };
-    // A long name is set smaller before it is cut.
+    // A long name gets a smaller font before it is truncated.
     let is_long = measure::sans(&face.middle, 22.0) > r * 1.55;
     let holder = if is_long { "holder long" } else { "holder" };
     let middle = if is_long { measure::fit(&face.middle, 15.0, r * 1.62) } else { face.middle };
@@ -154,9 +154,9 @@ fn draw_face(face: Face, r: f64) -> impl IntoView {
         .notes
         .into_iter()
         .enumerate()
-        .map(|(nth, (text, is_fault))| {
+        .map(|(index, (text, is_fault))| {
             let class = if is_fault { "note fault" } else { "note" };
-            view! { <text class=class y=r + 43.0 + 15.0 * nth as f64 text-anchor="middle">{text}</text> }
+            view! { <text class=class y=r + 43.0 + 15.0 * index as f64 text-anchor="middle">{text}</text> }
         })
         .collect();
     view! {

@@ -1,4 +1,4 @@
-//! A resource behind its fence: the post bears the comparison and the mark.
+//! Draws a resource behind a fence, whose post shows the token check and the high-water mark.
 
 use leptos::prelude::*;
 use protocol::fence::Store;
@@ -12,9 +12,9 @@ use crate::layout::measure;
 use crate::playback::{Fence, Resource, State};
 use crate::wording::title;
 
-/// What the box shows.
+/// The contents of the card.
 #[derive(Clone, Debug, PartialEq)]
-struct Shown {
+struct ResourceCard {
     title: String,
     resource: Resource,
     is_down: bool,
@@ -23,21 +23,21 @@ struct Shown {
     post: FencePost,
 }
 
-/// Draws it, anew whenever it changes.
+/// Draws the resource and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let Context { snapshot, layout, .. } = context;
-    let shown = Memo::new(move |_| {
+    let card = Memo::new(move |_| {
         let frame = frame.get()?;
         let is_across = layout.with(|layout| layout.is_narrow);
         snapshot.with(|snapshot| {
             let object = snapshot.object(&node)?;
             let State::Resource(resource) = &object.state else { return None };
-            let own = Frame { middle: Default::default(), ..frame };
+            let local_frame = Frame { middle: Default::default(), ..frame };
             let is_new =
                 resource.last_write.as_ref().is_some_and(|(_, at)| at + 1 == snapshot.cursor);
-            Some(Shown {
-                title: name_of(&node, resource.store),
-                post: fence_post(resource, own, is_across),
+            Some(ResourceCard {
+                title: card_title(&node, resource.store),
+                post: fence_post(resource, local_frame, is_across),
                 resource: resource.clone(),
                 is_down: object.condition.is_down(),
                 is_new,
@@ -45,12 +45,12 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
             })
         })
     });
-    let drawing = move || Some(picture(shown.get()?));
+    let drawing = move || Some(draw_resource(card.get()?));
     drawing.into_any()
 }
 
-/// What is somebody else's is called by what it is.
-fn name_of(node: &NodeId, store: Store) -> String {
+/// The card's title. An external store is labeled with its type: table or bucket.
+fn card_title(node: &NodeId, store: Store) -> String {
     match (node, store) {
         (NodeId::Object(_, name), Store::Table) => format!("table · {name}"),
         (NodeId::Object(_, name), Store::Bucket) => format!("bucket · {name}"),
@@ -58,8 +58,8 @@ fn name_of(node: &NodeId, store: Store) -> String {
     }
 }
 
-fn picture(shown: Shown) -> impl IntoView {
-    let Shown { title, resource, is_down, is_new, is_broken, post } = shown;
+fn draw_resource(card: ResourceCard) -> impl IntoView {
+    let ResourceCard { title, resource, is_down, is_new, is_broken, post } = card;
     let frame = post.frame;
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let values = match is_down {
@@ -83,7 +83,7 @@ fn picture(shown: Shown) -> impl IntoView {
     }
 }
 
-/// The values, or what there is to say without any.
+/// Draws up to three stored values, or a placeholder if there are none.
 fn values(resource: &Resource, is_new: bool, frame: Frame, is_across: bool) -> AnyView {
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let middle = if is_across { 2.0 } else { 0.0 };
@@ -104,8 +104,8 @@ fn values(resource: &Resource, is_new: bool, frame: Frame, is_across: bool) -> A
             .into_any()
         }
         many => {
-            let rows = many.iter().take(3).enumerate().map(|(nth, stored)| {
-                let y = -half_h + 48.0 + 21.0 * nth as f64;
+            let rows = many.iter().take(3).enumerate().map(|(index, stored)| {
+                let y = -half_h + 48.0 + 21.0 * index as f64;
                 let is_changed = changed == Some(stored.key.as_str());
                 view! {
                     <g class:changed=is_changed>
@@ -120,13 +120,13 @@ fn values(resource: &Resource, is_new: bool, frame: Frame, is_across: bool) -> A
     }
 }
 
-/// What is known of the last write: the mark itself is on the post.
+/// Describes the latest write or claim. The high-water mark is shown on the fence instead.
 fn foot(resource: &Resource) -> String {
-    if let Some((_, what)) = resource.admitted.last() {
-        return format!("admitted {what} …");
+    if let Some((_, summary)) = resource.admitted.last() {
+        return format!("admitted {summary} …");
     }
     let is_claimed = |fence: &&Fence| fence.claimed == fence.high_water_mark && fence.claimed > 0;
-    // With several values each row says it for itself.
+    // With several values, each row shows its own token.
     let written = resource.values.first().filter(|_| resource.values.len() == 1);
     match (resource.fences.first().filter(is_claimed), written) {
         (Some(fence), Some(stored)) if fence.claimed != stored.token => {
@@ -136,7 +136,7 @@ fn foot(resource: &Resource) -> String {
         (_, Some(stored)) if stored.token == 0 && resource.store == Store::Bucket => {
             "no token in the file".to_owned()
         }
-        // After a lost disk tokens are long.
+        // Tokens issued after storage loss are long, so shorten the text.
         (_, Some(stored)) if stored.token >= 1_000_000 => format!("token {}", stored.token),
         (_, Some(stored)) => format!("written with token {}", stored.token),
         (None, None) => String::new(),
@@ -162,11 +162,11 @@ fn fence(post: &FencePost) -> AnyView {
         .collect();
     let line = post.line();
     let frame = post.frame;
-    let wood = if post.is_across {
+    let paths = if post.is_across {
         let (left, right) = (frame.left() + 8.0, frame.right() - 8.0);
         let n = ((right - left) / 26.0).floor().max(2.0);
-        let pickets = (0..=n as usize).map(|nth| {
-            let x = left + (right - left) * nth as f64 / n;
+        let pickets = (0..=n as usize).map(|index| {
+            let x = left + (right - left) * index as f64 / n;
             let (top, bottom) = (line - 17.0, frame.top() - 1.0);
             format!("M{:.1} {bottom:.1}V{:.1}l4 -5 4 5V{bottom:.1}", x - 4.0, top + 5.0)
         });
@@ -189,9 +189,9 @@ fn fence(post: &FencePost) -> AnyView {
     };
     view! {
         <g class="fence" class:open=post.is_open>
-            <path class="rails" d=wood.0 />
-            <path class="post" d=wood.1 />
-            // A mark that nothing is compared with says nothing.
+            <path class="rails" d=paths.0 />
+            <path class="post" d=paths.1 />
+            // Without a guard, the high-water mark is never checked, so hide it.
             {(!post.is_open).then_some(plates)}
             {post.is_open.then(|| {
                 let (x, y, anchor) = if post.is_across {

@@ -1,4 +1,4 @@
-//! A lock server: who has its lock, and for how much longer.
+//! A lock server's card: the lock's holder and remaining TTL.
 
 use leptos::prelude::*;
 use protocol::ids::NodeId;
@@ -11,7 +11,7 @@ use crate::layout::measure;
 use crate::playback::Object;
 use crate::wording::{clock_off, span};
 
-/// Draws it, anew whenever it changes.
+/// Draws the lock server and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let now_ms = context.now_ms;
     draw_card(node, context, frame, move |server, frame| face(server, frame, now_ms))
@@ -20,7 +20,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
 fn face(server: &Object, frame: Frame, now_ms: Signal<f64>) -> Face {
     let badge = server.condition.is_down().then_some(("down", "badge lost"));
     let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
-    let room = frame.width - 2.0 * PAD;
+    let text_width = frame.width - 2.0 * PAD;
     let offset_ms = server.condition.clock_offset_ms;
     let held = server.record_of::<LockServer>().and_then(|record| record.held.clone());
     let held = Memo::new(move |_| {
@@ -30,16 +30,16 @@ fn face(server: &Object, frame: Frame, now_ms: Signal<f64>) -> Face {
     });
     let holder = move || {
         let holder = held.get().map_or("free".to_owned(), |(value, _)| value);
-        measure::fit(&holder, 11.5, room)
+        measure::fit(&holder, 11.5, text_width)
     };
-    let below = move || {
-        let left = held.get().map_or(String::new(), |(_, left)| format!("{left} left"));
-        let below = if offset_ms == 0 { left } else { clock_off(offset_ms) };
-        measure::fit(&below, 11.0, room)
+    let details = move || {
+        let remaining = held.get().map_or(String::new(), |(_, remaining)| format!("{remaining} left"));
+        let details = if offset_ms == 0 { remaining } else { clock_off(offset_ms) };
+        measure::fit(&details, 11.0, text_width)
     };
-    let inside = view! {
+    let body = view! {
         <text class="mono foot" x=x y=y + 39.0>{holder}</text>
-        <text class="foot" class:fault=offset_ms != 0 x=x y=y + 55.0>{below}</text>
+        <text class="foot" class:fault=offset_ms != 0 x=x y=y + 55.0>{details}</text>
     };
-    Face { class: "server", badge, inside: inside.into_any() }
+    Face { class: "server", badge, body: body.into_any() }
 }

@@ -1,4 +1,4 @@
-//! A shard: one writer, and the operations that it has taken one after the other.
+//! A shard's card: its keys, and the operations that its single writer has sequenced.
 
 use leptos::prelude::*;
 use protocol::ids::NodeId;
@@ -9,38 +9,38 @@ use crate::layout::measure;
 use crate::playback::{Shard, State};
 use crate::wording::title;
 
-/// Width of a ticket.
+/// The width of a ticket, the numbered box that represents one operation.
 const TICKET: f64 = 28.0;
 
-/// What the box shows.
+/// The contents of the card.
 #[derive(Clone, Debug, PartialEq)]
-struct Shown {
+struct ShardCard {
     shard: Shard,
     is_new: bool,
     is_down: bool,
 }
 
-/// Draws it, anew whenever it changes.
+/// Draws the shard and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let snapshot = context.snapshot;
     let heading = title(&node);
-    let shown = Memo::new(move |_| {
+    let card = Memo::new(move |_| {
         snapshot.with(|snapshot| {
             let object = snapshot.object(&node)?;
             let State::Shard(shard) = &object.state else { return None };
-            Some(Shown {
+            Some(ShardCard {
                 shard: shard.clone(),
                 is_new: object.condition.record_at + 1 == snapshot.cursor,
                 is_down: object.condition.is_down(),
             })
         })
     });
-    let drawing = move || Some(picture(shown.get()?, heading.clone(), frame.get()?));
+    let drawing = move || Some(draw_shard(card.get()?, heading.clone(), frame.get()?));
     drawing.into_any()
 }
 
-fn picture(shown: Shown, heading: String, frame: Frame) -> impl IntoView {
-    let Shown { shard, is_new, is_down } = shown;
+fn draw_shard(card: ShardCard, heading: String, frame: Frame) -> impl IntoView {
+    let ShardCard { shard, is_new, is_down } = card;
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let state: Vec<_> =
         shard.state.iter().take(2).map(|(key, value)| format!("{key} = {value}")).collect();
@@ -51,7 +51,7 @@ fn picture(shown: Shown, heading: String, frame: Frame) -> impl IntoView {
         0 => state.join("   "),
         more => format!("{}   +{more}", state.join("   ")),
     };
-    // Before the first map there is none to speak of.
+    // Epoch 0 means that the shard has no shard map yet.
     let epoch = match (shard.busy_with, shard.sealed, shard.map_epoch) {
         (Some(n), ..) => format!("running {n} operations"),
         (None, true, map) => format!("sealed · epoch {map}"),
@@ -72,31 +72,31 @@ fn picture(shown: Shown, heading: String, frame: Frame) -> impl IntoView {
     }
 }
 
-/// The last operations as numbered tickets, the newest at the right with its words below.
-/// A number whose effect is not stored yet is a hatched ticket.
+/// Draws the latest operations as tickets, oldest first, with the newest one's summary below.
+/// A ticket is hatched if its operation has a sequence number but is not yet stored.
 fn tickets(shard: &Shard, is_new: bool, frame: Frame) -> AnyView {
     let n_max = ((frame.width - 24.0) / (TICKET + 4.0)).floor() as usize;
     let pending =
         shard.numbered.iter().map(|(_, number, summary)| (*number, summary.as_str(), true));
     let done = shard.operations.iter().map(|(number, summary)| (*number, summary.as_str(), false));
     let all: Vec<_> = done.chain(pending).collect();
-    let shown = &all[all.len().saturating_sub(n_max)..];
-    if shown.is_empty() {
+    let visible = &all[all.len().saturating_sub(n_max)..];
+    if visible.is_empty() {
         return ().into_any();
     }
-    let left = -(shown.len() as f64 * (TICKET + 4.0) - 4.0) / 2.0;
+    let left = -(visible.len() as f64 * (TICKET + 4.0) - 4.0) / 2.0;
     let y = frame.height / 2.0 - 52.0;
-    let last = shown.len() - 1;
-    let squares: Vec<_> = shown
+    let last = visible.len() - 1;
+    let squares: Vec<_> = visible
         .iter()
         .enumerate()
-        .map(|(nth, (number, _, is_pending))| {
-            let class = match (is_pending, nth == last && is_new) {
+        .map(|(index, (number, _, is_pending))| {
+            let class = match (is_pending, index == last && is_new) {
                 (true, _) => "ticket pending",
                 (false, true) => "ticket new",
                 (false, false) => "ticket",
             };
-            let x = left + nth as f64 * (TICKET + 4.0);
+            let x = left + index as f64 * (TICKET + 4.0);
             view! {
                 <g class=class style=format!("transform:translate({x:.1}px,{y:.1}px)")>
                     <rect width=TICKET height="22" rx="4" />
@@ -105,10 +105,10 @@ fn tickets(shard: &Shard, is_new: bool, frame: Frame) -> AnyView {
             }
         })
         .collect();
-    let words = measure::fit(shown[last].1, 11.5, frame.width - 24.0);
+    let summary = measure::fit(visible[last].1, 11.5, frame.width - 24.0);
     view! {
         {squares}
-        <text class="mono foot" y=y + 39.0 text-anchor="middle">{words}</text>
+        <text class="mono foot" y=y + 39.0 text-anchor="middle">{summary}</text>
     }
     .into_any()
 }
