@@ -34,7 +34,7 @@ pub use state::{Apart, OwnPlace, Poll, Question, RoomState, Shown};
 pub use workshop::{Backstage, Snapshot, Workshop};
 
 /// The maximum number of attendees, which equals the number of distinct nicknames.
-pub const SEATS_MAX: usize = 1_024;
+pub const SEATS_MAX/*=>ATTENDEES_MAX*/: usize = 1_024;
 
-/// An attendee's ID, starting at 1.
-pub type Seat = u32;
+/// An attendee's ID (`seat` on the wire), starting at 1.
+pub type Seat/*=>AttendeeId*/ = u32;

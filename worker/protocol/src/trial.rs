@@ -1,10 +1,12 @@
 //! Judges a trial: a run of a user's client under injected faults.
 //!
 //! The verdict is a pure function of the event log. The fault proxy between the client and the lab
-//! logs what the Durable Objects cannot see: the task, each request and response, and how the client
-//! exited ([`Told`]). The verdict depends on the stored counter or balance, not on the client's output.
+//! logs what the Durable Objects cannot see: the task, each request and response, and how the
+//! client exited ([`ClientLifecycle`]). The verdict depends on the stored counter or balance, not
+//! on the client's output.
 //!
-//! A client that completed its task never fails. A case whose fault was not injected is inconclusive.
+//! A client that completed its task never fails. A case whose fault was not injected is
+//! inconclusive.
 
 use serde::{Deserialize, Serialize};
 
@@ -57,17 +59,17 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    fn held(sentence: &str) -> Self {
+    fn passed(sentence: &str) -> Self {
         let (proof, advice) = (Vec::new(), String::new());
         Self { outcome: Outcome::Held, sentence: sentence.to_owned(), proof, advice }
     }
 
-    fn proved_nothing(sentence: String, advice: &str) -> Self {
+    fn inconclusive(sentence: String, advice: &str) -> Self {
         let (proof, advice) = (Vec::new(), advice.to_owned());
         Self { outcome: Outcome::ProvedNothing, sentence, proof, advice }
     }
 
-    fn broke(sentence: String, proof: Vec<Fact>, advice: impl Into<String>) -> Self {
+    fn failed(sentence: String, proof: Vec<Fact>, advice: impl Into<String>) -> Self {
         Self { outcome: Outcome::Broke, sentence, proof, advice: advice.into() }
     }
 }
@@ -79,13 +81,13 @@ fn fact(seq: u64, sentence: impl Into<String>) -> Fact {
 /// Judges the log of a case. Returns `None` if it has no trial, or a client is still running.
 pub fn judge(events: &[TraceEvent]) -> Option<Verdict> {
     let trial = Trial::read(events)?;
-    if let Some(nothing) = ending::proves_nothing(&trial) {
-        return Some(nothing);
+    if let Some(verdict) = ending::check_inconclusive(&trial) {
+        return Some(verdict);
     }
-    let broken = match trial.task {
+    let violation = match trial.task {
         Task::Count => count::judge(&trial),
         Task::Pay => pay::judge(&trial),
         Task::Lead => lead::judge(&trial),
     };
-    Some(broken.or_else(|| ending::judge(&trial)).unwrap_or_else(|| ending::held(&trial)))
+    Some(violation.or_else(|| ending::judge(&trial)).unwrap_or_else(|| ending::passed(&trial)))
 }

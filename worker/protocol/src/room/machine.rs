@@ -21,13 +21,13 @@ pub use requests::Outcome;
 /// The maximum number of raised hands. Further ones are ignored.
 const HANDS_MAX: usize = 20;
 /// The maximum number of client roles. No lesson has this many clients.
-const PARTS_MAX: usize = 8;
+const ROLES_MAX: usize = 8;
 /// The maximum number of answers to a question.
 const ANSWERS_MAX: u8 = 9;
 
 /// The recipients of an update.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Concerns {
+pub enum Concerns/*=>Recipients*/ {
     /// All attendees.
     All,
     /// The presenter and the hosts.
@@ -40,14 +40,21 @@ pub enum Concerns {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomRecord {
     seq: u64,
+    /// The presenter.
     driver: Option<Seat>,
+    /// The presenter's position.
     shown: Option<Shown>,
+    /// The current poll.
     poll: Option<Poll>,
+    /// The attendees with a raised hand, earliest first.
     #[serde(default)]
     hands: Vec<Seat>,
+    /// The attendee assigned to each client role.
     #[serde(default)]
     parts: BTreeMap<Label, Seat>,
+    /// How many times all attendees were brought to the presenter's position.
     n_calls: u32,
+    /// The number of messages rejected from stale connections.
     n_fenced: u32,
     /// The ID of the round in `poll`.
     n_polls: RoundId,
@@ -86,7 +93,7 @@ impl RoomRecord {
     }
 
     /// The presenter.
-    pub fn driver(&self) -> Option<Seat> {
+    pub fn driver/*=>presenter*/(&self) -> Option<Seat> {
         self.driver
     }
 }
@@ -96,7 +103,7 @@ impl RoomRecord {
 pub struct Room {
     record: RoomRecord,
     /// The fencing token of each attendee's newest connection.
-    seats: BTreeMap<Seat, u32>,
+    connections: BTreeMap<Seat, u32>,
     /// The votes in the current poll.
     votes: BTreeMap<Seat, u8>,
     plan: Plan,
@@ -109,10 +116,10 @@ impl Room {
     /// Restores a room from storage.
     pub fn restore(
         record: RoomRecord,
-        seats: BTreeMap<Seat, u32>,
+        connections: BTreeMap<Seat, u32>,
         votes: BTreeMap<Seat, u8>,
     ) -> Self {
-        let mut room = Self { record, seats, votes, ..Self::default() };
+        let mut room = Self { record, connections, votes, ..Self::default() };
         room.record.last_round = room.record.last_round.max(room.record.n_polls);
         if room.record.poll.is_none() {
             room.votes.clear();
@@ -156,34 +163,34 @@ impl Room {
     }
 
     /// An attendee's vote in the current poll.
-    pub fn vote_of(&self, seat: Seat) -> Option<u8> {
-        self.votes.get(&seat).copied()
+    pub fn vote_of(&self, attendee: Seat) -> Option<u8> {
+        self.votes.get(&attendee).copied()
     }
 
     /// Adds or reconnects an attendee. Returns their ID and the connection's fencing token. The
     /// first host to join becomes the presenter.
-    pub fn sit(&mut self, known: Option<Seat>, leads: bool) -> Result<(Seat, u32), Refusal> {
-        let seat = match known.filter(|seat| self.seats.contains_key(seat)) {
-            Some(seat) => seat,
-            None if self.seats.len() >= SEATS_MAX => return Err(Refusal::Full),
-            None => self.seats.last_key_value().map_or(0, |(last, _)| *last) + 1,
+    pub fn sit/*=>join*/(&mut self, existing: Option<Seat>, is_host: bool) -> Result<(Seat, u32), Refusal> {
+        let attendee = match existing.filter(|attendee| self.connections.contains_key(attendee)) {
+            Some(attendee) => attendee,
+            None if self.connections.len() >= SEATS_MAX => return Err(Refusal::Full),
+            None => self.connections.last_key_value().map_or(0, |(last, _)| *last) + 1,
         };
-        let connection = self.seats.entry(seat).or_default();
+        let connection = self.connections.entry(attendee).or_default();
         *connection += 1;
         let connection = *connection;
-        if leads && self.record.driver.is_none() {
-            self.record.driver = Some(seat);
+        if is_host && self.record.driver.is_none() {
+            self.record.driver = Some(attendee);
             self.record.seq += 1;
         }
-        if leads && self.record.driver == Some(seat) {
-            self.record.host = Some(seat);
+        if is_host && self.record.driver == Some(attendee) {
+            self.record.host = Some(attendee);
         }
-        Ok((seat, connection))
+        Ok((attendee, connection))
     }
 
     /// Whether this is the attendee's newest connection. Counts each rejection.
-    pub fn admits(&mut self, seat: Seat, connection: u32) -> bool {
-        let is_newest = self.seats.get(&seat) == Some(&connection);
+    pub fn admits(&mut self, attendee: Seat, connection: u32) -> bool {
+        let is_newest = self.connections.get(&attendee) == Some(&connection);
         if !is_newest {
             self.record.n_fenced += 1;
         }
@@ -191,20 +198,20 @@ impl Room {
     }
 
     /// Handles an attendee's message and returns who to notify.
-    pub fn hear(&mut self, seat: Seat, leads: bool, said: Said) -> Result<Concerns, Refusal> {
-        let drives = self.record.driver == Some(seat);
-        match said {
-            Said::Show(_) if !drives => return Err(Refusal::NotDriving(self.record.driver)),
+    pub fn hear/*=>handle_message*/(&mut self, attendee: Seat, is_host: bool, message: Said) -> Result<Concerns, Refusal> {
+        let is_presenter = self.record.driver == Some(attendee);
+        match message {
+            Said::Show(_) if !is_presenter => return Err(Refusal::NotDriving(self.record.driver)),
             Said::Show(shown) => self.show(shown)?,
-            Said::Vote { .. } if drives => return Err(Refusal::DriverVotes),
+            Said::Vote { .. } if is_presenter => return Err(Refusal::DriverVotes),
             Said::Vote { question, answer } => {
-                self.vote(seat, &question, answer)?;
+                self.vote(attendee, &question, answer)?;
                 return Ok(Concerns::Leaders);
             }
             Said::RaiseHand(is_up) => {
-                self.record.hands.retain(|other| *other != seat);
-                if is_up && !drives && self.record.hands.len() < HANDS_MAX {
-                    self.record.hands.push(seat);
+                self.record.hands.retain(|other| *other != attendee);
+                if is_up && !is_presenter && self.record.hands.len() < HANDS_MAX {
+                    self.record.hands.push(attendee);
                 }
                 self.record.seq += 1;
                 return Ok(Concerns::Leaders);
@@ -214,19 +221,19 @@ impl Room {
             Said::Act(line) => {
                 let mut parts = self.record.parts.iter();
                 let (client, _) =
-                    parts.find(|(_, holder)| **holder == seat).ok_or(Refusal::NoPart)?;
+                    parts.find(|(_, holder)| **holder == attendee).ok_or(Refusal::NoPart)?;
                 return Ok(Concerns::Driver(Told::Act { client: client.clone(), line }));
             }
-            _ if !(drives || leads) => return Err(Refusal::NotLeading),
+            _ if !(is_presenter || is_host) => return Err(Refusal::NotLeading),
             Said::Close => self.close(),
             Said::VoteAgain => self.vote_again()?,
-            Said::Drive(next) if !self.seats.contains_key(&next) => {
+            Said::Drive(next) if !self.connections.contains_key(&next) => {
                 return Err(Refusal::NoSuchSeat(next));
             }
             Said::Drive(next) => {
                 self.record.driver = Some(next);
-                if leads && next == seat {
-                    self.record.host = Some(seat);
+                if is_host && next == attendee {
+                    self.record.host = Some(attendee);
                 }
                 self.record.hands.retain(|other| *other != next);
             }
@@ -234,13 +241,13 @@ impl Room {
             Said::GivePart { client, seat: None } => {
                 self.record.parts.remove(&client);
             }
-            Said::GivePart { seat: Some(next), .. } if !self.seats.contains_key(&next) => {
+            Said::GivePart { seat: Some(next), .. } if !self.connections.contains_key(&next) => {
                 return Err(Refusal::NoSuchSeat(next));
             }
             Said::GivePart { client, seat: Some(next) } => {
                 self.record.parts.retain(|_, holder| *holder != next);
                 self.record.hands.retain(|other| *other != next);
-                if self.record.parts.len() < PARTS_MAX || self.record.parts.contains_key(&client) {
+                if self.record.parts.len() < ROLES_MAX || self.record.parts.contains_key(&client) {
                     self.record.parts.insert(client, next);
                 }
             }
@@ -254,9 +261,9 @@ impl Room {
     /// host.
     pub fn state(&self, present: impl Iterator<Item = (Seat, bool)>) -> RoomState {
         let (mut n_present, mut n_voters) = (0, 0);
-        for (seat, leads) in present {
+        for (attendee, is_host) in present {
             n_present += 1;
-            n_voters += u32::from(!leads && self.record.driver != Some(seat));
+            n_voters += u32::from(!is_host && self.record.driver != Some(attendee));
         }
         let RoomRecord { seq, driver, shown, poll, hands, parts, n_calls, n_fenced, .. } =
             self.record.clone();

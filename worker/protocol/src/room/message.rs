@@ -18,7 +18,7 @@ pub enum Press {
 /// The join request, which is the first message on a connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Sit {
+pub struct Sit/*=>JoinRequest*/ {
     /// The secret of an earlier session in this browser.
     #[serde(default)]
     pub secret: Option<String>,
@@ -34,7 +34,7 @@ pub struct Sit {
 /// A message from an attendee to the room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Said {
+pub enum Said/*=>ClientMessage*/ {
     /// Updates the presenter's position.
     Show(Shown),
     /// Casts or changes a vote.
@@ -74,7 +74,7 @@ pub enum Said {
 /// A message from the room to an attendee.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Told {
+pub enum Told/*=>ServerMessage*/ {
     /// The response to a join request.
     Seated(Seated),
     /// A snapshot of the room.
@@ -94,7 +94,7 @@ pub enum Told {
 
 /// An attendee's private session details.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Seated {
+pub struct Seated/*=>Joined*/ {
     /// The attendee's ID.
     pub seat: Seat,
     /// The secret for resuming the session.

@@ -16,8 +16,8 @@ const ANIMALS: [&str; 32] = [
 ];
 
 /// An attendee's nickname, such as `calm heron`. Unique within a room.
-pub fn name_of(seat: Seat) -> String {
-    let number = seat.saturating_sub(1) as usize;
+pub fn name_of(attendee: Seat) -> String {
+    let number = attendee.saturating_sub(1) as usize;
     let adjective = number % ADJECTIVES.len();
     let animal = (number / ADJECTIVES.len() + number) % ANIMALS.len();
     format!("{} {}", ADJECTIVES[adjective], ANIMALS[animal])

@@ -134,7 +134,7 @@ impl Stop {
 }
 
 impl Content {
-    /// The value of [`Shown::lesson`](super::Shown::lesson) for content that has steps. A scenario
+    /// The [`lesson`](super::PresenterPosition::lesson) name of content that has steps. A scenario
     /// is named after its script's FNV-1a hash, so an edited script never resumes an old lab.
     pub fn script_name(&self) -> Option<Name> {
         match self {

@@ -31,8 +31,8 @@ impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NotDriving(None) => f.write_str("Wait for the presenter to join."),
-            Self::NotDriving(Some(driver)) => {
-                write!(f, "The presenter is {}. Ask for the presenter role.", name_of(*driver))
+            Self::NotDriving(Some(presenter)) => {
+                write!(f, "The presenter is {}. Ask for the presenter role.", name_of(*presenter))
             }
             Self::NotLeading => f.write_str("Only the presenter can do that."),
             Self::NotAsked => {
@@ -44,8 +44,8 @@ impl fmt::Display for Refusal {
             Self::NoPart => {
                 f.write_str("You have no role in this lesson. Raise your hand to ask for one.")
             }
-            Self::NoSuchSeat(seat) => {
-                write!(f, "There is no attendee {seat}. Choose one from the list.")
+            Self::NoSuchSeat(attendee) => {
+                write!(f, "There is no attendee {attendee}. Choose one from the list.")
             }
             Self::Full => write!(f, "The room is full: the limit is {SEATS_MAX} attendees."),
         }

@@ -1,8 +1,9 @@
 //! Messages for plans and acknowledged votes.
 //!
-//! They share a connection with [`Said`](super::Said) and [`Told`](super::Told). A [`Reply`] is
-//! sent only in response to a [`Request`], so clients that predate them never receive one. Each
-//! request names the state that it applies to, which makes duplicates harmless.
+//! They share a connection with [`ClientMessage`](super::ClientMessage) and
+//! [`ServerMessage`](super::ServerMessage). A [`Reply`] is sent only in response to a [`Request`],
+//! so clients that predate them never receive one. Each request names the state that it applies to,
+//! which makes duplicates harmless.
 
 use core::fmt;
 

@@ -33,7 +33,7 @@ pub enum Topic {
         text: String,
         /// Its answers.
         choices: Choices,
-        /// Tells repeats apart, such as the same question before and after a lesson.
+        /// Distinguishes repetitions, such as the same question before and after a lesson.
         occurrence: u32,
     },
 }
@@ -49,7 +49,7 @@ impl From<&Shown> for Topic {
 pub struct Round {
     /// The round's ID.
     pub id: RoundId,
-    /// What was asked.
+    /// The question that the round is about.
     pub topic: Topic,
     /// The round's status and totals.
     pub poll: Poll,

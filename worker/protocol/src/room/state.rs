@@ -8,13 +8,13 @@ use super::Seat;
 use crate::ids::{Label, Name};
 
 /// The maximum number of attendees listed as working on their own.
-const APART_MAX: usize = 20;
+const SOLO_ATTENDEES_MAX: usize = 20;
 
 /// The presenter's position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Shown {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Shown"))]
+pub struct Shown/*=>PresenterPosition*/ {
     /// The lesson's slug.
     pub lesson: Name,
     /// The variant's ID.
@@ -35,8 +35,8 @@ pub struct Shown {
 /// The position of an attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct OwnPlace {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "OwnPlace"))]
+pub struct OwnPlace/*=>SoloPosition*/ {
     /// The lesson's slug.
     pub lesson: Name,
     /// The step; 0 is the introduction.
@@ -45,8 +45,8 @@ pub struct OwnPlace {
 
 /// An attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Apart {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Apart"))]
+pub struct Apart/*=>SoloAttendee*/ {
     /// The attendee's ID.
     pub seat: Seat,
     /// The attendee's position.
@@ -113,10 +113,10 @@ pub struct RoomState {
 
 impl RoomState {
     /// Adds the attendees who are in their own labs, so that a host can see who is stuck.
-    pub fn with_apart(mut self, mut apart: Vec<Apart>) -> Self {
-        apart.sort_by_key(|one| core::cmp::Reverse(one.for_ms));
-        apart.truncate(APART_MAX);
-        self.apart = apart;
+    pub fn with_apart/*=>with_solo_attendees*/(mut self, mut attendees: Vec<Apart>) -> Self {
+        attendees.sort_by_key(|attendee| core::cmp::Reverse(attendee.for_ms));
+        attendees.truncate(SOLO_ATTENDEES_MAX);
+        self.apart = attendees;
         self
     }
 }

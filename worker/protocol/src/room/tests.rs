@@ -64,7 +64,7 @@ fn rejected_messages_change_nothing() {
     let mut room = room();
     room.hear(1, true, shown(4, Some("stale"))).unwrap();
     let before = room.clone();
-    for (seat, said, refusal) in [
+    for (attendee, message, rejection) in [
         (2, shown(1, None), Refusal::NotDriving(Some(1))),
         (2, Said::Close, Refusal::NotLeading),
         (2, Said::Drive(2), Refusal::NotLeading),
@@ -74,8 +74,8 @@ fn rejected_messages_change_nothing() {
         (1, vote("stale", 0), Refusal::DriverVotes),
         (1, Said::Drive(9), Refusal::NoSuchSeat(9)),
     ] {
-        let leads = seat == 1;
-        assert_eq!(room.hear(seat, leads, said), Err(refusal));
+        let is_host = attendee == 1;
+        assert_eq!(room.hear(attendee, is_host, message), Err(rejection));
         assert_eq!(room, before);
     }
 }
@@ -115,8 +115,8 @@ fn client_commands_are_forwarded_to_the_presenter() {
     let act = || Said::Act("pause A".to_owned());
     assert_eq!(room.hear(2, false, act()), Err(Refusal::NoPart));
     room.hear(1, true, Said::GivePart { client: client.clone(), seat: Some(2) }).unwrap();
-    let told = Told::Act { client: client.clone(), line: "pause A".to_owned() };
-    assert_eq!(room.hear(2, false, act()), Ok(Concerns::Driver(told)));
+    let forwarded = Told::Act { client: client.clone(), line: "pause A".to_owned() };
+    assert_eq!(room.hear(2, false, act()), Ok(Concerns::Driver(forwarded)));
     assert_eq!(room.hear(3, false, act()), Err(Refusal::NoPart));
     room.hear(1, true, Said::GivePart { client, seat: None }).unwrap();
     assert_eq!(room.hear(2, false, act()), Err(Refusal::NoPart));

@@ -1,4 +1,4 @@
-//! The log of a trial, read as calls: what each program asked, and what it heard.
+//! Reconstructs a trial from its log: each client's requests, responses and exit status.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -8,28 +8,28 @@ use crate::event::sender_of;
 use crate::ids::NodeId;
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 
-/// What came of a request, as far as its sender could tell.
+/// The result of a request, as its sender saw it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Heard<'a> {
-    /// An answer, and its tag.
-    Answer(&'a str),
-    /// A status that is no answer: `429`, `unavailable`.
+pub(super) enum CallResult<'a> {
+    /// A protocol response, with its `outcome`.
+    Response(&'a str),
+    /// An error instead of a protocol response, such as `429` or `unavailable`.
     Failure(&'a str),
-    Nothing,
+    NoResponse,
 }
 
-/// One request of a program.
+/// A request from a client under test.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Call<'a> {
     pub(super) seq: u64,
     pub(super) at_ms: u64,
-    pub(super) by: &'a NodeId,
+    pub(super) client: &'a NodeId,
     pub(super) request: &'a MessageId,
     pub(super) to: &'a NodeId,
     pub(super) operation: &'a str,
-    pub(super) heard: Heard<'a>,
-    /// The event with which it heard that.
-    pub(super) heard_seq: u64,
+    pub(super) result: CallResult<'a>,
+    /// The event that logged the result; `seq` if there was no response.
+    pub(super) result_seq: u64,
 }
 
 /// Why a client's process stopped.
@@ -67,82 +67,84 @@ impl fmt::Display for Exit<'_> {
     }
 }
 
-/// How a program ended.
+/// How a client ended.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct End<'a> {
     pub(super) exit: Exit<'a>,
-    pub(super) has_met: bool,
+    /// Whether the test case's fault was triggered.
+    pub(super) was_fault_triggered: bool,
 }
 
-/// Everything that a verdict goes by.
+/// The evidence on which a verdict is based.
 pub(super) struct Trial<'a> {
     pub(super) events: &'a [TraceEvent],
     pub(super) task: Task,
+    /// The number of rounds or orders.
     pub(super) n_times: u64,
-    /// By the node of the program.
+    /// How each client under test ended.
     pub(super) ends: BTreeMap<&'a NodeId, End<'a>>,
     pub(super) calls: Vec<Call<'a>>,
 }
 
 impl<'a> Trial<'a> {
-    /// Nothing if there was no trial, or as long as a program runs.
+    /// Returns `None` if the log has no trial, or a client is still running.
     pub(super) fn read(events: &'a [TraceEvent]) -> Option<Self> {
-        let mut asked = None;
+        let mut assignment = None;
         let mut ends = BTreeMap::new();
         let mut calls: Vec<Call<'a>> = Vec::new();
         for event in events {
             match &event.kind {
                 TraceKind::Noted { program: Some(Told::Begun { task, n_times }), .. } => {
-                    asked = Some((*task, *n_times));
+                    assignment = Some((*task, *n_times));
                     ends.insert(&event.node, None);
                 }
                 TraceKind::Noted {
                     program: Some(Told::Ended { code, has_met }), outcome, ..
                 } => {
                     let exit = Exit::new(*code, outcome.as_deref());
-                    ends.insert(&event.node, Some(End { exit, has_met: *has_met }));
+                    ends.insert(&event.node, Some(End { exit, was_fault_triggered: *has_met }));
                 }
                 TraceKind::RequestSent { to, operation, .. } => {
                     let Some(request) = &event.request else { continue };
                     calls.push(Call {
                         seq: event.seq,
                         at_ms: event.at_ms,
-                        by: &event.node,
+                        client: &event.node,
                         request,
                         to,
                         operation,
-                        heard: Heard::Nothing,
-                        heard_seq: event.seq,
+                        result: CallResult::NoResponse,
+                        result_seq: event.seq,
                     });
                 }
                 TraceKind::ReplyReceived { outcome, .. } => {
-                    hear(&mut calls, event, Heard::Answer(outcome));
+                    record_result(&mut calls, event, CallResult::Response(outcome));
                 }
                 TraceKind::ReplyFailed { reason, .. } => {
-                    hear(&mut calls, event, Heard::Failure(reason));
+                    record_result(&mut calls, event, CallResult::Failure(reason));
                 }
                 _ => {}
             }
         }
-        let (task, n_times) = asked?;
+        let (task, n_times) = assignment?;
         let ends: Option<BTreeMap<_, _>> =
             ends.into_iter().map(|(node, end)| Some((node, end?))).collect();
         let ends = ends?;
-        calls.retain(|call| ends.contains_key(call.by));
+        calls.retain(|call| ends.contains_key(call.client));
         Some(Self { events, task, n_times, ends, calls })
     }
 
-    pub(super) fn n_programs(&self) -> u64 {
+    pub(super) fn n_clients(&self) -> u64 {
         self.ends.len() as u64
     }
 
-    /// Whether every program says that it has done its work.
-    pub(super) fn all_say_done(&self) -> bool {
+    /// Whether every client reported success by exiting with code 0.
+    pub(super) fn all_exited_successfully(&self) -> bool {
         self.ends.values().all(|end| end.exit == Exit::Code(0))
     }
 
-    /// The program whose request led to an event; nothing if it was somebody else's.
-    pub(super) fn program_of(&self, event: &TraceEvent) -> Option<&'a NodeId> {
+    /// The client under test whose request caused this event, if any.
+    pub(super) fn client_of(&self, event: &TraceEvent) -> Option<&'a NodeId> {
         let sender = sender_of(event.request.as_ref()?)?;
         self.ends.keys().find(|node| node.name() == sender.as_str()).copied()
     }
@@ -152,13 +154,13 @@ impl<'a> Trial<'a> {
         self.calls.iter().find(|call| call.request == request)
     }
 
-    /// What the same program asked after an event.
-    pub(super) fn later<'b>(
+    /// The requests that `client` sent after event `seq`.
+    pub(super) fn calls_after<'b>(
         &'b self,
-        by: &'b NodeId,
+        client: &'b NodeId,
         seq: u64,
     ) -> impl Iterator<Item = &'b Call<'a>> {
-        self.calls.iter().filter(move |call| call.by == by && call.seq > seq)
+        self.calls.iter().filter(move |call| call.client == client && call.seq > seq)
     }
 
     /// The subject of a sentence: "The client", with its name if there are several.
@@ -171,9 +173,9 @@ impl<'a> Trial<'a> {
     }
 }
 
-fn hear<'a>(calls: &mut [Call<'a>], event: &'a TraceEvent, heard: Heard<'a>) {
+fn record_result<'a>(calls: &mut [Call<'a>], event: &'a TraceEvent, result: CallResult<'a>) {
     let same = |call: &&mut Call<'a>| event.request.as_ref() == Some(call.request);
     if let Some(call) = calls.iter_mut().rev().find(same) {
-        (call.heard, call.heard_seq) = (heard, event.seq);
+        (call.result, call.result_seq) = (result, event.seq);
     }
 }

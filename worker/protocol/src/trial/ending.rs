@@ -1,12 +1,12 @@
-//! How programs end, and what that proves.
+//! Judges how the clients ended: hangs, crashes, early exits and inconclusive runs.
 
-use super::calls::{Call, Exit, Heard, Trial};
+use super::calls::{Call, Exit, CallResult, Trial};
 use super::{Outcome, Task, Verdict, fact};
 use crate::ids::NodeId;
 use crate::trace::TraceKind;
 
 /// Rate limit and quota errors, as an HTTP status and as a Kubernetes reason.
-const TOO_MUCH: [&str; 2] = ["429", "TooManyRequests"];
+const RATE_LIMITED: [&str; 2] = ["429", "TooManyRequests"];
 /// Statuses of an invalid request.
 const MALFORMED: [&str; 4] = ["400", "404", "405", "413"];
 /// Signals that a process normally causes itself. Any other may come from outside, for example
@@ -14,8 +14,8 @@ const MALFORMED: [&str; 4] = ["400", "404", "405", "413"];
 const CRASH_SIGNALS: [&str; 7] =
     ["SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGPIPE", "SIGSEGV", "SIGTRAP"];
 
-/// Answers after which a program may leave the work to somebody else.
-const REFUSALS: [&str; 9] = [
+/// The outcomes after which a client may leave the work to another client.
+const REJECTIONS: [&str; 9] = [
     "fenced",
     "lost",
     "not_holder",
@@ -27,29 +27,29 @@ const REFUSALS: [&str; 9] = [
     "conflict",
 ];
 
-/// Why neither can be said, if so.
-pub(super) fn proves_nothing(trial: &Trial<'_>) -> Option<Verdict> {
+/// An inconclusive verdict if the case never tested the client, or the lab reached a limit.
+pub(super) fn check_inconclusive(trial: &Trial<'_>) -> Option<Verdict> {
     if trial.calls.is_empty() {
         let exit = trial.ends.values().next()?.exit;
         let sentence = format!("The lab received no requests, and the client {exit}.");
-        return Some(Verdict::proved_nothing(sentence, advice_for(exit)));
+        return Some(Verdict::inconclusive(sentence, advice_for(exit)));
     }
     if trial
         .calls
         .iter()
-        .any(|call| matches!(call.heard, Heard::Failure(reason) if TOO_MUCH.contains(&reason)))
+        .any(|call| matches!(call.result, CallResult::Failure(reason) if RATE_LIMITED.contains(&reason)))
     {
-        return Some(Verdict::proved_nothing(
+        return Some(Verdict::inconclusive(
             "The lab reached a limit (HTTP 429) before the client finished.".to_owned(),
             "Send fewer requests, and back off between retries.",
         ));
     }
-    if trial.ends.values().all(|end| !end.has_met) {
+    if trial.ends.values().all(|end| !end.was_fault_triggered) {
         let exit = trial.ends.values().next()?.exit;
         let sentence = format!(
             "No fault was injected: the client {exit} before sending the targeted request."
         );
-        return Some(Verdict::proved_nothing(sentence, ""));
+        return Some(Verdict::inconclusive(sentence, ""));
     }
     None
 }
@@ -74,56 +74,57 @@ fn advice_for(exit: Exit<'_>) -> &'static str {
 /// Judges the clients that did not exit successfully. A failure outranks an inconclusive result.
 pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
     let verdicts = trial.ends.iter().filter_map(|(node, end)| {
-        let last = trial.calls.iter().rfind(|call| call.by == *node);
+        let last = trial.calls.iter().rfind(|call| call.client == *node);
         match (end.exit, last) {
             (Exit::Code(0), _) => None,
-            (Exit::Killed, Some(last)) => Some(never_ended(trial, node, last)),
-            (Exit::Code(_), Some(last)) => gave_up(trial, last, end.exit),
+            (Exit::Killed, Some(last)) => Some(judge_killed(trial, node, last)),
+            (Exit::Code(_), Some(last)) => judge_error_exit(trial, last, end.exit),
             (Exit::Signal(signal), Some(last)) if CRASH_SIGNALS.contains(&signal) => {
-                gave_up(trial, last, end.exit)
+                judge_error_exit(trial, last, end.exit)
             }
             (exit, _) => {
                 let sentence = format!("{} {exit}.", trial.subject(node));
-                Some(Verdict::proved_nothing(sentence, advice_for(exit)))
+                Some(Verdict::inconclusive(sentence, advice_for(exit)))
             }
         }
     });
     verdicts.min_by_key(|verdict| verdict.outcome != Outcome::Broke)
 }
 
-fn never_ended(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
+/// Judges a client that the trial had to kill.
+fn judge_killed(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
     let who = trial.subject(node);
-    if last.heard == Heard::Nothing {
+    if last.result == CallResult::NoResponse {
         let sentence = format!("{who} hung waiting for a response that never arrived.");
         let proof = vec![fact(last.seq, format!("{who} sent a request and got no response."))];
         let advice =
-            format!("Set a timeout on every request. When it expires, {}.", same_again(last));
-        return Verdict::broke(sentence, proof, advice);
+            format!("Set a timeout on every request. When it expires, {}.", retry_instruction(last));
+        return Verdict::failed(sentence, proof, advice);
     }
-    let n_calls = trial.calls.iter().filter(|call| call.by == node).count();
-    let said = match last.heard {
-        Heard::Answer(word) | Heard::Failure(word) => word,
-        Heard::Nothing => "",
+    let n_calls = trial.calls.iter().filter(|call| call.client == node).count();
+    let last_response = match last.result {
+        CallResult::Response(text) | CallResult::Failure(text) => text,
+        CallResult::NoResponse => "",
     };
     let sentence = format!("{who} was still running after {n_calls} requests.");
     let repeated = trial.events.iter().rfind(|event| {
         matches!(
             event.kind,
             TraceKind::RequestRepeated { .. } | TraceKind::RequestConflicted { .. }
-        ) && trial.program_of(event) == Some(node)
+        ) && trial.client_of(event) == Some(node)
     });
     if let Some(repeated) = repeated {
-        let told = format!("{who} reused a `request_id` in an acquire.");
+        let evidence = format!("{who} reused a `request_id` in an acquire.");
         let advice = "An idempotency key identifies one attempt. After a rejection, start the \
                       next round with new keys, and include the client's name in them.";
-        return Verdict::broke(sentence, vec![fact(repeated.seq, told)], advice);
+        return Verdict::failed(sentence, vec![fact(repeated.seq, evidence)], advice);
     }
-    let proof = vec![fact(last.heard_seq, format!("The last response was `{said}`."))];
-    Verdict::broke(sentence, proof, "Check whether waiting or retrying can change that response.")
+    let proof = vec![fact(last.result_seq, format!("The last response was `{last_response}`."))];
+    Verdict::failed(sentence, proof, "Check whether waiting or retrying can change that response.")
 }
 
-/// How to ask again so that it has one effect.
-fn same_again(call: &Call<'_>) -> &'static str {
+/// How to retry this call idempotently.
+fn retry_instruction(call: &Call<'_>) -> &'static str {
     match call.operation {
         "acquire" => "retry with the same `request_id`",
         "write" => "retry the write with the same `write_id`",
@@ -132,53 +133,55 @@ fn same_again(call: &Call<'_>) -> &'static str {
     }
 }
 
-/// With an error. That is a fair end when somebody else had been there first.
-fn gave_up(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
-    let who = trial.subject(last.by);
+/// Judges a client that exited with an error. This is a failure, unless the client was reacting to
+/// a rejection: see [`judge_stop_after_rejection`].
+fn judge_error_exit(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
+    let who = trial.subject(last.client);
     let sentence = format!("{who} {exit} before finishing its task.");
-    let asked = fact(last.seq, format!("{who} called `{}`.", last.operation));
-    let (told, advice) = match last.heard {
-        Heard::Failure(status) if MALFORMED.contains(&status) => (
+    let request = fact(last.seq, format!("{who} called `{}`.", last.operation));
+    let (evidence, advice) = match last.result {
+        CallResult::Failure(status) if MALFORMED.contains(&status) => (
             fact(
-                last.heard_seq,
+                last.result_seq,
                 format!("The lab rejected the request as invalid: HTTP {status}."),
             ),
             "Print the response body. Its `detail` field says what to change.".to_owned(),
         ),
-        Heard::Failure(status) => (
+        CallResult::Failure(status) => (
             fact(
-                last.heard_seq,
+                last.result_seq,
                 format!("The request failed with `{status}`, so its outcome is unknown."),
             ),
-            format!("After such an error, {} until the status is 200.", same_again(last)),
+            format!("After such an error, {} until the status is 200.", retry_instruction(last)),
         ),
-        Heard::Nothing => (
-            fact(last.heard_seq, "No response arrived, so the outcome is unknown."),
-            format!("If no response arrives, {} until one does.", same_again(last)),
+        CallResult::NoResponse => (
+            fact(last.result_seq, "No response arrived, so the outcome is unknown."),
+            format!("If no response arrives, {} until one does.", retry_instruction(last)),
         ),
-        Heard::Answer("refused") => (
-            fact(last.heard_seq, "The lease was already held."),
+        CallResult::Response("refused") => (
+            fact(last.result_seq, "The lease was already held."),
             "Back off, then retry.".to_owned(),
         ),
-        Heard::Answer(_) if was_refused(trial, last.by) => return stopped(trial, last, exit),
-        Heard::Answer(outcome) => (
+        CallResult::Response(_) if was_rejected(trial, last.client) => return judge_stop_after_rejection(trial, last, exit),
+        CallResult::Response(outcome) => (
             fact(
-                last.heard_seq,
+                last.result_seq,
                 format!("The response was `{outcome}`, and no request had been rejected."),
             ),
             "Check the client's output.".to_owned(),
         ),
     };
-    Some(Verdict::broke(sentence, vec![asked, told], advice))
+    Some(Verdict::failed(sentence, vec![request, evidence], advice))
 }
 
-/// After a refusal whoever leads may stop: somebody else goes on. Work that was to be done is not done.
-fn stopped(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
+/// Judges a client that stopped after a rejection. A leader may stop, because another takes over.
+/// For the other tasks, work remains undone, so the case is inconclusive.
+fn judge_stop_after_rejection(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
     if trial.task == Task::Lead {
         return None;
     }
-    let who = trial.subject(last.by);
-    let verdict = Verdict::proved_nothing(
+    let who = trial.subject(last.client);
+    let verdict = Verdict::inconclusive(
         format!(
             "{who} {exit} after a rejection, before finishing its task. It \
              stored no incorrect data."
@@ -189,13 +192,13 @@ fn stopped(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict
     Some(verdict)
 }
 
-fn was_refused(trial: &Trial<'_>, node: &NodeId) -> bool {
-    let mut own = trial.calls.iter().filter(|call| call.by == node);
-    own.any(|call| matches!(call.heard, Heard::Answer(outcome) if REFUSALS.contains(&outcome)))
+fn was_rejected(trial: &Trial<'_>, node: &NodeId) -> bool {
+    let mut own = trial.calls.iter().filter(|call| call.client == node);
+    own.any(|call| matches!(call.result, CallResult::Response(outcome) if REJECTIONS.contains(&outcome)))
 }
 
-/// The promise was kept.
-pub(super) fn held(trial: &Trial<'_>) -> Verdict {
+/// The verdict when no check failed.
+pub(super) fn passed(trial: &Trial<'_>) -> Verdict {
     let stopped = trial.ends.values().any(|end| end.exit != Exit::Code(0));
     let sentence = match (stopped, trial.task) {
         (true, _) => "The client stopped on its own and stored no incorrect data.",
@@ -203,5 +206,5 @@ pub(super) fn held(trial: &Trial<'_>) -> Verdict {
         (false, Task::Pay) => "Each order was paid exactly once.",
         (false, Task::Lead) => "Nothing was written after the lease expired.",
     };
-    Verdict::held(sentence)
+    Verdict::passed(sentence)
 }

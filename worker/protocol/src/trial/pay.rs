@@ -1,32 +1,32 @@
-//! Each order is paid once.
+//! Judges the `pay` task: each order must be paid exactly once.
 
 use std::collections::BTreeMap;
 
-use super::calls::{Call, Heard, Trial};
+use super::calls::{Call, CallResult, Trial};
 use super::{PAYMENT, Verdict, fact};
 use crate::ids::NodeId;
 use crate::trace::TraceKind;
 use crate::transaction::Decision;
 
-/// Whom the orders are paid to.
-const PAID: &str = "b";
+/// The account that receives the payments.
+const PAYEE: &str = "b";
 
 pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
     let paid: i64 = trial
         .events
         .iter()
-        .filter(|event| event.node.name() == PAID)
+        .filter(|event| event.node.name() == PAYEE)
         .filter_map(|event| match &event.kind {
             TraceKind::HoldCommitted { delta, .. } => Some(*delta),
             _ => None,
         })
         .sum();
-    let wanted = trial.n_times as i64 * PAYMENT;
-    let counts = format!("Account `{PAID}` received ${paid} instead of ${wanted}.");
-    match paid.cmp(&wanted) {
+    let expected = trial.n_times as i64 * PAYMENT;
+    let mismatch = format!("Account `{PAYEE}` received ${paid} instead of ${expected}.");
+    match paid.cmp(&expected) {
         core::cmp::Ordering::Equal => None,
-        core::cmp::Ordering::Greater => Some(paid_twice(trial, &counts)),
-        core::cmp::Ordering::Less => trial.all_say_done().then(|| taken_for_paid(trial, &counts)),
+        core::cmp::Ordering::Greater => Some(paid_twice(trial, &mismatch)),
+        core::cmp::Ordering::Less => trial.all_exited_successfully().then(|| left_unpaid(trial, &mismatch)),
     }
 }
 
@@ -34,8 +34,8 @@ fn runs<'b, 'a>(trial: &'b Trial<'a>) -> impl Iterator<Item = &'b Call<'a>> {
     trial.calls.iter().filter(|call| call.operation == "run")
 }
 
-fn paid_twice(trial: &Trial<'_>, counts: &str) -> Verdict {
-    let sentence = format!("{counts} An order was paid twice.");
+fn paid_twice(trial: &Trial<'_>, mismatch: &str) -> Verdict {
+    let sentence = format!("{mismatch} An order was paid twice.");
     let committed: BTreeMap<&NodeId, u64> = trial
         .events
         .iter()
@@ -50,45 +50,45 @@ fn paid_twice(trial: &Trial<'_>, counts: &str) -> Verdict {
                   name is an idempotency key: a retry returns the original transaction's \
                   outcome.";
     for call in runs(trial) {
-        let was_told = matches!(call.heard, Heard::Answer(_));
-        let next = runs(trial).find(|next| next.by == call.by && next.seq > call.seq);
-        let (Some(seq), false, Some(next)) = (committed.get(call.to), was_told, next) else {
+        let got_response = matches!(call.result, CallResult::Response(_));
+        let next = runs(trial).find(|next| next.client == call.client && next.seq > call.seq);
+        let (Some(seq), false, Some(next)) = (committed.get(call.to), got_response, next) else {
             continue;
         };
         if next.to == call.to {
             continue;
         }
-        let (who, name) = (trial.subject(call.by), call.to.name());
+        let (who, name) = (trial.subject(call.client), call.to.name());
         let proof = vec![
             fact(call.seq, format!("{who} ran transaction `{name}`.")),
             fact(*seq, format!("Transaction `{name}` committed, but the response was lost.")),
             fact(next.seq, format!("{who} paid again, as transaction `{}`.", next.to.name())),
         ];
-        return Verdict::broke(sentence, proof, advice);
+        return Verdict::failed(sentence, proof, advice);
     }
-    // Nobody missed an answer: two programs, or one that was started again, took other names.
+    // No response was lost, so two clients, or one that restarted, used different names.
     let mut names: Vec<_> = committed.iter().map(|(node, seq)| (*seq, node.name())).collect();
     names.sort_unstable();
     let proof =
         names.into_iter().map(|(seq, name)| fact(seq, format!("Transaction `{name}` committed.")));
-    Verdict::broke(sentence, proof.collect(), advice)
+    Verdict::failed(sentence, proof.collect(), advice)
 }
 
-fn taken_for_paid(trial: &Trial<'_>, counts: &str) -> Verdict {
-    let sentence = format!("{counts} An unpaid order was treated as paid.");
-    let missed = runs(trial).find_map(|call| match call.heard {
-        Heard::Answer(outcome) if outcome != "committed" => Some((call, outcome)),
+fn left_unpaid(trial: &Trial<'_>, mismatch: &str) -> Verdict {
+    let sentence = format!("{mismatch} An unpaid order was treated as paid.");
+    let missed = runs(trial).find_map(|call| match call.result {
+        CallResult::Response(outcome) if outcome != "committed" => Some((call, outcome)),
         _ => None,
     });
     let Some((call, outcome)) = missed else {
         let advice = "An order is paid only when the response is `committed`. Without a \
                       response, the outcome is unknown: retry with the same transaction name.";
-        return Verdict::broke(sentence, Vec::new(), advice);
+        return Verdict::failed(sentence, Vec::new(), advice);
     };
-    let (who, name) = (trial.subject(call.by), call.to.name());
+    let (who, name) = (trial.subject(call.client), call.to.name());
     let mut proof = vec![fact(call.seq, format!("{who} ran transaction `{name}`."))];
-    proof.push(fact(call.heard_seq, format!("{who} received `{outcome}`.")));
-    let next = trial.later(call.by, call.heard_seq).next();
+    proof.push(fact(call.result_seq, format!("{who} received `{outcome}`.")));
+    let next = trial.calls_after(call.client, call.result_seq).next();
     proof.extend(next.map(|next| fact(next.seq, format!("{who} continued to the next order."))));
     let advice = match outcome {
         "aborted" => {
@@ -98,5 +98,5 @@ fn taken_for_paid(trial: &Trial<'_>, counts: &str) -> Verdict {
         "in_doubt" => "`in_doubt` is not a final outcome. Retry with the same transaction name.",
         _ => "Only `committed` means that the order is paid.",
     };
-    Verdict::broke(sentence, proof, advice)
+    Verdict::failed(sentence, proof, advice)
 }

@@ -56,7 +56,7 @@ impl Room {
 
     pub(super) fn bookmark(&self) -> Option<Bookmark> {
         let name = self.script_name()?;
-        self.record.navigation.bookmarks.iter().find(|one| one.shown.lesson == name).cloned()
+        self.record.navigation.bookmarks.iter().find(|saved| saved.shown.lesson == name).cloned()
     }
 
     pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), RequestError> {
@@ -148,7 +148,7 @@ impl Room {
         Some((Topic::Custom { text: stop.title, choices, occurrence }, question))
     }
 
-    /// Handles [`Said::Show`](crate::room::Said::Show), which can also change the lesson.
+    /// Handles [`Show`](crate::room::ClientMessage::Show), which can also change the lesson.
     pub(super) fn show(&mut self, shown: Shown) -> Result<(), Refusal> {
         check_question(&shown)?;
         if self.script_name().as_ref() != Some(&shown.lesson) {
@@ -161,13 +161,13 @@ impl Room {
         Ok(())
     }
 
-    /// Moves within the current stop. With `reopens`, asking a revealed question starts a new round.
+    /// Moves within the current stop. With `reopens`, a revealed question starts a new round.
     pub(super) fn move_to(&mut self, bookmark: Bookmark, reopens: bool) {
         let topic = Topic::from(&bookmark.shown);
         self.resume_round(&topic);
-        let asked = self.record.poll.as_ref().map(|poll| &poll.question);
+        let current = self.record.poll.as_ref().map(|poll| &poll.question);
         match &bookmark.shown.question {
-            Some(question) if asked != Some(question) || (reopens && self.record.is_revealed) => {
+            Some(question) if current != Some(question) || (reopens && self.record.is_revealed) => {
                 self.open(topic, question.clone(), None);
             }
             Some(_) => {}
@@ -187,13 +187,13 @@ impl Room {
     pub(super) fn set_plan(&mut self, plan: Plan) {
         let before = self.stop();
         let at = &mut self.record.navigation;
-        let kept = at.position.and_then(|index| find_again(&self.plan, index, &plan));
+        let kept = at.position.and_then(|index| relocate_stop(&self.plan, index, &plan));
         if kept.is_none() && at.screen == Screen::Planned {
             at.screen = Screen::Lobby;
         }
         // If the stop was removed, the workshop continues with the next one that remains.
         let mut later = at.position.into_iter().flat_map(|index| index..self.plan.stops.len());
-        at.position = later.find_map(|index| find_again(&self.plan, index, &plan));
+        at.position = later.find_map(|index| relocate_stop(&self.plan, index, &plan));
         at.started_at_ms = at.position.and(at.started_at_ms);
         self.plan = plan;
         self.record.plan_version += 1;
@@ -216,7 +216,7 @@ impl Navigation {
 }
 
 /// Finds a stop of the `old` plan in the `new` one: the nearest equal stop, or its edited version.
-fn find_again(old: &Plan, index: usize, new: &Plan) -> Option<usize> {
+fn relocate_stop(old: &Plan, index: usize, new: &Plan) -> Option<usize> {
     let stop = old.stops.get(index)?;
     let equal = (0..new.stops.len()).filter(|other| new.stops[*other].shows_same(stop));
     let is_only_edit = old.stops.len() == new.stops.len()

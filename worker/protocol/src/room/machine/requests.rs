@@ -23,24 +23,24 @@ impl Room {
     /// Handles a request. One that names an earlier visit or round is ignored.
     pub fn request(
         &mut self,
-        seat: Seat,
+        attendee: Seat,
         is_host: bool,
         request: Request,
         now_ms: u64,
     ) -> Result<Outcome, RequestError> {
-        self.authorize(seat, is_host, &request)?;
+        self.authorize(attendee, is_host, &request)?;
         let only = |reply| Ok(Outcome { reply: Some(reply), notify: None });
         let mut outcome = Outcome { reply: None, notify: Some(Concerns::All) };
         match request {
-            _ if self.is_stale(seat, &request) => return Ok(Outcome::default()),
+            _ if self.is_stale(attendee, &request) => return Ok(Outcome::default()),
             Request::Cast(ballot) => {
-                if self.cast(seat, ballot).is_err() {
+                if self.cast(attendee, ballot).is_err() {
                     return only(Reply::NotCounted(ballot));
                 }
                 let reply = Some(Reply::Counted(ballot));
                 return Ok(Outcome { reply, notify: Some(Concerns::Leaders) });
             }
-            Request::MyVotes => return only(Reply::MyVotes(self.votes_of(seat))),
+            Request::MyVotes => return only(Reply::MyVotes(self.votes_of(attendee))),
             Request::GetResults => return only(Reply::Results(self.results())),
             Request::GetPlan => return only(self.plan_reply()),
             Request::Report { bookmark, .. } => {
@@ -69,7 +69,7 @@ impl Room {
         Ok(outcome)
     }
 
-    fn authorize(&self, seat: Seat, is_host: bool, request: &Request) -> Result<(), RequestError> {
+    fn authorize(&self, attendee: Seat, is_host: bool, request: &Request) -> Result<(), RequestError> {
         match request {
             _ if is_host => Ok(()),
             // A report from anyone but the presenter is stale: the role has moved on.
@@ -78,16 +78,16 @@ impl Room {
             | Request::GetPlan
             | Request::GetResults
             | Request::Go { to: Target::Reset, .. } => Err(RequestError::NotHost),
-            _ if self.record.driver == Some(seat) => Ok(()),
+            _ if self.record.driver == Some(attendee) => Ok(()),
             _ => Err(Refusal::NotLeading.into()),
         }
     }
 
-    fn is_stale(&self, seat: Seat, request: &Request) -> bool {
+    fn is_stale(&self, attendee: Seat, request: &Request) -> bool {
         match request {
             Request::Report { visit, bookmark } => {
                 *visit != self.record.navigation.visit
-                    || self.record.driver != Some(seat)
+                    || self.record.driver != Some(attendee)
                     || self.script_name().as_ref() != Some(&bookmark.shown.lesson)
             }
             Request::Go { visit, .. } => *visit != self.record.navigation.visit,
@@ -118,7 +118,7 @@ impl Room {
             n_stops: self.plan.stops.len(),
             round: self.round_id(),
             is_revealed: record.is_revealed,
-            is_presenter_away: present.iter().all(|(seat, _)| record.driver != Some(*seat)),
+            is_presenter_away: present.iter().all(|(attendee, _)| record.driver != Some(*attendee)),
             backstage: None,
         };
         Snapshot { state: self.state(present.iter().copied()), workshop }
@@ -128,8 +128,8 @@ impl Room {
     pub fn backstage(&self, present: &[(Seat, bool)]) -> Backstage {
         let record = &self.record;
         let is_open = record.poll.as_ref().is_some_and(|poll| poll.is_open);
-        let waiting = present.iter().filter(|(seat, is_host)| {
-            is_open && !is_host && record.driver != Some(*seat) && !self.votes.contains_key(seat)
+        let waiting = present.iter().filter(|(attendee, is_host)| {
+            is_open && !is_host && record.driver != Some(*attendee) && !self.votes.contains_key(attendee)
         });
         Backstage {
             plan_version: record.plan_version,
@@ -141,7 +141,7 @@ impl Room {
             },
             host: record.host,
             n_waiting: waiting.clone().count() as u32,
-            waiting: waiting.take(WAITING_NAMED_MAX).map(|(seat, _)| *seat).collect(),
+            waiting: waiting.take(WAITING_NAMED_MAX).map(|(attendee, _)| *attendee).collect(),
         }
     }
 }

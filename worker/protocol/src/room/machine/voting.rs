@@ -83,16 +83,16 @@ impl Room {
     }
 
     /// Votes in the current round.
-    pub(super) fn vote(&mut self, seat: Seat, question: &Name, answer: u8) -> Result<(), Refusal> {
+    pub(super) fn vote(&mut self, attendee: Seat, question: &Name, answer: u8) -> Result<(), Refusal> {
         let poll = self.record.poll.as_ref().filter(|poll| poll.question.id == *question);
         if !poll.ok_or(Refusal::NotAsked)?.is_open {
             return Err(Refusal::Closed);
         }
-        self.cast(seat, Ballot { round: self.record.n_polls, answer })
+        self.cast(attendee, Ballot { round: self.record.n_polls, answer })
     }
 
     /// Votes in any open round. A duplicate of a counted vote succeeds even after the round closes.
-    pub(super) fn cast(&mut self, seat: Seat, ballot: Ballot) -> Result<(), Refusal> {
+    pub(super) fn cast(&mut self, attendee: Seat, ballot: Ballot) -> Result<(), Refusal> {
         let archived = self.archive.iter_mut().find(|round| round.id == ballot.round);
         let is_archived = archived.is_some();
         let (poll, votes) = match (archived, &self.record.poll) {
@@ -100,10 +100,10 @@ impl Room {
             (None, Some(poll)) if ballot.round == self.record.n_polls => (poll, &mut self.votes),
             _ => return Err(Refusal::NotAsked),
         };
-        if votes.get(&seat) == Some(&ballot.answer) {
+        if votes.get(&attendee) == Some(&ballot.answer) {
             return Ok(());
         }
-        if self.record.driver == Some(seat) {
+        if self.record.driver == Some(attendee) {
             return Err(Refusal::DriverVotes);
         }
         if !poll.is_open {
@@ -112,8 +112,8 @@ impl Room {
         if ballot.answer >= poll.question.n_answers {
             return Err(Refusal::NoSuchAnswer(poll.question.n_answers));
         }
-        votes.insert(seat, ballot.answer);
-        self.unsaved.vote = Some((seat, ballot));
+        votes.insert(attendee, ballot.answer);
+        self.unsaved.vote = Some((attendee, ballot));
         if is_archived {
             self.unsaved.rounds.push(ballot.round);
         }
@@ -137,13 +137,13 @@ impl Room {
         rounds
     }
 
-    /// The rounds in which `seat` voted, without other votes or unrevealed answers.
-    pub(super) fn votes_of(&self, seat: Seat) -> Vec<Round> {
+    /// The rounds in which `attendee` voted, without other votes or unrevealed answers.
+    pub(super) fn votes_of(&self, attendee: Seat) -> Vec<Round> {
         let current = self.current_round();
         let rounds = || self.archive.iter().chain(&current);
         let mut own = Vec::<Round>::new();
         for Round { id, topic, poll, votes, .. } in rounds() {
-            let Some(answer) = votes.get(&seat) else { continue };
+            let Some(answer) = votes.get(&attendee) else { continue };
             // The attendee may have skipped the revote that ended with the reveal.
             let is_revealed =
                 rounds().any(|later| later.id >= *id && later.is_revealed && later.topic == *topic);
@@ -151,7 +151,7 @@ impl Room {
             if let (Topic::Custom { choices, .. }, false) = (&mut topic, is_revealed) {
                 choices.correct = None;
             }
-            let round = Round { id, topic, poll, is_revealed, votes: [(seat, *answer)].into() };
+            let round = Round { id, topic, poll, is_revealed, votes: [(attendee, *answer)].into() };
             own.insert(own.partition_point(|other| other.id < id), round);
         }
         own

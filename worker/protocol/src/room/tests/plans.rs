@@ -89,7 +89,7 @@ fn rejected_and_stale_requests_change_nothing() {
     let mut room = started();
     let before = room.clone();
     let too_long = Plan { stops: vec![question("?"); STOPS_MAX + 1], ..Plan::default() };
-    for (seat, request, problem) in [
+    for (attendee, request, problem) in [
         (2, Request::GetPlan, "room's key"),
         (2, Request::GetResults, "room's key"),
         (2, Request::Reveal(1), "Only the presenter"),
@@ -99,7 +99,7 @@ fn rejected_and_stale_requests_change_nothing() {
         (1, Request::SetPlan { version: 0, plan: Plan::default() }, "plan changed"),
         (1, Request::SetPlan { version: 1, plan: too_long }, "61 stops"),
     ] {
-        let error = room.request(seat, seat == 1, request, 0).unwrap_err().to_string();
+        let error = room.request(attendee, attendee == 1, request, 0).unwrap_err().to_string();
         assert!(error.contains(problem), "{error}");
     }
     host(&mut room, Request::Go { visit: 0, to: Target::Next });

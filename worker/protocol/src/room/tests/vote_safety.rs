@@ -9,13 +9,13 @@ use super::plans::{bookmark, plan, question};
 use super::*;
 use crate::room::plan::Plan;
 
-const N_SEATS: u32 = 5;
+const N_ATTENDEES: u32 = 5;
 
 /// The room's tables.
 #[derive(Default)]
 struct Disk {
     record: String,
-    seats: BTreeMap<Seat, u32>,
+    connections: BTreeMap<Seat, u32>,
     votes: BTreeMap<RoundId, BTreeMap<Seat, u8>>,
     rounds: BTreeMap<RoundId, Round>,
     plan: Plan,
@@ -24,8 +24,8 @@ struct Disk {
 impl Disk {
     fn save(&mut self, room: &mut Room) {
         let changes = room.take_changes();
-        if let Some((seat, Ballot { round, answer })) = changes.vote {
-            self.votes.entry(round).or_default().insert(seat, answer);
+        if let Some((attendee, Ballot { round, answer })) = changes.vote {
+            self.votes.entry(round).or_default().insert(attendee, answer);
         }
         let changed = room.archive().iter().filter(|round| changes.rounds.contains(&round.id));
         self.rounds.extend(changed.map(|round| (round.id, round.clone())));
@@ -38,7 +38,7 @@ impl Disk {
     fn load(&self) -> Room {
         let record: RoomRecord = serde_json::from_str(&self.record).unwrap();
         let votes = self.votes.get(&record.n_polls()).cloned().unwrap_or_default();
-        Room::restore(record, self.seats.clone(), votes)
+        Room::restore(record, self.connections.clone(), votes)
             .with_history(self.plan.clone(), self.rounds.values().cloned().collect())
     }
 }
@@ -61,13 +61,13 @@ impl World {
         (self.random >> 33) as u32 % bound
     }
 
-    fn connect(&mut self, seat: Seat) {
-        let (seat, token) = self.room.sit(Some(seat), seat == 1).unwrap();
-        self.disk.seats.insert(seat, token);
+    fn connect(&mut self, attendee: Seat) {
+        let (attendee, token) = self.room.sit(Some(attendee), attendee == 1).unwrap();
+        self.disk.connections.insert(attendee, token);
     }
 
-    fn send(&mut self, seat: Seat, request: Request) {
-        self.network.push((seat, self.disk.seats[&seat], request));
+    fn send(&mut self, attendee: Seat, request: Request) {
+        self.network.push((attendee, self.disk.connections[&attendee], request));
     }
 
     fn presenter_request(&mut self, visit: u32, round: RoundId) -> Request {
@@ -88,24 +88,24 @@ impl World {
 
     fn deliver(&mut self) {
         let index = self.below(self.network.len() as u32) as usize;
-        let (seat, token, request) = match self.below(4) {
+        let (attendee, token, request) = match self.below(4) {
             0 => self.network[index].clone(),
             _ => self.network.remove(index),
         };
-        if self.room.admits(seat, token)
-            && let Ok(outcome) = self.room.request(seat, seat == 1, request, 0)
+        if self.room.admits(attendee, token)
+            && let Ok(outcome) = self.room.request(attendee, attendee == 1, request, 0)
             && let Some(Reply::Counted(ballot)) = outcome.reply
         {
-            self.acknowledged.insert((ballot.round, seat), ballot.answer);
+            self.acknowledged.insert((ballot.round, attendee), ballot.answer);
         }
     }
 
     fn step(&mut self) {
         let Workshop { visit, round, .. } = self.room.snapshot(&[]).workshop;
-        let (seat, round) = (1 + self.below(N_SEATS), round.unwrap_or(0));
+        let (attendee, round) = (1 + self.below(N_ATTENDEES), round.unwrap_or(0));
         match self.below(24) {
-            0 => self.connect(seat),
-            1 => _ = self.room.hear(1, true, Said::Drive(seat)).unwrap(),
+            0 => self.connect(attendee),
+            1 => _ = self.room.hear(1, true, Said::Drive(attendee)).unwrap(),
             2 | 3 => {
                 let restarted = self.disk.load();
                 assert_eq!(restarted, self.room, "a restart changed the room");
@@ -118,7 +118,7 @@ impl World {
             12.. if !self.network.is_empty() => self.deliver(),
             _ => {
                 let answer = self.below(4) as u8;
-                self.send(seat, Request::Cast(Ballot { round, answer }));
+                self.send(attendee, Request::Cast(Ballot { round, answer }));
             }
         }
         self.disk.save(&mut self.room);
@@ -142,7 +142,7 @@ fn acknowledged_votes_are_counted_exactly_once() {
     let mut n_votes = 0;
     for seed in 0..60 {
         let mut world = World { random: seed, ..World::default() };
-        (1..=N_SEATS).for_each(|seat| world.connect(seat));
+        (1..=N_ATTENDEES).for_each(|attendee| world.connect(attendee));
         world.room.request(1, true, Request::SetPlan { version: 0, plan: plan() }, 0).unwrap();
         world.disk.save(&mut world.room);
         for _ in 0..500 {
