@@ -25,7 +25,7 @@ const START_OVER: &str = "Acquire the lease with a new `request_id`, then claim,
 
 /// The state of the responding object.
 #[derive(Debug)]
-pub struct Answering<'a> {
+pub struct Answering/*=>ResponderState*/<'a> {
     /// The object's active rules.
     pub rules: &'a [(&'a str, RuleValue)],
     /// The time by the object's clock.
@@ -46,21 +46,21 @@ impl Answering<'_> {
 }
 
 /// The explanation of a response, or `None` if it needs none.
-pub fn detail(request: &Request, reply: &Reply, answering: &Answering<'_>) -> Option<String> {
+pub fn detail(request: &Request, reply: &Reply, responder: &Answering<'_>) -> Option<String> {
     match reply {
-        Reply::Lease(reply) => of_lease(request, reply, answering),
-        Reply::Resource(reply) => of_resource(request, reply, answering),
-        Reply::Shard(reply) => of_shard(reply),
-        Reply::Account(reply) => of_account(reply),
-        Reply::Transaction(reply) => of_transaction(reply, answering),
-        Reply::Server(reply) => of_server(reply),
+        Reply::Lease(reply) => lease_detail(request, reply, responder),
+        Reply::Resource(reply) => resource_detail(request, reply, responder),
+        Reply::Shard(reply) => shard_detail(reply),
+        Reply::Account(reply) => account_detail(reply),
+        Reply::Transaction(reply) => transaction_detail(reply, responder),
+        Reply::Server(reply) => server_detail(reply),
         Reply::Acceptor(AcceptorReply::StorageLost) => Some(
             "This acceptor lost its storage, including its promises, so it no longer votes. Use \
              another acceptor in the next transaction."
                 .to_owned(),
         ),
         Reply::Acceptor(_) => None,
-        Reply::Apiserver(reply) => of_apiserver(reply),
+        Reply::Apiserver(reply) => apiserver_detail(reply),
     }
 }
 
@@ -68,9 +68,9 @@ fn seconds(ms: u64) -> String {
     format!("{} s", ms.div_ceil(100) as f64 / 10.0)
 }
 
-fn of_lease(request: &Request, reply: &LeaseReply, from: &Answering<'_>) -> Option<String> {
-    let clock_ms = from.clock_ms;
-    let is_late = from.is_on("check_not_after")
+fn lease_detail(request: &Request, reply: &LeaseReply, responder: &Answering<'_>) -> Option<String> {
+    let clock_ms = responder.clock_ms;
+    let is_late = responder.is_on("check_not_after")
         && not_after_ms(request).is_some_and(|limit| limit < clock_ms);
     Some(match reply {
         LeaseReply::Granted { ttl_ms: 0, token, .. } => format!(
@@ -80,7 +80,7 @@ fn of_lease(request: &Request, reply: &LeaseReply, from: &Answering<'_>) -> Opti
         LeaseReply::Refused { holder, remaining_ms, lock_delay } => {
             let state = if *lock_delay { "blocked by the lock delay of" } else { "held by" };
             let next = match request {
-                Request::Acquire(Acquire { wait_ms: None, .. }) if from.is_on("fifo_queue") => {
+                Request::Acquire(Acquire { wait_ms: None, .. }) if responder.is_on("fifo_queue") => {
                     "Retry then, or queue with `wait_ms` and a `request_id`."
                 }
                 _ => "Retry then.",
@@ -108,7 +108,7 @@ fn of_lease(request: &Request, reply: &LeaseReply, from: &Answering<'_>) -> Opti
         LeaseReply::Lost { current_token } | LeaseReply::NotHolder { current_token } => {
             rejected_token(request, current_token.get())?
         }
-        LeaseReply::Conflict { request_id } => in_use("request_id", request_id, "request"),
+        LeaseReply::Conflict { request_id } => id_conflict("request_id", request_id, "request"),
         LeaseReply::Exhausted | LeaseReply::TooManyIds { .. } => NEW_LAB.to_owned(),
         LeaseReply::Granted { .. } | LeaseReply::Released | LeaseReply::Left => return None,
     })
@@ -178,15 +178,15 @@ pub(crate) fn fenced(presented: FencingToken, high_water_mark: FencingToken) -> 
     }
 }
 
-fn of_resource(request: &Request, reply: &FenceReply, from: &Answering<'_>) -> Option<String> {
+fn resource_detail(request: &Request, reply: &FenceReply, responder: &Answering<'_>) -> Option<String> {
     Some(match reply {
-        FenceReply::Claimed { token } if from.has_unknown_grant => format!(
+        FenceReply::Claimed { token } if responder.has_unknown_grant => format!(
             "The claim succeeded, but no lease with this name has a record of token {token}. \
              Check the name and the token: this claim can lock out a holder with a lower token."
         ),
         FenceReply::Fenced { presented, high_water_mark } => {
             // With `atomic_write` off, an earlier attempt may be admitted but not yet stored.
-            let deduplicates = from.is_on("remember_write_ids") && from.is_on("atomic_write");
+            let deduplicates = responder.is_on("remember_write_ids") && responder.is_on("atomic_write");
             let unknown = "This request stored nothing, but an earlier attempt may have. Read the key \
                  before you redo the work.";
             let next = match request {
@@ -211,14 +211,14 @@ fn of_resource(request: &Request, reply: &FenceReply, from: &Answering<'_>) -> O
         FenceReply::Gap { expected } => format!(
             "Nothing was stored: the next `seq` for this grant is {expected}. Send that write next."
         ),
-        FenceReply::Changed { .. } if from.has_bucket() => {
+        FenceReply::Changed { .. } if responder.has_bucket() => {
             "Nothing was stored: the file's content does not match the expected version. Read \
              it again and recompute the value."
                 .to_owned()
         }
-        FenceReply::Changed { version } => changed(request, *version),
+        FenceReply::Changed { version } => version_mismatch(request, *version),
         FenceReply::StorageLost { n_losses } => after_loss(*n_losses, "the resource"),
-        FenceReply::Conflict { write_id } => in_use("write_id", write_id, "write"),
+        FenceReply::Conflict { write_id } => id_conflict("write_id", write_id, "write"),
         FenceReply::Full { .. } | FenceReply::TooManyIds { .. } => NEW_LAB.to_owned(),
         FenceReply::NoStore { reason } if matches!(request, Request::Write(_)) => {
             format!("{reason} The write may have been stored, so read the key before you retry.")
@@ -233,7 +233,7 @@ fn of_resource(request: &Request, reply: &FenceReply, from: &Answering<'_>) -> O
     })
 }
 
-fn changed(request: &Request, version: u64) -> String {
+fn version_mismatch(request: &Request, version: u64) -> String {
     let expected = match request {
         Request::Write(write) => write.if_version.map(Count::get),
         _ => None,
@@ -250,16 +250,16 @@ fn changed(request: &Request, version: u64) -> String {
     )
 }
 
-fn in_use(field: &str, id: &Label, noun: &str) -> String {
+fn id_conflict(field: &str, id: &Label, noun: &str) -> String {
     format!(
         "Nothing was changed: `{field}` {id} was already used for a different {noun}. To retry \
          that {noun}, send it unchanged. For a new one, use a unique ID, such as a UUID."
     )
 }
 
-fn of_shard(reply: &ShardReply) -> Option<String> {
+fn shard_detail(reply: &ShardReply) -> Option<String> {
     Some(match reply {
-        ShardReply::Conflict { op_id } => in_use("op_id", op_id, "operation"),
+        ShardReply::Conflict { op_id } => id_conflict("op_id", op_id, "operation"),
         ShardReply::Gap { expected } => format!(
             "Nothing was changed: the next `seq` for this client is {expected}. Send that \
              operation next."
@@ -294,7 +294,7 @@ fn of_shard(reply: &ShardReply) -> Option<String> {
     })
 }
 
-fn of_account(reply: &AccountReply) -> Option<String> {
+fn account_detail(reply: &AccountReply) -> Option<String> {
     Some(match reply {
         AccountReply::Conflict { decision } => {
             format!("Nothing was changed: the outcome at this account is already `{decision}`.")
@@ -317,8 +317,8 @@ fn of_account(reply: &AccountReply) -> Option<String> {
     })
 }
 
-fn of_transaction(reply: &TxnReply, from: &Answering<'_>) -> Option<String> {
-    let decides_once = from.is_on("write_once_decision");
+fn transaction_detail(reply: &TxnReply, responder: &Answering<'_>) -> Option<String> {
+    let decides_once = responder.is_on("write_once_decision");
     let warning = "With `write_once_decision` off, a retry can reach a different decision.";
     Some(match reply {
         TxnReply::Aborted { reason, mixed } if mixed.is_empty() => {
@@ -377,7 +377,7 @@ fn abort_cause(reason: &str) -> String {
     }
 }
 
-fn of_apiserver(reply: &ApiserverReply) -> Option<String> {
+fn apiserver_detail(reply: &ApiserverReply) -> Option<String> {
     Some(match reply {
         ApiserverReply::Conflict { current } => format!(
             "Nothing was changed: the request does not match the stored Lease (version \
@@ -398,7 +398,7 @@ fn of_apiserver(reply: &ApiserverReply) -> Option<String> {
     })
 }
 
-fn of_server(reply: &ServerReply) -> Option<String> {
+fn server_detail(reply: &ServerReply) -> Option<String> {
     Some(match reply {
         ServerReply::Taken { remaining_ms } => format!(
             "The lock is held for another {}. If an earlier request with this `value` got no \

@@ -56,23 +56,23 @@ impl Crash {
 
     /// Whether this request triggers the crash.
     pub(crate) fn matches(&self, operation: &str, from: Option<&Label>) -> bool {
-        let is_message = self.message.as_ref().is_none_or(|word| word.as_str() == operation);
+        let is_message = self.message.as_ref().is_none_or(|name| name.as_str() == operation);
         is_message && (self.from.is_none() || self.from.as_ref() == from)
     }
 
     /// Returns an error message if the crash is invalid for this kind of object.
     pub fn problem(&self, kind: ObjectKind) -> Option<&'static str> {
-        let is_chosen = self.message.is_some() || self.from.is_some();
-        if is_chosen && (self.at.is_of_transaction() || self.at == CrashPoint::Now) {
+        let has_filter = self.message.is_some() || self.from.is_some();
+        if has_filter && (self.at.is_of_transaction() || self.at == CrashPoint::Now) {
             return Some(
                 "`message` and `from` apply only to `before_persist`, `after_persist` and \
                  `after_send`",
             );
         }
-        let word = self.message.as_ref().map_or("", Label::as_str);
-        let is_asked =
-            Operation::find(kind, word).is_some() || Message::sent_to(kind).contains(&word);
-        if !word.is_empty() && !is_asked {
+        let name = self.message.as_ref().map_or("", Label::as_str);
+        let is_received =
+            Operation::find(kind, name).is_some() || Message::sent_to(kind).contains(&name);
+        if !name.is_empty() && !is_received {
             return Some("`message` must be an operation or message that this object receives");
         }
         if self.at.is_of_transaction() && kind != ObjectKind::Transaction {
@@ -120,7 +120,7 @@ pub enum FaultAction {
 
 impl FaultAction {
     /// Whether the action applies to a message in transit.
-    pub const fn is_of_network(self) -> bool {
+    pub const fn is_of_network/*=>is_network_fault*/(self) -> bool {
         matches!(self, Self::Hold | Self::Drop | Self::Delay | Self::Duplicate)
     }
 
@@ -141,8 +141,8 @@ impl FaultAction {
 #[serde(rename_all = "snake_case")]
 #[derive(Display, EnumString)]
 #[strum(serialize_all = "snake_case")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub enum Then {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Then"))]
+pub enum Then/*=>FollowUp*/ {
     /// The lease named in the request is revoked, so another client can acquire it.
     Takeover,
     /// The lease is revoked. Another client then acquires it, claims the resource and releases the
@@ -187,12 +187,12 @@ pub struct Fault {
 
 /// The operations of this kind of object.
 fn operations(kind: ObjectKind) -> Vec<&'static str> {
-    let operations = Operation::ALL.iter().filter(|one| one.kind() == kind);
-    operations.map(|one| one.as_str()).collect()
+    let operations = Operation::ALL.iter().filter(|operation| operation.kind() == kind);
+    operations.map(|operation| operation.as_str()).collect()
 }
 
 /// Whether this kind of object has a rule that, when off, splits a step into two writes.
-fn stores_in_parts(kind: ObjectKind) -> bool {
+fn has_atomicity_rule(kind: ObjectKind) -> bool {
     let rules = object::rules(kind, Preset::Repaired);
     rules.iter().any(|(rule, _)| rule.starts_with("atomic_"))
 }
@@ -215,30 +215,30 @@ impl Fault {
 
     /// Like `problem`, with a prefix for the field's path, such as `[0].`.
     fn problem_at(&self, place: &str, kind: ObjectKind) -> Option<String> {
-        let problem = self.problem_of_members(kind).map(str::to_owned);
+        let problem = self.field_problem(kind).map(str::to_owned);
         problem.or_else(|| {
             if self.action.is_of_network() {
-                self.problem_of_sent(place, kind)
+                self.outgoing_problem(place, kind)
             } else {
-                self.problem_of_received(place, kind)
+                self.incoming_problem(place, kind)
             }
         })
     }
 
     /// Whether the fault applies to client requests. If the name or `*` also matches a message that
     /// the object sends, that message takes precedence.
-    pub fn is_of_calls(&self, kind: ObjectKind) -> bool {
-        let said = if self.reply { Message::answered_by(kind) } else { Message::sent_by(kind) };
+    pub fn is_of_calls/*=>applies_to_calls*/(&self, kind: ObjectKind) -> bool {
+        let messages = if self.reply { Message::answered_by(kind) } else { Message::sent_by(kind) };
         let message = self.message.as_str();
         self.action.is_of_network()
             && self.action != FaultAction::Hold
             && match message {
-                "*" => said.is_empty(),
-                _ => !said.contains(&message) && Operation::find(kind, message).is_some(),
+                "*" => messages.is_empty(),
+                _ => !messages.contains(&message) && Operation::find(kind, message).is_some(),
             }
     }
 
-    fn problem_of_call(&self, kind: ObjectKind) -> Option<&'static str> {
+    fn call_problem(&self, kind: ObjectKind) -> Option<&'static str> {
         let has_grant =
             kind == ObjectKind::Resource && ["claim", "read", "write"].contains(&&*self.message);
         match self.action {
@@ -253,9 +253,9 @@ impl Fault {
         }
     }
 
-    fn problem_of_members(&self, kind: ObjectKind) -> Option<&'static str> {
-        let is_of_calls = self.is_of_calls(kind);
-        if let Some(problem) = self.problem_of_call(kind).filter(|_| is_of_calls) {
+    fn field_problem(&self, kind: ObjectKind) -> Option<&'static str> {
+        let targets_calls = self.is_of_calls(kind);
+        if let Some(problem) = self.call_problem(kind).filter(|_| targets_calls) {
             return Some(problem);
         }
         let is_network = self.action.is_of_network();
@@ -265,10 +265,10 @@ impl Fault {
             _ if !is_network && (self.reply || self.to.is_some()) => {
                 Some("`to` and `reply` apply only to `hold`, `drop`, `delay` and `duplicate`")
             }
-            _ if self.then.is_some() && !is_of_calls => {
+            _ if self.then.is_some() && !targets_calls => {
                 Some("`then` applies only to `drop` of a `claim`, `read` or `write`")
             }
-            _ if is_network && !is_of_calls && self.from.is_some() => {
+            _ if is_network && !targets_calls && self.from.is_some() => {
                 Some("`from` does not apply to outgoing messages: use `to`")
             }
             FaultAction::SlowStore if has_long_delay => {
@@ -277,7 +277,7 @@ impl Fault {
             FaultAction::Delay if has_long_delay => {
                 Some("`delay` needs `delay_ms` from 0 to 60000")
             }
-            FaultAction::SlowStore if !stores_in_parts(kind) => Some(
+            FaultAction::SlowStore if !has_atomicity_rule(kind) => Some(
                 "this object always writes atomically: `slow_store` requires an `atomic_…` rule",
             ),
             FaultAction::SlowStore | FaultAction::Delay => None,
@@ -289,54 +289,55 @@ impl Fault {
     }
 
     /// Checks that the object can receive this operation or message.
-    fn problem_of_received(&self, place: &str, kind: ObjectKind) -> Option<String> {
-        let mut words = operations(kind);
+    fn incoming_problem(&self, place: &str, kind: ObjectKind) -> Option<String> {
+        let mut names = operations(kind);
         // `slow_store` applies only to client requests.
         if self.action == FaultAction::Unreachable {
-            let is_new = |word: &&&str| !words.contains(*word);
+            let is_new = |name: &&&str| !names.contains(*name);
             let messages: Vec<_> = Message::sent_to(kind).iter().filter(is_new).copied().collect();
-            words.extend(messages);
+            names.extend(messages);
         }
         let message = self.message.as_str();
-        if message == "*" || words.contains(&message) {
+        if message == "*" || names.contains(&message) {
             return None;
         }
-        let words = words.join("`, `");
-        Some(format!("`{place}message` is {message:?}: use `{words}` or `*` for all"))
+        let names = names.join("`, `");
+        Some(format!("`{place}message` is {message:?}: use `{names}` or `*` for all"))
     }
 
     /// Checks that the object sends or responds to this message. Otherwise, the fault would never
     /// trigger.
-    fn problem_of_sent(&self, place: &str, kind: ObjectKind) -> Option<String> {
+    fn outgoing_problem(&self, place: &str, kind: ObjectKind) -> Option<String> {
         let message = self.message.as_str();
-        let (verb, words): (_, fn(ObjectKind) -> &'static [&'static str]) = if self.reply {
+        let (verb, messages_of): (_, fn(ObjectKind) -> &'static [&'static str]) = if self.reply {
             ("answers", Message::answered_by)
         } else {
             ("sends", Message::sent_by)
         };
-        let is_known = words(kind).contains(&message) || self.is_of_calls(kind);
+        let is_known = messages_of(kind).contains(&message) || self.is_of_calls(kind);
         if is_known {
             return None;
         }
-        if words(kind).is_empty() && self.action == FaultAction::Hold {
+        if messages_of(kind).is_empty() && self.action == FaultAction::Hold {
             let advice = "use `drop`, `delay` or `duplicate` on its requests";
             return Some(format!("this {} sends no messages to hold: {advice}", kind.as_str()));
         }
-        if words(kind).is_empty() {
-            let (words, kind) = (operations(kind).join("`, `"), kind.as_str());
+        if messages_of(kind).is_empty() {
+            let (names, kind) = (operations(kind).join("`, `"), kind.as_str());
             return Some(format!(
-                "`{place}message` is {message:?}: this {kind} accepts `{words}`, or `*` for all"
+                "`{place}message` is {message:?}: this {kind} accepts `{names}`, or `*` for all"
             ));
         }
-        let whose = match ObjectKind::ALL.into_iter().find(|one| words(*one).contains(&message)) {
+        let owner = ObjectKind::ALL.into_iter().find(|other| messages_of(*other).contains(&message));
+        let hint = match owner {
             _ if message == "*" => return None,
             Some(ObjectKind::Account) => format!(", which an account {verb}"),
             Some(ObjectKind::Acceptor) => format!(", which an acceptor {verb}"),
             Some(_) => format!(", which a transaction {verb}"),
             None => String::new(),
         };
-        let words = words(kind).join("`, `");
-        Some(format!("`{place}message` is {message:?}{whose}: use `{words}` or `*` for all"))
+        let names = messages_of(kind).join("`, `");
+        Some(format!("`{place}message` is {message:?}{hint}: use `{names}` or `*` for all"))
     }
 
     pub(crate) fn matches(
@@ -352,8 +353,8 @@ impl Fault {
 
     /// Whether the fault matches this outgoing message.
     pub(crate) fn matches_outgoing(&self, message: &Message, to: &NodeId) -> bool {
-        let word = if self.reply { message.answers() } else { Some(message.operation()) };
-        let is_message = word.is_some_and(|word| self.message == "*" || self.message == word);
+        let operation = if self.reply { message.answers() } else { Some(message.operation()) };
+        let is_message = operation.is_some_and(|operation| self.message == "*" || self.message == operation);
         let is_receiver = self.to.as_ref().is_none_or(|name| name.as_str() == to.name());
         self.action.is_of_network() && is_message && is_receiver
     }
@@ -450,7 +451,7 @@ pub enum Control {
     Restart,
     /// `PUT …/clock`
     Clock(Clock),
-    /// `PUT …/faults`: replaces all of them.
+    /// `PUT …/faults`: replaces the active faults.
     Faults(Vec<Fault>),
     /// `POST …/fault`: adds to the active faults.
     AddFault(Fault),
@@ -462,7 +463,7 @@ pub enum Control {
     Outbox {
         /// The message's number in the outbox.
         id: u64,
-        /// What to do with it.
+        /// What to do with the message.
         action: OutboxAction,
     },
 }
@@ -495,7 +496,7 @@ impl Control {
         matches!(self, Self::Faults(faults) if faults.is_empty())
     }
 
-    /// Whether it makes the object do something now.
+    /// Whether the control takes effect immediately, which is impossible while the object is down.
     pub(crate) fn needs_a_running_object(&self) -> bool {
         matches!(
             self,

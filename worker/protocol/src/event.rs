@@ -116,7 +116,7 @@ impl CrashPoint {
     }
 
     /// Whether only a coordinator has this crash point.
-    pub const fn is_of_transaction(self) -> bool {
+    pub const fn is_of_transaction/*=>is_coordinator_only*/(self) -> bool {
         !matches!(self, Self::Now | Self::BeforePersist | Self::AfterPersist | Self::AfterSend)
     }
 }

@@ -54,7 +54,7 @@ impl<M: Addressed> Host<M> {
     /// Restores the host from its durable records.
     pub fn restore(node: NodeId, record: HostRecord<M::Rules>, machine: Option<M::Record>) -> Self {
         let mut machine = M::restore(machine, record.rules);
-        // An unreadable snapshot comes from another release. Discard it, as a crash would.
+        // Unreadable in-flight state comes from another release. Discard it, as a crash would.
         if let Ok(memory) = M::Memory::deserialize(crate::json::Reader(&record.memory)) {
             machine.recall(memory);
         }
@@ -73,9 +73,9 @@ impl<M: Addressed> Host<M> {
         &self.record
     }
 
-    /// Snapshots the in-flight state into the record so that it survives idle eviction. A crash
-    /// clears the snapshot. Returns whether the snapshot changed.
-    pub fn remember(&mut self) -> bool {
+    /// Saves the in-flight state in the record so that it survives idle eviction. A crash clears
+    /// the saved state. Returns whether it changed.
+    pub fn remember/*=>save_memory*/(&mut self) -> bool {
         let memory = self.machine.memory();
         let memory = if self.record.crashed || memory == M::Memory::default() {
             Json::Null
@@ -93,12 +93,12 @@ impl<M: Addressed> Host<M> {
     }
 
     /// The archive key to look up before handling `input`, if any.
-    pub fn asks_for(&self, input: &M::Input) -> Option<String> {
+    pub fn asks_for/*=>archive_key*/(&self, input: &M::Input) -> Option<String> {
         self.machine.asks_for(input)
     }
 
     /// The archive key to look up before handling an incoming message, if any.
-    pub fn asks_for_message(&self, arrival: &Arrival) -> Option<String> {
+    pub fn asks_for_message/*=>message_archive_key*/(&self, arrival: &Arrival) -> Option<String> {
         self.machine.asks_for(&M::received(&arrival.from, arrival.body.clone())?)
     }
 
@@ -123,14 +123,14 @@ impl<M: Addressed> Host<M> {
     /// The state machine's next deadline, by the real clock. `None` while its alarm is suspended or
     /// it awaits manually delivered messages. The outbox may still need the alarm.
     pub fn deadline_at_ms(&self) -> Option<u64> {
-        if self.record.down || self.record.alarm_suppressed || self.stands_still() {
+        if self.record.down || self.record.alarm_suppressed || self.awaits_manual_delivery() {
             return None;
         }
         let deadline_ms = self.machine.next_deadline()?;
         Some(deadline_ms.saturating_add_signed(-self.record.clock_offset_ms))
     }
 
-    fn stands_still(&self) -> bool {
+    fn awaits_manual_delivery(&self) -> bool {
         self.record.delivery == DeliveryMode::Manual && self.machine.waits_for_messages()
     }
 
@@ -155,18 +155,18 @@ impl<M: Addressed> Host<M> {
             turn.unavailable = Some(Unavailable::Lost);
         }
         if let Some(why) = turn.unavailable {
-            self.note_disturbed(now_ms, envelope, (operation, false), why.as_str(), &mut turn);
+            self.log_call_fault(now_ms, envelope, (operation, false), why.as_str(), &mut turn);
             return turn;
         }
         self.record.lamport = self.record.lamport.max(envelope.lamport);
-        self.note_start(now_ms, &mut turn);
+        self.log_restart(now_ms, &mut turn);
         let n_before_step = turn.events.len();
-        let doubled =
+        let duplicate =
             self.take_call_fault(FaultAction::Duplicate, (operation, false), from, &mut turn);
-        let copy = doubled.map(|_| input.clone());
+        let copy = duplicate.map(|_| input.clone());
         self.step(now_ms, envelope.request.as_ref(), input, &mut turn);
         if let Some(input) = copy {
-            self.step_again(now_ms, envelope, operation, input, &mut turn);
+            self.step_duplicate(now_ms, envelope, operation, input, &mut turn);
         }
         if envelope.has_unknown_grant {
             mark_unknown(&mut turn.events);
@@ -177,14 +177,14 @@ impl<M: Addressed> Host<M> {
             *delay_ms = slow.and_then(|fault| fault.delay_ms).unwrap_or(*delay_ms);
             turn.host_changed |= faults.host_changed;
         }
-        self.disturb_reply(now_ms, envelope, operation, &mut turn);
-        let asked = (operation, from);
-        self.crash_at_point(now_ms, envelope.request.as_ref(), asked, n_before_step, &mut turn);
+        self.apply_reply_faults(now_ms, envelope, operation, &mut turn);
+        let trigger = (operation, from);
+        self.crash_if_triggered(now_ms, envelope.request.as_ref(), trigger, n_before_step, &mut turn);
         turn
     }
 
     /// Times out a waiting caller and returns the response to send.
-    pub fn give_up(&mut self, now_ms: u64, ticket: Ticket) -> Option<M::Reply> {
+    pub fn give_up/*=>time_out*/(&mut self, now_ms: u64, ticket: Ticket) -> Option<M::Reply> {
         let n_before = self.waiting.len();
         self.waiting.retain(|(_, other)| *other != ticket);
         if self.waiting.len() == n_before {
@@ -212,14 +212,14 @@ impl<M: Addressed> Host<M> {
         if self.record.down {
             return turn;
         }
-        if (self.record.alarm_suppressed || self.stands_still()) && !forced {
+        if (self.record.alarm_suppressed || self.awaits_manual_delivery()) && !forced {
             // Suspending the alarm does not suspend the outbox, which must resume after a crash.
             if !self.record.outbox.is_empty() {
-                self.note_start(now_ms, &mut turn);
+                self.log_restart(now_ms, &mut turn);
             }
             return turn;
         }
-        self.note_start(now_ms, &mut turn);
+        self.log_restart(now_ms, &mut turn);
         let position = turn.events.len();
         let n_messages = self.record.outbox.len();
         let before = (self.record.lamport, self.record.local_seq);
@@ -258,7 +258,7 @@ impl<M: Addressed> Host<M> {
                 Effect::Persist(record) => turn.record = Some(record),
                 Effect::Reply(reply) => turn.reply = Some(reply),
                 Effect::Record(kind, decision) => {
-                    self.note_passed_point(&kind, turn);
+                    self.detect_crash_point(&kind, turn);
                     self.push(now_ms, request, kind, decision, turn);
                 }
                 Effect::Defer(input) => turn.deferred = Some((STORE_DELAY_MS, input)),
@@ -273,10 +273,10 @@ impl<M: Addressed> Host<M> {
                 }
                 Effect::Answer(key, reply) => {
                     let waiting = std::mem::take(&mut self.waiting);
-                    let (told, others) = waiting.into_iter().partition(|(one, _)| *one == key);
+                    let (matching, others) = waiting.into_iter().partition(|(other, _)| *other == key);
                     self.waiting = others;
-                    let told: Vec<(u64, Ticket)> = told;
-                    turn.answers.extend(told.into_iter().map(|(_, to)| (to, reply.clone())));
+                    let matching: Vec<(u64, Ticket)> = matching;
+                    turn.answers.extend(matching.into_iter().map(|(_, to)| (to, reply.clone())));
                 }
             }
         }
@@ -288,6 +288,7 @@ impl<M: Addressed> Host<M> {
         }
     }
 
+    /// Appends an event to the turn, unless tracing is off.
     fn push(
         &mut self,
         now_ms: u64,
@@ -317,7 +318,7 @@ impl<M: Addressed> Host<M> {
     }
 
     /// Records the restart on the first input after an injected crash.
-    fn note_start(&mut self, now_ms: u64, turn: &mut Turn<M>) {
+    fn log_restart(&mut self, now_ms: u64, turn: &mut Turn<M>) {
         if !self.record.crashed {
             return;
         }
@@ -331,7 +332,9 @@ impl<M: Addressed> Host<M> {
         }
     }
 
-    fn crash_at_point(
+    /// Crashes if this request matches an armed general crash point, or the step passed one of the
+    /// coordinator's.
+    fn crash_if_triggered(
         &mut self,
         now_ms: u64,
         request: Option<&MessageId>,
@@ -355,9 +358,9 @@ impl<M: Addressed> Host<M> {
         n_before_step: usize,
         turn: &mut Turn<M>,
     ) {
-        let Some(way) = turn.passed.take() else { return };
+        let Some(point) = turn.passed.take() else { return };
         let Some(crash) = self.record.crash.take() else { return };
-        if way == CrashPoint::BeforePersist {
+        if point == CrashPoint::BeforePersist {
             // The step is rolled back, so remove its events. Keep the events from before it, such
             // as a restart.
             let n_kept = turn.passed_at.unwrap_or(n_before_step);
@@ -368,16 +371,16 @@ impl<M: Addressed> Host<M> {
             turn.deferred = None;
             self.record.outbox.retain(|message| !turn.sent.contains(&message.id));
         }
-        if way == CrashPoint::AfterSend {
-            self.let_part(now_ms, turn);
+        if point == CrashPoint::AfterSend {
+            self.send_before_crash(now_ms, turn);
         } else {
-            self.unsay(n_before_step, turn);
+            self.remove_unsent_outcomes(n_before_step, turn);
         }
-        self.go_down(now_ms, request, crash, turn);
+        self.crash(now_ms, request, crash, turn);
         // Storage loss already discards the step, and the wiped record must be persisted.
-        let is_whole = turn.loses_storage && way == CrashPoint::BeforePersist;
-        turn.crash = Some(if is_whole { CrashPoint::AfterPersist } else { way });
-        if way != CrashPoint::AfterSend {
+        let persists_wiped_record = turn.loses_storage && point == CrashPoint::BeforePersist;
+        turn.crash = Some(if persists_wiped_record { CrashPoint::AfterPersist } else { point });
+        if point != CrashPoint::AfterSend {
             turn.reply = None;
             turn.deferred = None;
             turn.answers.clear();
@@ -386,31 +389,31 @@ impl<M: Addressed> Host<M> {
     }
 
     /// Removes `OutcomeTold` events when a crash prevents the response from being sent.
-    fn unsay(&mut self, n_before_step: usize, turn: &mut Turn<M>) {
-        let mut n_unsaid = 0;
+    fn remove_unsent_outcomes(&mut self, n_before_step: usize, turn: &mut Turn<M>) {
+        let mut n_removed = 0;
         let mut kept: Vec<TraceEvent> = Vec::with_capacity(turn.events.len());
         for (index, mut event) in std::mem::take(&mut turn.events).into_iter().enumerate() {
             if index >= n_before_step && matches!(event.kind, TraceKind::OutcomeTold { .. }) {
-                n_unsaid += 1;
+                n_removed += 1;
                 if let (Some(record), Some(last)) = (event.record, kept.last_mut()) {
                     last.record = Some(record);
                 }
                 continue;
             }
-            event.local_seq -= n_unsaid;
-            event.lamport -= n_unsaid;
+            event.local_seq -= n_removed;
+            event.lamport -= n_removed;
             kept.push(event);
         }
         turn.events = kept;
-        self.record.local_seq -= n_unsaid;
-        self.record.lamport -= n_unsaid;
+        self.record.local_seq -= n_removed;
+        self.record.lamport -= n_removed;
     }
 
     /// If this event marks the armed crash point, records how the object must crash.
-    fn note_passed_point(&self, kind: &TraceKind, turn: &mut Turn<M>) {
+    fn detect_crash_point(&self, kind: &TraceKind, turn: &mut Turn<M>) {
         let Some(crash) = &self.record.crash else { return };
         let n = crash.n.unwrap_or(1);
-        let way = match (crash.at, kind) {
+        let point = match (crash.at, kind) {
             (CrashPoint::AfterPreparing, TraceKind::PreparingRecorded { .. })
             | (CrashPoint::AfterDecision, TraceKind::DecisionRecorded { .. }) => {
                 CrashPoint::AfterPersist
@@ -429,12 +432,13 @@ impl<M: Addressed> Host<M> {
             }
             _ => return,
         };
-        turn.passed = Some(way);
+        turn.passed = Some(point);
         // Keep the last vote's event: only the decision that followed it is lost.
         turn.passed_at = (crash.at == CrashPoint::BeforeDecision).then_some(turn.events.len());
     }
 
-    fn go_down(
+    /// Marks the object as crashed and logs the crash. The shell performs the actual abort.
+    fn crash(
         &mut self,
         now_ms: u64,
         request: Option<&MessageId>,
@@ -464,13 +468,13 @@ impl<M: Addressed> Host<M> {
 
     fn lose_storage(&mut self, turn: &mut Turn<M>) {
         self.record.n_losses += 1;
-        let left = M::after_loss(self.record.rules, self.record.n_losses);
-        self.machine = M::restore(Some(left.clone()), self.record.rules);
+        let wiped = M::after_loss(self.record.rules, self.record.n_losses);
+        self.machine = M::restore(Some(wiped.clone()), self.record.rules);
         self.record.outbox.clear();
         if let Some(crashed) = turn.events.last_mut() {
-            crashed.record = Some(M::traced(&left));
+            crashed.record = Some(M::traced(&wiped));
         }
-        turn.record = Some(left);
+        turn.record = Some(wiped);
         turn.kept.clear();
         turn.loses_storage = true;
     }
@@ -483,10 +487,11 @@ impl<M: Addressed> Host<M> {
         turn: &mut Turn<M>,
     ) -> Option<Fault> {
         let index = self.record.faults.iter().position(|f| f.matches(action, operation, from))?;
-        Some(self.use_up_fault(index, turn))
+        Some(self.consume_fault(index, turn))
     }
 
-    fn use_up_fault(&mut self, index: usize, turn: &mut Turn<M>) -> Fault {
+    /// Counts one use of a fault, and removes the fault when its `times` reaches zero.
+    fn consume_fault(&mut self, index: usize, turn: &mut Turn<M>) -> Fault {
         let fault = &mut self.record.faults[index];
         let taken = fault.clone();
         if let Some(times) = &mut fault.times {

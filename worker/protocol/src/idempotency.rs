@@ -24,17 +24,17 @@ pub type Fingerprints = BTreeMap<String, String>;
 const FINGERPRINT: &str = "fingerprint";
 
 /// A stored result that can be looked up by key.
-pub trait Known: Clone + Serialize + DeserializeOwned {
+pub trait Known/*=>StoredResult*/: Clone + Serialize + DeserializeOwned {
     /// The lookup key; `None` if the request had no ID.
     fn key(&self) -> Option<String>;
 }
 
 /// Moves entries between a list in the record and the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct KnownIds<T> {
+pub struct KnownIds/*=>ResultArchive*/<T> {
     fetched: Option<T>,
     fetched_fingerprint: Option<String>,
-    leaving: Vec<T>,
+    evicted: Vec<T>,
     pub(crate) fingerprints: Fingerprints,
 }
 
@@ -43,7 +43,7 @@ impl<T> Default for KnownIds<T> {
         Self {
             fetched: None,
             fetched_fingerprint: None,
-            leaving: Vec::new(),
+            evicted: Vec::new(),
             fingerprints: Fingerprints::new(),
         }
     }
@@ -51,8 +51,8 @@ impl<T> Default for KnownIds<T> {
 
 impl<T: Known> KnownIds<T> {
     /// Finds `key` among the recent entries or the entry loaded from the archive.
-    pub(crate) fn find<'a>(&'a self, latest: &'a [T], key: &str) -> Option<&'a T> {
-        let mut all = latest.iter().rev().chain(&self.fetched);
+    pub(crate) fn find<'a>(&'a self, recent: &'a [T], key: &str) -> Option<&'a T> {
+        let mut all = recent.iter().rev().chain(&self.fetched);
         all.find(|entry| entry.key().as_deref() == Some(key))
     }
 
@@ -62,22 +62,22 @@ impl<T: Known> KnownIds<T> {
         self.fingerprints.get(key).or_else(archived).map(String::as_str)
     }
 
-    /// Adds an entry to the record, and archives the oldest if there are more than `most`.
-    pub(crate) fn add(&mut self, latest: &mut Vec<T>, entry: T, most: usize) {
-        latest.push(entry);
-        if latest.len() > most {
-            self.leaving.push(latest.remove(0));
+    /// Adds an entry to the record, and archives the oldest if there are more than `capacity`.
+    pub(crate) fn add(&mut self, recent: &mut Vec<T>, entry: T, capacity: usize) {
+        recent.push(entry);
+        if recent.len() > capacity {
+            self.evicted.push(recent.remove(0));
         }
     }
 
     /// Replaces the record's single entry and archives the previous one.
-    pub(crate) fn replace(&mut self, latest: &mut Option<T>, entry: T) {
-        self.leaving.extend(latest.replace(entry));
+    pub(crate) fn replace(&mut self, recent: &mut Option<T>, entry: T) {
+        self.evicted.extend(recent.replace(entry));
     }
 
     /// Returns `key` if it needs an archive lookup: the record is full and does not contain it.
-    pub(crate) fn missing(&self, latest: &[T], key: String, most: usize) -> Option<String> {
-        (latest.len() >= most && self.find(latest, &key).is_none()).then_some(key)
+    pub(crate) fn missing(&self, recent: &[T], key: String, capacity: usize) -> Option<String> {
+        (recent.len() >= capacity && self.find(recent, &key).is_none()).then_some(key)
     }
 
     /// Loads an archived entry. It stays loaded, because a duplicate of the input may follow.
@@ -89,9 +89,9 @@ impl<T: Known> KnownIds<T> {
     }
 
     /// Ends a step and returns the entries to archive, with their keys.
-    pub(crate) fn take_leaving(&mut self) -> Vec<(String, String)> {
+    pub(crate) fn take_leaving/*=>take_evicted*/(&mut self) -> Vec<(String, String)> {
         let mut archived = Vec::new();
-        for entry in std::mem::take(&mut self.leaving) {
+        for entry in std::mem::take(&mut self.evicted) {
             let Some(key) = entry.key() else { continue };
             self.fetched.take_if(|fetched| fetched.key().as_ref() == Some(&key));
             let mut fields = serde_json::to_value(&entry).expect("its fields have plain names");
@@ -107,22 +107,22 @@ impl<T: Known> KnownIds<T> {
 /// Moves entries between a map in the record and the archive. An archived entry is restored for the
 /// step that needs it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Shelf<T> {
+pub struct Shelf/*=>MapArchive*/<T> {
     fetched: Option<(Name, T)>,
-    leaving: Vec<(String, String)>,
+    evicted: Vec<(String, String)>,
 }
 
 impl<T> Default for Shelf<T> {
     fn default() -> Self {
-        Self { fetched: None, leaving: Vec::new() }
+        Self { fetched: None, evicted: Vec::new() }
     }
 }
 
 impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
     /// The archive key to look up, unless the entry is in the record or already loaded.
-    pub(crate) fn missing(&self, latest: &BTreeMap<Name, T>, name: &Name) -> Option<String> {
+    pub(crate) fn missing(&self, recent: &BTreeMap<Name, T>, name: &Name) -> Option<String> {
         let is_fetched = self.fetched.as_ref().is_some_and(|(fetched, _)| fetched == name);
-        (!is_fetched && !latest.contains_key(name)).then(|| name.to_string())
+        (!is_fetched && !recent.contains_key(name)).then(|| name.to_string())
     }
 
     /// Loads an archived entry.
@@ -131,49 +131,49 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
     }
 
     /// Begins a step by restoring the loaded entry to the record.
-    pub(crate) fn put_back(&self, latest: &mut BTreeMap<Name, T>) {
+    pub(crate) fn put_back/*=>restore_fetched*/(&self, recent: &mut BTreeMap<Name, T>) {
         if let Some((name, entry)) = &self.fetched {
-            latest.entry(name.clone()).or_insert_with(|| entry.clone());
+            recent.entry(name.clone()).or_insert_with(|| entry.clone());
         }
     }
 
-    /// Ends a step by evicting the loaded entry, then the oldest entries until `most` remain.
+    /// Ends a step by evicting the loaded entry, then the oldest entries until `capacity` remain.
     /// Entries without an age are never evicted.
-    pub(crate) fn make_room(
+    pub(crate) fn make_room/*=>evict_excess*/(
         &mut self,
-        latest: &mut BTreeMap<Name, T>,
-        most: usize,
+        recent: &mut BTreeMap<Name, T>,
+        capacity: usize,
         age: impl Fn(&T) -> Option<u64>,
     ) {
         if let Some((name, before)) = self.fetched.take()
-            && latest.get(&name).is_some_and(|entry| age(entry).is_some())
-            && let Some(entry) = latest.remove(&name)
+            && recent.get(&name).is_some_and(|entry| age(entry).is_some())
+            && let Some(entry) = recent.remove(&name)
         {
             if entry != before {
-                self.leave(&name, &entry);
+                self.evict(&name, &entry);
             }
             // Keep the entry loaded, because a duplicate of the input may follow immediately.
             self.fetched = Some((name, entry));
         }
         loop {
-            let ages = latest.iter().filter_map(|(name, entry)| Some((age(entry)?, name)));
-            let Some((_, oldest)) = ages.clone().min().filter(|_| ages.count() > most) else {
+            let ages = recent.iter().filter_map(|(name, entry)| Some((age(entry)?, name)));
+            let Some((_, oldest)) = ages.clone().min().filter(|_| ages.count() > capacity) else {
                 return;
             };
             let oldest = oldest.clone();
-            if let Some(entry) = latest.remove(&oldest) {
-                self.leave(&oldest, &entry);
+            if let Some(entry) = recent.remove(&oldest) {
+                self.evict(&oldest, &entry);
             }
         }
     }
 
-    fn leave(&mut self, name: &Name, entry: &T) {
+    fn evict(&mut self, name: &Name, entry: &T) {
         let text = serde_json::to_string(&(name, entry)).expect("its members have plain names");
-        self.leaving.push((name.to_string(), text));
+        self.evicted.push((name.to_string(), text));
     }
 
     /// Returns the entries to archive, with their keys.
-    pub(crate) fn take_leaving(&mut self) -> Vec<(String, String)> {
-        std::mem::take(&mut self.leaving)
+    pub(crate) fn take_leaving/*=>take_evicted*/(&mut self) -> Vec<(String, String)> {
+        std::mem::take(&mut self.evicted)
     }
 }

@@ -1,9 +1,9 @@
-//! Names, numbers and nodes: everything that identifies something on the wire.
+//! Validated wire types for names, numbers and node IDs.
 //!
-//! Invariant: a value of one of these types is valid. Deserialization refuses what
-//! is not, so a machine never meets a fraction, a negative token, a number that
-//! JavaScript would round, or an object name that another caller would spell
-//! differently (case A5: `"7"`, `"07"` and `" 7"` would be three writers).
+//! Invariant: a value of one of these types is valid. Deserialization rejects anything else, so a
+//! state machine never sees a fraction, a negative token, a number that JavaScript would round, or
+//! an object name that another caller would spell differently (case A5: `"7"`, `"07"` and `" 7"`
+//! would be three writers).
 
 use core::fmt;
 
@@ -51,7 +51,7 @@ pub enum ObjectKind {
 }
 
 impl ObjectKind {
-    /// Every kind, in the order in which pages list them.
+    /// Every kind, in display order.
     pub const ALL: [Self; 8] = [
         Self::Lease,
         Self::Resource,
@@ -63,12 +63,12 @@ impl ObjectKind {
         Self::Apiserver,
     ];
 
-    /// The word used in node ids and in `/objects/{kind}/…`.
+    /// The singular name, used in node IDs and in `/objects/{kind}/…`.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
 
-    /// The word used in `/api/labs/{lab}/{plural}/{name}`.
+    /// The plural name, used in `/api/labs/{lab}/{plural}/{name}`.
     pub const fn plural(self) -> &'static str {
         match self {
             Self::Lease => "leases",
@@ -82,9 +82,9 @@ impl ObjectKind {
         }
     }
 
-    /// The kind with this singular or plural word.
-    pub fn from_word(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|kind| kind.as_str() == word || kind.plural() == word)
+    /// Parses a kind's singular or plural name.
+    pub fn from_word(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|kind| kind.as_str() == name || kind.plural() == name)
     }
 }
 

@@ -63,7 +63,7 @@ impl Invariant {
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The script keyword: `no_older_effect`.
-    pub fn word(self) -> &'static str {
+    pub fn word/*=>keyword*/(self) -> &'static str {
         self.into()
     }
 
@@ -139,7 +139,7 @@ impl Invariant {
     }
 
     /// Whether this event makes the invariant relevant.
-    fn concerns(self, kind: &TraceKind) -> bool {
+    fn is_relevant_to(self, kind: &TraceKind) -> bool {
         match self {
             Self::TokensRise | Self::OneHolder => matches!(kind, TraceKind::LeaseGranted { .. }),
             Self::NoOlderEffect if matches!(kind, TraceKind::Prepared { under: Some(_), .. }) => {
@@ -190,16 +190,20 @@ pub struct Violation {
 #[derive(Clone, Debug, Default)]
 pub struct Checkers {
     violations: Vec<Violation>,
-    concerned: BTreeSet<Invariant>,
+    relevant: BTreeSet<Invariant>,
     leases: BTreeMap<NodeId, Lease>,
-    keys: BTreeMap<(NodeId, Label), u64>,
-    begun: BTreeMap<(NodeId, Label), u64>,
+    /// The highest token that has written each key.
+    write_tokens: BTreeMap<(NodeId, Label), u64>,
+    /// The highest token that has accessed each object, per lease.
+    access_tokens: BTreeMap<(NodeId, Label), u64>,
     senders: BTreeMap<MessageId, NodeId>,
     /// Writes per key. Versions cannot serve as counters, because a bucket's version is a hash.
     n_writes: BTreeMap<(NodeId, Label), u64>,
     /// How many of these writes each client has seen.
     n_seen: BTreeMap<(NodeId, Label, NodeId), u64>,
-    ids: BTreeSet<(NodeId, Label)>,
+    /// The idempotency keys that each object has applied.
+    applied_ids: BTreeSet<(NodeId, Label)>,
+    /// Each shard's highest sequence number.
     numbers: BTreeMap<NodeId, u64>,
     shard_of_key: BTreeMap<Label, NodeId>,
     sealed: BTreeSet<NodeId>,
@@ -225,16 +229,16 @@ impl Checkers {
     }
 
     /// The invariants relevant to the log so far, in the order of [`Invariant::ALL`].
-    pub fn concerned(&self) -> impl Iterator<Item = Invariant> + '_ {
-        Invariant::ALL.iter().copied().filter(|invariant| self.concerned.contains(invariant))
+    pub fn concerned/*=>relevant*/(&self) -> impl Iterator<Item = Invariant> + '_ {
+        Invariant::ALL.iter().copied().filter(|invariant| self.relevant.contains(invariant))
     }
 
     /// Checks the next event.
     pub fn observe(&mut self, event: &TraceEvent) {
-        self.concerned
-            .extend(Invariant::ALL.iter().copied().filter(|one| one.concerns(&event.kind)));
+        let all = Invariant::ALL.iter().copied();
+        self.relevant.extend(all.filter(|invariant| invariant.is_relevant_to(&event.kind)));
         for (invariant, sentence) in self.transactions.observe(event) {
-            self.broken(invariant, event, sentence);
+            self.report(invariant, event, sentence);
         }
         match &event.kind {
             TraceKind::RequestSent { .. } => {
@@ -245,7 +249,7 @@ impl Checkers {
             TraceKind::LeaseExpired { .. } | TraceKind::LeaseReleased { .. } => {
                 self.leases.entry(event.node.clone()).or_default().holder = None;
             }
-            TraceKind::Crashed { storage: Some(Storage::Lost), .. } => self.forget(event),
+            TraceKind::Crashed { storage: Some(Storage::Lost), .. } => self.observe_storage_loss(event),
             TraceKind::ClockSet { .. } => {
                 // The lease keeps its remaining time, so its expiry moves with the clock.
                 if let Some(ObjectRecord::Lease(record)) = &event.record {
@@ -257,9 +261,9 @@ impl Checkers {
             TraceKind::LeaseRenewed { expires_at_ms, .. } => {
                 self.leases.entry(event.node.clone()).or_default().expires_at_ms = *expires_at_ms;
             }
-            TraceKind::Claimed { lease, token, .. } => self.begin(event, lease, token.get()),
-            TraceKind::WriteAdmitted { lease, token, .. } => self.begin(event, lease, token.get()),
-            TraceKind::Prepared { under: Some(grant), .. } => self.observe_promise(event, grant),
+            TraceKind::Claimed { lease, token, .. } => self.record_access(event, lease, token.get()),
+            TraceKind::WriteAdmitted { lease, token, .. } => self.record_access(event, lease, token.get()),
+            TraceKind::Prepared { under: Some(grant), .. } => self.observe_prepare(event, grant),
             TraceKind::ValueRead { .. } => self.observe_read(event),
             TraceKind::WriteApplied { .. } => self.observe_write(event),
             TraceKind::ShardSealed { .. } => {
@@ -274,17 +278,17 @@ impl Checkers {
         }
     }
 
-    fn broken(&mut self, invariant: Invariant, event: &TraceEvent, sentence: String) {
+    fn report(&mut self, invariant: Invariant, event: &TraceEvent, sentence: String) {
         self.violations.push(Violation { invariant, seq: event.seq, sentence });
     }
 
     /// Handles storage loss. Earlier responses still bind the object: it must not reuse a number or
     /// accept a stale token.
-    fn forget(&mut self, event: &TraceEvent) {
+    fn observe_storage_loss(&mut self, event: &TraceEvent) {
         let node = &event.node;
         self.n_writes.retain(|(at, _), _| at != node);
         self.n_seen.retain(|(at, ..), _| at != node);
-        self.ids.retain(|(at, _)| at != node);
+        self.applied_ids.retain(|(at, _)| at != node);
         if let Some(lease) = self.leases.get_mut(node) {
             lease.holder = None;
         }
@@ -318,7 +322,7 @@ impl Checkers {
                  issued.",
                 before.token
             );
-            self.broken(Invariant::TokensRise, event, sentence);
+            self.report(Invariant::TokensRise, event, sentence);
         }
         let Some((other, other_nonce)) = before.holder else { return };
         let is_other = other != *holder || other_nonce != *nonce;
@@ -333,13 +337,13 @@ impl Checkers {
                 "The lease was granted to {who} while {other}'s grant still had {left_ms} \
                      ms left."
             );
-            self.broken(Invariant::OneHolder, event, sentence);
+            self.report(Invariant::OneHolder, event, sentence);
         }
     }
 
-    fn begin(&mut self, event: &TraceEvent, lease: &Label, token: u64) {
-        let begun = self.begun.entry((event.node.clone(), lease.clone())).or_default();
-        *begun = token.max(*begun);
+    fn record_access(&mut self, event: &TraceEvent, lease: &Label, token: u64) {
+        let highest = self.access_tokens.entry((event.node.clone(), lease.clone())).or_default();
+        *highest = token.max(*highest);
     }
 
     fn sender(&self, event: &TraceEvent) -> Option<NodeId> {
@@ -351,7 +355,7 @@ impl Checkers {
     fn observe_read(&mut self, event: &TraceEvent) {
         let TraceKind::ValueRead { lease, token, key, .. } = &event.kind else { return };
         if let (Some(lease), Some(token)) = (lease, token) {
-            self.begin(event, lease, token.get());
+            self.record_access(event, lease, token.get());
         }
         if let Some(sender) = self.sender(event) {
             let n_writes = self.n_writes.get(&(event.node.clone(), key.clone())).copied();
@@ -360,46 +364,46 @@ impl Checkers {
     }
 
     /// Preparing a transfer under a lease counts as a write by the holder.
-    fn observe_promise(&mut self, event: &TraceEvent, grant: &Grant) {
+    fn observe_prepare(&mut self, event: &TraceEvent, grant: &Grant) {
         let lease = Label::from(&grant.lease);
         let token = grant.token.get();
-        let begun = self.begun.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
-        if token < begun {
+        let highest = self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
+        if token < highest {
             let sentence = format!(
-                "A transfer was prepared with stale token {token} after token {begun} was \
+                "A transfer was prepared with stale token {token} after token {highest} was \
                  already in use."
             );
-            self.broken(Invariant::NoOlderEffect, event, sentence);
+            self.report(Invariant::NoOlderEffect, event, sentence);
         }
-        self.begin(event, &lease, token);
+        self.record_access(event, &lease, token);
     }
 
     fn observe_write(&mut self, event: &TraceEvent) {
         let TraceKind::WriteApplied { lease, token, key, write_id, .. } = &event.kind else {
             return;
         };
-        let last = self.keys.entry((event.node.clone(), key.clone())).or_default();
+        let last = self.write_tokens.entry((event.node.clone(), key.clone())).or_default();
         let before = *last;
         *last = token.get().max(before);
         if token.get() < before {
             let sentence =
                 format!("A write with token {token} was applied after one with token {before}.");
-            self.broken(Invariant::EffectsInTokenOrder, event, sentence);
+            self.report(Invariant::EffectsInTokenOrder, event, sentence);
         }
-        let begun = self.begun.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
-        if token.get() < begun {
+        let highest = self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
+        if token.get() < highest {
             let sentence = format!(
-                "A write with stale token {token} was applied after token {begun} was \
+                "A write with stale token {token} was applied after token {highest} was \
                  already in use."
             );
-            self.broken(Invariant::NoOlderEffect, event, sentence);
+            self.report(Invariant::NoOlderEffect, event, sentence);
         }
-        self.begin(event, lease, token.get());
+        self.record_access(event, lease, token.get());
         if let Some(write_id) = write_id
-            && !self.ids.insert((event.node.clone(), write_id.clone()))
+            && !self.applied_ids.insert((event.node.clone(), write_id.clone()))
         {
             let sentence = format!("Write `{write_id}` was applied twice.");
-            self.broken(Invariant::OneEffectPerWriteId, event, sentence);
+            self.report(Invariant::OneEffectPerWriteId, event, sentence);
         }
         self.check_lost_update(event, key);
     }
@@ -418,7 +422,7 @@ impl Checkers {
                 1 => format!("Client {who} overwrote an update to `{key}` that it never read."),
                 n => format!("Client {who} overwrote {n} updates to `{key}` that it never read."),
             };
-            self.broken(Invariant::NoLostUpdate, event, sentence);
+            self.report(Invariant::NoLostUpdate, event, sentence);
         }
     }
 
@@ -427,8 +431,8 @@ impl Checkers {
         if self.sealed.contains(&event.node) {
             let shard = event.node.name();
             let sentence = format!("Shard `{shard}` wrote key `{key}` after it was sealed.");
-            self.concerned.insert(Invariant::OneShardPerKey);
-            self.broken(Invariant::OneShardPerKey, event, sentence);
+            self.relevant.insert(Invariant::OneShardPerKey);
+            self.report(Invariant::OneShardPerKey, event, sentence);
         }
     }
 
@@ -443,13 +447,13 @@ impl Checkers {
             } else {
                 format!("Operation {number} was applied after operation {before}.")
             };
-            self.broken(Invariant::OneOperationPerNumber, event, sentence);
+            self.report(Invariant::OneOperationPerNumber, event, sentence);
         }
         if let Some(op_id) = op_id
-            && !self.ids.insert((event.node.clone(), op_id.clone()))
+            && !self.applied_ids.insert((event.node.clone(), op_id.clone()))
         {
             let sentence = format!("Operation `{op_id}` was applied twice.");
-            self.broken(Invariant::OneEffectPerOpId, event, sentence);
+            self.report(Invariant::OneEffectPerOpId, event, sentence);
         }
         self.check_seal(event, key);
         let other = self.shard_of_key.insert(key.clone(), event.node.clone());
@@ -461,7 +465,7 @@ impl Checkers {
                 event.node.name(),
                 other.name()
             );
-            self.broken(Invariant::OneShardPerKey, event, sentence);
+            self.report(Invariant::OneShardPerKey, event, sentence);
         }
     }
 }

@@ -102,7 +102,7 @@ pub trait Machine: Sized {
     /// The record as it would be persisted now.
     fn record(&self) -> &Self::Record;
 
-    /// Snapshots the in-flight state that eviction would lose.
+    /// A copy of the in-flight state that eviction would lose.
     fn memory(&self) -> Self::Memory {
         Self::Memory::default()
     }
@@ -148,7 +148,7 @@ pub trait Machine: Sized {
     }
 
     /// Attaches the external store's response to the input.
-    fn hears_store(input: Self::Input, _said: Said) -> Self::Input {
+    fn hears_store(input: Self::Input, _response: Said) -> Self::Input {
         input
     }
 

@@ -36,16 +36,16 @@ pub struct Mistake {
     /// What happened, and what the client should do.
     pub sentence: String,
     /// The client and the action that withdraw this warning.
-    settled_by: Option<(Label, Next)>,
+    settled_by: Option<(Label, Remedy)>,
 }
 
 /// The correct reaction to a rejection or a lost response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Next {
+enum Remedy {
     /// The client retries `acquire`.
-    Acquires,
+    RetryAcquire,
     /// The client gets a new grant.
-    NewRound,
+    NewGrant,
 }
 
 /// Totals for a lab's clients.
@@ -62,19 +62,19 @@ pub struct Tally {
 }
 
 /// A resource, and the lease and token used to access it.
-type Under = (NodeId, Label, FencingToken);
+type GrantScope = (NodeId, Label, FencingToken);
 
 #[derive(Clone, Debug)]
-struct Written {
+struct StoredWrite {
     seq: u64,
-    under: Under,
+    scope: GrantScope,
     value: i64,
     version: u64,
     request: Option<MessageId>,
     caller: Option<Label>,
 }
 
-/// Looks for mistakes, event by event.
+/// Detects mistakes incrementally, one event at a time.
 #[derive(Clone, Debug, Default)]
 pub struct Mistakes {
     found: Vec<Mistake>,
@@ -85,17 +85,17 @@ pub struct Mistakes {
     elections: Elections,
     /// The takeovers that already have a warning.
     reported: BTreeSet<Takeover>,
-    claims: BTreeMap<Under, u64>,
-    /// What has been read under which grant, and by which request.
-    reads: BTreeMap<(Under, Label), MessageId>,
+    claims: BTreeMap<GrantScope, u64>,
+    /// The request that last read each key under each grant.
+    reads: BTreeMap<(GrantScope, Label), MessageId>,
     /// The event at which the response to a read was lost.
-    lost_reads: BTreeMap<Under, u64>,
+    lost_reads: BTreeMap<GrantScope, u64>,
     /// Each client's latest read of a key without a token.
     plain_reads: BTreeMap<(Label, NodeId, Label), u64>,
     /// Each client's write whose response was lost and that has not been retried.
-    unheard: BTreeMap<Label, u64>,
-    /// Every write that took effect, by its key.
-    writes: BTreeMap<(NodeId, Label), Vec<Written>>,
+    unconfirmed_writes: BTreeMap<Label, u64>,
+    /// Every applied write, by resource and key.
+    writes: BTreeMap<(NodeId, Label), Vec<StoredWrite>>,
 }
 
 impl Mistakes {
@@ -109,7 +109,7 @@ impl Mistakes {
         self.tally
     }
 
-    /// Takes the next event.
+    /// Checks the next event.
     pub fn observe(&mut self, event: &TraceEvent) {
         let node = &event.node;
         let name = || Label::try_from(node.name()).ok();
@@ -127,20 +127,20 @@ impl Mistakes {
                 name().and_then(|lease| self.holders.remove(&lease));
             }
             TraceKind::Claimed { lease, token, is_unknown } => {
-                let under = (node.clone(), lease.clone(), *token);
-                self.tally.n_rounds += u64::from(!self.claims.contains_key(&under));
-                self.claims.insert(under, event.seq);
+                let scope = (node.clone(), lease.clone(), *token);
+                self.tally.n_rounds += u64::from(!self.claims.contains_key(&scope));
+                self.claims.insert(scope, event.seq);
                 if *is_unknown {
-                    self.tell(event, format!(
+                    self.warn(event, format!(
                         "No lease named `{lease}` has a record of token {token}. Check the name \
                          and the token: this claim can lock out a holder with a lower token."
                     ));
                 }
             }
             TraceKind::ValueRead { lease: Some(lease), token: Some(token), key, .. } => {
-                let under = (node.clone(), lease.clone(), *token);
+                let scope = (node.clone(), lease.clone(), *token);
                 if let Some(request) = &event.request {
-                    self.reads.insert((under, key.clone()), request.clone());
+                    self.reads.insert((scope, key.clone()), request.clone());
                 }
             }
             TraceKind::ValueRead { key, .. } => {
@@ -151,9 +151,9 @@ impl Mistakes {
             TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
                 self.tally.n_transfers += 1;
             }
-            TraceKind::ReplyDropped { .. } => self.miss_answer(event),
+            TraceKind::ReplyDropped { .. } => self.observe_lost_response(event),
             TraceKind::WriteApplied { .. } => self.observe_write(event),
-            TraceKind::WriteRefused { .. } => self.observe_refusal(event),
+            TraceKind::WriteRefused { .. } => self.observe_rejection(event),
             TraceKind::CallDisturbed { operation, is_reply, how } => {
                 self.observe_call(event, (operation, *is_reply), how);
             }
@@ -161,40 +161,40 @@ impl Mistakes {
         }
     }
 
-    fn tell(&mut self, event: &TraceEvent, sentence: String) {
+    fn warn(&mut self, event: &TraceEvent, sentence: String) {
         self.found.push(Mistake { seq: event.seq, sentence, settled_by: None });
     }
 
     /// Adds a warning that is withdrawn when the client reacts correctly.
-    fn tell_until(&mut self, event: &TraceEvent, next: Next, sentence: String) {
-        let settled_by = self.caller(event).map(|caller| (caller, next));
+    fn warn_until(&mut self, event: &TraceEvent, remedy: Remedy, sentence: String) {
+        let settled_by = self.caller(event).map(|caller| (caller, remedy));
         self.found.push(Mistake { seq: event.seq, sentence, settled_by });
     }
 
     /// Withdraws warnings that the client has handled, and warns about an abandoned write.
     fn settle(&mut self, event: &TraceEvent) {
         let Some(caller) = self.caller(event) else { return };
-        let has_asked = matches!(
+        let has_retried = matches!(
             event.kind,
             TraceKind::LeaseGranted { .. }
                 | TraceKind::LeaseRefused { .. }
                 | TraceKind::WaiterQueued { .. }
                 | TraceKind::RequestRepeated { .. }
         );
-        let has_begun = matches!(event.kind, TraceKind::LeaseGranted { .. });
+        let has_new_grant = matches!(event.kind, TraceKind::LeaseGranted { .. });
         self.found.retain(|mistake| match &mistake.settled_by {
-            Some((by, Next::Acquires)) if is_sender(by, caller.as_str()) => !has_asked,
-            Some((by, Next::NewRound)) if is_sender(by, caller.as_str()) => !has_begun,
+            Some((by, Remedy::RetryAcquire)) if is_sender(by, caller.as_str()) => !has_retried,
+            Some((by, Remedy::NewGrant)) if is_sender(by, caller.as_str()) => !has_new_grant,
             _ => true,
         });
         match event.kind {
             TraceKind::WriteApplied { .. }
             | TraceKind::WriteRefused { .. }
             | TraceKind::WriteRepeated { .. } => {
-                self.unheard.retain(|writer, _| !is_sender(&caller, writer.as_str()));
+                self.unconfirmed_writes.retain(|writer, _| !is_sender(&caller, writer.as_str()));
             }
             TraceKind::LeaseGranted { .. } => {
-                let Some(seq) = self.unheard.remove(&caller) else { return };
+                let Some(seq) = self.unconfirmed_writes.remove(&caller) else { return };
                 let sentence =
                     "This write was stored, but its response was lost, and no retry arrived \
                      before the client's next grant. Retry with the same `write_id` until you \
@@ -207,23 +207,23 @@ impl Mistakes {
     }
 
     /// Records a lost response to a stored write.
-    fn miss_answer(&mut self, event: &TraceEvent) {
+    fn observe_lost_response(&mut self, event: &TraceEvent) {
         let Some(request) = &event.request else { return };
         let mut stored = self.writes.values().flatten();
-        let landed = stored.find(|one| one.request.as_ref() == Some(request));
-        if let Some(Written { seq, caller: Some(caller), .. }) = landed {
-            self.unheard.insert(caller.clone(), *seq);
+        let applied = stored.find(|write| write.request.as_ref() == Some(request));
+        if let Some(StoredWrite { seq, caller: Some(caller), .. }) = applied {
+            self.unconfirmed_writes.insert(caller.clone(), *seq);
         }
     }
 
-    /// Whether the caller has read this key since it claimed, without showing its token.
-    fn has_read(&self, event: &TraceEvent, under: &Under, key: &Label) -> bool {
+    /// Whether the caller has read this key without a token since it claimed the resource.
+    fn has_read(&self, event: &TraceEvent, scope: &GrantScope, key: &Label) -> bool {
         let Some(caller) = event.request.as_ref().and_then(sender_of) else { return false };
         let read = self.plain_reads.get(&(caller, event.node.clone(), key.clone()));
-        read > self.claims.get(under).or(Some(&0))
+        read > self.claims.get(scope).or(Some(&0))
     }
 
-    /// Describes a write by a former leader, and returns whether it is the first since the takeover.
+    /// Describes a write by a former leader, and returns whether it is the first since a takeover.
     fn former_leader(
         &mut self,
         event: &TraceEvent,
@@ -258,23 +258,23 @@ impl Mistakes {
     fn observe_call(&mut self, event: &TraceEvent, (operation, is_reply): (&str, bool), how: &str) {
         if operation == "read" && is_reply && how == "lost" {
             // The client never saw the value, so the read does not count.
-            let of_call = |request: &MessageId| event.request.as_ref() == Some(request);
-            let lost = self.reads.iter().find(|(_, request)| of_call(request));
-            if let Some((place, _)) = lost.map(|(place, request)| (place.clone(), request)) {
-                self.reads.remove(&place);
-                self.lost_reads.insert(place.0, event.seq);
+            let is_this_call = |request: &MessageId| event.request.as_ref() == Some(request);
+            let lost = self.reads.iter().find(|(_, request)| is_this_call(request));
+            if let Some((slot, _)) = lost.map(|(slot, request)| (slot.clone(), request)) {
+                self.reads.remove(&slot);
+                self.lost_reads.insert(slot.0, event.seq);
             }
         }
         if operation == "write" && is_reply && how == "lost" {
-            self.miss_answer(event);
+            self.observe_lost_response(event);
         }
         let has_arrived = is_reply || matches!(how, "delayed" | "doubled");
         let is_free = Label::try_from(event.node.name())
             .is_ok_and(|lease| !self.holders.contains_key(&lease));
         if operation == "acquire" && !has_arrived && is_free {
-            self.tell_until(
+            self.warn_until(
                 event,
-                Next::Acquires,
+                Remedy::RetryAcquire,
                 "This `acquire` did not arrive, and the lease is free. A failed request does \
                  not mean that another client holds it. Retry with the same `request_id`."
                     .to_owned(),
@@ -288,7 +288,7 @@ impl Mistakes {
             return;
         };
         if let Some((true, overlap)) = self.former_leader(event, lease, *token) {
-            self.tell(
+            self.warn(
                 event,
                 format!(
                     "{overlap} It was stored. Each leader should claim the resource with the \
@@ -296,27 +296,27 @@ impl Mistakes {
                 ),
             );
         }
-        let under = (event.node.clone(), lease.clone(), *token);
-        let place = (event.node.clone(), key.clone());
-        let last = self.writes.get(&place).and_then(|writes| writes.last()).cloned();
+        let scope = (event.node.clone(), lease.clone(), *token);
+        let slot = (event.node.clone(), key.clone());
+        let last = self.writes.get(&slot).and_then(|writes| writes.last()).cloned();
         if let Some(last) = last {
-            if last.under == under && last.value == *value && write_id.is_none() {
+            if last.scope == scope && last.value == *value && write_id.is_none() {
                 self.tally.n_doubled += 1;
-                self.tell(event, format!(
+                self.warn(event, format!(
                     "This grant already stored the same value at event {}. If this was a retry, \
                      it was applied twice. Send a `write_id` so that duplicates can be \
                      detected.",
                     last.seq
                 ));
-            } else if last.under != under
-                && !self.reads.contains_key(&(under.clone(), key.clone()))
-                && !self.has_read(event, &under, key)
+            } else if last.scope != scope
+                && !self.reads.contains_key(&(scope.clone(), key.clone()))
+                && !self.has_read(event, &scope, key)
             {
-                let why = match self.lost_reads.get(&under) {
+                let why = match self.lost_reads.get(&scope) {
                     Some(seq) => format!("The response to a read was lost at event {seq}"),
                     None => format!("The key was not read with token {token}"),
                 };
-                self.tell(event, format!(
+                self.warn(event, format!(
                     "{why}, and this write replaces version {}. If the new value depends on the \
                      old one, this can lose an update: claim, read, then compute the value.",
                     last.version
@@ -325,11 +325,11 @@ impl Mistakes {
         }
         let (seq, request) = (event.seq, event.request.clone());
         let caller = self.caller(event);
-        let written = Written { seq, under, value: *value, version: *version, request, caller };
-        self.writes.entry(place).or_default().push(written);
+        let write = StoredWrite { seq, scope, value: *value, version: *version, request, caller };
+        self.writes.entry(slot).or_default().push(write);
     }
 
-    fn observe_refusal(&mut self, event: &TraceEvent) {
+    fn observe_rejection(&mut self, event: &TraceEvent) {
         let TraceKind::WriteRefused {
             lease, key, value, presented, high_water_mark, outcome, ..
         } = &event.kind
@@ -340,20 +340,20 @@ impl Mistakes {
         if let Some((is_first, overlap)) = self.former_leader(event, lease, *presented) {
             // Warn once per takeover.
             if is_first {
-                self.tell(event, format!("{overlap} The resource rejected it."));
+                self.warn(event, format!("{overlap} The resource rejected it."));
             }
             return;
         }
-        let under = (event.node.clone(), lease.clone(), *presented);
+        let scope = (event.node.clone(), lease.clone(), *presented);
         let writes = self.writes.get(&(event.node.clone(), key.clone()));
-        let same = |one: &&Written| one.under == under && one.value == *value;
-        let landed = writes.into_iter().flatten().find(same);
-        if landed.is_some_and(|one| one.request.is_some() && one.request == event.request) {
-            // The network has sent the same request twice, and the caller has the first answer.
+        let same = |write: &&StoredWrite| write.scope == scope && write.value == *value;
+        let applied = writes.into_iter().flatten().find(same);
+        if applied.is_some_and(|write| write.request.is_some() && write.request == event.request) {
+            // The network duplicated the request, and the caller has the first response.
             return;
         }
-        let landed = landed.map(|one| one.seq);
-        let sentence = match (outcome.as_str(), landed) {
+        let applied = applied.map(|write| write.seq);
+        let sentence = match (outcome.as_str(), applied) {
             ("not_claimed", _) => {
                 "Not stored: claim with this token first, then read, then write.".to_owned()
             }
@@ -381,10 +381,10 @@ impl Mistakes {
                 )
             }
         };
-        if landed.is_none() && outcome == "fenced" {
-            self.tell_until(event, Next::NewRound, sentence);
+        if applied.is_none() && outcome == "fenced" {
+            self.warn_until(event, Remedy::NewGrant, sentence);
         } else {
-            self.tell(event, sentence);
+            self.warn(event, sentence);
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Every kind of object and everything that can be asked of one, in one list. The API, the
-//! scripts, the simulator and the page go by it.
+//! The registry of object kinds and their operations, shared by the HTTP API, scripts, the
+//! simulator and the front end.
 
 use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -26,21 +26,21 @@ use crate::transaction::coordinator::{
 };
 use crate::transaction::{Acceptors, REASON_LENGTH_MAX};
 
-/// A machine that others can reach: what is asked of it, what it answers and what it has stored
-/// travel as types that every kind shares.
+/// Converts a state machine's own types to and from the wire types that all kinds share:
+/// [`Request`], [`Reply`] and [`ObjectRecord`].
 pub trait Addressed: Machine {
-    /// The input that a request stands for; `None` when it is for another kind.
+    /// Converts a request to an input; `None` if the request is for another kind of object.
     fn input(request: Request) -> Option<Self::Input>;
-    /// The reply as it travels.
+    /// Wraps a response in the shared wire type.
     fn reply(reply: Self::Reply) -> Reply;
-    /// The record as the log shows it.
+    /// Wraps a record for the event log.
     fn traced(record: &Self::Record) -> ObjectRecord;
-    /// The record that the log shows, if it is one of this machine.
+    /// Unwraps a logged record; `None` if it belongs to another kind of object.
     fn record_of(traced: &ObjectRecord) -> Option<&Self::Record>;
 }
 
-/// Makes of the list below what travels. An operation is `Name(Body) = "the last word of its
-/// path" => the input that it is to the machine`.
+/// Generates the shared wire types from the list below. An operation is written as
+/// `Name(Body) = "last path segment" => state machine input`.
 ///
 /// `; or Body => input` adds a second body with more fields, because a new field in a released
 /// struct would break its users. The operation is parsed as that body, then converted with `From`.
@@ -59,7 +59,7 @@ macro_rules! objects {
             $extended($extended),)?)+)+
         }
 
-        /// What a request asks for, without its particulars.
+        /// The type of a request, without its body.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Operation {
             $($(#[doc = concat!("`", $word, "`, of `", stringify!($machine), "`.")]
@@ -67,7 +67,7 @@ macro_rules! objects {
         }
 
         impl Request {
-            /// What it asks for.
+            /// The request's operation.
             pub const fn operation(&self) -> Operation {
                 match self {
                     $($(Self::$operation(_) => Operation::$operation,)+)+
@@ -77,17 +77,17 @@ macro_rules! objects {
         }
 
         impl Operation {
-            /// Every operation, by the kind of object that knows it.
+            /// Every operation, grouped by kind of object.
             pub const ALL: &[Self] = &[$($(Self::$operation,)+)+];
 
-            /// The kind of object that knows it.
+            /// The kind of object that handles this operation.
             pub const fn kind(self) -> ObjectKind {
                 match self {
                     $($(Self::$operation => ObjectKind::$kind,)+)+
                 }
             }
 
-            /// The last word of its path.
+            /// The last segment of the operation's path.
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $($(Self::$operation => $word,)+)+
@@ -97,7 +97,7 @@ macro_rules! objects {
 
         #[cfg(feature = "schema")]
         impl Operation {
-            /// What its body and its reply look like.
+            /// The JSON Schemas of the request and response bodies.
             pub(crate) fn schemas(
                 self,
                 generator: &mut schemars::SchemaGenerator,
@@ -113,7 +113,7 @@ macro_rules! objects {
             }
         }
 
-        /// Reads the request that a body stands for.
+        /// Deserializes a body as a request for this operation.
         impl<'de> DeserializeSeed<'de> for Operation {
             type Value = Request;
 
@@ -125,7 +125,7 @@ macro_rules! objects {
             }
         }
 
-        /// One reply of an object.
+        /// A response from any kind of object.
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
         #[serde(untagged)]
         pub enum Reply {
@@ -134,7 +134,7 @@ macro_rules! objects {
         }
 
         impl Reply {
-            /// The tag of its JSON body.
+            /// The `outcome` field of the JSON body.
             pub fn outcome(&self) -> &'static str {
                 match self {
                     $(Self::$kind(reply) => reply.into(),)+
@@ -153,15 +153,15 @@ macro_rules! objects {
         }
 
         impl ObjectRecord {
-            /// Its rows, by the table that they are stored in.
+            /// The record's rows, by table.
             pub fn tables(&self) -> Vec<(&'static TableSchema, Rows)> {
                 match self {
                     $(Self::$kind(record) => tables(record),)+
                 }
             }
 
-            /// The record of an object of the same kind that these rows hold.
-            pub(crate) fn of_same_kind(&self, rows: &[Rows]) -> Self {
+            /// Builds a record of the same kind as this one from `rows`.
+            pub(crate) fn with_rows(&self, rows: &[Rows]) -> Self {
                 match self {
                     $(Self::$kind(_) => {
                         Self::$kind(<$machine as Machine>::Record::from_rows(rows).unwrap_or_default())
@@ -243,7 +243,7 @@ objects! {
     }
 }
 
-/// Does something with the machine of a kind: `with_machine!(kind, M => M::tick())`.
+/// Evaluates an expression for a kind's state machine type: `with_machine!(kind, M => M::tick())`.
 macro_rules! with_machine {
     ($kind:expr, $machine:ident => $body:expr) => {
         match $kind {
@@ -293,28 +293,28 @@ pub fn rules(kind: ObjectKind, preset: Preset) -> Vec<(&'static str, RuleValue)>
     with_machine!(kind, M => <M as Machine>::Rules::of(preset).entries())
 }
 
-/// Whether time alone can make an object of this kind do something.
+/// Whether this kind of object has deadlines, and so an alarm.
 pub fn has_alarm(kind: ObjectKind) -> bool {
     with_machine!(kind, M => M::HAS_ALARM)
 }
 
-/// Whether an object of a kind has the rules that a change names.
+/// Validates a rule update for this kind of object.
 ///
 /// # Errors
-/// When it has not; the error names those that it has.
+/// Fails on an unknown rule or an invalid value. The error lists the valid ones.
 pub fn check_rules(kind: ObjectKind, update: &RulesUpdate) -> Result<(), BadRule> {
     with_machine!(kind, M => <M as Machine>::Rules::repaired().updated(update).map(|_| ()))
 }
 
 impl Operation {
-    /// The operation of a kind with this word.
-    pub fn find(kind: ObjectKind, word: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|one| one.kind() == kind && one.as_str() == word)
+    /// Looks up an operation by kind of object and path segment.
+    pub fn find(kind: ObjectKind, name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|op| op.kind() == kind && op.as_str() == name)
     }
 }
 
-/// How long a caller waits who names no time, in ms.
-const PATIENCE_MS: u64 = 15_000;
+/// The minimum time that a caller waits for a response, in ms.
+const RESPONSE_TIMEOUT_MS: u64 = 15_000;
 
 impl From<KeyedWork> for Request {
     fn from(work: KeyedWork) -> Self {
@@ -326,7 +326,7 @@ impl From<KeyedWork> for Request {
 }
 
 impl Request {
-    /// The kind of object that it is for.
+    /// The kind of object that handles this request.
     pub const fn kind(&self) -> ObjectKind {
         self.operation().kind()
     }
@@ -384,7 +384,7 @@ impl Request {
         Some(problem.to_owned())
     }
 
-    /// The names of other objects in it.
+    /// The names of the other objects that the request refers to.
     fn names(&self) -> Vec<&Name> {
         match self {
             Self::Claim(claim) | Self::ClaimAccount(claim) => vec![&claim.lease],
@@ -399,44 +399,44 @@ impl Request {
         }
     }
 
-    /// How long its caller waits for an answer that only a later event brings, in ms. Whoever
-    /// gives votes ten minutes has to wait as long for what comes of them.
-    pub fn patience_ms(&self) -> u64 {
+    /// How long the caller waits for a response that depends on a later event, in ms. The timeout
+    /// always exceeds the request's vote deadline, so that the caller can learn the decision.
+    pub fn patience_ms/*=>response_timeout_ms*/(&self) -> u64 {
         let within_ms = match self {
             Self::Run(run) => run.vote_within_ms.map_or(0, VoteWithinMs::get),
             _ => 0,
         };
-        PATIENCE_MS.max(within_ms + PATIENCE_MS / 3)
+        RESPONSE_TIMEOUT_MS.max(within_ms + RESPONSE_TIMEOUT_MS / 3)
     }
 
-    /// What the log says when a client sends this.
+    /// The event that a client logs when it sends this request.
     pub fn sent_to(&self, to: NodeId) -> TraceKind {
         TraceKind::RequestSent {
             to,
             operation: self.operation().as_str().to_owned(),
             summary: self.summary(),
-            asked: Some(self.asked()),
+            asked: Some(self.params()),
         }
     }
 
-    /// What it is about, for pictures and explanations.
-    fn asked(&self) -> Asked {
-        let nothing = Asked::default();
+    /// The parameters that diagrams and explanations use.
+    fn params(&self) -> Asked {
+        let empty = Asked::default();
         match self {
             Self::Renew(Renew { token, .. })
             | Self::Release(Release { token })
             | Self::ForceRelease(ForceRelease { token, .. })
             | Self::Claim(Claim { token, .. })
-            | Self::ClaimAccount(Claim { token, .. }) => Asked { token: Some(*token), ..nothing },
+            | Self::ClaimAccount(Claim { token, .. }) => Asked { token: Some(*token), ..empty },
             Self::Write(Write { token, key, .. }) => {
-                Asked { token: Some(*token), key: Some(key.clone()), ..nothing }
+                Asked { token: Some(*token), key: Some(key.clone()), ..empty }
             }
             Self::Read(Read { token, key, .. }) => {
-                Asked { token: *token, key: Some(key.clone()), ..nothing }
+                Asked { token: *token, key: Some(key.clone()), ..empty }
             }
-            Self::Apply(apply) => Asked { op: Some(apply.op.clone()), ..nothing },
-            Self::Run(run) => Asked { legs: Some(run.legs.clone()), ..nothing },
-            _ => nothing,
+            Self::Apply(apply) => Asked { op: Some(apply.op.clone()), ..empty },
+            Self::Run(run) => Asked { legs: Some(run.legs.clone()), ..empty },
+            _ => empty,
         }
     }
 
@@ -495,10 +495,10 @@ impl Request {
 }
 
 impl Reply {
-    /// Reads the reply of an object of this kind.
+    /// Parses a JSON response from an object of this kind.
     ///
     /// # Errors
-    /// When it is none.
+    /// Fails if the text is not a valid response for this kind.
     pub fn read(kind: ObjectKind, text: &str) -> serde_json::Result<Self> {
         with_machine!(kind, M => crate::json::from_str(text).map(M::reply))
     }

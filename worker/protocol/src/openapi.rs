@@ -1,7 +1,7 @@
 //! Generates the OpenAPI 3.1 document for the HTTP API.
 //!
 //! Schemas are derived from the wire types, then tightened by `constraints`. Paths, descriptions
-//! and examples are written by hand. This module runs only at build time (feature `schema`).
+//! and examples are handwritten. This module runs only at build time (feature `schema`).
 
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};

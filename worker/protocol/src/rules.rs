@@ -23,9 +23,9 @@ pub enum RuleValue {
 
 impl<'de> Deserialize<'de> for RuleValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct SwitchOrWord;
+        struct RuleValueVisitor;
 
-        impl Visitor<'_> for SwitchOrWord {
+        impl Visitor<'_> for RuleValueVisitor {
             type Value = RuleValue;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -36,12 +36,12 @@ impl<'de> Deserialize<'de> for RuleValue {
                 Ok(RuleValue::Switch(on))
             }
 
-            fn visit_str<E: Error>(self, word: &str) -> Result<RuleValue, E> {
-                Ok(RuleValue::Choice(word.to_owned()))
+            fn visit_str<E: Error>(self, choice: &str) -> Result<RuleValue, E> {
+                Ok(RuleValue::Choice(choice.to_owned()))
             }
         }
 
-        deserializer.deserialize_any(SwitchOrWord)
+        deserializer.deserialize_any(RuleValueVisitor)
     }
 }
 
@@ -49,7 +49,7 @@ impl fmt::Display for RuleValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Switch(on) => f.write_str(if *on { "on" } else { "off" }),
-            Self::Choice(word) => f.write_str(word),
+            Self::Choice(choice) => f.write_str(choice),
         }
     }
 }

@@ -1,11 +1,11 @@
-//! A deterministic lab: the same hosts and machines, with time as an argument.
+//! A deterministic simulator that runs the real hosts and state machines on virtual time.
 //!
-//! The [`World`] does what the Worker does (first contact, writing down, crashing, ringing
-//! alarms, sequencing the log) without a runtime. The page uses it when there is no server,
-//! and says SIMULATED; the golden tests replay every lesson script in it.
+//! [`World`] does the Worker's job without a runtime: it creates objects on first use, persists
+//! their state, crashes them, fires their alarms and sequences the log. The front end uses it when
+//! there is no server, and the golden tests replay every lesson script in it.
 //!
-//! Invariant: the same calls give the same log. It has no randomness of its own: whoever
-//! wants a random schedule draws it outside and calls in.
+//! Invariant: the same calls produce the same log. The simulator has no randomness of its own, so
+//! a caller that wants a random schedule must generate it.
 
 use std::collections::BTreeMap;
 
@@ -24,38 +24,39 @@ mod retry_tests;
 #[cfg(test)]
 mod tests;
 
-use object::{Done, Sim, SimObject};
+use object::{TurnResult, Sim, SimObject};
 
-/// How long a message between two objects is under way, in ms.
+/// The default latency of a message between two objects, in ms.
 pub const LATENCY_MS: u64 = 5;
 
-/// Names a request that was submitted.
+/// Identifies a submitted request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ticket(u64);
 
-/// What a client gets.
+/// The result of a client's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// The object answered.
+    /// The object responded.
     Reply {
-        /// The answer.
+        /// The response.
         reply: Reply,
-        /// The object's Lamport clock when it answered.
+        /// The object's Lamport clock when it responded.
         lamport: u64,
     },
-    /// No answer will come.
+    /// The request failed without a response.
     Unavailable(Unavailable),
 }
 
-/// A lab in memory.
+/// A simulated lab.
 pub struct World {
     now_ms: u64,
     preset: Preset,
     objects: BTreeMap<NodeId, Box<dyn SimObject>>,
     log: Vec<TraceEvent>,
+    /// Each node's highest `local_seq` in the log, for deduplication.
     seen: BTreeMap<NodeId, u64>,
-    /// As they were reported.
-    remarks: Vec<TraceEvent>,
+    /// The lab's annotations in their reported form, for deduplication.
+    annotations: Vec<TraceEvent>,
     lab_lamport: u64,
     answers: BTreeMap<Ticket, Answer>,
     pending: Vec<Pending>,
@@ -64,18 +65,18 @@ pub struct World {
     n_tickets: u64,
     /// Returns the latency of the next message between objects.
     latency_ms: Box<dyn FnMut() -> u64>,
-    /// What is not in the lab's own objects.
+    /// The simulated external stores.
     stores: Memory,
 }
 
-/// A message between two objects that has left and not arrived.
+/// A message in flight between two objects.
 struct Transit {
     at_ms: u64,
     from: NodeId,
     message: Outgoing,
 }
 
-/// The second half of a step that is still under way.
+/// The deferred second half of a step.
 struct Pending {
     at_ms: u64,
     ticket: Ticket,
@@ -83,7 +84,7 @@ struct Pending {
 }
 
 impl World {
-    /// An empty lab at this time; new objects start with the preset's rules.
+    /// Creates an empty lab at `start_ms`. New objects start with the preset's rules.
     pub fn new(start_ms: u64, preset: Preset) -> Self {
         let mut world = Self {
             now_ms: start_ms,
@@ -91,7 +92,7 @@ impl World {
             objects: BTreeMap::new(),
             log: Vec::new(),
             seen: BTreeMap::new(),
-            remarks: Vec::new(),
+            annotations: Vec::new(),
             lab_lamport: 0,
             answers: BTreeMap::new(),
             pending: Vec::new(),
@@ -101,7 +102,7 @@ impl World {
             latency_ms: Box::new(|| LATENCY_MS),
             stores: Memory::default(),
         };
-        world.note(start_ms, TraceKind::LabCreated);
+        world.log_lab_event(start_ms, TraceKind::LabCreated);
         world
     }
 
@@ -111,7 +112,7 @@ impl World {
         self.latency_ms = Box::new(latency_ms);
     }
 
-    /// The time, in ms since 1970.
+    /// The virtual time, in Unix ms.
     pub fn now_ms(&self) -> u64 {
         self.now_ms
     }
@@ -121,39 +122,38 @@ impl World {
         &self.log
     }
 
-    /// Delivers a request to its object, which is created when it is new. `node` must be
-    /// an object of the request's kind, and the request make sense; for any other the answer
-    /// is `unreachable`.
+    /// Delivers a request to its object, which is created on first use. The result is `unreachable`
+    /// if the request is invalid or `node` is not an object of the request's kind.
     pub fn submit(&mut self, node: &NodeId, envelope: &Envelope, request: Request) -> Ticket {
         let ticket = self.new_ticket();
         if node.object_kind() != Some(request.kind()) || request.problem().is_some() {
             self.answers.insert(ticket, Answer::Unavailable(Unavailable::Unreachable));
             return ticket;
         }
-        // Remarks come before all that they are about, and so before a new object.
-        let remarks = envelope.events.iter().take_while(|event| event.node == NodeId::Lab);
-        self.report(remarks.cloned().collect());
+        // Log leading annotations first, so that they precede the creation of the object.
+        let annotations = envelope.events.iter().take_while(|event| event.node == NodeId::Lab);
+        self.report(annotations.cloned().collect());
         self.add_object(node);
         let now_ms = self.now_ms;
         let Some(object) = self.objects.get_mut(node) else { return ticket };
-        let done = object.request(now_ms, envelope, ticket, request);
-        // An object that was not reached cannot forward what its client has to tell.
+        let result = object.request(now_ms, envelope, ticket, request);
+        // An object that the request never reached cannot forward the client's events.
         if !matches!(
-            done.answer,
+            result.answer,
             Some(Answer::Unavailable(Unavailable::Down | Unavailable::Unreachable))
         ) {
             self.report(envelope.events.clone());
         }
-        self.carry_out(node, ticket, done);
+        self.apply_result(node, ticket, result);
         ticket
     }
 
-    /// The answer to a request; `None` while the object is still at work on it.
+    /// The result of a request; `None` while it is still in progress.
     pub fn answer(&self, ticket: Ticket) -> Option<Answer> {
         self.answers.get(&ticket).cloned()
     }
 
-    /// A person's act on an object, or on the network of the whole lab.
+    /// Applies a control to an object, or sets the delivery mode if `node` is the lab.
     pub fn control(
         &mut self,
         node: &NodeId,
@@ -163,7 +163,7 @@ impl World {
             self.set_delivery(*mode);
             return Ok(ControlReply::DeliverySet { mode: *mode });
         }
-        // As on a server, no object comes to be for an act that makes no sense.
+        // Like the Worker, reject an invalid control before creating the object.
         if let Some(problem) = node.object_kind().and_then(|kind| control.problem(kind)) {
             return Err(ControlRefused(problem));
         }
@@ -174,36 +174,36 @@ impl World {
         };
         let ticket = Ticket(self.n_tickets + 1);
         let heals = control.heals();
-        let (done, reply) = object.control(now_ms, ticket, control)?;
+        let (result, reply) = object.control(now_ms, ticket, control)?;
         self.n_tickets += 1;
-        for half in self.pending.iter_mut().filter(|half| heals && half.node == *node) {
-            half.at_ms = now_ms;
+        for pending in self.pending.iter_mut().filter(|pending| heals && pending.node == *node) {
+            pending.at_ms = now_ms;
         }
-        self.carry_out(node, ticket, done);
+        self.apply_result(node, ticket, result);
         Ok(reply)
     }
 
-    /// How messages between objects leave, in this lab's objects and in new ones.
+    /// Sets the delivery mode of all existing and future objects.
     pub fn set_delivery(&mut self, mode: DeliveryMode) {
         self.delivery = mode;
         for node in self.objects.keys().cloned().collect::<Vec<_>>() {
-            // Setting it is never refused.
+            // Setting the delivery mode cannot fail.
             let _ = self.control(&node, Control::Delivery(Delivery { mode }));
         }
     }
 
-    /// The messages that wait at an object.
+    /// The messages in an object's outbox.
     pub fn outbox(&self, node: &NodeId) -> Vec<Outgoing> {
         self.objects.get(node).map(|object| object.outbox()).unwrap_or_default()
     }
 
-    /// Sequences events of clients, each once however often it is reported.
+    /// Appends reported events to the log, skipping duplicates.
     pub fn report(&mut self, events: Vec<TraceEvent>) {
         for mut event in events {
             if event.node == NodeId::Lab {
-                if !self.remarks.contains(&event) {
-                    self.note(event.at_ms, event.kind.clone());
-                    self.remarks.push(event);
+                if !self.annotations.contains(&event) {
+                    self.log_lab_event(event.at_ms, event.kind.clone());
+                    self.annotations.push(event);
                 }
                 continue;
             }
@@ -217,32 +217,32 @@ impl World {
         }
     }
 
-    /// When something is due: an alarm, the second half of a step, a message.
+    /// When the next alarm, deferred step, message or caller timeout is due.
     pub fn next_event_ms(&self) -> Option<u64> {
         let alarms = self.objects.values().filter_map(|object| object.alarm_at_ms());
-        let halves = self.pending.iter().map(|pending| pending.at_ms);
+        let deferred = self.pending.iter().map(|pending| pending.at_ms);
         let arrivals = self.transit.iter().map(|transit| transit.at_ms);
-        let leaving = self.objects.values().filter_map(|object| object.leaves_at_ms());
-        let given_up = self.objects.values().filter_map(|object| object.gives_up_at_ms());
-        alarms.chain(halves).chain(arrivals).chain(leaving).chain(given_up).min()
+        let sends = self.objects.values().filter_map(|object| object.next_send_ms());
+        let timeouts = self.objects.values().filter_map(|object| object.next_timeout_ms());
+        alarms.chain(deferred).chain(arrivals).chain(sends).chain(timeouts).min()
     }
 
-    /// Lets time pass and does what falls due, in order.
+    /// Advances the clock by `ms`, running everything that falls due in order.
     pub fn advance(&mut self, ms: u64) {
         self.advance_to(self.now_ms + ms);
     }
 
-    /// Lets time pass until then and does what falls due, in order.
+    /// Advances the clock to `until_ms`, running everything that falls due in order.
     pub fn advance_to(&mut self, until_ms: u64) {
         while let Some(due_ms) = self.next_event_ms().filter(|due_ms| *due_ms <= until_ms) {
             self.now_ms = self.now_ms.max(due_ms);
-            let has_left = self.let_leave();
-            let has_worked = has_left
-                || self.arrive()
+            let has_sent = self.send_ready();
+            let progressed = has_sent
+                || self.deliver_next()
                 || self.run_pending()
-                || self.give_up()
-                || self.ring_alarm();
-            if !has_worked {
+                || self.time_out_callers()
+                || self.fire_alarm();
+            if !progressed {
                 break;
             }
         }
@@ -269,7 +269,7 @@ impl World {
         self.objects.get(node).map(|object| object.tables()).unwrap_or_default()
     }
 
-    fn note(&mut self, at_ms: u64, kind: TraceKind) {
+    fn log_lab_event(&mut self, at_ms: u64, kind: TraceKind) {
         self.lab_lamport += 1;
         self.log.push(TraceEvent {
             seq: self.log.len() as u64 + 1,
@@ -294,27 +294,27 @@ impl World {
             with_machine!(*kind, M => Box::new(Sim::<M>::new(node.clone(), self.preset)));
         object.set_delivery(self.delivery);
         self.objects.insert(node.clone(), object);
-        self.note(
+        self.log_lab_event(
             self.now_ms,
             TraceKind::ObjectAdded { object_kind: *kind, name: name.to_string() },
         );
     }
 
-    fn carry_out(&mut self, node: &NodeId, ticket: Ticket, done: Done) {
-        self.report(done.events);
-        if let Some(answer) = done.answer {
+    fn apply_result(&mut self, node: &NodeId, ticket: Ticket, result: TurnResult) {
+        self.report(result.events);
+        if let Some(answer) = result.answer {
             self.answers.insert(ticket, answer);
         }
-        self.answers.extend(done.answers);
-        for message in done.parting {
+        self.answers.extend(result.answers);
+        for message in result.sent_before_crash {
             let at_ms = self.now_ms + (self.latency_ms)();
             self.transit.push(Transit { at_ms, from: node.clone(), message });
         }
-        if let Some(delay_ms) = done.deferred_ms {
+        if let Some(delay_ms) = result.deferred_ms {
             let at_ms = self.now_ms + delay_ms;
             self.pending.push(Pending { at_ms, ticket, node: node.clone() });
         }
-        if done.crashed {
+        if result.crashed {
             let (lost, kept) = std::mem::take(&mut self.pending)
                 .into_iter()
                 .partition(|pending: &Pending| pending.node == *node);
@@ -330,8 +330,8 @@ impl World {
         Ticket(self.n_tickets)
     }
 
-    /// What is ready leaves its outbox. Whether anything did.
-    fn let_leave(&mut self) -> bool {
+    /// Puts every due outbox message in flight. Returns whether there were any.
+    fn send_ready(&mut self) -> bool {
         let (now_ms, n_before) = (self.now_ms, self.transit.len());
         for (node, object) in &mut self.objects {
             for message in object.take_ready(now_ms) {
@@ -342,8 +342,8 @@ impl World {
         self.transit.len() > n_before
     }
 
-    /// The next message that is due arrives. Whether there was one.
-    fn arrive(&mut self) -> bool {
+    /// Delivers the next due message. Returns whether there was one.
+    fn deliver_next(&mut self) -> bool {
         let now_ms = self.now_ms;
         let Some(index) = self.transit.iter().position(|transit| transit.at_ms <= now_ms) else {
             return false;
@@ -352,19 +352,19 @@ impl World {
         self.add_object(&message.to);
         let ticket = self.new_ticket();
         let Some(object) = self.objects.get_mut(&message.to) else { return true };
-        let done = object.receive(now_ms, ticket, message.arrival(&from));
-        let failed = match done.answer {
+        let result = object.receive(now_ms, ticket, message.arrival(&from));
+        let failed = match result.answer {
             Some(Answer::Unavailable(why)) => Some(why),
             Some(Answer::Reply { .. }) | None => None,
         };
-        self.carry_out(&message.to, ticket, Done { answer: None, ..done });
+        self.apply_result(&message.to, ticket, TurnResult { answer: None, ..result });
         let ticket = self.new_ticket();
         let Some(sender) = self.objects.get_mut(&from) else { return true };
         match failed {
             None => sender.delivered(message.id),
             Some(why) => {
-                let done = sender.undelivered(now_ms, ticket, message.id, why);
-                self.carry_out(&from, ticket, done);
+                let result = sender.undelivered(now_ms, ticket, message.id, why);
+                self.apply_result(&from, ticket, result);
             }
         }
         true
@@ -376,25 +376,25 @@ impl World {
         let Pending { ticket, node, .. } = self.pending.remove(index);
         let now_ms = self.now_ms;
         let Some(object) = self.objects.get_mut(&node) else { return false };
-        let done = object.deferred(now_ms, ticket, &mut self.stores);
-        self.carry_out(&node, ticket, done);
+        let result = object.deferred(now_ms, ticket, &mut self.stores);
+        self.apply_result(&node, ticket, result);
         true
     }
 
-    /// Callers who have waited for too long are told so. Whether there were any.
-    fn give_up(&mut self) -> bool {
+    /// Responds to the callers that have timed out. Returns whether there were any.
+    fn time_out_callers(&mut self) -> bool {
         let now_ms = self.now_ms;
         let mut is_due = false;
         for object in self.objects.values_mut() {
-            if object.gives_up_at_ms().is_some_and(|at_ms| at_ms <= now_ms) {
+            if object.next_timeout_ms().is_some_and(|at_ms| at_ms <= now_ms) {
                 is_due = true;
-                self.answers.extend(object.give_up(now_ms).answers);
+                self.answers.extend(object.time_out_callers(now_ms).answers);
             }
         }
         is_due
     }
 
-    fn ring_alarm(&mut self) -> bool {
+    fn fire_alarm(&mut self) -> bool {
         let now_ms = self.now_ms;
         let due = |object: &dyn SimObject| object.alarm_at_ms().is_some_and(|at| at <= now_ms);
         let found = self.objects.iter_mut().find(|(_, object)| due(object.as_ref()));
@@ -402,10 +402,10 @@ impl World {
         let node = node.clone();
         self.n_tickets += 1;
         let ticket = Ticket(self.n_tickets);
-        let done = object.alarm(now_ms, ticket);
-        // An alarm that leaves itself due would ring for ever.
+        let result = object.alarm(now_ms, ticket);
+        // An alarm that is still due after firing would loop forever.
         let progressed = !due(object.as_ref());
-        self.carry_out(&node, ticket, done);
+        self.apply_result(&node, ticket, result);
         progressed
     }
 }

@@ -1,17 +1,17 @@
-//! The one trace format: what happened, where, in which order, and why.
+//! The event log's format: what happened, where, in which order, and why.
 //!
-//! Every view (stage, lanes, tables, transcript, invariants) is a function of a list of
-//! these events and a cursor. The lab gives each event its `seq`; `node` and
-//! `local_seq` name it for ever, so that a batch may be sent twice without harm.
+//! Every view (diagram, timeline, tables, transcript, invariants) is a function of a list of these
+//! events and a cursor. The lab assigns each event its `seq`. The pair of `node` and `local_seq`
+//! identifies an event permanently, so resending a batch is idempotent.
 //!
 //! Happens-before edges are exact:
 //! - a request: `request_sent` at the client → the first event at the object with the
 //!   same `request`;
 //! - a reply: the last event at the object with that `request` → `reply_received` at the
 //!   client;
-//! - a message between objects: `message_sent` → the events of the object that took it with
-//!   the same `request`, of which `message_delivered` is the first; `message_delayed`,
-//!   `message_held` and the like at the sender are in between;
+//! - a message between objects: `message_sent` → the recipient's events with the same `request`,
+//!   starting with `message_delivered`. The sender's `message_delayed`, `message_held` and similar
+//!   events fall in between;
 //! - within a node, the order of `local_seq`.
 
 mod records;

@@ -11,12 +11,12 @@ fn explain(operation: Operation, request: &Json, reply: &Json, off: &[&str]) -> 
     rules.retain(|(rule, _)| !off.contains(rule));
     let request = operation.deserialize(request).unwrap();
     let reply = Reply::read(operation.kind(), &reply.to_string()).unwrap();
-    let answering = Answering { rules: &rules, clock_ms: 1000, has_unknown_grant: false };
-    detail(&request, &reply, &answering).unwrap()
+    let responder = Answering { rules: &rules, clock_ms: 1000, has_unknown_grant: false };
+    detail(&request, &reply, &responder).unwrap()
 }
 
 #[track_caller]
-fn assert_says(text: &str, expected: &str) {
+fn assert_contains(text: &str, expected: &str) {
     assert!(text.contains(expected), "expected {expected:?} in {text:?}");
 }
 
@@ -37,22 +37,22 @@ fn run(reply: &Json, off: &[&str]) -> String {
 
 #[test]
 fn a_rejected_renewal_of_the_latest_token_may_be_an_identity_mismatch() {
-    assert_says(&renew(1, 1), "either your `holder` or `nonce` does not match the grant, or");
-    assert_says(&renew(1, 2), "Token 1 is stale");
-    assert_says(&renew(1, crate::loss::first_number(1)), "lost its storage");
+    assert_contains(&renew(1, 1), "either your `holder` or `nonce` does not match the grant, or");
+    assert_contains(&renew(1, 2), "Token 1 is stale");
+    assert_contains(&renew(1, crate::loss::first_number(1)), "lost its storage");
 }
 
 #[test]
-fn an_unknown_token_is_not_said_to_have_ended() {
+fn an_unknown_token_is_not_reported_as_expired() {
     for (token, latest) in [(1, 0), (7, 1), (0, 0), (0, 1), (FencingToken::MAX, 1)] {
         let expected = format!("No such grant: this lease has no record of token {token}.");
-        assert_says(&renew(token, latest), &expected);
+        assert_contains(&renew(token, latest), &expected);
         let reply = json!({ "outcome": "not_holder", "current_token": latest });
         for (operation, request) in [
             (Operation::Release, json!({ "token": token })),
             (Operation::ForceRelease, json!({ "token": token, "reason": "stuck" })),
         ] {
-            assert_says(&explain(operation, &request, &reply, &[]), &expected);
+            assert_contains(&explain(operation, &request, &reply, &[]), &expected);
         }
     }
 }
@@ -68,7 +68,7 @@ fn queueing_and_deadlines_are_mentioned_only_if_enabled() {
         ),
         (json!({ "outcome": "timeout" }), "check_not_after", "not_after_ms"),
     ] {
-        assert_says(&explain(Operation::Acquire, &request, &reply, &[]), field);
+        assert_contains(&explain(Operation::Acquire, &request, &reply, &[]), field);
         assert!(!explain(Operation::Acquire, &request, &reply, &[rule]).contains(field));
     }
 }
@@ -77,23 +77,23 @@ fn queueing_and_deadlines_are_mentioned_only_if_enabled() {
 fn a_fence_reports_only_its_comparison() {
     let fenced =
         |mark: u64| json!({ "outcome": "fenced", "presented": 1, "high_water_mark": mark });
-    assert_says(&write(1, &fenced(1), &[]), "Token 1 equals the high-water mark");
-    assert_says(&write(1, &fenced(99), &[]), "Token 1 is below the high-water mark, 99. No write");
+    assert_contains(&write(1, &fenced(1), &[]), "Token 1 equals the high-water mark");
+    assert_contains(&write(1, &fenced(99), &[]), "Token 1 is below the high-water mark, 99. No write");
     for rule in ["atomic_write", "remember_write_ids"] {
         let text = write(1, &fenced(2), &[rule]);
-        assert_says(&text, "an earlier attempt may have");
+        assert_contains(&text, "an earlier attempt may have");
         assert!(!text.contains("write_id"), "{text}");
     }
     let claim = json!({ "lease": "a", "token": 1 });
-    assert_says(&explain(Operation::ClaimAccount, &claim, &fenced(99), &[]), "Token 1 is below");
+    assert_contains(&explain(Operation::ClaimAccount, &claim, &fenced(99), &[]), "Token 1 is below");
 }
 
 #[test]
 fn advice_fits_the_request_that_was_sent() {
     let unclaimed = json!({ "outcome": "not_claimed", "presented": 0, "claimed": 0 });
-    assert_says(&write(0, &unclaimed, &[]), "token 0 is never granted");
+    assert_contains(&write(0, &unclaimed, &[]), "token 0 is never granted");
     let changed = json!({ "outcome": "changed", "version": 3 });
-    assert_says(&write(1, &changed, &[]), "at version 3. Read");
+    assert_contains(&write(1, &changed, &[]), "at version 3. Read");
     let failed = json!({ "outcome": "no_store", "reason": "No bucket." });
     assert_eq!(explain(Operation::Read, &json!({ "key": "k" }), &failed, &[]), "No bucket.");
 }
@@ -102,10 +102,10 @@ fn advice_fits_the_request_that_was_sent() {
 fn an_ambiguous_rejection_names_each_cause() {
     let reply = json!({ "outcome": "not_yours" });
     let unlock = explain(Operation::Unlock, &json!({ "value": "v" }), &reply, &[]);
-    assert_says(&unlock, "may have expired, or an earlier `unlock` may have succeeded");
+    assert_contains(&unlock, "may have expired, or an earlier `unlock` may have succeeded");
     let apply = json!({ "op": { "type": "put", "key": "k", "value": 1 }, "map_epoch": 2 });
     let reply = json!({ "outcome": "wrong_epoch", "current": 1 });
-    assert_says(&explain(Operation::Apply, &apply, &reply, &[]), "If yours is newer");
+    assert_contains(&explain(Operation::Apply, &apply, &reply, &[]), "If yours is newer");
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn an_abort_reports_only_the_recorded_cause() {
         ("full: a", "`a` voted no (`full`)"),
         (&format!("not_opened: {longest}"), &format!("`{longest}` is not open")),
     ] {
-        assert_says(&run(&json!({ "outcome": "aborted", "reason": reason }), &[]), expected);
+        assert_contains(&run(&json!({ "outcome": "aborted", "reason": reason }), &[]), expected);
     }
 }
 
@@ -128,7 +128,7 @@ fn a_decision_is_called_final_only_if_it_is_written_once() {
         (json!({ "outcome": "aborted", "reason": "vote_deadline" }), "is final"),
         (json!({ "outcome": "in_doubt", "age_ms": 1 }), "will not run twice"),
     ] {
-        assert_says(&run(&reply, &[]), guarantee);
-        assert_says(&run(&reply, &["write_once_decision"]), "can reach a different decision");
+        assert_contains(&run(&reply, &[]), guarantee);
+        assert_contains(&run(&reply, &["write_once_decision"]), "can reach a different decision");
     }
 }

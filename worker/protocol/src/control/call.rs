@@ -1,7 +1,6 @@
-//! A person's act as a request of the API: the method, the path and the body.
+//! Maps a [`Control`] to and from an HTTP request: method, path and body.
 //!
-//! The page and the smoke test write it, the server reads it, and the description of the API
-//! lists it, all of them from here.
+//! The front end, the smoke test, the Worker and the OpenAPI document all share this mapping.
 
 use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -10,10 +9,10 @@ use super::{Alarm, Clock, Control, Crash, Fault};
 use crate::ids::NodeId;
 use crate::rules::RulesUpdate;
 
-/// What a person does to one object, by the last word of its path:
-/// `/api/labs/{lab}/objects/{kind}/{name}/{word}`.
+/// The kind of a per-object control, named by the last segment of its path:
+/// `/api/labs/{lab}/objects/{kind}/{name}/{control}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ControlWord {
+pub enum ControlWord/*=>ControlKind*/ {
     /// `rules`
     Rules,
     /// `crash`
@@ -30,14 +29,14 @@ pub enum ControlWord {
     Alarm,
 }
 
-/// A request that asks for a control.
+/// The HTTP request for a control.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ControlCall {
     /// The HTTP method.
     pub method: &'static str,
-    /// What follows the lab's own path, `/api/labs/{lab}`.
+    /// The path, relative to `/api/labs/{lab}`.
     pub path: String,
-    /// JSON.
+    /// The JSON body.
     pub body: String,
 }
 
@@ -48,7 +47,7 @@ pub struct ControlCall {
 struct Nothing {}
 
 impl ControlWord {
-    /// Every word.
+    /// All kinds of per-object control.
     pub const ALL: [Self; 7] = [
         Self::Rules,
         Self::Crash,
@@ -59,7 +58,7 @@ impl ControlWord {
         Self::Alarm,
     ];
 
-    /// As it stands in the path.
+    /// The path segment.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Rules => "rules",
@@ -72,12 +71,12 @@ impl ControlWord {
         }
     }
 
-    /// The word in a path.
-    pub fn find(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|one| one.as_str() == word)
+    /// Parses a path segment.
+    pub fn find(segment: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|kind| kind.as_str() == segment)
     }
 
-    /// `PUT` sets what the object has, `POST` makes it do something. A server takes either.
+    /// `PUT` for a setting, `POST` for an action. The Worker accepts either method.
     pub const fn method(self) -> &'static str {
         match self {
             Self::Rules | Self::Clock | Self::Faults => "PUT",
@@ -85,18 +84,18 @@ impl ControlWord {
         }
     }
 
-    /// The request with this body. Whoever sends one kind of control only, as the first page
-    /// does, needs no code for the others.
+    /// Builds the request with this body. Unlike [`Control::to_call`], this does not link the
+    /// serializers of the other controls, which keeps the home page's wasm bundle small.
     ///
     /// # Errors
-    /// When the body cannot be written as JSON.
+    /// Fails if the body cannot be serialized.
     pub fn call(self, to: &NodeId, body: &impl Serialize) -> serde_json::Result<ControlCall> {
-        // The node's own text is `kind/name`, which is what the path wants.
+        // An object's ID is displayed as `kind/name`, the form that the path needs.
         let path = format!("/objects/{to}/{}", self.as_str());
         Ok(ControlCall { method: self.method(), path, body: serde_json::to_string(body)? })
     }
 
-    /// What its body looks like.
+    /// The JSON Schema of the request body.
     #[cfg(feature = "schema")]
     pub(crate) fn schema(self, generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
         match self {
@@ -111,7 +110,7 @@ impl ControlWord {
     }
 }
 
-/// Reads the control that a body stands for.
+/// Deserializes a request body as this kind of control.
 impl<'de> DeserializeSeed<'de> for ControlWord {
     type Value = Control;
 
@@ -132,10 +131,10 @@ impl<'de> DeserializeSeed<'de> for ControlWord {
 }
 
 impl Control {
-    /// The request that asks for it.
+    /// Builds the HTTP request that applies this control to the object `to`.
     ///
     /// # Errors
-    /// When the body cannot be written as JSON.
+    /// Fails if the body cannot be serialized.
     pub fn to_call(&self, to: &NodeId) -> serde_json::Result<ControlCall> {
         match self {
             Self::Rules(body) => ControlWord::Rules.call(to, body),
@@ -145,14 +144,14 @@ impl Control {
             Self::Faults(body) => ControlWord::Faults.call(to, body),
             Self::AddFault(body) => ControlWord::Fault.call(to, body),
             Self::Alarm(body) => ControlWord::Alarm.call(to, body),
-            // Of the lab's whole network; the object is one of those that it reaches.
+            // The delivery mode applies to the whole lab, so the path names no object.
             Self::Delivery(body) => {
                 let (path, body) = ("/delivery".to_owned(), serde_json::to_string(body)?);
                 Ok(ControlCall { method: "PUT", path, body })
             }
             Self::Outbox { id, action } => {
-                let word: &str = action.into();
-                let path = format!("/objects/{to}/outbox/{id}/{word}");
+                let segment: &str = action.into();
+                let path = format!("/objects/{to}/outbox/{id}/{segment}");
                 Ok(ControlCall { method: "POST", path, body: "{}".to_owned() })
             }
         }

@@ -5,7 +5,7 @@ fn fault(json: &str) -> Fault {
 }
 
 #[test]
-fn faults_say_what_they_do_and_whether_they_can() {
+fn faults_are_summarized_and_validated() {
     let delay = "`slow_store` needs `delay_ms` from 0 to 60000";
     let cases = [
         (r#"{"message":"*","action":"unreachable"}"#, "unreachable: *", None),
@@ -63,7 +63,7 @@ fn faults_say_what_they_do_and_whether_they_can() {
     ];
     for (json, summary, problem) in cases {
         let fault = fault(json);
-        // Each of them fits one of these, unless its members do not fit one another.
+        // Each fault is valid for one of these kinds, unless its fields contradict each other.
         let kinds =
             [ObjectKind::Resource, ObjectKind::Transaction, ObjectKind::Account, ObjectKind::Lease];
         let problems = kinds.map(|kind| fault.problem(kind));
@@ -73,8 +73,8 @@ fn faults_say_what_they_do_and_whether_they_can() {
 }
 
 #[test]
-fn a_fault_that_could_never_fire_is_refused() {
-    let letters = Message::sent_by(ObjectKind::Transaction).join("`, `");
+fn a_fault_that_could_never_trigger_is_rejected() {
+    let messages = Message::sent_by(ObjectKind::Transaction).join("`, `");
     let cases = [
         (
             ObjectKind::Account,
@@ -89,7 +89,7 @@ fn a_fault_that_could_never_fire_is_refused() {
         (
             ObjectKind::Transaction,
             r#""run""#,
-            &format!(r#"`message` is "run": use `{letters}` or `*` for all"#),
+            &format!(r#"`message` is "run": use `{messages}` or `*` for all"#),
         ),
         (ObjectKind::Account, r#""promise""#, r#"is "promise", which an acceptor sends"#),
         (
@@ -124,15 +124,15 @@ fn a_fault_that_could_never_fire_is_refused() {
 fn a_fault_matches_operation_and_sender() {
     let a = Label::try_from("A").expect("a name");
     let b = Label::try_from("B").expect("a name");
-    let of_a = fault(r#"{"message":"acquire","from":"A","action":"unreachable"}"#);
-    let of_all = fault(r#"{"message":"*","action":"unreachable"}"#);
+    let from_a = fault(r#"{"message":"acquire","from":"A","action":"unreachable"}"#);
+    let from_any = fault(r#"{"message":"*","action":"unreachable"}"#);
     let cases = [
-        (&of_a, "acquire", Some(&a), true),
-        (&of_a, "acquire", Some(&b), false),
-        (&of_a, "acquire", None, false),
-        (&of_a, "renew", Some(&a), false),
-        (&of_all, "renew", Some(&b), true),
-        (&of_all, "write", None, true),
+        (&from_a, "acquire", Some(&a), true),
+        (&from_a, "acquire", Some(&b), false),
+        (&from_a, "acquire", None, false),
+        (&from_a, "renew", Some(&a), false),
+        (&from_any, "renew", Some(&b), true),
+        (&from_any, "write", None, true),
     ];
     for (fault, operation, from, expected) in cases {
         let found = fault.matches(FaultAction::Unreachable, operation, from);
@@ -142,7 +142,7 @@ fn a_fault_matches_operation_and_sender() {
 }
 
 #[test]
-fn bodies_refuse_what_they_do_not_know() {
+fn control_bodies_reject_invalid_fields_and_values() {
     assert!(serde_json::from_str::<Crash>(r#"{"at":"now"}"#).is_ok());
     assert!(serde_json::from_str::<Crash>(r#"{"at":"later"}"#).is_err());
     assert!(serde_json::from_str::<Crash>(r#"{"at":"now","down":true}"#).is_err());
@@ -156,7 +156,7 @@ fn bodies_refuse_what_they_do_not_know() {
 }
 
 #[test]
-fn controls_and_replies_survive_json() {
+fn controls_and_replies_round_trip_through_json() {
     let controls = [
         r#"{"control":"rules","body":{"preset":"repaired"}}"#,
         r#"{"control":"crash","body":{"at":"before_persist","stay_down":true}}"#,

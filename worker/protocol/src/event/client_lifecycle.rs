@@ -24,8 +24,8 @@ pub enum Task {
 #[macro_rules_derive(DeserializeTagged!)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub enum Told {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Told"))]
+pub enum Told/*=>ClientLifecycle*/ {
     /// The program started.
     Begun {
         /// The program's task.

@@ -1,9 +1,8 @@
-//! What logs of earlier releases say in words only.
+//! Accessors for event fields, with a fallback to the text that earlier releases logged.
 //!
-//! Releases before these members wrote a step as `step: first`, and the token of a request into
-//! its one line. Their logs, their pages and programs written for them are still about, so the
-//! words stay beside the members. Where a member is missing it is read from them here, and
-//! nowhere else.
+//! Earlier releases logged some data only as display text: a step as `step: first`, and a request's
+//! token inside its summary. Their logs and clients are still in use, so events carry the text as
+//! well as the structured fields. If a field is missing, only this module parses the text.
 
 use super::TraceKind;
 use super::request_params::Asked;
@@ -15,37 +14,37 @@ use crate::transaction::{Leg, Legs};
 const STEP: &str = "step: ";
 const VARIANT: &str = "variant: ";
 
-/// What a remark is there for.
+/// The meaning of a [`TraceKind::Noted`] event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remark<'a> {
-    /// A step of the script begins: its id.
+pub enum Remark/*=>Annotation*/<'a> {
+    /// The script step with this ID starts.
     Step(&'a str),
-    /// The script is played in this variant.
+    /// The script runs in the variant with this ID.
     Variant(&'a str),
-    /// It is there to be read.
+    /// Free text for display.
     Text(&'a str),
 }
 
 impl TraceKind {
-    /// The remark with which a step of a script begins.
+    /// The annotation that marks the start of a script step.
     pub fn step_begun(id: &str) -> Self {
         let text = format!("{STEP}{id}");
         Self::Noted { text, step: Some(id.to_owned()), variant: None, outcome: None, program: None }
     }
 
-    /// The remark that says in which variant a script is played.
+    /// The annotation that names the variant being run.
     pub fn variant_chosen(id: &str) -> Self {
         let text = format!("{VARIANT}{id}");
         Self::Noted { text, step: None, variant: Some(id.to_owned()), outcome: None, program: None }
     }
 
-    /// A remark for people.
+    /// A free-text annotation.
     pub fn noted(text: String) -> Self {
         Self::Noted { text, step: None, variant: None, outcome: None, program: None }
     }
 
-    /// What a client has found out without asking: `valid`, `no_route`.
-    pub fn found_out(text: String, outcome: &str) -> Self {
+    /// An annotation with the result of a client's local check, such as `valid` or `no_route`.
+    pub fn found_out/*=>noted_with_outcome*/(text: String, outcome: &str) -> Self {
         Self::Noted {
             text,
             step: None,
@@ -55,8 +54,8 @@ impl TraceKind {
         }
     }
 
-    /// What this remark is there for; nothing if it is none.
-    pub fn remark(&self) -> Option<Remark<'_>> {
+    /// The meaning of a `Noted` event; `None` for any other event.
+    pub fn remark/*=>annotation*/(&self) -> Option<Remark<'_>> {
         let Self::Noted { text, step, variant, .. } = self else { return None };
         let step = step.as_deref().or_else(|| text.strip_prefix(STEP));
         let variant = variant.as_deref().or_else(|| text.strip_prefix(VARIANT));
@@ -67,12 +66,12 @@ impl TraceKind {
         })
     }
 
-    /// The step that begins here.
+    /// The ID of the script step that starts at this event.
     pub fn step(&self) -> Option<&str> {
         if let Some(Remark::Step(id)) = self.remark() { Some(id) } else { None }
     }
 
-    /// What a client has concluded by itself, as a script calls it.
+    /// The outcome that a client determined locally, as its script keyword.
     pub fn conclusion(&self) -> Option<&str> {
         match self {
             Self::ClientRefrained { .. } => Some("expired"),
@@ -85,29 +84,30 @@ impl TraceKind {
         }
     }
 
-    /// What a request is about; nothing if this is not the sending of one.
-    pub fn asked(&self) -> Option<Asked> {
+    /// The parameters of a `RequestSent` event; `None` for any other event.
+    pub fn asked/*=>request_params*/(&self) -> Option<Asked> {
         let Self::RequestSent { summary, asked, .. } = self else { return None };
-        Some(asked.clone().unwrap_or_else(|| asked_in(summary)))
+        Some(asked.clone().unwrap_or_else(|| parse_params(summary)))
     }
 
-    /// The faults that are in force from here on; nothing if this sets none.
+    /// The active faults after a `FaultsSet` event; `None` for any other event.
     pub fn faults_in_force(&self) -> Option<Vec<Fault>> {
         let Self::FaultsSet { faults, in_force } = self else { return None };
-        let in_words = || faults.iter().filter_map(|words| fault_in(words)).collect();
-        Some(in_force.clone().unwrap_or_else(in_words))
+        let parse_summaries = || faults.iter().filter_map(|summary| parse_fault(summary)).collect();
+        Some(in_force.clone().unwrap_or_else(parse_summaries))
     }
 }
 
-/// `write balance = 95 · token 33`, `add a + 5`, `run alice -30, bob +30`
-fn asked_in(summary: &str) -> Asked {
+/// Parses a summary such as `write balance = 95 · token 33`, `add a + 5` or
+/// `run alice -30, bob +30`.
+fn parse_params(summary: &str) -> Asked {
     let words: Vec<&str> = summary.split(' ').collect();
     let token = words
         .iter()
         .position(|word| *word == "token")
         .and_then(|at| FencingToken::try_from(words.get(at + 1)?.parse::<u64>().ok()?).ok());
     let op = match words[..] {
-        [verb @ ("put" | "add"), key, _, number] => op_in(verb, key, number),
+        [verb @ ("put" | "add"), key, _, number] => parse_op(verb, key, number),
         _ => None,
     };
     let key = match words[..] {
@@ -115,13 +115,13 @@ fn asked_in(summary: &str) -> Asked {
         _ => None,
     };
     let legs = summary.strip_prefix("run ").and_then(|legs| {
-        let legs = legs.split(", ").map(leg_in).collect::<Option<Vec<_>>>()?;
+        let legs = legs.split(", ").map(parse_leg).collect::<Option<Vec<_>>>()?;
         Legs::try_from(legs).ok()
     });
     Asked { token, key, op, legs }
 }
 
-fn op_in(verb: &str, key: &str, number: &str) -> Option<Op> {
+fn parse_op(verb: &str, key: &str, number: &str) -> Option<Op> {
     let key = Label::try_from(key).ok()?;
     let number = Value::try_from(number.parse::<i64>().ok()?).ok()?;
     Some(if verb == "put" {
@@ -131,17 +131,17 @@ fn op_in(verb: &str, key: &str, number: &str) -> Option<Op> {
     })
 }
 
-/// `alice -30`
-fn leg_in(words: &str) -> Option<Leg> {
-    let (account, delta) = words.split_once(' ')?;
+/// Parses a leg such as `alice -30`.
+fn parse_leg(text: &str) -> Option<Leg> {
+    let (account, delta) = text.split_once(' ')?;
     let delta = Value::try_from(delta.parse::<i64>().ok()?).ok()?;
     Some(Leg { account: account.try_into().ok()?, delta })
 }
 
-/// `unreachable: * from B, once`: that an object cannot be reached, and by whom, is all that was
-/// ever read from it.
-fn fault_in(words: &str) -> Option<Fault> {
-    let message = words.strip_prefix("unreachable: ")?;
+/// Parses a summary such as `unreachable: * from B, once`. Only the message and the sender of an
+/// `unreachable` fault are recovered, because readers of old logs need nothing else.
+fn parse_fault(text: &str) -> Option<Fault> {
+    let message = text.strip_prefix("unreachable: ")?;
     let message = message.split(", ").next()?;
     let (message, from) = message.split_once(" from ").unwrap_or((message, ""));
     let from = Label::try_from(from).ok();
@@ -157,48 +157,48 @@ mod tests {
     }
 
     #[test]
-    fn a_remark_of_an_earlier_release_is_understood() {
+    fn legacy_annotations_are_parsed_from_text() {
         let noted = |text: &str| read(&format!(r#"{{"kind":"noted","text":"{text}"}}"#));
         assert_eq!(noted("step: first").remark(), Some(Remark::Step("first")));
         assert_eq!(noted("variant: published").remark(), Some(Remark::Variant("published")));
         assert_eq!(noted("a word").remark(), Some(Remark::Text("a word")));
-        let looked = "by its own clock, orders is A's for 2 s more";
-        assert_eq!(noted(looked).conclusion(), Some("valid"));
+        let clock_check = "by its own clock, orders is A's for 2 s more";
+        assert_eq!(noted(clock_check).conclusion(), Some("valid"));
         assert_eq!(noted("there is no way through gateway").conclusion(), Some("no_route"));
         assert_eq!(noted("step: first").conclusion(), None);
     }
 
     #[test]
-    fn the_words_are_for_people_once_there_are_members() {
+    fn structured_fields_take_precedence_over_text() {
         let begun = read(r#"{"kind":"noted","text":"The first one","step":"first"}"#);
         assert_eq!(begun.step(), Some("first"));
         let sent = r#"{"kind":"request_sent","to":"lease/a","operation":"renew",
             "summary":"keep token 4 please","asked":{"token":5}}"#;
-        let token = read(sent).asked().and_then(|asked| asked.token);
+        let token = read(sent).asked().and_then(|params| params.token);
         assert_eq!(token.map(FencingToken::get), Some(5));
     }
 
     #[test]
-    fn a_request_of_an_earlier_release_is_read_from_its_line() {
-        let asked = |summary: &str| {
+    fn legacy_request_params_are_parsed_from_the_summary() {
+        let params = |summary: &str| {
             let sent = format!(
                 r#"{{"kind":"request_sent","to":"lease/a","operation":"x","summary":"{summary}"}}"#
             );
             read(&sent).asked().expect("a request")
         };
-        let write = asked("write balance = 95 · token 33");
+        let write = params("write balance = 95 · token 33");
         assert_eq!(write.token.map(FencingToken::get), Some(33));
         assert_eq!(write.key.as_ref().map(Label::as_str), Some("balance"));
-        let Some(Op::Add { key, amount }) = asked("add a + 5").op else { panic!("an addition") };
+        let Some(Op::Add { key, amount }) = params("add a + 5").op else { panic!("an addition") };
         assert_eq!((key.as_str(), amount.get()), ("a", 5));
-        let legs = asked("run alice-2 -30, bob +30").legs.expect("two legs");
+        let legs = params("run alice-2 -30, bob +30").legs.expect("two legs");
         assert_eq!(legs.as_slice()[0].account.as_str(), "alice-2");
-        assert_eq!(asked("acquire for 2 s"), Asked::default());
-        assert_eq!(asked("run alice"), Asked::default());
+        assert_eq!(params("acquire for 2 s"), Asked::default());
+        assert_eq!(params("run alice"), Asked::default());
     }
 
     #[test]
-    fn who_was_cut_off_is_read_from_the_line_of_a_fault() {
+    fn a_legacy_partition_is_parsed_from_the_fault_summary() {
         let set = read(r#"{"kind":"faults_set","faults":["unreachable: * from B, once","x"]}"#);
         let faults = set.faults_in_force().expect("faults");
         let [Fault { from: Some(from), message, .. }] = &faults[..] else { panic!("{faults:?}") };

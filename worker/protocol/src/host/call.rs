@@ -20,7 +20,7 @@ impl<M: Addressed> Host<M> {
         let mut turn = Turn::empty();
         let (action, from) = (FaultAction::Delay, envelope.from.as_ref());
         let fault = self.take_call_fault(action, (operation, false), from, &mut turn)?;
-        self.note_disturbed(now_ms, envelope, (operation, false), "delayed", &mut turn);
+        self.log_call_fault(now_ms, envelope, (operation, false), "delayed", &mut turn);
         turn.host_changed = true;
         Some((fault.delay_ms.unwrap_or(0), turn))
     }
@@ -39,11 +39,11 @@ impl<M: Addressed> Host<M> {
                 && fault.matches(action, operation, from)
         };
         let index = self.record.faults.iter().position(hits)?;
-        Some(self.use_up_fault(index, turn))
+        Some(self.consume_fault(index, turn))
     }
 
     /// Handles a duplicate of the request. The caller gets the first response.
-    pub(super) fn step_again(
+    pub(super) fn step_duplicate(
         &mut self,
         now_ms: u64,
         envelope: &Envelope,
@@ -51,7 +51,7 @@ impl<M: Addressed> Host<M> {
         input: M::Input,
         turn: &mut Turn<M>,
     ) {
-        self.note_disturbed(now_ms, envelope, (operation, false), "doubled", turn);
+        self.log_call_fault(now_ms, envelope, (operation, false), "doubled", turn);
         let (reply, deferred, waits) = (turn.reply.take(), turn.deferred.take(), turn.waits);
         self.step(now_ms, envelope.request.as_ref(), input, turn);
         turn.reply = reply.or(turn.reply.take());
@@ -60,7 +60,7 @@ impl<M: Addressed> Host<M> {
     }
 
     /// Applies drop and delay faults to the response.
-    pub(super) fn disturb_reply(
+    pub(super) fn apply_reply_faults(
         &mut self,
         now_ms: u64,
         envelope: &Envelope,
@@ -72,16 +72,17 @@ impl<M: Addressed> Host<M> {
         {
             turn.loses_reply = true;
             turn.then = fault.then;
-            self.note_disturbed(now_ms, envelope, (operation, true), "lost", turn);
+            self.log_call_fault(now_ms, envelope, (operation, true), "lost", turn);
         }
         if let Some(fault) = self.take_call_fault(FaultAction::Delay, (operation, true), from, turn)
         {
             turn.reply_delay_ms = fault.delay_ms.unwrap_or(0);
-            self.note_disturbed(now_ms, envelope, (operation, true), "delayed", turn);
+            self.log_call_fault(now_ms, envelope, (operation, true), "delayed", turn);
         }
     }
 
-    pub(super) fn note_disturbed(
+    /// Logs a fault on a client's call, unless the client logs its own events.
+    pub(super) fn log_call_fault(
         &mut self,
         now_ms: u64,
         envelope: &Envelope,

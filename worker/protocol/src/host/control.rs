@@ -43,8 +43,8 @@ impl<M: Addressed> Host<M> {
             }
             Control::Crash(crash) if crash.at == CrashPoint::Now => {
                 // If the object has just crashed, record its restart before crashing it again.
-                self.note_start(now_ms, &mut turn);
-                self.go_down(now_ms, None, crash, &mut turn);
+                self.log_restart(now_ms, &mut turn);
+                self.crash(now_ms, None, crash, &mut turn);
                 turn.crash = Some(CrashPoint::Now);
                 return Ok((turn, ControlReply::Crashed));
             }
@@ -60,13 +60,13 @@ impl<M: Addressed> Host<M> {
                 }
                 self.record.down = false;
                 self.record.crashed = true;
-                self.note_start(now_ms, &mut turn);
+                self.log_restart(now_ms, &mut turn);
                 let incarnation = self.record.incarnation;
                 return Ok((turn, ControlReply::Restarted { incarnation }));
             }
             Control::Clock(clock) => {
                 let offset_ms = clock.offset_ms.get();
-                let by_ms = noticed(self.record.clock_offset_ms, offset_ms);
+                let by_ms = detectable_jump_ms(self.record.clock_offset_ms, offset_ms);
                 self.record.clock_offset_ms = offset_ms;
                 if by_ms != 0 && self.machine.follow_clock(by_ms) {
                     turn.record = Some(self.machine.record().clone());
@@ -75,8 +75,8 @@ impl<M: Addressed> Host<M> {
             }
             Control::Faults(faults) => self.set_faults(faults)?,
             Control::AddFault(fault) => {
-                let known = self.record.faults.iter().cloned();
-                self.set_faults(known.chain([fault]).collect())?
+                let active = self.record.faults.iter().cloned();
+                self.set_faults(active.chain([fault]).collect())?
             }
             Control::Alarm(alarm) => match alarm.action {
                 AlarmAction::Fire => {
@@ -126,7 +126,7 @@ impl<M: Addressed> Host<M> {
 
 /// The part of a clock jump that the object can detect: a backward jump, or the correction of a
 /// clock that was behind. A forward jump is indistinguishable from idle time.
-fn noticed(before_ms: i64, now_ms: i64) -> i64 {
+fn detectable_jump_ms(before_ms: i64, now_ms: i64) -> i64 {
     if now_ms < before_ms { now_ms - before_ms } else { now_ms.min(0) - before_ms.min(0) }
 }
 

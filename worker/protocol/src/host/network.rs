@@ -101,7 +101,7 @@ impl<M: Addressed> Host<M> {
         if self.record.down {
             return turn;
         }
-        self.note_start(now_ms, &mut turn);
+        self.log_restart(now_ms, &mut turn);
         let n_before_step = turn.events.len();
         let request = Some(&message.message_id);
         let reason = why.as_str().to_owned();
@@ -123,13 +123,13 @@ impl<M: Addressed> Host<M> {
     }
 
     /// Whether this turn sends a message immediately, with no fault or crash armed.
-    pub fn lets_leave(&self, now_ms: u64, turn: &Turn<M>) -> bool {
+    pub fn lets_leave/*=>sends_immediately*/(&self, now_ms: u64, turn: &Turn<M>) -> bool {
         self.is_undisturbed()
             && self.ready(now_ms).iter().any(|message| turn.sent.contains(&message.id))
     }
 
     /// Whether the turn only sends inquiries, and sends them immediately. These need not be durable
-    /// first: after a crash, the participant asks again when its alarm fires.
+    /// first: after a crash, the participant retries the inquiry when its alarm fires.
     pub fn only_inquires(&self, now_ms: u64, turn: &Turn<M>) -> bool {
         let is_inquiry = |message: &Outgoing| matches!(message.body, Message::Inquire { .. });
         let mut sent = self.record.outbox.iter().filter(|message| turn.sent.contains(&message.id));
@@ -138,7 +138,7 @@ impl<M: Addressed> Host<M> {
 
     /// Takes the responses to `request` out of the outbox, to return them on the same call. The
     /// sender keeps its request until they arrive, so a lost response causes a retry.
-    pub fn take_answers(
+    pub fn take_answers/*=>take_responses*/(
         &mut self,
         now_ms: u64,
         request: &MessageId,
@@ -147,26 +147,26 @@ impl<M: Addressed> Host<M> {
         if turn.crash.is_some() {
             return Vec::new();
         }
-        let goes_back = |message: &mut Outgoing| {
+        let can_piggyback = |message: &mut Outgoing| {
             let is_ready = !message.held && message.due_ms <= now_ms;
-            let answers = message.reply_to.as_ref() == Some(request);
-            is_ready && answers && turn.sent.contains(&message.id)
+            let is_response = message.reply_to.as_ref() == Some(request);
+            is_ready && is_response && turn.sent.contains(&message.id)
         };
-        let answers: Vec<Outgoing> = self.record.outbox.extract_if(.., goes_back).collect();
-        turn.sent.retain(|id| answers.iter().all(|answer| answer.id != *id));
-        answers.iter().map(|message| message.arrival(&self.node)).collect()
+        let responses: Vec<Outgoing> = self.record.outbox.extract_if(.., can_piggyback).collect();
+        turn.sent.retain(|id| responses.iter().all(|response| response.id != *id));
+        responses.iter().map(|message| message.arrival(&self.node)).collect()
     }
 
     /// For an `after_send` crash: marks this turn's due messages to be sent before the crash.
-    pub(super) fn let_part(&mut self, now_ms: u64, turn: &mut Turn<M>) {
-        let parts = |message: &mut Outgoing| {
+    pub(super) fn send_before_crash(&mut self, now_ms: u64, turn: &mut Turn<M>) {
+        let is_due = |message: &mut Outgoing| {
             !message.held && message.due_ms <= now_ms && turn.sent.contains(&message.id)
         };
-        turn.parting = self.record.outbox.extract_if(.., parts).collect();
+        turn.parting = self.record.outbox.extract_if(.., is_due).collect();
     }
 
     /// Handles a piggybacked response, and removes its request from the outbox in the same turn.
-    pub fn answered(&mut self, now_ms: u64, id: u64, arrival: Arrival) -> Turn<M> {
+    pub fn answered/*=>receive_response*/(&mut self, now_ms: u64, id: u64, arrival: Arrival) -> Turn<M> {
         let mut turn = Turn::empty();
         self.delivered(id);
         turn.host_changed = true;
@@ -174,7 +174,7 @@ impl<M: Addressed> Host<M> {
             turn.unavailable = Some(Unavailable::Down);
             return turn;
         }
-        self.take_in(now_ms, arrival, &mut turn);
+        self.handle_message(now_ms, arrival, &mut turn);
         turn
     }
 
@@ -191,15 +191,15 @@ impl<M: Addressed> Host<M> {
             turn.unavailable = Some(Unavailable::Unreachable);
             return turn;
         }
-        self.take_in(now_ms, arrival, &mut turn);
+        self.handle_message(now_ms, arrival, &mut turn);
         turn
     }
 
-    fn take_in(&mut self, now_ms: u64, arrival: Arrival, turn: &mut Turn<M>) {
+    fn handle_message(&mut self, now_ms: u64, arrival: Arrival, turn: &mut Turn<M>) {
         let Arrival { id, from, lamport, body } = arrival;
         let operation = body.operation();
         self.record.lamport = self.record.lamport.max(lamport);
-        self.note_start(now_ms, turn);
+        self.log_restart(now_ms, turn);
         let n_before_step = turn.events.len();
         let kind = TraceKind::MessageDelivered { from: from.clone(), operation: operation.into() };
         self.push(now_ms, Some(&id), kind, None, turn);
@@ -209,7 +209,7 @@ impl<M: Addressed> Host<M> {
             self.step(now_ms, Some(&id), input, turn);
         }
         let sender = Label::try_from(from.name()).ok();
-        self.crash_at_point(now_ms, Some(&id), (operation, sender.as_ref()), n_before_step, turn);
+        self.crash_if_triggered(now_ms, Some(&id), (operation, sender.as_ref()), n_before_step, turn);
     }
 
     /// Adds a message to the outbox and applies any matching fault.
@@ -245,7 +245,7 @@ impl<M: Addressed> Host<M> {
         };
         let faults = &self.record.faults;
         let index = faults.iter().position(|fault| fault.matches_outgoing(&message.body, &to));
-        let fault = index.map(|index| self.use_up_fault(index, turn));
+        let fault = index.map(|index| self.consume_fault(index, turn));
         let id = Some(&message_id);
         match fault.as_ref().map(|fault| fault.action) {
             Some(FaultAction::Drop) => {
@@ -265,18 +265,18 @@ impl<M: Addressed> Host<M> {
                 let number = self.record.n_messages;
                 let kind = TraceKind::MessageDuplicated { to: to.clone(), number };
                 self.push(now_ms, id, kind, None, turn);
-                self.keep(now_ms, message.clone(), turn);
+                self.enqueue(now_ms, message.clone(), turn);
                 message.id = number;
             }
             Some(FaultAction::Unreachable | FaultAction::SlowStore) | None => {}
         }
-        self.keep(now_ms, message, turn);
+        self.enqueue(now_ms, message, turn);
     }
 
     /// Drops held and delayed messages. Messages already in flight still arrive.
     pub(super) fn withdraw(&mut self, now_ms: u64, turn: &mut Turn<M>) {
-        let waits = |message: &mut Outgoing| message.held || message.due_ms > now_ms;
-        let withdrawn: Vec<Outgoing> = self.record.outbox.extract_if(.., waits).collect();
+        let is_waiting = |message: &mut Outgoing| message.held || message.due_ms > now_ms;
+        let withdrawn: Vec<Outgoing> = self.record.outbox.extract_if(.., is_waiting).collect();
         for Outgoing { id, message_id, to, .. } in withdrawn {
             turn.host_changed = true;
             let kind = TraceKind::MessageDropped { to, number: id };
@@ -284,7 +284,7 @@ impl<M: Addressed> Host<M> {
         }
     }
 
-    fn keep(&mut self, now_ms: u64, message: Outgoing, turn: &mut Turn<M>) {
+    fn enqueue(&mut self, now_ms: u64, message: Outgoing, turn: &mut Turn<M>) {
         if message.held {
             let kind = TraceKind::MessageHeld { to: message.to.clone(), number: message.id };
             self.push(now_ms, Some(&message.message_id), kind, None, turn);
@@ -320,11 +320,11 @@ impl<M: Addressed> Host<M> {
     /// When the alarm must fire to send delayed or leftover messages. Inquiries are skipped if the
     /// participant's own alarm will retry them, because each one is billed.
     pub(super) fn outbox_alarm_at_ms(&self) -> Option<u64> {
-        let asks_again = self.deadline_at_ms().is_some();
+        let will_retry = self.deadline_at_ms().is_some();
         let at_ms = |message: &Outgoing| match message {
             Outgoing { held: true, .. } => None,
             Outgoing { due_ms, sent_ms, .. } if due_ms > sent_ms => Some(*due_ms),
-            Outgoing { body: Message::Inquire { .. }, .. } if asks_again => None,
+            Outgoing { body: Message::Inquire { .. }, .. } if will_retry => None,
             Outgoing { sent_ms, .. } => Some(sent_ms + RESEND_MS),
         };
         self.record.outbox.iter().filter_map(at_ms).min()
@@ -383,7 +383,7 @@ impl<M: Addressed> Host<M> {
                 let id = copy.id;
                 let kind = TraceKind::MessageDuplicated { to, number: id };
                 self.push(now_ms, Some(&message_id), kind, None, turn);
-                self.keep(now_ms, copy, turn);
+                self.enqueue(now_ms, copy, turn);
                 return ControlReply::MessageDuplicated { id };
             }
         };
@@ -408,8 +408,8 @@ mod tests {
         Host::restore(node, HostRecord::new(M::Rules::repaired(), true), None)
     }
 
-    /// A coordinator that has asked two accounts, and the first of them.
-    fn asked() -> (Host<TxnCoordinator>, Outgoing, Host<Account>) {
+    /// A coordinator that has sent PREPARE to two accounts, its first PREPARE, and that account.
+    fn preparing() -> (Host<TxnCoordinator>, Outgoing, Host<Account>) {
         let legs = r#"{"legs":[{"account":"a","delta":-1},{"account":"b","delta":1}]}"#;
         let run: Run = serde_json::from_str(legs).expect("a run");
         let mut txn = host(ObjectKind::Transaction, "t");
@@ -422,23 +422,23 @@ mod tests {
     }
 
     fn control<M: Addressed>(host: &mut Host<M>, control: Control) {
-        host.control(1, control).expect("a control that fits");
+        host.control(1, control).expect("a valid control");
     }
 
-    /// The answers that go back with the call.
+    /// Delivers the PREPARE and returns the number of piggybacked responses.
     fn deliver(txn: &Host<TxnCoordinator>, prepare: &Outgoing, to: &mut Host<Account>) -> usize {
         let mut turn = to.receive(2, prepare.arrival(txn.node()));
         to.take_answers(2, &prepare.message_id, &mut turn).len()
     }
 
     #[test]
-    fn an_answer_goes_back_with_the_call_that_asked() {
-        let (mut txn, prepare, mut account) = asked();
+    fn a_response_piggybacks_on_its_request() {
+        let (mut txn, prepare, mut account) = preparing();
         assert!(txn.is_undisturbed());
         let mut turn = account.receive(2, prepare.arrival(txn.node()));
         let vote = account.take_answers(2, &prepare.message_id, &mut turn).remove(0);
         assert!(account.record().outbox.is_empty(), "it is not sent a second time");
-        assert_eq!(txn.record().outbox.len(), 2, "until then the question is kept");
+        assert_eq!(txn.record().outbox.len(), 2, "the request stays until its response arrives");
         let turn = txn.answered(3, prepare.id, vote);
         assert!(turn.host_changed && txn.record().outbox.len() == 1);
         assert!(
@@ -447,23 +447,23 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_that_something_happens_to_is_a_message_of_its_own() {
+    fn manual_delivery_or_an_armed_crash_disables_piggybacking() {
         let manual = Control::Delivery(Delivery { mode: DeliveryMode::Manual });
         let crash = |at| Control::Crash(Crash::new(at, false));
-        let (txn, prepare, mut account) = asked();
+        let (txn, prepare, mut account) = preparing();
         control(&mut account, manual.clone());
         assert_eq!(deliver(&txn, &prepare, &mut account), 0);
         assert_eq!(account.record().outbox.len(), 1);
-        for act in [manual, crash(CrashPoint::AfterDecision)] {
-            let (mut txn, ..) = asked();
-            control(&mut txn, act);
+        for command in [manual, crash(CrashPoint::AfterDecision)] {
+            let (mut txn, ..) = preparing();
+            control(&mut txn, command);
             assert!(!txn.is_undisturbed());
         }
     }
 
     #[test]
-    fn an_inquiry_needs_no_alarm_but_its_own() {
-        let (txn, prepare, mut account) = asked();
+    fn an_inquiry_does_not_set_a_resend_alarm() {
+        let (txn, prepare, mut account) = preparing();
         deliver(&txn, &prepare, &mut account);
         let first_ms = account.alarm_at_ms().expect("it is in doubt");
         let turn = account.alarm(first_ms, false);
@@ -472,13 +472,13 @@ mod tests {
     }
 
     #[test]
-    fn w4_what_was_sent_is_on_its_way_when_its_sender_crashes() {
-        let (txn, prepare, mut account) = asked();
+    fn w4_a_sent_message_stays_in_flight_when_its_sender_crashes() {
+        let (txn, prepare, mut account) = preparing();
         let crash = Crash::new(CrashPoint::AfterSend, true);
         control(&mut account, Control::Crash(crash));
         let turn = account.receive(2, prepare.arrival(txn.node()));
         let [vote] = &turn.parting[..] else { panic!("{:?}", turn.parting) };
         assert_eq!((vote.body.summary().as_str(), &vote.to), ("YES", txn.node()));
-        assert_eq!(account.record().outbox, [], "nobody sends it again");
+        assert_eq!(account.record().outbox, [], "the vote is not resent");
     }
 }

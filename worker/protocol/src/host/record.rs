@@ -49,7 +49,7 @@ pub struct HostRecord<R> {
     /// The counter for outbox IDs.
     #[serde(default)]
     pub n_messages: u64,
-    /// A snapshot of the state machine's in-flight state, or `null` if there is none.
+    /// The state machine's saved in-flight state, or `null` if there is none.
     #[serde(default, skip_serializing_if = "Json::is_null")]
     pub memory: Json,
 }

@@ -22,7 +22,7 @@ const CONFIRMATIONS: [&str; 12] = [
 
 impl<M: Addressed> Host<M> {
     /// The archive key to look up before [`Host::replay`], if any.
-    pub fn asks_for_replay(&self, input: &M::Input) -> Option<String> {
+    pub fn asks_for_replay/*=>replay_archive_key*/(&self, input: &M::Input) -> Option<String> {
         self.copy_machine().asks_for(input)
     }
 
@@ -34,7 +34,7 @@ impl<M: Addressed> Host<M> {
     }
 
     /// The response to `request` if its work is already done, found by stepping a copy of the state
-    /// machine. `archived` is the entry that [`Host::asks_for_replay`] names.
+    /// machine. `archived` is the entry that [`Host::replay_archive_key`] names.
     pub fn replay(&self, now_ms: u64, request: &Request, archived: Option<&str>) -> Option<Reply> {
         if self.record.down {
             return None;

@@ -8,7 +8,7 @@ use crate::lease::{Acquire, LeaseAuthority, LeaseInput, LeaseReply, LeaseRules};
 use crate::rules::{RuleValue, Rules, RulesUpdate};
 use crate::trace::ObjectRecord;
 
-/// A host with the disk under it, driven as the Worker's shell drives it.
+/// A host and its storage, driven the way the Worker's shell drives them.
 struct Shell<M: Machine> {
     disk: (HostRecord<M::Rules>, Option<M::Record>),
     host: Host<M>,
@@ -23,8 +23,8 @@ impl<M: Addressed> Shell<M> {
         Self { disk: (record, None), host, log: Vec::new() }
     }
 
-    /// Writes down what the turn says and, after a crash, starts from what is written.
-    fn carry_out(&mut self, turn: Turn<M>) -> Turn<M> {
+    /// Persists the turn and, after a crash, restores the host from storage.
+    fn execute(&mut self, turn: Turn<M>) -> Turn<M> {
         if turn.host_changed {
             self.disk.0 = self.host.record().clone();
         }
@@ -46,21 +46,21 @@ impl<M: Addressed> Shell<M> {
         let request = Some(name(&format!("{from}.{now_ms}")));
         let envelope = Envelope { request, from: Some(name(from)), ..Envelope::default() };
         let turn = self.host.request(now_ms, &envelope, operation, input);
-        self.carry_out(turn)
+        self.execute(turn)
     }
 
     fn alarm(&mut self, now_ms: u64) -> Turn<M> {
         let turn = self.host.alarm(now_ms, false);
-        self.carry_out(turn)
+        self.execute(turn)
     }
 
     fn control(&mut self, now_ms: u64, control: Control) -> ControlReply {
-        let (turn, reply) = self.host.control(now_ms, control).expect("a control that fits");
-        self.carry_out(turn);
+        let (turn, reply) = self.host.control(now_ms, control).expect("a valid control");
+        self.execute(turn);
         reply
     }
 
-    fn refused(&mut self, control: Control) -> String {
+    fn rejection(&mut self, control: Control) -> String {
         let before = self.host.record().clone();
         let Err(ControlRefused(why)) = self.host.control(0, control) else { panic!("accepted") };
         assert_eq!(*self.host.record(), before, "nothing was changed");
@@ -75,12 +75,12 @@ fn lease() -> Lease {
     Shell::new(LeaseRules::repaired(), true)
 }
 
-fn torn_resource() -> Resource {
+fn non_atomic_resource() -> Resource {
     Shell::new(FenceRules::published(), true)
 }
 
 impl Lease {
-    /// What `from` is told: a token, or why not.
+    /// Acquires the lease as `from`. Returns the token, or the reason for the failure.
     fn acquire(&mut self, now_ms: u64, from: &str) -> String {
         let input = LeaseInput::Acquire(Acquire {
             holder: from.try_into().expect("a holder"),
@@ -97,7 +97,7 @@ impl Lease {
             (_, _, Some(LeaseReply::Granted { token, .. })) => token.to_string(),
             (_, _, Some(_)) => "refused".to_owned(),
             (_, Some(_), None) => "crashed".to_owned(),
-            (None, None, None) => panic!("a lease answers"),
+            (None, None, None) => panic!("a lease authority always responds"),
         }
     }
 }
@@ -136,13 +136,13 @@ fn fault(message: &str, from: Option<&str>, action: FaultAction, times: Option<u
     Fault { message: message.to_owned(), from, to, reply, action, delay_ms, times, then }
 }
 
-/// The kinds of event, as the log spells them.
+/// Each event's `kind` in the log.
 fn kinds(events: &[TraceEvent]) -> Vec<String> {
     let tagged = events.iter().map(|event| serde_json::to_value(&event.kind).expect("JSON"));
     tagged.map(|kind| kind["kind"].as_str().expect("a kind").to_owned()).collect()
 }
 
-/// Node-local order: counted and clocked, strictly rising over every crash.
+/// Asserts that `local_seq` and the Lamport clock increase strictly, even across crashes.
 fn check_order(log: &[TraceEvent]) {
     for pair in log.windows(2) {
         assert!(pair[0].local_seq < pair[1].local_seq, "{pair:?}");
@@ -151,18 +151,18 @@ fn check_order(log: &[TraceEvent]) {
 }
 
 #[test]
-fn a_crash_loses_and_keeps_what_its_point_says() {
+fn the_crash_point_determines_what_survives() {
     let cases = [
-        // The first answer, the events up to it, and the token that comes next.
+        // The crash point, the first response, the events so far, and the next token.
         (CrashPoint::BeforePersist, "crashed", &["crash_armed", "crashed"][..], "1"),
         (CrashPoint::AfterPersist, "crashed", &["crash_armed", "lease_granted", "crashed"], "2"),
         (CrashPoint::AfterSend, "1", &["crash_armed", "lease_granted", "crashed"], "2"),
     ];
-    for (at, answer, events, next) in cases {
+    for (at, response, events, next) in cases {
         let mut lease = lease();
         let armed = ControlReply::CrashArmed { at };
         assert_eq!(lease.control(0, crash(at, false)), armed);
-        assert_eq!(lease.acquire(10, "A"), answer, "{at:?}");
+        assert_eq!(lease.acquire(10, "A"), response, "{at:?}");
         assert_eq!(kinds(&lease.log), events, "{at:?}");
         assert_eq!(lease.disk.1.is_some(), next == "2", "{at:?}: what is on disk");
         assert_eq!(lease.acquire(200, "B"), next, "{at:?}");
@@ -172,10 +172,10 @@ fn a_crash_loses_and_keeps_what_its_point_says() {
 }
 
 #[test]
-fn an_armed_crash_is_used_up_by_one_request() {
+fn an_armed_crash_triggers_on_exactly_one_request() {
     let mut lease = lease();
     lease.control(0, crash(CrashPoint::AfterPersist, false));
-    // The alarm does not use it up: it waits for a request.
+    // Only a request triggers the crash, not the alarm.
     assert!(lease.alarm(1).crash.is_none());
     assert_eq!(lease.acquire(10, "A"), "crashed");
     assert_eq!(lease.acquire(200, "B"), "2");
@@ -185,7 +185,7 @@ fn an_armed_crash_is_used_up_by_one_request() {
 }
 
 #[test]
-fn a_start_is_in_the_log_even_if_the_step_after_it_is_lost() {
+fn a_restart_is_logged_even_if_the_next_step_is_lost() {
     let mut lease = lease();
     assert_eq!(lease.control(0, crash(CrashPoint::Now, false)), ControlReply::Crashed);
     lease.control(1, crash(CrashPoint::BeforePersist, false));
@@ -197,7 +197,7 @@ fn a_start_is_in_the_log_even_if_the_step_after_it_is_lost() {
 }
 
 #[test]
-fn what_is_down_stays_down_until_it_is_restarted() {
+fn a_down_object_stays_down_until_it_is_restarted() {
     let mut lease = lease();
     assert_eq!(lease.acquire(0, "A"), "1");
     lease.control(10, crash(CrashPoint::Now, true));
@@ -209,8 +209,8 @@ fn what_is_down_stays_down_until_it_is_restarted() {
     };
     assert_eq!((stays_down, incarnation), (true, 1));
     let (before, n_events) = (lease.host.record().clone(), lease.log.len());
-    for act in [crash(CrashPoint::Now, false), alarm(AlarmAction::Fire)] {
-        let ControlReply::Refused { reason } = lease.control(105, act) else {
+    for command in [crash(CrashPoint::Now, false), alarm(AlarmAction::Fire)] {
+        let ControlReply::Refused { reason } = lease.control(105, command) else {
             panic!("it is down")
         };
         assert_eq!(reason, "the Durable Object is down: restart it first");
@@ -218,14 +218,14 @@ fn what_is_down_stays_down_until_it_is_restarted() {
     }
     let restarted = ControlReply::Restarted { incarnation: 2 };
     assert_eq!(lease.control(110, Control::Restart), restarted);
-    assert_eq!(lease.host.alarm_at_ms(), Some(100), "overdue, so it rings at once");
+    assert_eq!(lease.host.alarm_at_ms(), Some(100), "an overdue alarm fires immediately");
     assert_eq!(lease.control(111, Control::Restart), ControlReply::AlreadyRunning);
     assert_eq!(lease.acquire(120, "B"), "2");
     check_order(&lease.log);
 }
 
 #[test]
-fn restarting_what_has_just_crashed_is_its_start() {
+fn each_crash_is_followed_by_one_restart() {
     let mut lease = lease();
     lease.control(0, crash(CrashPoint::Now, false));
     assert_eq!(lease.control(1, Control::Restart), ControlReply::Restarted { incarnation: 2 });
@@ -233,7 +233,7 @@ fn restarting_what_has_just_crashed_is_its_start() {
     assert_eq!(kinds(&lease.log), ["crashed", "restarted", "lease_granted"]);
     lease.control(3, crash(CrashPoint::Now, false));
     lease.control(4, crash(CrashPoint::Now, false));
-    assert_eq!(kinds(&lease.log[3..]), ["crashed", "restarted", "crashed"], "one of each life");
+    assert_eq!(kinds(&lease.log[3..]), ["crashed", "restarted", "crashed"], "one per incarnation");
 }
 
 #[test]
@@ -248,9 +248,9 @@ fn an_unreachable_object_never_sees_the_request() {
     assert_eq!(lease.acquire(1, "A"), "unreachable");
     assert_eq!(lease.acquire(2, "B"), "1", "another client gets through");
     assert_eq!(lease.acquire(200, "A"), "unreachable");
-    assert_eq!(lease.disk.0.faults.len(), 1, "used up, on disk too");
+    assert_eq!(lease.disk.0.faults.len(), 1, "the consumed fault is removed from storage");
     assert_eq!(lease.acquire(300, "A"), "2");
-    assert_eq!(lease.log.len(), n_events + 3, "nothing recorded of what never arrived");
+    assert_eq!(lease.log.len(), n_events + 3, "blocked requests are not logged");
 
     let all = vec![fault("*", None, FaultAction::Unreachable, None)];
     lease.control(400, Control::Faults(all));
@@ -262,7 +262,7 @@ fn an_unreachable_object_never_sees_the_request() {
 }
 
 #[test]
-fn one_more_fault_leaves_the_others_and_brings_back_none() {
+fn adding_a_fault_keeps_active_faults_but_not_consumed_ones() {
     let mut lease = lease();
     let once = |from| fault("*", Some(from), FaultAction::Unreachable, Some(1));
     lease.control(0, Control::AddFault(once("A")));
@@ -276,7 +276,7 @@ fn one_more_fault_leaves_the_others_and_brings_back_none() {
 }
 
 #[test]
-fn a_crash_waits_for_a_request_that_arrives() {
+fn a_blocked_request_does_not_trigger_an_armed_crash() {
     let mut lease = lease();
     let once = vec![fault("*", None, FaultAction::Unreachable, Some(1))];
     lease.control(0, Control::Faults(once));
@@ -286,17 +286,17 @@ fn a_crash_waits_for_a_request_that_arrives() {
 }
 
 #[test]
-fn faults_that_make_no_sense_are_refused() {
+fn invalid_faults_are_rejected() {
     let mut lease = lease();
     let many = vec![fault("*", None, FaultAction::Unreachable, None); FAULTS_MAX + 1];
-    assert_eq!(lease.refused(Control::Faults(many)), "at most 16 faults at once");
+    assert_eq!(lease.rejection(Control::Faults(many)), "at most 16 faults at once");
     let never = vec![fault("*", None, FaultAction::Unreachable, Some(0))];
-    assert_eq!(lease.refused(Control::Faults(never)), "`times` must be at least 1");
+    assert_eq!(lease.rejection(Control::Faults(never)), "`times` must be at least 1");
 }
 
 #[test]
-fn the_second_half_of_a_write_waits() {
-    let mut resource = torn_resource();
+fn slow_store_delays_the_second_half_of_a_write() {
+    let mut resource = non_atomic_resource();
     let slow = vec![fault("write", None, FaultAction::SlowStore, Some(1))];
     resource.control(0, Control::Faults(slow));
     let first = resource.write(1, 1);
@@ -306,20 +306,20 @@ fn the_second_half_of_a_write_waits() {
     assert_eq!((slow_ms, second.deferred.map(|(ms, _)| ms)), (500, Some(STORE_DELAY_MS)));
     let request = Label::try_from("A.1").expect("a request");
     let turn = resource.host.deferred(501, Some(&request), input);
-    let turn = resource.carry_out(turn);
+    let turn = resource.execute(turn);
     assert_eq!(turn.reply, Some(FenceReply::Applied { version: 1 }));
     let last = resource.log.last().expect("an event");
     assert_eq!((last.at_ms, last.request.as_ref()), (501, Some(&request)));
-    assert!(last.record.is_some(), "the last event of a step bears the record");
+    assert!(last.record.is_some(), "the last event of a step carries the record");
     check_order(&resource.log);
 }
 
 #[test]
-fn a_crash_between_the_halves_keeps_the_first() {
+fn a_crash_mid_write_keeps_only_a_persisted_high_water_mark() {
     for (at, high_water_mark) in
         [(CrashPoint::BeforePersist, None), (CrashPoint::AfterPersist, Some(5))]
     {
-        let mut resource = torn_resource();
+        let mut resource = non_atomic_resource();
         resource.control(0, crash(at, false));
         let turn = resource.write(1, 5);
         assert!(turn.deferred.is_none() && turn.reply.is_none(), "{at:?}");
@@ -330,7 +330,7 @@ fn a_crash_between_the_halves_keeps_the_first() {
 }
 
 #[test]
-fn a_moved_clock_moves_the_machine_and_its_alarm() {
+fn clock_skew_shifts_the_state_machine_and_its_alarm() {
     let mut lease = lease();
     assert_eq!(lease.control(1_000, clock(500)), ControlReply::ClockSet { offset_ms: 500 });
     assert_eq!(lease.acquire(1_000, "A"), "1");
@@ -341,20 +341,20 @@ fn a_moved_clock_moves_the_machine_and_its_alarm() {
     assert_eq!((granted.at_ms, clock_ms, expires_at_ms), (1_000, 1_500, 1_600));
     assert_eq!(lease.host.alarm_at_ms(), Some(1_100), "by the real clock");
     lease.control(1_010, clock(-500));
-    assert_eq!(lease.host.alarm_at_ms(), Some(1_100), "what was left is left");
+    assert_eq!(lease.host.alarm_at_ms(), Some(1_100), "the remaining time is preserved");
     assert_eq!(lease.acquire(1_099, "B"), "refused");
     assert_eq!(lease.acquire(1_100, "B"), "2");
-    // Put right, and ahead in the same moment: only the second looks like a sleep.
+    // This jump corrects a slow clock and then runs 40 ms ahead. Only the 40 ms count as elapsed.
     lease.control(1_110, clock(40));
     assert_eq!(lease.host.alarm_at_ms(), Some(1_160));
     assert_eq!(lease.acquire(1_159, "C"), "refused");
-    // Nor does a clock that is far off leave the range of a time.
+    // An extreme offset does not overflow the clock.
     lease.control(1_159, clock(-31_536_000_000));
     assert_eq!(lease.acquire(1_159, "C"), "3");
 }
 
 #[test]
-fn the_alarm_is_heard_when_it_changes_something() {
+fn an_alarm_is_logged_only_if_it_changes_something() {
     let mut lease = lease();
     assert_eq!(lease.host.alarm_at_ms(), None);
     lease.acquire(0, "A");
@@ -364,13 +364,13 @@ fn the_alarm_is_heard_when_it_changes_something() {
     assert!(early.events.is_empty() && early.record.is_none() && !early.host_changed);
     assert_eq!(*lease.host.record(), before, "an alarm that is early leaves no trace");
     assert_eq!(kinds(&lease.alarm(100).events), ["alarm_fired", "lease_expired"]);
-    assert!(lease.alarm(100).events.is_empty(), "twice does no harm");
+    assert!(lease.alarm(100).events.is_empty(), "a duplicate alarm is harmless");
     assert_eq!(lease.host.alarm_at_ms(), None);
     check_order(&lease.log);
 }
 
 #[test]
-fn an_alarm_can_be_held_and_rung_by_hand() {
+fn an_alarm_can_be_suspended_and_fired_manually() {
     let mut lease = lease();
     lease.acquire(0, "A");
     let suppress = alarm(AlarmAction::Suppress);
@@ -379,16 +379,16 @@ fn an_alarm_can_be_held_and_rung_by_hand() {
     assert!(lease.alarm(100).events.is_empty());
     let n_events = lease.log.len();
     assert_eq!(lease.control(50, alarm(AlarmAction::Fire)), ControlReply::AlarmFired);
-    assert_eq!(kinds(&lease.log[n_events..]), ["alarm_fired"], "though it changed nothing");
+    assert_eq!(kinds(&lease.log[n_events..]), ["alarm_fired"], "a manual alarm is always logged");
     assert_eq!(lease.control(101, alarm(AlarmAction::Fire)), ControlReply::AlarmFired);
     assert_eq!(kinds(&lease.log[n_events + 1..]), ["alarm_fired", "lease_expired"]);
     lease.acquire(200, "A");
     assert_eq!(lease.control(400, alarm(AlarmAction::Resume)), ControlReply::AlarmResumed);
-    assert_eq!(lease.host.alarm_at_ms(), Some(300), "overdue, so it rings at once");
+    assert_eq!(lease.host.alarm_at_ms(), Some(300), "an overdue alarm fires immediately");
 }
 
 #[test]
-fn the_alarm_too_starts_what_has_crashed() {
+fn the_alarm_restarts_a_crashed_object() {
     let mut lease = lease();
     lease.acquire(0, "A");
     lease.control(10, crash(CrashPoint::Now, false));
@@ -401,7 +401,7 @@ fn with_tracing_off_everything_works_and_nothing_is_recorded() {
     let mut lease: Lease = Shell::new(LeaseRules::repaired(), false);
     let before = lease.host.record().clone();
     assert_eq!(lease.acquire(0, "A"), "1");
-    assert_eq!(*lease.host.record(), before, "no row of the host is written for a request");
+    assert_eq!(*lease.host.record(), before, "a request does not change the host's record");
     lease.control(1, crash(CrashPoint::BeforePersist, false));
     assert_eq!(lease.acquire(200, "B"), "crashed");
     assert_eq!(lease.acquire(201, "B"), "2");
@@ -414,7 +414,7 @@ fn with_tracing_off_everything_works_and_nothing_is_recorded() {
 }
 
 #[test]
-fn rules_change_in_the_host_and_in_its_machine() {
+fn a_rule_change_reaches_the_state_machine_and_survives_a_crash() {
     let mut lease = lease();
     lease.acquire(0, "A");
     let set = BTreeMap::from([("holder_has_nonce".to_owned(), RuleValue::Switch(false))]);
@@ -424,16 +424,16 @@ fn rules_change_in_the_host_and_in_its_machine() {
     };
     assert_eq!(rules["holder_has_nonce"], RuleValue::Switch(false));
     assert_eq!(rules.len(), LeaseRules::repaired().entries().len());
-    assert_eq!(lease.acquire(2, "A"), "2", "names are enough now");
+    assert_eq!(lease.acquire(2, "A"), "2", "the holder's name now suffices");
     lease.control(3, crash(CrashPoint::Now, false));
-    assert_eq!(lease.acquire(4, "A"), "3", "and after a crash");
+    assert_eq!(lease.acquire(4, "A"), "3", "the change survives a crash");
     let set = BTreeMap::from([("no_such_rule".to_owned(), RuleValue::Switch(false))]);
-    let why = lease.refused(Control::Rules(RulesUpdate { preset: None, set }));
+    let why = lease.rejection(Control::Rules(RulesUpdate { preset: None, set }));
     assert!(why.contains("no_such_rule") && why.contains("fifo_queue"), "{why}");
 }
 
 #[test]
-fn order_survives_every_crash() {
+fn events_stay_ordered_across_every_crash_point() {
     let mut lease = lease();
     for round in 0..40_u64 {
         let now_ms = round * 1_000;
@@ -445,7 +445,7 @@ fn order_survives_every_crash() {
         lease.acquire(now_ms + 600, "B");
     }
     check_order(&lease.log);
-    assert!(lease.log.len() > 200, "enough to tell: {}", lease.log.len());
+    assert!(lease.log.len() > 200, "too few events: {}", lease.log.len());
     let crashes = lease.log.iter().filter(|event| matches!(event.kind, TraceKind::Crashed { .. }));
     let starts = lease.log.iter().filter(|event| matches!(event.kind, TraceKind::Restarted { .. }));
     assert_eq!((crashes.count(), starts.count()), (40, 40));
@@ -453,7 +453,7 @@ fn order_survives_every_crash() {
 }
 
 #[test]
-fn an_event_comes_after_what_its_request_knew() {
+fn the_lamport_clock_advances_past_the_senders() {
     let mut lease = lease();
     let envelope = Envelope { lamport: 50, ..Envelope::default() };
     let input = LeaseInput::Release(crate::lease::Release { token: 9.try_into().expect("one") });
@@ -462,37 +462,37 @@ fn an_event_comes_after_what_its_request_knew() {
 }
 
 #[test]
-fn the_last_event_of_a_step_bears_the_record() {
+fn the_last_event_of_a_step_carries_the_record() {
     let mut lease = lease();
     lease.acquire(0, "A");
     let turn = lease.alarm(100);
-    let bears: Vec<_> = turn.events.iter().map(|event| event.record.is_some()).collect();
-    assert_eq!(bears, [false, true]);
+    let has_record: Vec<_> = turn.events.iter().map(|event| event.record.is_some()).collect();
+    assert_eq!(has_record, [false, true]);
     let Some(ObjectRecord::Lease(record)) = &turn.events[1].record else { panic!("a lease") };
     assert_eq!(Some(record), turn.record.as_ref());
     lease.acquire(200, "A");
     lease.acquire(210, "B");
-    assert!(lease.log.last().expect("a refusal").record.is_none(), "a refusal changed nothing");
+    assert!(lease.log.last().expect("a rejection").record.is_none(), "a rejection changes nothing");
 }
 
 #[test]
-fn the_hosts_own_record_and_envelope_survive_json() {
+fn the_host_record_and_envelope_round_trip_through_json() {
     let mut lease = lease();
     lease.control(0, crash(CrashPoint::AfterSend, true));
     lease.control(0, clock(-7));
-    let few = vec![fault("*", Some("A"), FaultAction::Unreachable, Some(3))];
-    lease.control(0, Control::Faults(few));
+    let faults = vec![fault("*", Some("A"), FaultAction::Unreachable, Some(3))];
+    lease.control(0, Control::Faults(faults));
     let record = lease.host.record().clone();
     let json = serde_json::to_string(&record).expect("a record is JSON");
-    let back: HostRecord<LeaseRules> = serde_json::from_str(&json).expect("and back");
+    let back: HostRecord<LeaseRules> = serde_json::from_str(&json).expect("a valid record");
     assert_eq!(back, record);
-    let empty: Envelope = serde_json::from_str("{}").expect("curl sends none");
+    let empty: Envelope = serde_json::from_str("{}").expect("every field is optional");
     assert_eq!(empty, Envelope::default());
     assert_eq!(lease.host.node().object_kind(), Some(ObjectKind::Lease));
 }
 
 #[test]
-fn an_envelope_is_a_header_in_ascii_and_still_the_same() {
+fn an_envelope_round_trips_through_an_ascii_header() {
     let name = |text: &str| Label::try_from(text).expect("a label");
     let event = TraceEvent {
         seq: 0,
@@ -506,28 +506,28 @@ fn an_envelope_is_a_header_in_ascii_and_still_the_same() {
         record: None,
         changes: None,
     };
-    let whole = Envelope {
+    let full = Envelope {
         lamport: 7,
         request: Some(name("A.1.2")),
         from: Some(name("A")),
         events: vec![event],
         ..Envelope::default()
     };
-    for envelope in [whole, Envelope::default()] {
+    for envelope in [full, Envelope::default()] {
         let header = envelope.to_header();
-        assert!(header.bytes().all(|letter| matches!(letter, b' '..=b'~')), "{header}");
+        assert!(header.bytes().all(|byte| matches!(byte, b' '..=b'~')), "{header}");
         assert_eq!(serde_json::from_str::<Envelope>(&header).expect("an envelope"), envelope);
     }
 }
 
 #[test]
-fn an_object_that_was_stored_before_a_rule_existed_goes_on_without_it() {
+fn a_rule_missing_from_a_stored_record_defaults_to_off() {
     fn check<R: Rules>() {
         let record = HostRecord::new(R::repaired(), true);
         for (rule, _) in R::repaired().entries() {
             let mut stored = serde_json::to_value(&record).expect("a record is JSON");
             stored["rules"].as_object_mut().expect("rules by name").remove(rule);
-            // The guard of a fence is a word, and was there from the beginning.
+            // `guard` has no default, because every release has stored it.
             let Ok(read) = serde_json::from_value::<HostRecord<R>>(stored) else {
                 assert_eq!(rule, "guard");
                 continue;

@@ -46,7 +46,7 @@ impl Envelope {
         let mut header = String::with_capacity(json.len());
         for unit in json.encode_utf16() {
             match u8::try_from(unit) {
-                Ok(letter @ b' '..=b'~') => header.push(letter.into()),
+                Ok(byte @ b' '..=b'~') => header.push(byte.into()),
                 _ => header += &format!("\\u{unit:04x}"),
             }
         }

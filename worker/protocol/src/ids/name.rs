@@ -1,6 +1,6 @@
-//! Names of objects, and the words of callers.
+//! Object names and client-chosen identifiers.
 //!
-//! Invariant: each is short enough and of letters that need no escaping, in a URL as in a
+//! Invariant: each has a bounded length and only characters that need no escaping in a URL or a
 //! log, so that it has one spelling.
 
 use core::fmt;
@@ -9,12 +9,12 @@ use serde::{Deserialize, Serialize};
 
 use super::NAME_LENGTH_MAX;
 
-/// Why a name was refused.
+/// Why a name was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadName {
-    /// What was given, cut to 80 characters.
+    /// The rejected input, truncated to 80 characters.
     pub given: String,
-    /// What may be used instead.
+    /// A description of the valid names.
     pub allowed: &'static str,
 }
 
@@ -109,29 +109,29 @@ impl Name {
 }
 
 impl Label {
-    /// How long one is that stands for something longer. The name of a request begins with its
-    /// sender's, and is a label like any other.
-    const SHORT: usize = 32;
+    /// The maximum length of a shortened label. A request ID starts with its sender's label, and
+    /// must itself fit in a label.
+    const SHORT_LENGTH_MAX: usize = 32;
 
-    /// What stands for an identity that somebody else has chosen, such as the name of a host with a
-    /// UUID: the end tells two of them apart. Nothing for nobody.
+    /// Derives a label from an external identity, such as a hostname with a UUID. A long identity
+    /// keeps its start and its end, which is usually the unique part. `None` if it is empty.
     pub fn short_for(identity: &str) -> Option<Self> {
-        let letter = |letter: char| {
-            let is_allowed = letter.is_ascii_alphanumeric() || "-_.:".contains(letter);
-            if is_allowed { letter } else { '-' }
+        let sanitize = |c: char| {
+            let is_allowed = c.is_ascii_alphanumeric() || "-_.:".contains(c);
+            if is_allowed { c } else { '-' }
         };
-        let letters: Vec<char> = identity.chars().map(letter).collect();
-        let (n, half) = (letters.len(), Self::SHORT / 2);
-        let text: String = if n <= Self::SHORT {
-            letters.iter().collect()
+        let chars: Vec<char> = identity.chars().map(sanitize).collect();
+        let (n, half) = (chars.len(), Self::SHORT_LENGTH_MAX / 2);
+        let text: String = if n <= Self::SHORT_LENGTH_MAX {
+            chars.iter().collect()
         } else {
-            letters[..half - 1].iter().chain(&[':']).chain(&letters[n - half..]).collect()
+            chars[..half - 1].iter().chain(&[':']).chain(&chars[n - half..]).collect()
         };
         Self::try_from(text).ok()
     }
 }
 
-/// Every character of a name may stand in a label.
+/// Every valid name is also a valid label.
 impl From<&Name> for Label {
     fn from(name: &Name) -> Self {
         Self(name.0.clone())
@@ -149,11 +149,11 @@ mod tests {
         assert_eq!(short("host 1_ü").as_deref(), Some("host-1_-"));
         assert_eq!(short(""), None);
         let uuid = "_3f0c2c5e-6a0d-4d7b-9f5e-0123456789ab";
-        let (one, two) =
+        let (first, second) =
             (format!("operator-7c9f8d6b5a-x{uuid}"), format!("operator-7c9f8d6b5a-x{uuid}c"));
-        let one = short(&one).expect("a label");
-        assert_eq!((one.len(), one.as_str()), (32, "operator-7c9f8d:f5e-0123456789ab"));
-        assert_ne!(Some(one), short(&two));
+        let first = short(&first).expect("a label");
+        assert_eq!((first.len(), first.as_str()), (32, "operator-7c9f8d:f5e-0123456789ab"));
+        assert_ne!(Some(first), short(&second));
     }
 
     #[test]

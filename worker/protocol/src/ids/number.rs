@@ -1,6 +1,6 @@
-//! Numbers with a range: tokens, times, counts and values.
+//! Range-checked integers: tokens, times, counts and values.
 //!
-//! Invariant: each of them is one that JSON and JavaScript carry without rounding.
+//! Invariant: each is a safe integer, which JSON and JavaScript represent without rounding.
 
 use core::fmt;
 
@@ -9,8 +9,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use super::MAX_SAFE_INTEGER;
 
-/// Reads a whole number from a range. JSON has one kind of number, so `1000.0` and `1e3` are
-/// whole, too.
+/// Deserializes an integer within a range. JSON has only one number type, so `1000.0` and `1e3`
+/// count as integers.
 struct WholeNumber {
     min: i64,
     max: i64,
@@ -146,8 +146,8 @@ impl From<OperationCount> for Value {
 }
 
 impl TtlMs {
-    /// As a person says it: `2 s`, `1.5 s`, `10 min`, `1 h`.
-    pub fn in_words(self) -> String {
+    /// Formats the TTL for display: `2 s`, `1.5 s`, `10 min`, `1 h`.
+    pub fn in_words/*=>to_display_string*/(self) -> String {
         match self.get() {
             ms if ms.is_multiple_of(3_600_000) => format!("{} h", ms / 3_600_000),
             ms if ms.is_multiple_of(60_000) => format!("{} min", ms / 60_000),
@@ -162,10 +162,10 @@ bounded_integer!(
     VoteWithinMs, u64, "u64", 100, 600_000
 );
 
-/// Why a number was refused.
+/// Why a number was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OutOfRange {
-    /// What was given.
+    /// The rejected number.
     pub value: i128,
     /// The smallest number allowed.
     pub min: i128,
@@ -188,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_that_would_be_rounded_are_refused() {
+    fn numbers_that_would_be_rounded_are_rejected() {
         assert!(FencingToken::try_from(MAX_SAFE_INTEGER).is_ok());
         assert!(FencingToken::try_from(MAX_SAFE_INTEGER + 1).is_err());
         for bad in ["1.5", "-1", "\"1\"", "null", "1e300", "9007199254740992"] {
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_whole_number_may_be_written_as_json_likes() {
+    fn integers_are_accepted_in_any_json_notation() {
         for whole in ["1000", "1000.0", "1e3", "0.1e4"] {
             let ttl: TtlMs = serde_json::from_str(whole).expect(whole);
             assert_eq!(ttl.get(), 1000, "{whole}");
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ttl_is_said_in_the_largest_unit_that_fits() {
+    fn a_ttl_is_displayed_in_the_largest_unit_that_fits() {
         let cases = [
             (100, "100 ms"),
             (1000, "1 s"),
@@ -220,8 +220,8 @@ mod tests {
             (90_000, "90 s"),
             (3_600_000, "1 h"),
         ];
-        for (ms, words) in cases {
-            assert_eq!(TtlMs::try_from(ms).expect("a ttl").in_words(), words);
+        for (ms, expected) in cases {
+            assert_eq!(TtlMs::try_from(ms).expect("a ttl").in_words(), expected);
         }
     }
 }

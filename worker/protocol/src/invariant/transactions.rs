@@ -8,12 +8,12 @@ use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 
 /// A violated invariant and its description.
-pub(super) type Broken = (Invariant, String);
+pub(super) type Finding = (Invariant, String);
 
 /// Each transaction's state, reconstructed from the log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Transactions {
-    known: BTreeMap<Name, Transaction>,
+    by_name: BTreeMap<Name, Transaction>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -23,45 +23,48 @@ struct Transaction {
     /// The amount that each participant last prepared.
     prepared: BTreeMap<Name, i64>,
     /// The participants that are in doubt.
-    waiting: BTreeSet<Name>,
+    in_doubt: BTreeSet<Name>,
     committed: BTreeMap<Name, i64>,
     aborted: BTreeSet<Name>,
     decision: Option<Decision>,
-    told: BTreeSet<String>,
+    /// The outcomes that callers have received.
+    reported_outcomes: BTreeSet<String>,
     done: bool,
+    /// Whether a violation of agreement has been reported for the current decision.
     is_split: bool,
+    /// Whether a violation of money conservation has been reported.
     has_lost_money: bool,
     /// Whether the coordinator has finished or has an alarm set.
-    goes_on: bool,
+    can_progress: bool,
 }
 
 impl Transactions {
-    pub(super) fn observe(&mut self, event: &TraceEvent) -> Vec<Broken> {
+    pub(super) fn observe(&mut self, event: &TraceEvent) -> Vec<Finding> {
         match &event.node {
-            NodeId::Object(ObjectKind::Account, account) => self.at_account(account, &event.kind),
+            NodeId::Object(ObjectKind::Account, account) => self.observe_participant(account, &event.kind),
             NodeId::Object(ObjectKind::Transaction, name) => {
-                let transaction = self.known.entry(name.clone()).or_default();
+                let transaction = self.by_name.entry(name.clone()).or_default();
                 if let Some(ObjectRecord::Transaction(record)) = &event.record {
-                    transaction.goes_on =
+                    transaction.can_progress =
                         record.phase.is_over() || record.next_attempt_at_ms.is_some();
                 }
-                transaction.at_coordinator(name, &event.kind)
+                transaction.observe_coordinator(name, &event.kind)
             }
             _ => Vec::new(),
         }
     }
 
-    fn at_account(&mut self, account: &Name, kind: &TraceKind) -> Vec<Broken> {
+    fn observe_participant(&mut self, account: &Name, kind: &TraceKind) -> Vec<Finding> {
         let (name, decision) = match kind {
             TraceKind::Crashed { storage: Some(Storage::Lost), .. } => {
                 // The participant has lost its reservations.
-                for transaction in self.known.values_mut() {
-                    transaction.waiting.remove(account);
+                for transaction in self.by_name.values_mut() {
+                    transaction.in_doubt.remove(account);
                 }
                 return Vec::new();
             }
             TraceKind::Prepared { transaction, delta, .. } => {
-                let txn = self.known.entry(transaction.clone()).or_default();
+                let txn = self.by_name.entry(transaction.clone()).or_default();
                 return txn.prepare(transaction, account, *delta);
             }
             TraceKind::HoldCommitted { transaction, .. } => (transaction, Decision::Commit),
@@ -69,39 +72,39 @@ impl Transactions {
             | TraceKind::TombstoneLeft { transaction } => (transaction, Decision::Abort),
             _ => return Vec::new(),
         };
-        let txn = self.known.entry(name.clone()).or_default();
-        txn.waiting.remove(account);
-        let mut broken = Vec::new();
+        let txn = self.by_name.entry(name.clone()).or_default();
+        txn.in_doubt.remove(account);
+        let mut findings = Vec::new();
         match (decision, kind) {
             (Decision::Commit, TraceKind::HoldCommitted { delta, balance, .. }) => {
                 txn.committed.insert(account.clone(), *delta);
-                broken.extend(txn.other_leg(name, account, *delta));
+                findings.extend(txn.check_amount(name, account, *delta));
                 if *balance < 0 {
                     let sentence = format!(
                         "Account `{account}` is overdrawn by ${} after transaction `{name}`.",
                         balance.unsigned_abs()
                     );
-                    broken.push((Invariant::NoOverdraft, sentence));
+                    findings.push((Invariant::NoOverdraft, sentence));
                 }
             }
             _ => {
                 txn.aborted.insert(account.clone());
             }
         }
-        broken.extend(txn.split(name));
-        broken.extend(txn.lost_money(name));
-        broken
+        findings.extend(txn.check_agreement(name));
+        findings.extend(txn.check_conservation(name));
+        findings
     }
 }
 
 impl Transaction {
-    fn prepare(&mut self, name: &Name, account: &Name, delta: i64) -> Vec<Broken> {
+    fn prepare(&mut self, name: &Name, account: &Name, delta: i64) -> Vec<Finding> {
         self.prepared.insert(account.clone(), delta);
         let is_over = self.committed.contains_key(account) || self.aborted.contains(account);
         if is_over {
             return Vec::new();
         }
-        self.waiting.insert(account.clone());
+        self.in_doubt.insert(account.clone());
         if !self.done {
             return Vec::new();
         }
@@ -111,7 +114,7 @@ impl Transaction {
         vec![(Invariant::NothingLeftPrepared, sentence)]
     }
 
-    fn at_coordinator(&mut self, name: &Name, kind: &TraceKind) -> Vec<Broken> {
+    fn observe_coordinator(&mut self, name: &Name, kind: &TraceKind) -> Vec<Finding> {
         match kind {
             TraceKind::PreparingRecorded { legs, .. } => {
                 self.legs = legs.iter().map(|leg| (leg.account.clone(), leg.delta.get())).collect();
@@ -120,21 +123,21 @@ impl Transaction {
             }
             TraceKind::DecisionRecorded { decision, .. } => self.decide(name, *decision),
             TraceKind::TransactionDone { decision } => {
-                let mut broken = self.change(name, *decision);
+                let mut findings = self.record_decision(name, *decision);
                 self.done = true;
-                if let Some(account) = self.waiting.first() {
+                if let Some(account) = self.in_doubt.first() {
                     let sentence = format!(
                         "Transaction `{name}` has ended, but participant `{account}` is still \
                          prepared."
                     );
-                    broken.push((Invariant::NothingLeftPrepared, sentence));
+                    findings.push((Invariant::NothingLeftPrepared, sentence));
                 }
-                broken.extend(self.split(name));
-                broken.extend(self.lost_money(name));
-                broken
+                findings.extend(self.check_agreement(name));
+                findings.extend(self.check_conservation(name));
+                findings
             }
-            TraceKind::Crashed { .. } if !self.goes_on && !self.waiting.is_empty() => {
-                let stuck: Vec<&str> = self.waiting.iter().map(Name::as_str).collect();
+            TraceKind::Crashed { .. } if !self.can_progress && !self.in_doubt.is_empty() => {
+                let stuck: Vec<&str> = self.in_doubt.iter().map(Name::as_str).collect();
                 let (role, stuck) = (
                     if stuck.len() == 1 { "participant" } else { "participants" },
                     stuck.join("` and `"),
@@ -146,8 +149,8 @@ impl Transaction {
                 vec![(Invariant::NobodyStuck, sentence)]
             }
             TraceKind::OutcomeTold { outcome } => {
-                let is_other = self.told.iter().any(|other| other != outcome);
-                if !self.told.insert(outcome.clone()) || !is_other {
+                let is_other = self.reported_outcomes.iter().any(|other| other != outcome);
+                if !self.reported_outcomes.insert(outcome.clone()) || !is_other {
                     return Vec::new();
                 }
                 let sentence =
@@ -158,8 +161,8 @@ impl Transaction {
         }
     }
 
-    fn decide(&mut self, name: &Name, decision: Decision) -> Vec<Broken> {
-        let mut broken = self.change(name, decision);
+    fn decide(&mut self, name: &Name, decision: Decision) -> Vec<Finding> {
+        let mut findings = self.record_decision(name, decision);
         let has_not_prepared =
             |(account, delta): &&(Name, i64)| self.prepared.get(account) != Some(delta);
         if let (Decision::Commit, Some((account, delta))) =
@@ -169,14 +172,14 @@ impl Transaction {
                 "Transaction `{name}` committed, but participant `{account}` never prepared {}.",
                 signed_dollars(*delta)
             );
-            broken.push((Invariant::Validity, sentence));
+            findings.push((Invariant::Validity, sentence));
         }
-        broken.extend(self.split(name));
-        broken
+        findings.extend(self.check_agreement(name));
+        findings
     }
 
     /// Records a decision and checks stability.
-    fn change(&mut self, name: &Name, decision: Decision) -> Vec<Broken> {
+    fn record_decision(&mut self, name: &Name, decision: Decision) -> Vec<Finding> {
         let before = self.decision.replace(decision);
         let Some(before) = before.filter(|before| *before != decision) else { return Vec::new() };
         self.is_split = false;
@@ -186,22 +189,22 @@ impl Transaction {
     }
 
     /// Checks agreement among the participants and with the coordinator.
-    fn split(&mut self, name: &Name) -> Option<Broken> {
+    fn check_agreement(&mut self, name: &Name) -> Option<Finding> {
         let committed = self.committed.keys().next();
         let aborted = self.aborted.first();
         let sentence = match (committed, aborted, self.decision) {
-            (Some(one), Some(other), _) => format!(
-                "Participant `{one}` committed transaction `{name}`, but `{other}` aborted it."
+            (Some(account), Some(other), _) => format!(
+                "Participant `{account}` committed transaction `{name}`, but `{other}` aborted it."
             ),
-            (Some(one), None, Some(Decision::Abort)) => {
+            (Some(account), None, Some(Decision::Abort)) => {
                 format!(
-                    "Participant `{one}` committed transaction `{name}`, but the decision is \
+                    "Participant `{account}` committed transaction `{name}`, but the decision is \
                      ABORT."
                 )
             }
-            (None, Some(one), Some(Decision::Commit)) => {
+            (None, Some(account), Some(Decision::Commit)) => {
                 format!(
-                    "Participant `{one}` aborted transaction `{name}`, but the decision is \
+                    "Participant `{account}` aborted transaction `{name}`, but the decision is \
                      COMMIT."
                 )
             }
@@ -213,19 +216,20 @@ impl Transaction {
         Some((Invariant::Agreement, sentence))
     }
 
-    fn other_leg(&self, name: &Name, account: &Name, delta: i64) -> Option<Broken> {
+    /// Checks that a participant applied the amount that the transaction specifies.
+    fn check_amount(&self, name: &Name, account: &Name, delta: i64) -> Option<Finding> {
         let own = self.legs.iter().filter(|(other, _)| other == account);
-        let meant: i64 = own.map(|(_, delta)| delta).sum();
+        let expected: i64 = own.map(|(_, delta)| delta).sum();
         let sentence = format!(
             "Participant `{account}` applied {}, but transaction `{name}` specifies {}.",
             signed_dollars(delta),
-            signed_dollars(meant)
+            signed_dollars(expected)
         );
-        (meant != delta).then_some((Invariant::Validity, sentence))
+        (expected != delta).then_some((Invariant::Validity, sentence))
     }
 
     /// Checks that money is conserved, once every leg has finished.
-    fn lost_money(&mut self, name: &Name) -> Option<Broken> {
+    fn check_conservation(&mut self, name: &Name) -> Option<Finding> {
         let has_ended =
             |account: &Name| self.committed.contains_key(account) || self.aborted.contains(account);
         let is_over = self.done || self.legs.iter().all(|(account, _)| has_ended(account));

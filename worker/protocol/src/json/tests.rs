@@ -60,7 +60,7 @@ fn a_tagged_enum_accepts_any_field_order_and_unknown_fields() {
 }
 
 #[test]
-fn a_tagged_enum_names_what_is_wrong() {
+fn a_tagged_enum_reports_the_cause_of_an_error() {
     for (text, expected) in [
         ("{}", "missing field `kind`"),
         (r#"{"kind":true}"#, "expected variant identifier"),

@@ -4,13 +4,13 @@ use super::{Effect, Effects, Machine};
 
 /// Restores a state machine from `record` and runs one step. Returns its response and deferred
 /// inputs.
-pub(crate) fn step_anew<M: Machine>(
+pub(crate) fn step_anew/*=>restore_and_step*/<M: Machine>(
     record: &mut M::Record,
     rules: M::Rules,
     now_ms: u64,
     input: M::Input,
 ) -> (Option<M::Reply>, Vec<M::Input>) {
-    let asked = format!("{input:?}");
+    let input_text = format!("{input:?}");
     let mut machine = M::restore(Some(record.clone()), rules);
     let mut effects = Vec::new();
     machine.step(now_ms, input, &mut effects);
@@ -18,18 +18,18 @@ pub(crate) fn step_anew<M: Machine>(
     for (index, effect) in effects.into_iter().enumerate() {
         match effect {
             Effect::Persist(persisted) => {
-                assert_eq!(index, 0, "persisted before anybody is told: {asked}");
+                assert_eq!(index, 0, "`Persist` must be the first effect: {input_text}");
                 *record = persisted;
             }
-            Effect::Reply(answer) => reply = Some(answer),
+            Effect::Reply(response) => reply = Some(response),
             Effect::Record(..) | Effect::Keep { .. } => {}
             Effect::Send { .. } | Effect::Withdraw | Effect::Await(_) | Effect::Answer(..) => {
-                panic!("it talks to nobody and answers at once: {asked}")
+                panic!("expected no messages and no waiting callers: {input_text}")
             }
             Effect::Defer(input) | Effect::DeferFor(_, input) => deferred.push(input),
         }
     }
-    assert_eq!(machine.record(), record, "all of it persisted: {asked}");
+    assert_eq!(machine.record(), record, "every change must be persisted: {input_text}");
     (reply, deferred)
 }
 

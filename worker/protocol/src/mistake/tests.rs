@@ -1,6 +1,6 @@
 use super::*;
 
-/// `ledger/w1 {event}` lines: the node, the request and the event as JSON.
+/// The warnings for a log. Each line is a node, a request ID and the event's JSON fields.
 fn check(lines: &[(&str, &str, &str)]) -> Vec<String> {
     let mut mistakes = Mistakes::default();
     for (index, (node, request, kind)) in lines.iter().enumerate() {
@@ -10,7 +10,7 @@ fn check(lines: &[(&str, &str, &str)]) -> Vec<String> {
         );
         mistakes.observe(&serde_json::from_str(&text).expect(&text));
     }
-    mistakes.found().iter().map(|one| format!("{}: {}", one.seq, one.sentence)).collect()
+    mistakes.found().iter().map(|mistake| format!("{}: {}", mistake.seq, mistake.sentence)).collect()
 }
 
 fn granted(token: u64, holder: &str) -> String {
@@ -25,7 +25,7 @@ fn write(token: u64, value: i64, version: u64) -> String {
     )
 }
 
-fn refused(token: u64, value: i64, outcome: &str) -> String {
+fn rejected(token: u64, value: i64, outcome: &str) -> String {
     format!(
         r#""kind":"write_refused","lease":"job","token":{token},"presented":{token},"key":"n","value":{value},"high_water_mark":2,"outcome":"{outcome}""#
     )
@@ -40,31 +40,31 @@ const API: &str = "apiserver/kubernetes";
 const JOB: &str = "lease/job";
 const LOST_READ: &str =
     r#""kind":"call_disturbed","operation":"read","is_reply":true,"how":"lost""#;
-const CUT_OFF: &str =
+const UNREACHABLE_ACQUIRE: &str =
     r#""kind":"call_disturbed","operation":"acquire","is_reply":false,"how":"unreachable""#;
 
 #[test]
-fn each_mistake_has_its_verdict() {
-    let says = |lines: &[(&str, &str, &str)], expected: &str| {
+fn each_mistake_produces_its_warning() {
+    let assert_warns = |lines: &[(&str, &str, &str)], expected: &str| {
         let found = check(lines);
         assert!(found.len() == 1 && found[0].contains(expected), "{expected}: {found:?}");
     };
     let (a, b) = (granted(1, "A"), granted(2, "B"));
     let grants = [(JOB, "A.1.1", a.as_str()), (JOB, "B.1.1", b.as_str())];
-    says(&[(LEDGER, "A.1.2", &refused(1, 5, "not_claimed"))], "1: Not stored: claim");
-    let late = refused(1, 5, "fenced");
-    says(&[grants[0], grants[1], (LEDGER, "A.1.2", &late)], "`B` was granted token 2");
+    assert_warns(&[(LEDGER, "A.1.2", &rejected(1, 5, "not_claimed"))], "1: Not stored: claim");
+    let late = rejected(1, 5, "fenced");
+    assert_warns(&[grants[0], grants[1], (LEDGER, "A.1.2", &late)], "`B` was granted token 2");
     let (first, again) = (write(1, 5, 1), write(1, 5, 2));
-    says(
+    assert_warns(
         &[(LEDGER, "A.1.2", &first), (LEDGER, "A.1.3", &late)],
         "Not stored, but this grant stored the same value at event 1",
     );
-    says(
+    assert_warns(
         &[(LEDGER, "A.1.2", &first), (LEDGER, "A.1.3", &again)],
         "already stored the same value at event 1",
     );
     let newer = write(2, 7, 2);
-    says(
+    assert_warns(
         &[(LEDGER, "A.1.2", &first), (LEDGER, "B.1.3", &newer)],
         "The key was not read with token 2",
     );
@@ -74,14 +74,14 @@ fn each_mistake_has_its_verdict() {
         (LEDGER, "B.1.2", LOST_READ),
         (LEDGER, "B.1.3", &newer),
     ];
-    says(&lost, "The response to a read was lost at event 3");
-    says(&[(JOB, "A.1.1", CUT_OFF)], "did not arrive, and the lease is free");
+    assert_warns(&lost, "The response to a read was lost at event 3");
+    assert_warns(&[(JOB, "A.1.1", UNREACHABLE_ACQUIRE)], "did not arrive, and the lease is free");
 }
 
 #[test]
 fn a_former_leader_is_reported_once() {
     let (a, b) = (elected("job", "py-a", 1), elected("job", "py-b", 2));
-    let (late, newer) = (refused(1, 5, "fenced"), write(2, 7, 1));
+    let (late, newer) = (rejected(1, 5, "fenced"), write(2, 7, 1));
     let lines = [
         (API, "py-a.1.1", a.as_str()),
         (API, "py-b.1.1", b.as_str()),
@@ -89,8 +89,8 @@ fn a_former_leader_is_reported_once() {
         (LEDGER, "py-a.1.2", &late),
         (LEDGER, "py-a.1.3", &late),
     ];
-    let says = "4: A write from former leader `py-a` arrived after `py-b` took over at version 2. The resource rejected it.";
-    assert_eq!(check(&lines), [says]);
+    let expected = "4: A write from former leader `py-a` arrived after `py-b` took over at version 2. The resource rejected it.";
+    assert_eq!(check(&lines), [expected]);
 }
 
 #[test]
@@ -104,34 +104,34 @@ fn a_client_that_recovers_correctly_gets_no_warning() {
         (LEDGER, "B.1.2", plain),
         (LEDGER, "B.1.3", &newer),
     ];
-    assert_eq!(check(&own_read), [""; 0], "it has read, without showing its token");
-    let (late, granted) = (refused(1, 5, "fenced"), granted(3, "A"));
+    assert_eq!(check(&own_read), [""; 0], "a read without a token counts");
+    let (late, granted) = (rejected(1, 5, "fenced"), granted(3, "A"));
     assert_eq!(check(&[(LEDGER, "A.1.2", &late)]).len(), 1);
     assert_eq!(check(&[(LEDGER, "A.1.2", &late), (JOB, "A.1.3", &granted)]), [""; 0]);
-    assert_eq!(check(&[(JOB, "A.1.1", CUT_OFF), (JOB, "A.1.2", &granted)]), [""; 0]);
-    let doubled = [(LEDGER, "A.1.2", first.as_str()), (LEDGER, "A.1.2", late.as_str())];
-    assert_eq!(check(&doubled), [""; 0], "the network sent it twice");
+    assert_eq!(check(&[(JOB, "A.1.1", UNREACHABLE_ACQUIRE), (JOB, "A.1.2", &granted)]), [""; 0]);
+    let duplicated = [(LEDGER, "A.1.2", first.as_str()), (LEDGER, "A.1.2", late.as_str())];
+    assert_eq!(check(&duplicated), [""; 0], "the network sent it twice");
 }
 
 #[test]
 fn an_abandoned_write_is_reported() {
     let (first, granted) = (write(1, 5, 1), granted(2, "A"));
     let lost = r#""kind":"call_disturbed","operation":"write","is_reply":true,"how":"lost""#;
-    let begins = [(LEDGER, "A.1.2", first.as_str()), (LEDGER, "A.1.2", lost)];
+    let prefix = [(LEDGER, "A.1.2", first.as_str()), (LEDGER, "A.1.2", lost)];
     let next = (JOB, "A.1.3", granted.as_str());
-    let found = check(&[begins.as_slice(), &[next]].concat());
+    let found = check(&[prefix.as_slice(), &[next]].concat());
     assert!(found.len() == 1 && found[0].starts_with("1: This write was stored"), "{found:?}");
     let again = r#""kind":"write_repeated","write_id":"w","key":"n""#;
-    assert_eq!(check(&[begins.as_slice(), &[(LEDGER, "A.1.4", again), next]].concat()), [""; 0]);
+    assert_eq!(check(&[prefix.as_slice(), &[(LEDGER, "A.1.4", again), next]].concat()), [""; 0]);
 }
 
 #[test]
-fn a_round_in_the_right_order_has_no_verdict() {
+fn a_correct_round_gets_no_warning() {
     let (first, newer) = (write(1, 5, 1), write(2, 7, 2));
     let round =
         [(LEDGER, "A.1.2", first.as_str()), (LEDGER, "B.1.2", &read(2)), (LEDGER, "B.1.3", &newer)];
     assert_eq!(check(&round), [""; 0]);
-    let held = [(JOB, "A.1.1", granted(1, "A")), (JOB, "B.1.1", CUT_OFF.to_owned())];
+    let held = [(JOB, "A.1.1", granted(1, "A")), (JOB, "B.1.1", UNREACHABLE_ACQUIRE.to_owned())];
     let held: Vec<_> = held.iter().map(|(node, id, kind)| (*node, *id, kind.as_str())).collect();
     assert_eq!(check(&held), [""; 0], "another client holds the lease");
 }
@@ -142,9 +142,9 @@ fn warnings_that_depend_on_the_clients_intent_are_conditional() {
     for (second, expected) in [
         (write(2, 7, 2), "If the new value depends on the old one"),
         (write(1, 5, 2), "If this was a retry"),
-        (refused(1, 5, "fenced"), "If this was a retry"),
-        (refused(1, 5, "changed"), "If this was a retry"),
-        (refused(1, 6, "gap"), "is not the next one"),
+        (rejected(1, 5, "fenced"), "If this was a retry"),
+        (rejected(1, 5, "changed"), "If this was a retry"),
+        (rejected(1, 6, "gap"), "is not the next one"),
     ] {
         let found = check(&[(LEDGER, "A.1.1", &write(1, 5, 1)), (LEDGER, "A.1.2", &second)]);
         assert!(found.len() == 1 && found[0].contains(expected), "{expected}: {found:?}");
@@ -154,7 +154,7 @@ fn warnings_that_depend_on_the_clients_intent_are_conditional() {
 #[test]
 fn a_fenced_write_does_not_imply_a_newer_holder() {
     for (token, expected) in [(1, "is below"), (2, "equals")] {
-        let (grant, write) = (granted(token, "A"), refused(token, 5, "fenced"));
+        let (grant, write) = (granted(token, "A"), rejected(token, 5, "fenced"));
         let found = check(&[(JOB, "A.1.1", &grant), (LEDGER, "A.1.2", &write)]);
         assert!(found[0].contains(expected) && !found[0].contains("Client"), "{found:?}");
     }
@@ -182,7 +182,7 @@ fn holders_with_a_long_common_prefix_are_distinct() {
     assert_eq!((count(&[&stored, &lost], &a), count(&[&stored, &lost], &b)), (1, 0));
     let retried = r#""kind":"write_repeated","write_id":"w","key":"n""#;
     assert_eq!(count(&[&stored, &lost, retried], &a), 0);
-    let fenced = refused(1, 5, "fenced");
+    let fenced = rejected(1, 5, "fenced");
     assert_eq!((count(&[&fenced], &a), count(&[&fenced], &b)), (0, 1));
 }
 

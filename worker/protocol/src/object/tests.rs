@@ -10,7 +10,7 @@ fn body<T: DeserializeOwned>(json: &str) -> T {
     serde_json::from_str(json).unwrap_or_else(|error| panic!("{json}: {error}"))
 }
 
-/// Every request with its path and the words on its arrow.
+/// An example of every request, with its path and its diagram label.
 fn requests() -> Vec<(Request, &'static str, &'static str)> {
     let put = r#"{"op":{"type":"put","key":"k","value":5}}"#;
     let add = r#"{"op":{"type":"add","key":"k","amount":-2}}"#;
@@ -97,7 +97,7 @@ fn requests() -> Vec<(Request, &'static str, &'static str)> {
 }
 
 #[test]
-fn every_request_has_one_path_and_one_machine() {
+fn every_request_has_one_path_and_one_state_machine() {
     let requests = requests();
     for (request, path, summary) in &requests {
         let operation = request.operation();
@@ -111,12 +111,12 @@ fn every_request_has_one_path_and_one_machine() {
         }
     }
     for operation in Operation::ALL {
-        assert!(requests.iter().any(|(one, ..)| one.operation() == *operation), "{operation:?}");
+        assert!(requests.iter().any(|(request, ..)| request.operation() == *operation), "{operation:?}");
     }
 }
 
 #[test]
-fn bodies_refuse_what_they_do_not_know() {
+fn request_bodies_reject_unknown_fields() {
     for (request, path, _) in requests() {
         let mut json = serde_json::to_value(&request).expect("a request is JSON");
         assert_eq!(request.operation().deserialize(json.clone()).expect(path), request);
@@ -221,7 +221,7 @@ fn every_reply_is_tagged_with_its_outcome() {
 }
 
 #[test]
-fn members_that_would_be_passed_over_are_refused() {
+fn fields_that_would_be_ignored_are_rejected() {
     let acquire = |more: &str| {
         Request::Acquire(body(&format!(r#"{{"holder":"A","ttl_ms":2000,"wait_ms":5{more}}}"#)))
     };

@@ -160,7 +160,7 @@ fn rules(schemas: &mut Schemas) {
 }
 
 fn faults(schemas: &mut Schemas) {
-    let mut messages: BTreeSet<_> = Operation::ALL.iter().map(|one| one.as_str()).collect();
+    let mut messages: BTreeSet<_> = Operation::ALL.iter().map(|op| op.as_str()).collect();
     messages.extend(ObjectKind::ALL.into_iter().flat_map(Message::sent_to));
     let at = |filter: fn(CrashPoint) -> bool| {
         is("at", CrashPoint::ALL.iter().filter(|point| filter(**point)).collect::<Vec<_>>())

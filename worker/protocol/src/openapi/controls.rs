@@ -11,13 +11,13 @@ const OBJECT: &str = "/api/labs/{lab}/objects/{kind}/{name}";
 
 pub(super) fn controls(api: &mut Api) {
     let mut endpoints = Vec::new();
-    for word in ControlWord::ALL {
-        let route = format!("{} {OBJECT}/{}", word.method(), word.as_str());
-        let mut body = word.schema(&mut api.generator).to_value();
-        if word == ControlWord::Faults {
+    for control in ControlWord::ALL {
+        let route = format!("{} {OBJECT}/{}", control.method(), control.as_str());
+        let mut body = control.schema(&mut api.generator).to_value();
+        if control == ControlWord::Faults {
             body["maxItems"] = json!(FAULTS_MAX);
         }
-        endpoints.push(describe(word).into_endpoint(&route, body, api.schema::<ControlReply>()));
+        endpoints.push(describe(control).into_endpoint(&route, body, api.schema::<ControlReply>()));
     }
     endpoints.push(
         Endpoint::new(
@@ -33,7 +33,7 @@ pub(super) fn controls(api: &mut Api) {
         "These calls work on any object. `{kind}` is singular, such as `lease` or `resource`. \
          The valid rules, messages, actions and crash points depend on the kind; others get a \
          400.",
-        endpoints.into_iter().map(|one| one.example("{kind}/{name}", "lease/orders")).collect(),
+        endpoints.into_iter().map(|item| item.example("{kind}/{name}", "lease/orders")).collect(),
     );
 }
 
@@ -81,12 +81,12 @@ pub(super) fn delivery(api: &mut Api) {
         "Message delivery",
         "With manual delivery or a `hold` fault, messages between objects wait in the sender's \
          outbox.",
-        endpoints.into_iter().map(|one| one.example("{kind}/{name}", "transaction/t2")).collect(),
+        endpoints.into_iter().map(|item| item.example("{kind}/{name}", "transaction/t2")).collect(),
     );
 }
 
-fn describe(word: ControlWord) -> Call {
-    match word {
+fn describe(control: ControlWord) -> Call {
+    match control {
         ControlWord::Rules => Call {
             id: "set-rules",
             summary: "Set rules",

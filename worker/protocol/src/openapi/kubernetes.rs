@@ -55,7 +55,7 @@ fn leases() -> Vec<Endpoint> {
             "Get a kubeconfig",
             "Returns a kubeconfig for this lab.",
         )
-        .returns_as(200, "application/yaml", of_type("string")),
+        .returns_as(200, "application/yaml", type_schema("string")),
         write(endpoint(
             "POST",
             &collection,
@@ -95,11 +95,11 @@ fn leases() -> Vec<Endpoint> {
         ))
         .query(
             "force",
-            of_type("boolean"),
+            type_schema("boolean"),
             "For server-side apply: take over fields that another manager owns.",
         )
-        .body_as("application/merge-patch+json", of_type("object"), Some(merge.clone()))
-        .body_as("application/strategic-merge-patch+json", of_type("object"), Some(merge))
+        .body_as("application/merge-patch+json", type_schema("object"), Some(merge.clone()))
+        .body_as("application/strategic-merge-patch+json", type_schema("object"), Some(merge))
         .body_as("application/json-patch+json", reference("JsonPatch"), Some(patch))
         .body_as("application/apply-patch+yaml", lease(), Some(create))
         .returns(200, lease()),
@@ -145,7 +145,7 @@ fn write(endpoint: Endpoint) -> Endpoint {
     let modes = json!({ "type": "string", "enum": ["Ignore", "Warn", "Strict"] });
     mutation(endpoint)
         .query("fieldValidation", modes, "How to handle unknown fields. The default is `Warn`.")
-        .query("fieldManager", of_type("string"), "The name of the client that makes the change.")
+        .query("fieldManager", type_schema("string"), "The name of the client that makes the change.")
         .returns(201, reference("KubernetesLease"))
 }
 
@@ -153,9 +153,9 @@ fn list(endpoint: Endpoint) -> Endpoint {
     let bodies = ["KubernetesLeaseList", "KubernetesTable", "KubernetesWatchEvent"].map(reference);
     let seconds = json!({ "type": "integer", "minimum": 0 });
     endpoint
-        .query("labelSelector", of_type("string"), "Filter by label, such as `app=jobs`.")
-        .query("fieldSelector", of_type("string"), "Filter by field, such as `metadata.name=jobs`.")
-        .query("watch", of_type("boolean"), "Stream changes instead of returning a list.")
+        .query("labelSelector", type_schema("string"), "Filter by label, such as `app=jobs`.")
+        .query("fieldSelector", type_schema("string"), "Filter by field, such as `metadata.name=jobs`.")
+        .query("watch", type_schema("boolean"), "Stream changes instead of returning a list.")
         .query("resourceVersion", version(), "For a watch: start after this version.")
         .query(
             "timeoutSeconds",
@@ -179,18 +179,18 @@ fn discovery() -> Vec<Endpoint> {
         (&schema, "schema", "Get the Lease API's features", "Advertises `fieldValidation`."),
     ];
     let documents = documents.map(|(path, id, summary, description)| {
-        endpoint("GET", path, id, summary, description).returns_as(200, JSON, of_type("object"))
+        endpoint("GET", path, id, summary, description).returns_as(200, JSON, type_schema("object"))
     });
     let probes = [("healthz", "health"), ("livez", "liveness"), ("readyz", "readiness")].map(
         |(id, noun)| {
             endpoint("GET", &format!("/{id}"), id, &format!("Probe {noun}"), "Returns `ok`.")
-                .returns_as(200, "text/plain", of_type("string"))
+                .returns_as(200, "text/plain", type_schema("string"))
         },
     );
     documents.into_iter().chain(probes).collect()
 }
 
-fn of_type(name: &str) -> Json {
+fn type_schema(name: &str) -> Json {
     json!({ "type": name })
 }
 
@@ -205,14 +205,14 @@ fn object(description: &str, required: &[&str], properties: Json) -> Json {
 }
 
 pub(super) fn add_schemas(schemas: &mut Map<String, Json>) {
-    let string = of_type("string");
+    let string = type_schema("string");
     let lease = lease_schema(schemas["LeaseSpec"].clone());
     let list = json!({
         "kind": { "const": "LeaseList" },
         "metadata": { "type": "object", "properties": { "resourceVersion": version() } },
         "items": { "type": "array", "items": reference("KubernetesLease") },
     });
-    let table = json!({ "kind": { "const": "Table" }, "rows": of_type("array") });
+    let table = json!({ "kind": { "const": "Table" }, "rows": type_schema("array") });
     let objects = ["KubernetesLease", "KubernetesTable", "KubernetesStatus"].map(reference);
     let event = json!({
         "type": { "enum": ["ADDED", "MODIFIED", "DELETED", "ERROR"] },
@@ -262,7 +262,7 @@ fn lease_schema(mut spec: Json) -> Json {
         spec["properties"][field]["pattern"] = json!(r"\.[0-9]{6}[Z+-]");
     }
     let part = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
-    let string = of_type("string");
+    let string = type_schema("string");
     let strings = json!({ "type": "object", "additionalProperties": string });
     let owner = json!({ "apiVersion": string, "kind": string, "name": string, "uid": string });
     let owner = object("An owner of the Lease.", &["apiVersion", "kind", "name", "uid"], owner);

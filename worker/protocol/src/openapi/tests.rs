@@ -14,7 +14,7 @@ use crate::rules::Preset;
 use crate::transaction::message::Message;
 
 #[test]
-fn every_reference_leads_somewhere() {
+fn every_schema_reference_resolves() {
     let document = document();
     let text = document.to_string();
     let names =
@@ -41,13 +41,13 @@ fn no_event_hides_a_field_of_the_envelope() {
 }
 
 #[test]
-fn every_operation_has_an_id_of_its_own_and_an_example() {
+fn every_operation_has_a_unique_id_and_an_example() {
     let document = document();
     let paths = document["paths"].as_object().expect("paths");
     let operations: Vec<&Json> =
         paths.values().flat_map(|path| path.as_object().expect("methods").values()).collect();
     assert_eq!(operations.len(), 82);
-    let mut ids: Vec<_> = operations.iter().map(|one| one["operationId"].as_str()).collect();
+    let mut ids: Vec<_> = operations.iter().map(|op| op["operationId"].as_str()).collect();
     ids.sort_unstable();
     ids.dedup();
     assert_eq!(ids.len(), operations.len());
@@ -59,7 +59,7 @@ fn every_operation_has_an_id_of_its_own_and_an_example() {
 }
 
 #[test]
-fn examples_are_bodies_that_the_types_take() {
+fn example_bodies_are_valid_requests() {
     let document = document();
     let example = |path: &str| {
         let path = format!("/api/labs/{{lab}}/{path}");
@@ -71,21 +71,21 @@ fn examples_are_bodies_that_the_types_take() {
         let request = operation.deserialize(example(&path)).expect(&path);
         assert_eq!(request.problem(), None, "{path}");
     }
-    // Whoever tries this one goes on counting from there.
+    // A large `local_seq` would make the lab skip later events from a client that ran the example.
     assert_eq!(example("events")["events"][0]["local_seq"], 1);
 }
 
-/// Whoever copies an example sends what the page and the smoke test send, to the same place.
+/// The documented routes must match the requests that the front end and the smoke test send.
 #[test]
-fn controls_are_described_as_they_are_sent() {
+fn documented_controls_match_the_requests_that_clients_send() {
     let paths = document()["paths"].clone();
     let orders = NodeId::try_from("lease/orders".to_owned()).expect("a valid node");
     let sent = |control: &Control| {
         let call = control.to_call(&orders).expect("JSON");
         let path = call.path.replace("lease/orders", "{kind}/{name}").replace("/7/", "/{id}/");
-        let known = &paths[format!("/api/labs/{{lab}}{path}")][call.method.to_lowercase()];
-        assert!(known.is_object(), "{} {}", call.method, call.path);
-        let example = &known["requestBody"]["content"]["application/json"]["example"];
+        let documented = &paths[format!("/api/labs/{{lab}}{path}")][call.method.to_lowercase()];
+        assert!(documented.is_object(), "{} {}", call.method, call.path);
+        let example = &documented["requestBody"]["content"]["application/json"]["example"];
         (call.body, example.clone())
     };
     for control in [
@@ -99,10 +99,10 @@ fn controls_are_described_as_they_are_sent() {
     ] {
         let (body, example) = sent(&control);
         let call = control.to_call(&orders).expect("JSON");
-        let word = call.path.rsplit('/').next().and_then(ControlWord::find).expect("a known word");
-        let again = word.deserialize(&mut serde_json::Deserializer::from_str(&body));
-        assert_eq!(again.expect("a body that can be read"), control);
-        let example = word.deserialize(example).expect("an example that can be read");
+        let kind = call.path.rsplit('/').next().and_then(ControlWord::find).expect("a known word");
+        let parsed = kind.deserialize(&mut serde_json::Deserializer::from_str(&body));
+        assert_eq!(parsed.expect("a body that can be read"), control);
+        let example = kind.deserialize(example).expect("an example that can be read");
         assert_eq!(example.problem(ObjectKind::Lease), None, "{example:?}");
     }
     sent(&Control::Delivery(Delivery { mode: DeliveryMode::Manual }));
@@ -112,7 +112,7 @@ fn controls_are_described_as_they_are_sent() {
 }
 
 #[test]
-fn ranges_and_patterns_are_those_of_the_types() {
+fn ranges_and_patterns_match_the_rust_types() {
     let schemas = document()["components"]["schemas"].clone();
     let delay = &schemas["Fault"]["properties"]["delay_ms"];
     assert_eq!(delay["maximum"], Fault::DELAY_MAX_MS, "{delay}");
@@ -130,22 +130,22 @@ fn ranges_and_patterns_are_those_of_the_types() {
 }
 
 #[test]
-fn what_makes_an_object_act_is_posted() {
+fn actions_use_post_and_settings_use_put() {
     let paths = document()["paths"].clone();
-    let methods = |word: &str| {
-        let path = format!("/api/labs/{{lab}}/objects/{{kind}}/{{name}}/{word}");
+    let methods = |segment: &str| {
+        let path = format!("/api/labs/{{lab}}/objects/{{kind}}/{{name}}/{segment}");
         paths[&path].as_object().expect("a path").keys().cloned().collect::<Vec<_>>()
     };
-    for word in ["crash", "restart", "alarm", "fault"] {
-        assert_eq!(methods(word), ["post"], "{word}");
+    for segment in ["crash", "restart", "alarm", "fault"] {
+        assert_eq!(methods(segment), ["post"], "{segment}");
     }
-    for word in ["rules", "clock", "faults"] {
-        assert_eq!(methods(word), ["put"], "{word}");
+    for segment in ["rules", "clock", "faults"] {
+        assert_eq!(methods(segment), ["put"], "{segment}");
     }
 }
 
 #[test]
-fn the_socket_is_an_operation() {
+fn the_websocket_is_documented_as_an_upgrade() {
     let socket = document()["paths"]["/api/labs/{lab}/socket"]["get"].clone();
     assert!(socket["responses"]["101"].is_object() && socket["responses"]["200"].is_null());
     assert_eq!(socket["parameters"][1]["name"], "after");

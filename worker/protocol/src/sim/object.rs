@@ -1,7 +1,7 @@
-//! One object of the simulated lab: its disk, and the host that runs on it.
+//! A simulated Durable Object: its storage and its host.
 //!
-//! Invariant: what is not on the disk is gone after a crash, as in the Worker. That time
-//! passes and messages travel is the world's matter.
+//! Invariant: as in the Worker, a crash loses everything that is not on disk. The
+//! [`World`](super::World) owns the clock and the network.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,22 +19,22 @@ use crate::rules::{Preset, Rules};
 use crate::table::{Rows, TableSchema, Tabled};
 use crate::trace::{CrashPoint, DeliveryMode, MessageId, ObjectRecord, TraceEvent};
 
-/// What the world has to do after an object has worked.
+/// The output of a turn, for the world to apply.
 #[derive(Default)]
-pub(super) struct Done {
+pub(super) struct TurnResult {
     pub(super) events: Vec<TraceEvent>,
     pub(super) answer: Option<Answer>,
-    /// To requests that have waited.
+    /// Responses to earlier requests that were waiting.
     pub(super) answers: Vec<(Ticket, Answer)>,
-    /// The caller is answered by a later turn.
+    /// Set if a later turn will respond to the caller.
     pub(super) waits: Option<host::Ticket>,
     pub(super) deferred_ms: Option<u64>,
     pub(super) crashed: bool,
     /// Messages that left before the crash.
-    pub(super) parting: Vec<Outgoing>,
+    pub(super) sent_before_crash: Vec<Outgoing>,
 }
 
-/// An object whose machine the world need not know.
+/// A simulated object with its state machine's type erased.
 pub(super) trait SimObject {
     fn request(
         &mut self,
@@ -42,19 +42,19 @@ pub(super) trait SimObject {
         envelope: &Envelope,
         ticket: Ticket,
         request: Request,
-    ) -> Done;
-    fn deferred(&mut self, now_ms: u64, ticket: Ticket, stores: &mut Memory) -> Done;
-    /// When a caller has waited for too long.
-    fn gives_up_at_ms(&self) -> Option<u64>;
-    /// Tells whoever has waited for too long how things stand.
-    fn give_up(&mut self, now_ms: u64) -> Done;
-    fn alarm(&mut self, now_ms: u64, ticket: Ticket) -> Done;
-    fn receive(&mut self, now_ms: u64, ticket: Ticket, arrival: Arrival) -> Done;
+    ) -> TurnResult;
+    fn deferred(&mut self, now_ms: u64, ticket: Ticket, stores: &mut Memory) -> TurnResult;
+    /// When the next waiting caller times out.
+    fn next_timeout_ms(&self) -> Option<u64>;
+    /// Sends the timeout response to each caller whose deadline has passed.
+    fn time_out_callers(&mut self, now_ms: u64) -> TurnResult;
+    fn alarm(&mut self, now_ms: u64, ticket: Ticket) -> TurnResult;
+    fn receive(&mut self, now_ms: u64, ticket: Ticket, arrival: Arrival) -> TurnResult;
     fn delivered(&mut self, id: u64);
-    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable) -> Done;
-    /// What leaves now; each is given once.
+    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable) -> TurnResult;
+    /// The messages that are due. Each is returned only once.
     fn take_ready(&mut self, now_ms: u64) -> Vec<Outgoing>;
-    fn leaves_at_ms(&self) -> Option<u64>;
+    fn next_send_ms(&self) -> Option<u64>;
     fn outbox(&self) -> Vec<Outgoing>;
     fn set_delivery(&mut self, mode: DeliveryMode);
     fn control(
@@ -62,32 +62,32 @@ pub(super) trait SimObject {
         now_ms: u64,
         ticket: Ticket,
         control: Control,
-    ) -> Result<(Done, ControlReply), ControlRefused>;
+    ) -> Result<(TurnResult, ControlReply), ControlRefused>;
     fn alarm_at_ms(&self) -> Option<u64>;
     fn memory(&self) -> serde_json::Value;
     fn record(&self) -> ObjectRecord;
     fn tables(&self) -> Vec<(&'static TableSchema, Rows)>;
 }
 
-/// One object: what is on disk, and the host that runs on it.
+/// An object's durable state and its running host.
 pub(super) struct Sim<M: Machine> {
     disk: (HostRecord<M::Rules>, Option<M::Record>),
     /// Persisted together with the record.
     fingerprints: Fingerprints,
-    /// What has left the record, by its key.
-    known: BTreeMap<String, String>,
+    /// The entries evicted from the record, by key.
+    archive: BTreeMap<String, String>,
     host: Host<M>,
     deferred: BTreeMap<Ticket, (Option<MessageId>, M::Input)>,
-    /// Callers that wait, and until when.
+    /// The waiting callers and their deadlines.
     waiting: BTreeMap<host::Ticket, (Ticket, u64)>,
-    /// Messages that have left and not arrived, by their numbers.
-    leaving: BTreeSet<u64>,
-    /// When it last did anything.
-    awake_ms: u64,
+    /// The outbox IDs of the messages in flight.
+    in_flight: BTreeSet<u64>,
+    /// When the object last handled an input.
+    last_active_ms: u64,
 }
 
-/// Whoever does nothing for so long is put to sleep, in ms. The runtime does the same.
-const SLEEPS_AFTER_MS: u64 = 10_000;
+/// The idle time after which an object is evicted, in ms, as in the Workers runtime.
+const EVICT_AFTER_MS: u64 = 10_000;
 
 impl<M: Addressed> Sim<M> {
     pub(super) fn new(node: NodeId, preset: Preset) -> Self {
@@ -96,12 +96,12 @@ impl<M: Addressed> Sim<M> {
         Self {
             disk: (record, None),
             fingerprints: Fingerprints::new(),
-            known: BTreeMap::new(),
+            archive: BTreeMap::new(),
             host,
             deferred: BTreeMap::new(),
             waiting: BTreeMap::new(),
-            leaving: BTreeSet::new(),
-            awake_ms: 0,
+            in_flight: BTreeSet::new(),
+            last_active_ms: 0,
         }
     }
 
@@ -112,39 +112,39 @@ impl<M: Addressed> Sim<M> {
             .with_fingerprints(self.fingerprints.clone());
     }
 
-    /// Comes before whatever the object does. If it has slept it knows what is on its disk, and
-    /// what it has remembered.
+    /// Runs before each input. Simulates idle eviction, which keeps only the durable state and the
+    /// saved in-flight state.
     fn wake(&mut self, now_ms: u64) {
         let is_idle =
-            self.waiting.is_empty() && self.deferred.is_empty() && self.leaving.is_empty();
-        if is_idle && now_ms >= self.awake_ms + SLEEPS_AFTER_MS {
+            self.waiting.is_empty() && self.deferred.is_empty() && self.in_flight.is_empty();
+        if is_idle && now_ms >= self.last_active_ms + EVICT_AFTER_MS {
             self.host.remember();
             self.disk.0 = self.host.record().clone();
             self.restore();
         }
-        self.awake_ms = now_ms;
+        self.last_active_ms = now_ms;
     }
 
-    /// Writes down, crashes and answers, as the Worker's shell does.
-    fn finish(&mut self, ticket: Ticket, request: Option<MessageId>, turn: Turn<M>) -> Done {
+    /// Persists, crashes and responds, as the Worker's shell does.
+    fn finish(&mut self, ticket: Ticket, request: Option<MessageId>, turn: Turn<M>) -> TurnResult {
         self.disk.0 = self.host.record().clone();
         if turn.loses_storage {
-            self.known.clear();
+            self.archive.clear();
         }
         if turn.crash != Some(CrashPoint::BeforePersist) {
             self.disk.1 = turn.record.or(self.disk.1.take());
             self.fingerprints = self.host.machine().fingerprints().cloned().unwrap_or_default();
-            self.known.extend(turn.kept);
+            self.archive.extend(turn.kept);
         }
-        let mut done = Done {
+        let mut result = TurnResult {
             events: turn.events,
             crashed: turn.crash.is_some(),
-            parting: turn.parting,
-            ..Done::default()
+            sent_before_crash: turn.parting,
+            ..TurnResult::default()
         };
         let lamport = self.host.record().lamport;
         let lost = turn.loses_reply.then_some(Unavailable::Lost);
-        done.answer = match (turn.unavailable.or(lost), turn.reply, turn.crash) {
+        result.answer = match (turn.unavailable.or(lost), turn.reply, turn.crash) {
             (Some(why), _, _) => Some(Answer::Unavailable(why)),
             (None, Some(reply), _) => Some(Answer::Reply { reply: M::reply(reply), lamport }),
             (None, None, Some(_)) => Some(Answer::Unavailable(Unavailable::Crashed)),
@@ -153,23 +153,23 @@ impl<M: Addressed> Sim<M> {
         for (waiter, reply) in turn.answers {
             let Some((ticket, _)) = self.waiting.remove(&waiter) else { continue };
             let answer = Answer::Reply { reply: M::reply(reply), lamport };
-            done.answers.push((ticket, answer));
+            result.answers.push((ticket, answer));
         }
-        done.waits = turn.waits;
+        result.waits = turn.waits;
         if let Some((delay_ms, input)) = turn.deferred {
             self.deferred.insert(ticket, (request, input));
-            done.deferred_ms = Some(delay_ms);
+            result.deferred_ms = Some(delay_ms);
         }
-        if done.crashed {
+        if result.crashed {
             let lost = std::mem::take(&mut self.waiting).into_values();
             let crashed = Answer::Unavailable(Unavailable::Crashed);
-            done.answers.extend(lost.map(|(ticket, _)| (ticket, crashed.clone())));
-            self.leaving.clear();
+            result.answers.extend(lost.map(|(ticket, _)| (ticket, crashed.clone())));
+            self.in_flight.clear();
             // Memory is gone: what runs next is restored from disk.
             self.restore();
             self.deferred.clear();
         }
-        done
+        result
     }
 }
 
@@ -180,103 +180,103 @@ impl<M: Addressed> SimObject for Sim<M> {
         envelope: &Envelope,
         ticket: Ticket,
         request: Request,
-    ) -> Done {
-        let (operation, patience_ms) = (request.operation().as_str(), request.patience_ms());
+    ) -> TurnResult {
+        let (operation, timeout_ms) = (request.operation().as_str(), request.patience_ms());
         let Some(input) = M::input(request) else {
             let answer = Some(Answer::Unavailable(Unavailable::Unreachable));
-            return Done { answer, ..Done::default() };
+            return TurnResult { answer, ..TurnResult::default() };
         };
         self.wake(now_ms);
-        let known = self.host.asks_for(&input).and_then(|key| self.known.get(&key));
-        if let Some(entry) = known {
+        let archived = self.host.asks_for(&input).and_then(|key| self.archive.get(&key));
+        if let Some(entry) = archived {
             self.host.fetch(entry);
         }
         let turn = self.host.request(now_ms, envelope, operation, input);
-        let done = self.finish(ticket, envelope.request.clone(), turn);
-        if let Some(waiter) = done.waits {
-            self.waiting.insert(waiter, (ticket, now_ms + patience_ms));
+        let result = self.finish(ticket, envelope.request.clone(), turn);
+        if let Some(waiter) = result.waits {
+            self.waiting.insert(waiter, (ticket, now_ms + timeout_ms));
         }
-        done
+        result
     }
 
-    fn gives_up_at_ms(&self) -> Option<u64> {
+    fn next_timeout_ms(&self) -> Option<u64> {
         self.waiting.values().map(|(_, until_ms)| *until_ms).min()
     }
 
-    fn give_up(&mut self, now_ms: u64) -> Done {
-        let mut done = Done::default();
+    fn time_out_callers(&mut self, now_ms: u64) -> TurnResult {
+        let mut result = TurnResult::default();
         for (waiter, (ticket, until_ms)) in self.waiting.clone() {
             if until_ms > now_ms {
                 continue;
             }
             self.waiting.remove(&waiter);
-            self.awake_ms = now_ms;
+            self.last_active_ms = now_ms;
             let lamport = self.host.record().lamport;
             let reply = self.host.give_up(now_ms, waiter).map(M::reply);
-            done.answers.extend(reply.map(|reply| (ticket, Answer::Reply { reply, lamport })));
+            result.answers.extend(reply.map(|reply| (ticket, Answer::Reply { reply, lamport })));
         }
-        done
+        result
     }
 
-    fn deferred(&mut self, now_ms: u64, ticket: Ticket, stores: &mut Memory) -> Done {
+    fn deferred(&mut self, now_ms: u64, ticket: Ticket, stores: &mut Memory) -> TurnResult {
         let Some((request, mut input)) = self.deferred.remove(&ticket) else {
-            return Done::default();
+            return TurnResult::default();
         };
         let owner = self.host.node().to_string();
         let statement =
             M::asks_store(&input).filter(|_| !self.host.machine().is_superseded(&input));
-        let said = statement.map(|statement| stores.perform(&owner, statement));
-        if let Some(said) = said {
-            input = M::hears_store(input, said);
+        let response = statement.map(|statement| stores.perform(&owner, statement));
+        if let Some(response) = response {
+            input = M::hears_store(input, response);
         }
         let turn = self.host.deferred(now_ms, request.as_ref(), input);
         self.finish(ticket, request, turn)
     }
 
-    fn alarm(&mut self, now_ms: u64, ticket: Ticket) -> Done {
+    fn alarm(&mut self, now_ms: u64, ticket: Ticket) -> TurnResult {
         self.wake(now_ms);
         let turn = self.host.alarm(now_ms, false);
         self.finish(ticket, None, turn)
     }
 
-    fn receive(&mut self, now_ms: u64, ticket: Ticket, arrival: Arrival) -> Done {
+    fn receive(&mut self, now_ms: u64, ticket: Ticket, arrival: Arrival) -> TurnResult {
         self.wake(now_ms);
         let id = arrival.id.clone();
-        let known = self.host.asks_for_message(&arrival).and_then(|key| self.known.get(&key));
-        if let Some(entry) = known {
+        let archived = self.host.asks_for_message(&arrival).and_then(|key| self.archive.get(&key));
+        if let Some(entry) = archived {
             self.host.fetch(entry);
         }
         let turn = self.host.receive(now_ms, arrival);
         let has_arrived = turn.crash == Some(CrashPoint::AfterSend);
-        let mut done = self.finish(ticket, Some(id), turn);
+        let mut result = self.finish(ticket, Some(id), turn);
         if has_arrived {
-            done.answer = None;
+            result.answer = None;
         }
-        done
+        result
     }
 
     fn delivered(&mut self, id: u64) {
-        self.leaving.remove(&id);
+        self.in_flight.remove(&id);
         self.host.delivered(id);
         self.disk.0 = self.host.record().clone();
     }
 
-    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable) -> Done {
-        self.leaving.remove(&id);
+    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable) -> TurnResult {
+        self.in_flight.remove(&id);
         let turn = self.host.undelivered(now_ms, id, why);
         self.finish(ticket, None, turn)
     }
 
     fn take_ready(&mut self, now_ms: u64) -> Vec<Outgoing> {
         let mut ready = self.host.ready(now_ms);
-        ready.retain(|message| self.leaving.insert(message.id));
+        ready.retain(|message| self.in_flight.insert(message.id));
         ready
     }
 
-    fn leaves_at_ms(&self) -> Option<u64> {
-        let waits = |message: &&Outgoing| !self.leaving.contains(&message.id);
+    fn next_send_ms(&self) -> Option<u64> {
+        let is_unsent = |message: &&Outgoing| !self.in_flight.contains(&message.id);
         let ready = self.host.ready(u64::MAX);
-        ready.iter().filter(waits).map(|message| message.due_ms).min()
+        ready.iter().filter(is_unsent).map(|message| message.due_ms).min()
     }
 
     fn outbox(&self) -> Vec<Outgoing> {
@@ -295,12 +295,12 @@ impl<M: Addressed> SimObject for Sim<M> {
         now_ms: u64,
         ticket: Ticket,
         control: Control,
-    ) -> Result<(Done, ControlReply), ControlRefused> {
+    ) -> Result<(TurnResult, ControlReply), ControlRefused> {
         self.wake(now_ms);
         let (turn, reply) = self.host.control(now_ms, control)?;
-        let mut done = self.finish(ticket, None, turn);
-        done.answer = None;
-        Ok((done, reply))
+        let mut result = self.finish(ticket, None, turn);
+        result.answer = None;
+        Ok((result, reply))
     }
 
     fn memory(&self) -> serde_json::Value {
@@ -308,7 +308,7 @@ impl<M: Addressed> SimObject for Sim<M> {
     }
 
     fn alarm_at_ms(&self) -> Option<u64> {
-        // A running object's messages leave without an alarm.
+        // A running object sends its messages without an alarm.
         if self.host.record().crashed {
             self.host.alarm_at_ms()
         } else {

@@ -35,7 +35,7 @@ impl Object {
         let mut object = Self::new("resource/r", Preset::Repaired);
         let rules = serde_json::from_value(json!({ "set": { "store": store } })).unwrap();
         object.world.control(&object.node, Control::Rules(rules)).unwrap();
-        object.ask("claim", json!({ "lease": "l", "token": 1 }));
+        object.call("claim", json!({ "lease": "l", "token": 1 }));
         object
     }
 
@@ -59,7 +59,7 @@ impl Object {
         }
     }
 
-    fn ask(&mut self, operation: &str, body: Json) -> &'static str {
+    fn call(&mut self, operation: &str, body: Json) -> &'static str {
         let ticket = self.start(operation, body);
         self.finish(ticket)
     }
@@ -95,21 +95,21 @@ fn add() -> Json {
 fn a_reused_write_id_conflicts_in_every_store_whether_recent_or_archived() {
     for store in ["own", "table", "bucket"] {
         let mut resource = Object::resource(store);
-        assert_eq!(resource.ask("write", write(json!({}))), "applied");
+        assert_eq!(resource.call("write", write(json!({}))), "applied");
         for n_later_writes in [0, 70] {
             for n in 0..n_later_writes {
-                resource.ask("write", write(json!({ "write_id": format!("w{n}") })));
+                resource.call("write", write(json!({ "write_id": format!("w{n}") })));
             }
             let rejected = write(json!({ "write_id": "x", "if_version": 999 }));
-            assert_eq!(resource.ask("write", rejected), "changed");
+            assert_eq!(resource.call("write", rejected), "changed");
             resource.world.advance(IDLE_MS);
             for change in [json!({ "lease": "m" }), json!({ "if_version": 1 }), json!({ "seq": 1 })]
             {
-                assert_eq!(resource.ask("write", write(change)), "conflict", "{store}");
+                assert_eq!(resource.call("write", write(change)), "conflict", "{store}");
             }
             resource.fault(json!({ "message": "write", "action": "duplicate", "times": 1 }));
-            assert_eq!(resource.ask("write", write(json!({}))), "duplicate");
-            assert_eq!(resource.ask("write", write(json!({ "token": 2, "seq": 1 }))), "duplicate");
+            assert_eq!(resource.call("write", write(json!({}))), "duplicate");
+            assert_eq!(resource.call("write", write(json!({ "token": 2, "seq": 1 }))), "duplicate");
         }
         assert_eq!(resource.violated(), []);
     }
@@ -142,7 +142,7 @@ fn a_slow_write_that_its_retry_overtook_is_not_applied() {
             json!({ "message": "write", "action": "slow_store", "delay_ms": 500, "times": 1 }),
         );
         let slow = resource.start("write", write(json!({})));
-        assert_eq!(resource.ask("write", write(json!({}))), "applied");
+        assert_eq!(resource.call("write", write(json!({}))), "applied");
         assert_eq!(resource.finish(slow), "duplicate");
     }
 }
@@ -153,12 +153,12 @@ fn a_reused_request_id_conflicts_whether_granted_or_queued() {
     for (holder, outcome) in [("A", "granted"), ("B", "queued")] {
         let body =
             json!({ "holder": holder, "request_id": holder, "ttl_ms": 90_000, "wait_ms": 90_000 });
-        assert_eq!(lease.ask("acquire", body.clone()), outcome);
+        assert_eq!(lease.call("acquire", body.clone()), outcome);
         lease.world.advance(IDLE_MS);
         for change in [json!({ "ttl_ms": 500 }), json!({ "lock_delay_ms": 500 })] {
-            assert_eq!(lease.ask("acquire", with(body.clone(), change)), "conflict");
+            assert_eq!(lease.call("acquire", with(body.clone(), change)), "conflict");
         }
-        assert_eq!(lease.ask("acquire", with(body, json!({ "wait_ms": 500 }))), outcome);
+        assert_eq!(lease.call("acquire", with(body, json!({ "wait_ms": 500 }))), outcome);
     }
 }
 
@@ -166,13 +166,13 @@ fn a_reused_request_id_conflicts_whether_granted_or_queued() {
 fn work_with_an_op_id_runs_once() {
     let mut shard = Object::new("shard/s", Preset::Repaired);
     let job = work(json!({ "op_id": "o" }));
-    assert_eq!(shard.ask("work", job.clone()), "begun");
+    assert_eq!(shard.call("work", job.clone()), "begun");
     for outcome in ["begun", "duplicate"] {
-        assert_eq!(shard.ask("work", job.clone()), outcome);
+        assert_eq!(shard.call("work", job.clone()), outcome);
         for change in [json!({ "key": "j" }), json!({ "n": 6 }), json!({ "each_ms": 11 })] {
-            assert_eq!(shard.ask("work", with(job.clone(), change)), "conflict");
+            assert_eq!(shard.call("work", with(job.clone(), change)), "conflict");
         }
-        assert_eq!(shard.ask("apply", add()), "conflict");
+        assert_eq!(shard.call("apply", add()), "conflict");
         assert_eq!(shard.final_state(), json!({ "k": 5 }));
     }
     assert_eq!(shard.violated(), []);
@@ -182,8 +182,8 @@ fn work_with_an_op_id_runs_once() {
 fn duplicated_work_does_not_block_the_queue() {
     let mut shard = Object::new("shard/s", Preset::Repaired);
     shard.fault(json!({ "message": "work", "action": "duplicate", "times": 1 }));
-    shard.ask("work", work(json!({})));
-    shard.ask("work", work(json!({ "n": 1 })));
+    shard.call("work", work(json!({})));
+    shard.call("work", work(json!({ "n": 1 })));
     assert_eq!(shard.final_state(), json!({ "k": 11 }));
 }
 
@@ -191,11 +191,11 @@ fn duplicated_work_does_not_block_the_queue() {
 fn a_seal_cancels_work_even_if_the_shard_is_reopened() {
     let mut shard = Object::new("shard/s", Preset::Repaired);
     let job = work(json!({ "op_id": "o", "key": "retried" }));
-    shard.ask("work", work(json!({})));
-    shard.ask("work", job.clone());
-    shard.ask("seal", json!({ "map_epoch": 1 }));
-    shard.ask("open", json!({ "map_epoch": 2 }));
-    assert_eq!(shard.ask("work", job), "begun");
+    shard.call("work", work(json!({})));
+    shard.call("work", job.clone());
+    shard.call("seal", json!({ "map_epoch": 1 }));
+    shard.call("open", json!({ "map_epoch": 2 }));
+    assert_eq!(shard.call("work", job), "begun");
     assert_eq!(shard.final_state(), json!({ "retried": 5 }));
 }
 
@@ -203,7 +203,7 @@ fn a_seal_cancels_work_even_if_the_shard_is_reopened() {
 fn a_write_by_a_sealed_shard_violates_one_shard_per_key() {
     let mut shard = Object::new("shard/s", Preset::Published);
     let slow = shard.start("apply", add());
-    shard.ask("seal", json!({ "map_epoch": 1 }));
+    shard.call("seal", json!({ "map_epoch": 1 }));
     assert_eq!(shard.finish(slow), "applied");
     assert_eq!(shard.violated(), [Invariant::OneShardPerKey]);
 

@@ -21,7 +21,7 @@ fn acquire(world: &mut World, holder: &str, ttl_ms: u64) -> Answer {
         lock_delay_ms: None,
     });
     let ticket = world.submit(&lease(), &Envelope::default(), request);
-    world.answer(ticket).expect("a lease answers at once")
+    world.answer(ticket).expect("a lease authority responds immediately")
 }
 
 fn token(answer: Answer) -> Option<u64> {
@@ -34,7 +34,7 @@ fn token(answer: Answer) -> Option<u64> {
 }
 
 #[test]
-fn alarms_ring_in_order_and_end_the_lease() {
+fn the_alarm_expires_the_lease_on_time() {
     let mut world = World::new(1_000, Preset::Published);
     assert_eq!(token(acquire(&mut world, "A", 500)), Some(1));
     assert_eq!(token(acquire(&mut world, "B", 500)), None);
@@ -65,7 +65,7 @@ fn a_crash_before_persist_loses_the_step_and_keeps_the_crash() {
 }
 
 #[test]
-fn a_clock_that_jumps_ends_the_lease_early_and_rings_the_alarm_early() {
+fn a_forward_clock_jump_expires_the_lease_early() {
     let mut world = World::new(10_000_000, Preset::Repaired);
     acquire(&mut world, "A", 60_000);
     let offset_ms = 3_600_000.try_into().expect("an hour");
@@ -75,9 +75,9 @@ fn a_clock_that_jumps_ends_the_lease_early_and_rings_the_alarm_early() {
     assert_eq!(token(acquire(&mut world, "A", 1_000)), Some(3));
 }
 
-/// A server refuses a body by what its control says of itself, before there is an object.
+/// The Worker validates a control with `Control::problem` before it creates the object.
 #[test]
-fn a_fault_is_refused_in_the_words_of_a_server() {
+fn an_invalid_fault_gets_the_same_error_as_from_the_worker() {
     let nonsense = r#"message` is "nonsense": use `claim`, `write`, `read` or `*` for all"#;
     let cases = [
         ("resource/ledger", r#"{"message":"nonsense","action":"unreachable"}"#, nonsense),
@@ -94,21 +94,21 @@ fn a_fault_is_refused_in_the_words_of_a_server() {
         ("account/a", r#"{"message":"commit","action":"hold"}"#, "which a transaction sends"),
         ("lease/orders", r#"{"message":"*","action":"unreachable","times":0}"#, "at least 1"),
     ];
-    for (node, json, words) in cases {
+    for (node, json, expected) in cases {
         let node = NodeId::try_from(node.to_owned()).expect("a valid node");
         let kind = node.object_kind().expect("an object");
-        for (word, body) in
+        for (control_kind, body) in
             [(ControlWord::Fault, json), (ControlWord::Faults, &format!("[{json}]"))]
         {
-            let control = word.deserialize(&mut serde_json::Deserializer::from_str(body));
+            let control = control_kind.deserialize(&mut serde_json::Deserializer::from_str(body));
             let control = control.unwrap_or_else(|error| panic!("{body}: {error}"));
-            let by_server = control.problem(kind);
-            assert_eq!(by_server.is_some(), !words.is_empty(), "{body}: {by_server:?}");
-            assert!(by_server.as_deref().unwrap_or("").contains(words), "{body}: {by_server:?}");
+            let worker_error = control.problem(kind);
+            assert_eq!(worker_error.is_some(), !expected.is_empty(), "{body}: {worker_error:?}");
+            assert!(worker_error.as_deref().unwrap_or("").contains(expected), "{body}: {worker_error:?}");
             let mut world = World::new(1_000, Preset::Repaired);
-            let refused = world.control(&node, control).err().map(|refused| refused.0);
-            assert_eq!(refused, by_server, "{body}");
-            assert_eq!(world.record(&node).is_none(), refused.is_some(), "{body}");
+            let rejection = world.control(&node, control).err().map(|rejection| rejection.0);
+            assert_eq!(rejection, worker_error, "{body}");
+            assert_eq!(world.record(&node).is_none(), rejection.is_some(), "{body}");
         }
     }
 }

@@ -1,11 +1,11 @@
-//! What a log says of records: an object's whole record once, and from then on what changed.
+//! Delta encoding of records in the event log: the full record once, then only the changed rows.
 //!
-//! A record grows with what its object has done, so a log that repeats it grows with the square of
-//! the work. An object writes its events by [`Told`], and whoever wants to know how its tables were
-//! at some event reads the log by [`Records`], from the beginning.
+//! A record grows with its object's history, so repeating it would make the log quadratic. An
+//! object encodes its events with [`DeltaEncoder`]. A reader decodes them with [`Records`],
+//! starting from the first event.
 //!
-//! Invariant: after every event both know the same record. An object that has just been read from
-//! its disk does not know what it had told before, and begins with all of it again.
+//! Invariant: after each event, the encoder and the decoder hold the same record. The encoder's
+//! state is not persisted, so an object that is restored from storage logs a full record again.
 
 use std::collections::BTreeMap;
 
@@ -56,7 +56,7 @@ impl TableChanges {
     fn apply(&self, rows: &mut Rows) {
         rows.retain(|row| row.first().is_none_or(|key| !self.gone.contains(key)));
         for row in &self.set {
-            match rows.binary_search_by(|one| one.first().cmp(&row.first())) {
+            match rows.binary_search_by(|other| other.first().cmp(&row.first())) {
                 Ok(at) => rows[at].clone_from(row),
                 Err(at) => rows.insert(at, row.clone()),
             }
@@ -64,13 +64,13 @@ impl TableChanges {
     }
 }
 
-/// What an object has told of its record.
+/// Replaces the records in one object's events with the changes since the previous record.
 #[derive(Clone, Debug, Default)]
-pub struct Told(Option<Tables>);
+pub struct Told/*=>DeltaEncoder*/(Option<Tables>);
 
 impl Told {
-    /// The event as it is written into the log: with its record the first time, and then with what
-    /// is new in it.
+    /// Encodes an event for the log. The first record is kept in full, and later ones become
+    /// `changes`.
     pub fn write(&mut self, event: &TraceEvent) -> TraceEvent {
         let mut written = event.without_record();
         if let Some(record) = &event.record {
@@ -87,17 +87,16 @@ impl Told {
     }
 }
 
-/// The latest record of every object, as far as a log has been read.
+/// Decodes a delta-encoded log by tracking each object's latest record.
 #[derive(Clone, Debug, Default)]
 pub struct Records(BTreeMap<NodeId, Replica>);
 
 impl Records {
-    /// Takes the next event of the log, and gives it the whole record that it only says the changes
-    /// of.
+    /// Decodes the next event in place, replacing its `changes` with the full `record`.
     pub fn read(&mut self, event: &mut TraceEvent) {
         let changes = event.changes.take();
         if let Some(record) = &event.record {
-            self.0.insert(event.node.clone(), Replica { snapshot: record.clone(), tables: None });
+            self.0.insert(event.node.clone(), Replica { base: record.clone(), tables: None });
         } else if let Some(changes) = changes {
             event.record = self.0.get_mut(&event.node).map(|replica| replica.apply(&changes));
         }
@@ -108,8 +107,8 @@ impl Records {
 #[derive(Clone, Debug)]
 struct Replica {
     /// The last record that was logged in full.
-    snapshot: ObjectRecord,
-    /// The snapshot's tables with all later changes. `None` until the first change.
+    base: ObjectRecord,
+    /// The tables of `base` with all later changes. `None` until the first change.
     tables: Option<(Vec<&'static TableSchema>, Vec<Rows>)>,
 }
 
@@ -117,13 +116,13 @@ impl Replica {
     /// Applies the changes and returns the resulting record.
     fn apply(&mut self, changes: &RecordChanges) -> ObjectRecord {
         let (schemas, tables) =
-            self.tables.get_or_insert_with(|| self.snapshot.tables().into_iter().unzip());
+            self.tables.get_or_insert_with(|| self.base.tables().into_iter().unzip());
         for (schema, rows) in schemas.iter().zip(tables.iter_mut()) {
             if let Some(changes) = changes.0.get(schema.name) {
                 changes.apply(rows);
             }
         }
-        self.snapshot.of_same_kind(tables)
+        self.base.with_rows(tables)
     }
 }
 
@@ -136,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn changes_lead_from_one_table_to_the_other() {
+    fn applying_a_diff_reproduces_the_target_table() {
         let tables = [
             rows(&[]),
             rows(&[(1, "a"), (2, "b"), (10, "c")]),
@@ -150,7 +149,7 @@ mod tests {
                 changes.apply(&mut changed);
                 assert_eq!(&changed, after);
                 let n_new = after.iter().filter(|row| !before.contains(row)).count();
-                assert_eq!(changes.set.len(), n_new, "what is as it was is not repeated");
+                assert_eq!(changes.set.len(), n_new, "unchanged rows are omitted");
             }
         }
     }
