@@ -154,9 +154,9 @@ impl Machine for ApiServer {
                 })
             }
             ApiserverInput::List(ListLeases { namespace }) => {
-                let is_asked =
-                    |lease: &&Lease| namespace.as_ref().is_none_or(|one| *one == lease.namespace);
-                let leases = self.record.leases.iter().filter(is_asked).cloned().collect();
+                let is_in_namespace =
+                    |lease: &&Lease| namespace.as_ref().is_none_or(|wanted| *wanted == lease.namespace);
+                let leases = self.record.leases.iter().filter(is_in_namespace).cloned().collect();
                 ApiserverReply::Listed { version: self.record.version, leases }
             }
             ApiserverInput::Put(put) => self.put(now_ms, put, effects),
@@ -174,8 +174,8 @@ impl Machine for ApiServer {
 impl ApiServer {
     fn put(&mut self, now_ms: u64, put: PutLease, effects: &mut Effects<Self>) -> ApiserverReply {
         let old = self.record.lease(&put.namespace, &put.name).cloned();
-        if let Err((reply, why)) = self.admit(old.as_ref(), &put) {
-            effects.push(Effect::Record(refusal(old.as_ref(), &put, &reply), why));
+        if let Err((reply, decided_by)) = self.admit(old.as_ref(), &put) {
+            effects.push(Effect::Record(rejection_event(old.as_ref(), &put, &reply), decided_by));
             return reply;
         }
         if old.is_none() && self.record.leases.len() >= LEASES_MAX {
@@ -191,8 +191,8 @@ impl ApiServer {
         }
         self.record.version += 1;
         lease.version = self.record.version;
-        let before = old.as_ref().and_then(Lease::holder);
-        let since = self.record.note_leader(before, &lease);
+        let previous_holder = old.as_ref().and_then(Lease::holder);
+        let since = self.record.record_leader(previous_holder, &lease);
         self.record.store(lease.clone());
         let stored = TraceKind::ElectionStored {
             lease: lease.full_name(),
@@ -214,14 +214,14 @@ impl ApiServer {
         put: &PutLease,
     ) -> Result<(), (ApiserverReply, Option<DecidedBy>)> {
         let Some(old) = old else { return Ok(()) };
-        let made_from = put.version.map(crate::ids::Count::get);
-        if made_from == Some(0) {
+        let base_version = put.version.map(crate::ids::Count::get);
+        if base_version == Some(0) {
             return Err((ApiserverReply::Exists, decided!("one_of_each_name")));
         }
-        if !self.rules.check_version || made_from == Some(old.version) {
+        if !self.rules.check_version || base_version == Some(old.version) {
             return Ok(());
         }
-        Err(match made_from {
+        Err(match base_version {
             None => (ApiserverReply::VersionNeeded, decided!("check_version")),
             Some(_) => {
                 (ApiserverReply::Conflict { current: old.version }, decided!("check_version"))
@@ -248,7 +248,7 @@ impl ApiServer {
     }
 }
 
-fn refusal(old: Option<&Lease>, put: &PutLease, reply: &ApiserverReply) -> TraceKind {
+fn rejection_event(old: Option<&Lease>, put: &PutLease, reply: &ApiserverReply) -> TraceKind {
     let outcome: &'static str = reply.into();
     TraceKind::ElectionRefused {
         lease: record::full_name(&put.namespace, &put.name),

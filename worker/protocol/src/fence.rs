@@ -111,10 +111,11 @@ pub struct FenceRules {
 pub struct FencedResource {
     record: FenceRecord,
     rules: FenceRules,
-    known: KnownIds<RememberedWrite>,
+    write_ids: KnownIds<RememberedWrite>,
 }
 
-type Happened = Vec<(TraceKind, Option<DecidedBy>)>;
+/// The current step's events, each with the rule and source line that caused it.
+type Events = Vec<(TraceKind, Option<DecidedBy>)>;
 
 const FULL: FenceReply = FenceReply::Full { keys_max: KEYS_MAX as u64 };
 
@@ -129,7 +130,7 @@ impl Machine for FencedResource {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<FenceRecord>, rules: FenceRules) -> Self {
-        Self { record: record.unwrap_or_default(), rules, known: KnownIds::default() }
+        Self { record: record.unwrap_or_default(), rules, write_ids: KnownIds::default() }
     }
 
     fn after_loss(rules: FenceRules, n_losses: u64) -> FenceRecord {
@@ -153,19 +154,19 @@ impl Machine for FencedResource {
         let FenceInput::Write(Write { write_id: Some(write_id), .. }) = input else { return None };
         // A write that an external store rejects frees its slot, so the archive may have entries
         // even if the record is not full.
-        self.known.missing(&self.record.writes, write_id.to_string(), 0)
+        self.write_ids.missing(&self.record.writes, write_id.to_string(), 0)
     }
 
     fn fetch(&mut self, entry: &str) {
-        self.known.fetch(entry);
+        self.write_ids.fetch(entry);
     }
 
     fn fingerprints(&self) -> Option<&Fingerprints> {
-        Some(&self.known.fingerprints)
+        Some(&self.write_ids.fingerprints)
     }
 
     fn restore_fingerprints(&mut self, fingerprints: Fingerprints) {
-        self.known.fingerprints = fingerprints;
+        self.write_ids.fingerprints = fingerprints;
     }
 
     fn tick() -> FenceInput {
@@ -174,39 +175,39 @@ impl Machine for FencedResource {
 
     fn step(&mut self, _now_ms: u64, input: FenceInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        let mut happened = Happened::new();
+        let mut events = Events::new();
         let mut deferred = None;
-        let mut asked = None;
+        let mut store_request = None;
         let reply = match input {
             FenceInput::Read(read) if self.rules.store != Store::Own => {
-                asked = Some(self.statement(Asked::Read(read)));
+                store_request = Some(self.statement(Asked::Read(read)));
                 None
             }
             FenceInput::Write(write) if self.rules.store != Store::Own => {
-                self.write_outside(write, &mut asked, &mut happened)
+                self.write_external(write, &mut store_request, &mut events)
             }
-            FenceInput::Outside(statement, said) => {
+            FenceInput::Outside(statement, response) => {
                 // The shell queries the store first, unless the input is superseded.
-                let said = said.unwrap_or_else(|| Said::Failed("store not queried".to_owned()));
-                Some(self.hear(statement, said, &mut happened))
+                let response = response.unwrap_or_else(|| Said::Failed("store not queried".to_owned()));
+                Some(self.handle_store_response(statement, response, &mut events))
             }
-            FenceInput::Claim(claim) => Some(self.claim(claim, &mut happened)),
-            FenceInput::Write(write) => self.write(write, &mut deferred, &mut happened),
+            FenceInput::Claim(claim) => Some(self.claim(claim, &mut events)),
+            FenceInput::Write(write) => self.write(write, &mut deferred, &mut events),
             // Another new key may have been stored since this one was admitted.
-            FenceInput::StorePayload(write) if self.is_full_for(&write.key) => Some(FULL),
-            FenceInput::StorePayload(write) => Some(self.store(write, &mut happened)),
-            FenceInput::Read(read) => Some(self.read(read, &mut happened)),
+            FenceInput::StorePayload(write) if self.exceeds_key_limit(&write.key) => Some(FULL),
+            FenceInput::StorePayload(write) => Some(self.store(write, &mut events)),
+            FenceInput::Read(read) => Some(self.read(read, &mut events)),
             FenceInput::Tick => None,
         };
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let kept = self.known.take_leaving().into_iter();
-        effects.extend(kept.map(|(key, entry)| Effect::Keep { key, entry }));
+        let evicted = self.write_ids.take_leaving().into_iter();
+        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects.extend(happened.into_iter().map(|(kind, why)| Effect::Record(kind, why)));
-        let asked = asked.map(|statement| FenceInput::Outside(statement, None));
-        let deferred = deferred.map(FenceInput::StorePayload).or(asked);
+        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        let store_request = store_request.map(|statement| FenceInput::Outside(statement, None));
+        let deferred = deferred.map(FenceInput::StorePayload).or(store_request);
         effects.extend(deferred.map(Effect::Defer));
     }
 
@@ -225,25 +226,26 @@ impl Machine for FencedResource {
         }
     }
 
-    fn hears_store(input: FenceInput, said: Said) -> FenceInput {
+    fn hears_store(input: FenceInput, response: Said) -> FenceInput {
         match input {
-            FenceInput::Outside(statement, None) => FenceInput::Outside(statement, Some(said)),
+            FenceInput::Outside(statement, None) => FenceInput::Outside(statement, Some(response)),
             other => other,
         }
     }
 }
 
 impl FencedResource {
+    /// The name of the fence that guards this key: one per lease, or one per key (C5).
     fn scope(&self, lease: &Name, key: &Label) -> String {
         if self.rules.fence_per_lease { format!("lease/{lease}") } else { format!("key/{key}") }
     }
 
-    fn is_full_for(&self, key: &Label) -> bool {
+    fn exceeds_key_limit(&self, key: &Label) -> bool {
         let is_new = !self.record.values.contains_key(key.as_str());
         is_new && self.record.values.len() >= KEYS_MAX
     }
 
-    fn has_no_room_for(&self, scope: &str) -> bool {
+    fn exceeds_scope_limit(&self, scope: &str) -> bool {
         !self.record.marks.contains_key(scope) && self.record.marks.len() >= SCOPES_MAX
     }
 
@@ -254,12 +256,12 @@ impl FencedResource {
     /// Raises the lease's high-water mark before the holder reads or writes, so that an in-flight
     /// write from an older grant is rejected (C1). A claim is scoped to the lease, so it has no
     /// effect on per-key fences.
-    fn claim(&mut self, claim: Claim, happened: &mut Happened) -> FenceReply {
+    fn claim(&mut self, claim: Claim, events: &mut Events) -> FenceReply {
         let scope = format!("lease/{}", claim.lease);
-        if self.has_no_room_for(&scope) {
+        if self.exceeds_scope_limit(&scope) {
             return FULL;
         }
-        if let Some(reply) = self.misses_fence(&scope, "claim", &claim, happened) {
+        if let Some(reply) = self.check_storage_loss(&scope, "claim", &claim, events) {
             return reply;
         }
         let mark = self.mark(&scope);
@@ -268,33 +270,33 @@ impl FencedResource {
             let high_water_mark = token(mark.high_water_mark);
             let presented = claim.token;
             let kind = TraceKind::ClaimRefused { lease, presented, high_water_mark };
-            happened.push((kind, decided!("guard")));
+            events.push((kind, decided!("guard")));
             return FenceReply::Fenced { presented, high_water_mark };
         }
-        self.close(scope, claim.token);
+        self.record_claim(scope, claim.token);
         let (token, is_unknown) = (claim.token, false);
-        happened.push((TraceKind::Claimed { lease, token, is_unknown }, decided!("guard")));
+        events.push((TraceKind::Claimed { lease, token, is_unknown }, decided!("guard")));
         FenceReply::Claimed { token: claim.token }
     }
 
     /// After storage loss, the high-water mark is unknown. Rejects requests until a holder claims
     /// with a grant acquired after the loss, whose token is higher than all earlier ones.
-    fn misses_fence(
+    fn check_storage_loss(
         &self,
         scope: &str,
         operation: &str,
         claim: &Claim,
-        happened: &mut Happened,
+        events: &mut Events,
     ) -> Option<FenceReply> {
         let n_losses = self.record.n_losses;
-        let is_told = claim.after_loss.is_some_and(|known| known.get() == n_losses);
-        let is_known = n_losses == 0 || is_told || self.record.marks.contains_key(scope);
+        let acknowledges_loss = claim.after_loss.is_some_and(|count| count.get() == n_losses);
+        let is_known = n_losses == 0 || acknowledges_loss || self.record.marks.contains_key(scope);
         if is_known || self.rules.guard != Guard::Claimed || !self.rules.fence_per_lease {
             return None;
         }
         let (operation, lease) = (operation.to_owned(), Some(Label::from(&claim.lease)));
         let kind = TraceKind::LossNoticed { n_losses, operation, lease };
-        happened.push((kind, decided!("notice_lost_storage")));
+        events.push((kind, decided!("notice_lost_storage")));
         Some(FenceReply::StorageLost { n_losses })
     }
 
@@ -305,13 +307,13 @@ impl FencedResource {
     }
 
     /// Records a claim, which fences off all older grants.
-    fn close(&mut self, scope: String, with: FencingToken) {
+    fn record_claim(&mut self, scope: String, token: FencingToken) {
         let mut mark = self.mark(&scope);
-        if with.get() > mark.high_water_mark {
+        if token.get() > mark.high_water_mark {
             mark.next_seq = 1;
         }
-        mark.claimed = with.get();
-        mark.high_water_mark = with.get();
+        mark.claimed = token.get();
+        mark.high_water_mark = token.get();
         self.record.marks.insert(scope, mark);
     }
 
@@ -319,17 +321,17 @@ impl FencedResource {
         &mut self,
         write: Write,
         deferred: &mut Option<Write>,
-        happened: &mut Happened,
+        events: &mut Events,
     ) -> Option<FenceReply> {
-        if let Some(reply) = self.repeated(&write, happened) {
+        if let Some(reply) = self.deduplicate(&write, events) {
             return Some(reply);
         }
         let scope = self.scope(&write.lease, &write.key);
-        if self.is_full_for(&write.key) || self.has_no_room_for(&scope) {
+        if self.exceeds_key_limit(&write.key) || self.exceeds_scope_limit(&scope) {
             return Some(FULL);
         }
         let claim = Claim { lease: write.lease.clone(), token: write.token, after_loss: None };
-        if let Some(reply) = self.misses_fence(&scope, "write", &claim, happened) {
+        if let Some(reply) = self.check_storage_loss(&scope, "write", &claim, events) {
             return Some(reply);
         }
         let mut mark = self.mark(&scope);
@@ -337,8 +339,8 @@ impl FencedResource {
             // Sequence numbers restart at 1 for each new grant, whether or not it has claimed.
             mark.next_seq = 1;
         }
-        if let Err((reply, why)) = self.admit(&write, &mark) {
-            happened.push((self.refusal(&write, &mark, &reply), why));
+        if let Err((reply, decided_by)) = self.admit(&write, &mark) {
+            events.push((self.rejection_event(&write, &mark, &reply), decided_by));
             return Some(reply);
         }
         mark.high_water_mark = mark.high_water_mark.max(write.token.get());
@@ -347,7 +349,7 @@ impl FencedResource {
         }
         self.record.marks.insert(scope, mark);
         if self.rules.atomic_write {
-            return Some(self.store(write, happened));
+            return Some(self.store(write, events));
         }
         // The paper raises the high-water mark, then stores the value after an await (C4).
         let kind = TraceKind::WriteAdmitted {
@@ -356,35 +358,36 @@ impl FencedResource {
             key: write.key.clone(),
             value: write.value.get(),
         };
-        happened.push((kind, decided!("atomic_write")));
+        events.push((kind, decided!("atomic_write")));
         *deferred = Some(write);
         None
     }
 
-    fn repeated(&self, write: &Write, happened: &mut Happened) -> Option<FenceReply> {
+    /// Deduplicates by `write_id`. Returns the response, or `None` if the write should go ahead.
+    fn deduplicate(&self, write: &Write, events: &mut Events) -> Option<FenceReply> {
         if !self.rules.remember_write_ids {
             return None;
         }
         let write_id = write.write_id.clone()?;
-        let Some(known) = self.known.find(&self.record.writes, write_id.as_str()) else {
+        let Some(original) = self.write_ids.find(&self.record.writes, write_id.as_str()) else {
             let n_ids = self.record.writes.last().map_or(0, |last| last.ordinal);
             return (n_ids >= IDS_MAX).then_some(FenceReply::TooManyIds { ids_max: IDS_MAX });
         };
         let key = write.key.clone();
-        let first = self.known.fingerprint(write_id.as_str());
-        let is_retry = first.is_none_or(|first| fingerprint::matches(first, write));
-        if known.key != write.key || known.value != write.value.get() || !is_retry {
+        let original_fingerprint = self.write_ids.fingerprint(write_id.as_str());
+        let is_retry = original_fingerprint.is_none_or(|original_fingerprint| fingerprint::matches(original_fingerprint, write));
+        if original.key != write.key || original.value != write.value.get() || !is_retry {
             let kind = TraceKind::WriteConflicted { write_id: write_id.clone(), key };
-            happened.push((kind, decided!("remember_write_ids")));
+            events.push((kind, decided!("remember_write_ids")));
             return Some(FenceReply::Conflict { write_id });
         }
-        if known.over.is_some() {
+        if original.over.is_some() {
             // The first attempt's outcome is unknown, so query the external store.
             return None;
         }
         let kind = TraceKind::WriteRepeated { write_id, key };
-        happened.push((kind, decided!("remember_write_ids")));
-        Some(FenceReply::Duplicate { first: known.first.clone() })
+        events.push((kind, decided!("remember_write_ids")));
+        Some(FenceReply::Duplicate { first: original.first.clone() })
     }
 
     /// The fencing check: compares the write's token (`presented`) with the highest token accepted
@@ -429,7 +432,7 @@ impl FencedResource {
         Ok(())
     }
 
-    fn refusal(&self, write: &Write, mark: &Mark, reply: &FenceReply) -> TraceKind {
+    fn rejection_event(&self, write: &Write, mark: &Mark, reply: &FenceReply) -> TraceKind {
         let outcome = match reply {
             FenceReply::NotClaimed { .. } => "not_claimed",
             FenceReply::Gap { .. } => "gap",
@@ -447,12 +450,12 @@ impl FencedResource {
         }
     }
 
-    fn store(&mut self, write: Write, happened: &mut Happened) -> FenceReply {
+    fn store(&mut self, write: Write, events: &mut Events) -> FenceReply {
         let version = self.version(&write.key) + 1;
         let stored = Stored { value: write.value.get(), token: write.token.get(), version };
         self.record.values.insert(write.key.as_str().to_owned(), stored);
         if let (true, Some(write_id)) = (self.rules.remember_write_ids, write.write_id.clone()) {
-            self.known.fingerprints.insert(write_id.to_string(), fingerprint::of(&write));
+            self.write_ids.fingerprints.insert(write_id.to_string(), fingerprint::of(&write));
             self.remember(write_id, &write, version, None);
         }
         let kind = TraceKind::WriteApplied {
@@ -463,19 +466,21 @@ impl FencedResource {
             version,
             write_id: write.write_id,
         };
-        happened.push((kind, decided!("guard")));
+        events.push((kind, decided!("guard")));
         FenceReply::Applied { version }
     }
 
+    /// Stores a write under its idempotency key. `over` is the version being overwritten in an
+    /// external store, while the outcome is unknown.
     fn remember(&mut self, write_id: Label, write: &Write, version: u64, over: Option<u64>) {
         let ordinal = self.record.writes.last().map_or(0, |last| last.ordinal) + 1;
         let (key, value) = (write.key.clone(), write.value.get());
         let first = FirstWrite { version, token: write.token };
         let entry = RememberedWrite { ordinal, write_id, key, value, first, over };
-        self.known.add(&mut self.record.writes, entry, WRITES_MAX);
+        self.write_ids.add(&mut self.record.writes, entry, WRITES_MAX);
     }
 
-    fn read(&mut self, read: Read, happened: &mut Happened) -> FenceReply {
+    fn read(&mut self, read: Read, events: &mut Events) -> FenceReply {
         if let (true, Some(read_lease), Some(presented)) =
             (self.rules.fence_reads, &read.lease, read.token)
         {
@@ -485,28 +490,28 @@ impl FencedResource {
             if presented < high_water_mark {
                 let key = read.key;
                 let kind = TraceKind::ReadRefused { lease, key, presented, high_water_mark };
-                happened.push((kind, decided!("fence_reads")));
+                events.push((kind, decided!("fence_reads")));
                 return FenceReply::Fenced { presented, high_water_mark };
             }
-            let can_close = matches!(self.rules.guard, Guard::AtLeast | Guard::Claimed);
-            if can_close && presented > high_water_mark {
-                if self.has_no_room_for(&scope) {
+            let can_claim = matches!(self.rules.guard, Guard::AtLeast | Guard::Claimed);
+            if can_claim && presented > high_water_mark {
+                if self.exceeds_scope_limit(&scope) {
                     return FULL;
                 }
                 let claim = Claim { lease: read_lease.clone(), token: presented, after_loss: None };
-                if let Some(reply) = self.misses_fence(&scope, "read", &claim, happened) {
+                if let Some(reply) = self.check_storage_loss(&scope, "read", &claim, events) {
                     return reply;
                 }
-                self.close(scope, presented);
+                self.record_claim(scope, presented);
                 let (token, is_unknown) = (presented, false);
                 let kind = TraceKind::Claimed { lease, token, is_unknown };
-                happened.push((kind, decided!("fence_reads")));
+                events.push((kind, decided!("fence_reads")));
             }
         }
         let stored = self.record.values.get(read.key.as_str());
         let value = stored.map(|stored| stored.value);
         let version = self.version(&read.key);
-        let last = token(stored.map_or(0, |stored| stored.token));
+        let last_token = token(stored.map_or(0, |stored| stored.token));
         let kind = TraceKind::ValueRead {
             lease: read.lease.as_ref().map(Label::from),
             token: read.token,
@@ -514,8 +519,8 @@ impl FencedResource {
             value,
             version,
         };
-        happened.push((kind, None));
-        FenceReply::Value { value, version, token: last }
+        events.push((kind, None));
+        FenceReply::Value { value, version, token: last_token }
     }
 }
 

@@ -79,7 +79,7 @@ pub struct LeaseAuthority {
 }
 
 /// The parameters of a requested grant.
-struct Wanted {
+struct GrantRequest {
     holder: Holder,
     ttl_ms: u64,
     lock_delay_ms: u64,
@@ -87,7 +87,7 @@ struct Wanted {
 }
 
 /// The current step's events, each with the rule and source line that caused it.
-type Happened = Vec<(TraceKind, Option<DecidedBy>)>;
+type Events = Vec<(TraceKind, Option<DecidedBy>)>;
 
 impl Machine for LeaseAuthority {
     type Record = LeaseRecord;
@@ -117,7 +117,7 @@ impl Machine for LeaseAuthority {
     fn follow_clock(&mut self, by_ms: i64) -> bool {
         // With the rule off, stored deadlines are not adjusted.
         if self.rules.monotonic_clock {
-            self.shift(by_ms);
+            self.shift_deadlines(by_ms);
         }
         self.rules.monotonic_clock
     }
@@ -170,30 +170,30 @@ impl Machine for LeaseAuthority {
 
     fn step(&mut self, now_ms: u64, input: LeaseInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        let mut happened = Happened::new();
-        self.heed_clock(now_ms);
+        let mut events = Events::new();
+        self.handle_clock_regression(now_ms);
         let reply = match input {
-            LeaseInput::Acquire(acquire) => Some(self.acquire(now_ms, acquire, &mut happened)),
-            LeaseInput::Renew(renew) => Some(self.renew(now_ms, renew, &mut happened)),
-            LeaseInput::Leave(leave) => Some(self.leave(now_ms, leave, &mut happened)),
+            LeaseInput::Acquire(acquire) => Some(self.acquire(now_ms, acquire, &mut events)),
+            LeaseInput::Renew(renew) => Some(self.renew(now_ms, renew, &mut events)),
+            LeaseInput::Leave(leave) => Some(self.leave(now_ms, leave, &mut events)),
             LeaseInput::Release(Release { token }) => {
-                Some(self.release(now_ms, token, None, &mut happened))
+                Some(self.release(now_ms, token, None, &mut events))
             }
             LeaseInput::ForceRelease(ForceRelease { token, reason }) => {
-                Some(self.release(now_ms, token, Some(reason), &mut happened))
+                Some(self.release(now_ms, token, Some(reason), &mut events))
             }
             LeaseInput::Tick => {
-                self.expire(now_ms, &mut happened);
+                self.expire(now_ms, &mut events);
                 None
             }
         };
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let kept = self.requests.take_leaving().into_iter().chain(self.releases.take_leaving());
-        effects.extend(kept.map(|(key, entry)| Effect::Keep { key, entry }));
+        let evicted = self.requests.take_leaving().into_iter().chain(self.releases.take_leaving());
+        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects.extend(happened.into_iter().map(|(kind, why)| Effect::Record(kind, why)));
+        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -213,15 +213,15 @@ impl LeaseAuthority {
     /// the deadlines to preserve the remaining TTL, so the jump neither undoes an expiry nor
     /// extends a lease (B7, FC-30). A forward jump expires a lease early. Neither affects safety,
     /// which depends on fencing at the resource.
-    fn heed_clock(&mut self, now_ms: u64) {
+    fn handle_clock_regression(&mut self, now_ms: u64) {
         let behind_ms = self.record.max_seen_ms.saturating_sub(now_ms);
         if self.rules.monotonic_clock && behind_ms > 0 {
-            self.shift(-behind_ms.cast_signed());
+            self.shift_deadlines(-behind_ms.cast_signed());
         }
     }
 
     /// Shifts the stored deadlines and the last clock reading by `by_ms`.
-    fn shift(&mut self, by_ms: i64) {
+    fn shift_deadlines(&mut self, by_ms: i64) {
         let LeaseRecord { expires_at_ms, max_seen_ms, waiters, lock_delay, .. } = &mut self.record;
         let deadlines = waiters.iter_mut().map(|waiter| &mut waiter.deadline_ms);
         let delay = lock_delay.iter_mut().map(|delay| &mut delay.until_ms);
@@ -231,39 +231,39 @@ impl LeaseAuthority {
     }
 
     /// Records the clock reading. Called only when the record is being written anyway.
-    fn touch_clock(&mut self, now_ms: u64) {
+    fn record_clock(&mut self, now_ms: u64) {
         if self.rules.monotonic_clock {
             self.record.max_seen_ms = now_ms;
         }
     }
 
-    fn acquire(&mut self, now_ms: u64, ask: Acquire, happened: &mut Happened) -> LeaseReply {
-        let candidate = Holder { name: ask.holder, nonce: ask.nonce };
-        let wanted = Wanted {
+    fn acquire(&mut self, now_ms: u64, request: Acquire, events: &mut Events) -> LeaseReply {
+        let candidate = Holder { name: request.holder, nonce: request.nonce };
+        let requested = GrantRequest {
             holder: candidate,
-            ttl_ms: ask.ttl_ms.get(),
-            lock_delay_ms: ask.lock_delay_ms.map_or(0, WaitMs::get),
-            request_id: ask.request_id,
+            ttl_ms: request.ttl_ms.get(),
+            lock_delay_ms: request.lock_delay_ms.map_or(0, WaitMs::get),
+            request_id: request.request_id,
         };
-        if let Some(reply) = self.repeated(now_ms, &wanted, happened) {
+        if let Some(reply) = self.deduplicate(now_ms, &requested, events) {
             return reply;
         }
-        if self.rules.check_not_after && ask.not_after_ms.is_some_and(|limit| limit.get() < now_ms)
+        if self.rules.check_not_after && request.not_after_ms.is_some_and(|limit| limit.get() < now_ms)
         {
-            let not_after_ms = ask.not_after_ms.map_or(0, TimestampMs::get);
-            let (holder, ttl_ms) = (wanted.holder.name, wanted.ttl_ms);
+            let not_after_ms = request.not_after_ms.map_or(0, TimestampMs::get);
+            let (holder, ttl_ms) = (requested.holder.name, requested.ttl_ms);
             let kind = TraceKind::RequestExpired { holder, ttl_ms, not_after_ms, clock_ms: now_ms };
-            happened.push((kind, decided!("check_not_after")));
+            events.push((kind, decided!("check_not_after")));
             return LeaseReply::Timeout;
         }
-        self.expire(now_ms, happened);
-        let (holder, until_ms, why) = match (&self.record.holder, &self.record.lock_delay) {
-            (None, None) => return self.grant(now_ms, wanted, GrantedBy::Acquire, happened),
+        self.expire(now_ms, events);
+        let (holder, until_ms, decided_by) = match (&self.record.holder, &self.record.lock_delay) {
+            (None, None) => return self.grant(now_ms, requested, GrantedBy::Acquire, events),
             // The paper compares only names, so another process with that name gets in too (B2).
             (Some(holder), _)
-                if !self.rules.holder_has_nonce && holder.name == wanted.holder.name =>
+                if !self.rules.holder_has_nonce && holder.name == requested.holder.name =>
             {
-                return self.grant(now_ms, wanted, GrantedBy::ReEntry, happened);
+                return self.grant(now_ms, requested, GrantedBy::ReEntry, events);
             }
             (Some(holder), _) => {
                 (holder.name.clone(), self.record.expires_at_ms, decided!("one_holder"))
@@ -273,42 +273,42 @@ impl LeaseAuthority {
             }
         };
         if let (true, Some(wait_ms), Some(request_id)) =
-            (self.rules.fifo_queue, ask.wait_ms, wanted.request_id.clone())
+            (self.rules.fifo_queue, request.wait_ms, requested.request_id.clone())
             && self.record.waiters.len() < WAITERS_MAX
         {
             // Wait until `wait_ms` elapses or `not_after_ms` passes, whichever comes first.
-            let limit_ms = ask.not_after_ms.filter(|_| self.rules.check_not_after);
+            let limit_ms = request.not_after_ms.filter(|_| self.rules.check_not_after);
             let limit_ms = limit_ms.map_or(MAX_SAFE_INTEGER, TimestampMs::get);
             let deadline_ms = (now_ms + wait_ms.get()).min(limit_ms);
-            return self.queue(now_ms, wanted, deadline_ms, request_id, happened);
+            return self.enqueue(now_ms, requested, deadline_ms, request_id, events);
         }
         let remaining_ms = until_ms.saturating_sub(now_ms);
-        let candidate = wanted.holder.name;
+        let candidate = requested.holder.name;
         let has_lapsed = self.record.holder.is_none();
         let kind =
             TraceKind::LeaseRefused { candidate, holder: holder.clone(), remaining_ms, has_lapsed };
-        happened.push((kind, why));
+        events.push((kind, decided_by));
         LeaseReply::Refused { holder, remaining_ms, lock_delay: has_lapsed }
     }
 
     /// Deduplicates by request ID: returns the original response or the queue position. Rejections
     /// change no state, so they are not stored.
-    fn repeated(
+    fn deduplicate(
         &mut self,
         now_ms: u64,
-        wanted: &Wanted,
-        happened: &mut Happened,
+        requested: &GrantRequest,
+        events: &mut Events,
     ) -> Option<LeaseReply> {
-        let (request_id, asked_by) = (wanted.request_id.as_ref()?, &wanted.holder);
-        let terms = fingerprint(wanted.ttl_ms, wanted.lock_delay_ms);
+        let (request_id, requester) = (requested.request_id.as_ref()?, &requested.holder);
+        let terms = fingerprint(requested.ttl_ms, requested.lock_delay_ms);
         if self.rules.fifo_queue {
             // Check waiter deadlines here, because the alarm may be late.
-            self.expire(now_ms, happened);
+            self.expire(now_ms, events);
             let mut waiters = self.record.waiters.iter();
             if let Some(index) = waiters.position(|waiter| waiter.request_id == *request_id) {
                 let Waiter { holder, ttl_ms, lock_delay_ms, .. } = &self.record.waiters[index];
-                if holder != asked_by || fingerprint(*ttl_ms, *lock_delay_ms) != terms {
-                    return Some(conflict(request_id, happened));
+                if holder != requester || fingerprint(*ttl_ms, *lock_delay_ms) != terms {
+                    return Some(conflict(request_id, events));
                 }
                 return Some(LeaseReply::Queued { position: index as u64 + 1 });
             }
@@ -317,23 +317,23 @@ impl LeaseAuthority {
         if !self.rules.remember_requests && !self.rules.fifo_queue {
             return None;
         }
-        let Some(first) = self.requests.find(&self.record.replies, &request_key(request_id)) else {
+        let Some(original) = self.requests.find(&self.record.replies, &request_key(request_id)) else {
             let is_full = self.record.counter >= IDS_MAX;
             return is_full.then_some(LeaseReply::TooManyIds { ids_max: IDS_MAX });
         };
-        let (token, first_expires_at_ms) = (first.token, first.expires_at_ms);
-        let first_terms = self.requests.fingerprint(&request_key(request_id));
-        if first.holder != *asked_by || first_terms.is_some_and(|first| first != terms) {
-            return Some(conflict(request_id, happened));
+        let (token, original_expires_at_ms) = (original.token, original.expires_at_ms);
+        let original_terms = self.requests.fingerprint(&request_key(request_id));
+        if original.holder != *requester || original_terms.is_some_and(|original| original != terms) {
+            return Some(conflict(request_id, events));
         }
         let request_id = request_id.clone();
-        happened.push((TraceKind::RequestRepeated { request_id }, decided!("remember_requests")));
+        events.push((TraceKind::RequestRepeated { request_id }, decided!("remember_requests")));
         // Return the original grant with its current TTL: it may have been renewed, released or
         // revoked since the first response.
-        let is_held = self.record.holder.as_ref() == Some(asked_by)
+        let is_held = self.record.holder.as_ref() == Some(requester)
             && token.is_some_and(|token| token.get() == self.record.token);
         let expires_at_ms =
-            if is_held { self.record.expires_at_ms } else { first_expires_at_ms.min(now_ms) };
+            if is_held { self.record.expires_at_ms } else { original_expires_at_ms.min(now_ms) };
         Some(token.map_or(LeaseReply::Timeout, |token| LeaseReply::Granted {
             token,
             ttl_ms: expires_at_ms.saturating_sub(now_ms),
@@ -341,22 +341,23 @@ impl LeaseAuthority {
         }))
     }
 
+    /// Grants the lease with the next fencing token.
     fn grant(
         &mut self,
         now_ms: u64,
-        wanted: Wanted,
+        requested: GrantRequest,
         by: GrantedBy,
-        happened: &mut Happened,
+        events: &mut Events,
     ) -> LeaseReply {
-        let Wanted { holder, ttl_ms, lock_delay_ms, request_id } = wanted;
+        let GrantRequest { holder, ttl_ms, lock_delay_ms, request_id } = requested;
         let next = self.record.token + 1;
         let Ok(token) = FencingToken::try_from(next) else {
             debug_assert!(next > MAX_SAFE_INTEGER);
-            happened.push((TraceKind::TokensExhausted, decided!("safe_integers")));
+            events.push((TraceKind::TokensExhausted, decided!("safe_integers")));
             return LeaseReply::Exhausted;
         };
         let expires_at_ms = (now_ms + ttl_ms).min(MAX_SAFE_INTEGER);
-        self.touch_clock(now_ms);
+        self.record_clock(now_ms);
         self.record.token = next;
         self.record.expires_at_ms = expires_at_ms;
         self.record.holder = Some(holder.clone());
@@ -377,43 +378,43 @@ impl LeaseAuthority {
             clock_ms: now_ms,
             by,
         };
-        happened.push((kind, decided!("tokens_rise")));
+        events.push((kind, decided!("tokens_rise")));
         LeaseReply::Granted { token, ttl_ms, expires_at_ms }
     }
 
-    fn renew(&mut self, now_ms: u64, ask: Renew, happened: &mut Happened) -> LeaseReply {
+    fn renew(&mut self, now_ms: u64, request: Renew, events: &mut Events) -> LeaseReply {
         if !self.rules.renew_proves_grant {
-            return self.renew_by_acquiring(now_ms, ask, happened);
+            return self.renew_by_acquiring(now_ms, request, events);
         }
-        self.expire(now_ms, happened);
-        let is_current = ask.token.get() == self.record.token;
+        self.expire(now_ms, events);
+        let is_current = request.token.get() == self.record.token;
         let holder =
-            self.record.holder.clone().filter(|holder| is_current && self.is_of(holder, &ask));
+            self.record.holder.clone().filter(|holder| is_current && self.is_from_holder(holder, &request));
         let Some(holder) = holder else {
             let current = self.current_token();
-            let kind = TraceKind::RenewalRefused { presented: ask.token, current };
-            happened.push((kind, decided!("renew_proves_grant")));
+            let kind = TraceKind::RenewalRefused { presented: request.token, current };
+            events.push((kind, decided!("renew_proves_grant")));
             return LeaseReply::Lost { current_token: current };
         };
-        let expires_at_ms = (now_ms + ask.ttl_ms.get()).min(MAX_SAFE_INTEGER);
-        self.touch_clock(now_ms);
+        let expires_at_ms = (now_ms + request.ttl_ms.get()).min(MAX_SAFE_INTEGER);
+        self.record_clock(now_ms);
         // A renewal never shortens the lease.
         self.record.expires_at_ms = self.record.expires_at_ms.max(expires_at_ms);
         let expires_at_ms = self.record.expires_at_ms;
         let kind = TraceKind::LeaseRenewed {
             holder: holder.name,
-            token: ask.token,
+            token: request.token,
             expires_at_ms,
             clock_ms: now_ms,
         };
-        happened.push((kind, decided!("renew_proves_grant")));
-        LeaseReply::Granted { token: ask.token, ttl_ms: expires_at_ms - now_ms, expires_at_ms }
+        events.push((kind, decided!("renew_proves_grant")));
+        LeaseReply::Granted { token: request.token, ttl_ms: expires_at_ms - now_ms, expires_at_ms }
     }
 
     /// Whether the request comes from the holder. A token is not proof: it appears in logs.
-    fn is_of(&self, holder: &Holder, ask: &Renew) -> bool {
+    fn is_from_holder(&self, holder: &Holder, request: &Renew) -> bool {
         let has_nonce = self.rules.holder_has_nonce && holder.nonce.is_some();
-        holder.name == ask.holder && (!has_nonce || holder.nonce == ask.nonce)
+        holder.name == request.holder && (!has_nonce || holder.nonce == request.nonce)
     }
 
     /// The paper's renewal calls `acquire` again. A client that was paused while others held the
@@ -421,27 +422,27 @@ impl LeaseAuthority {
     fn renew_by_acquiring(
         &mut self,
         now_ms: u64,
-        ask: Renew,
-        happened: &mut Happened,
+        request: Renew,
+        events: &mut Events,
     ) -> LeaseReply {
         let acquire = Acquire {
-            holder: ask.holder,
-            nonce: ask.nonce,
-            ttl_ms: ask.ttl_ms,
-            request_id: ask.request_id,
+            holder: request.holder,
+            nonce: request.nonce,
+            ttl_ms: request.ttl_ms,
+            request_id: request.request_id,
             wait_ms: None,
             not_after_ms: None,
             lock_delay_ms: None,
         };
-        let reply = self.acquire(now_ms, acquire, happened);
-        for (kind, why) in happened.iter_mut() {
+        let reply = self.acquire(now_ms, acquire, events);
+        for (kind, decided_by) in events.iter_mut() {
             if let TraceKind::LeaseGranted {
                 by: by @ (GrantedBy::Acquire | GrantedBy::ReEntry),
                 ..
             } = kind
             {
                 *by = GrantedBy::Renewal;
-                *why = decided!("renew_proves_grant");
+                *decided_by = decided!("renew_proves_grant");
             }
         }
         reply
@@ -452,29 +453,29 @@ impl LeaseAuthority {
         now_ms: u64,
         token: FencingToken,
         forced: Option<String>,
-        happened: &mut Happened,
+        events: &mut Events,
     ) -> LeaseReply {
-        self.expire(now_ms, happened);
+        self.expire(now_ms, events);
         let is_current = self.is_current(token);
         let Some(holder) = self.record.holder.take_if(|_| is_current) else {
-            if self.rules.remember_requests && self.was_given_back(token, forced.is_some()) {
+            if self.rules.remember_requests && self.was_released(token, forced.is_some()) {
                 let kind = TraceKind::ReleaseRepeated { token };
-                happened.push((kind, decided!("remember_requests")));
+                events.push((kind, decided!("remember_requests")));
                 return LeaseReply::Released;
             }
             let current = self.current_token();
             let kind = TraceKind::ReleaseRefused { presented: token, current };
-            happened.push((kind, decided!("release_proves_grant")));
+            events.push((kind, decided!("release_proves_grant")));
             return LeaseReply::NotHolder { current_token: current };
         };
-        self.touch_clock(now_ms);
+        self.record_clock(now_ms);
         if self.rules.remember_requests && self.rules.keep_token {
-            let given_back = GivenBack { token, by_force: forced.is_some() };
-            self.releases.replace(&mut self.record.given_back, given_back);
+            let released = GivenBack { token, by_force: forced.is_some() };
+            self.releases.replace(&mut self.record.given_back, released);
         }
         let kind = TraceKind::LeaseReleased { holder: holder.name, token, forced };
-        happened.push((kind, decided!("release_proves_grant")));
-        self.end_grant(now_ms, happened);
+        events.push((kind, decided!("release_proves_grant")));
+        self.end_grant(now_ms, events);
         LeaseReply::Released
     }
 
@@ -485,63 +486,64 @@ impl LeaseAuthority {
 
     /// Whether this grant was already released in the same way (forced or not). Expiry does not
     /// count, because the holder must learn that it lost the lease.
-    fn was_given_back(&self, token: FencingToken, by_force: bool) -> bool {
+    fn was_released(&self, token: FencingToken, by_force: bool) -> bool {
         let latest = self.record.given_back.as_slice();
         let grant = self.releases.find(latest, &release_key(token));
         self.rules.keep_token && grant.is_some_and(|grant| grant.by_force == by_force)
     }
 
     /// Expires the lease if its TTL has elapsed, and removes waiters that have timed out.
-    fn expire(&mut self, now_ms: u64, happened: &mut Happened) {
+    fn expire(&mut self, now_ms: u64, events: &mut Events) {
         let due = self.record.expires_at_ms <= now_ms;
         if let Some(holder) = self.record.holder.take_if(|_| due) {
-            self.touch_clock(now_ms);
+            self.record_clock(now_ms);
             let token = self.current_token();
             let kind =
                 TraceKind::LeaseExpired { holder: holder.name.clone(), token, clock_ms: now_ms };
-            happened.push((kind, decided!("expiry")));
+            events.push((kind, decided!("expiry")));
             if self.rules.keep_lock_delay && self.record.lock_delay_ms > 0 {
                 let holder = holder.name;
                 let until_ms = self.record.expires_at_ms + self.record.lock_delay_ms;
                 self.record.lock_delay = Some(LockDelay { holder: holder.clone(), until_ms });
                 let kind = TraceKind::LockDelayBegun { holder, until_ms };
-                happened.push((kind, decided!("keep_lock_delay")));
+                events.push((kind, decided!("keep_lock_delay")));
             }
-            self.end_grant(now_ms, happened);
+            self.end_grant(now_ms, events);
         }
-        let is_over = |delay: &mut LockDelay| delay.until_ms <= now_ms;
-        if self.record.lock_delay.take_if(is_over).is_some() {
-            self.grant_next(now_ms, happened);
+        let has_ended = |delay: &mut LockDelay| delay.until_ms <= now_ms;
+        if self.record.lock_delay.take_if(has_ended).is_some() {
+            self.grant_next(now_ms, events);
         }
         if self.rules.check_waiter_deadline {
-            while let Some(index) = self.record.waiters.iter().position(|w| w.deadline_ms < now_ms)
+            while let Some(index) = self.record.waiters.iter().position(|waiter| waiter.deadline_ms < now_ms)
             {
-                self.time_out(index, happened);
+                self.time_out(index, events);
             }
         }
     }
 
     /// Passes the lease to the next waiter, unless a lock delay is in progress.
-    fn end_grant(&mut self, now_ms: u64, happened: &mut Happened) {
+    fn end_grant(&mut self, now_ms: u64, events: &mut Events) {
         if !self.rules.keep_token {
             self.record.token = 0;
         }
         if self.record.lock_delay.is_none() {
-            self.grant_next(now_ms, happened);
+            self.grant_next(now_ms, events);
         }
     }
 
-    fn grant_next(&mut self, now_ms: u64, happened: &mut Happened) {
+    /// Grants the lease to the first waiter that has not timed out.
+    fn grant_next(&mut self, now_ms: u64, events: &mut Events) {
         while !self.record.waiters.is_empty() {
             if self.rules.check_waiter_deadline && self.record.waiters[0].deadline_ms < now_ms {
-                self.time_out(0, happened);
+                self.time_out(0, events);
                 continue;
             }
             let Waiter { request_id, holder, ttl_ms, lock_delay_ms, .. } =
                 self.record.waiters.remove(0);
             let request_id = Some(request_id);
-            let wanted = Wanted { holder, ttl_ms, lock_delay_ms, request_id };
-            self.grant(now_ms, wanted, GrantedBy::Queue, happened);
+            let requested = GrantRequest { holder, ttl_ms, lock_delay_ms, request_id };
+            self.grant(now_ms, requested, GrantedBy::Queue, events);
             return;
         }
     }
@@ -567,9 +569,9 @@ fn release_key(token: FencingToken) -> String {
 }
 
 /// Rejects a request ID that was already used for a different request.
-fn conflict(request_id: &Label, happened: &mut Happened) -> LeaseReply {
+fn conflict(request_id: &Label, events: &mut Events) -> LeaseReply {
     let request_id = request_id.clone();
     let kind = TraceKind::RequestConflicted { request_id: request_id.clone() };
-    happened.push((kind, decided!("remember_requests")));
+    events.push((kind, decided!("remember_requests")));
     LeaseReply::Conflict { request_id }
 }

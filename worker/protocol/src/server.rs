@@ -191,9 +191,9 @@ impl LockServer {
         let Lock { value, ttl_ms } = lock;
         if let Some(held) = self.record.held_at(now_ms) {
             let remaining_ms = held.expires_at_ms - now_ms;
-            let refused = TraceKind::LockRefused { value, remaining_ms };
+            let rejected = TraceKind::LockRefused { value, remaining_ms };
             effects.push(Effect::Reply(ServerReply::Taken { remaining_ms }));
-            effects.push(Effect::Record(refused, decided!("first_come")));
+            effects.push(Effect::Record(rejected, decided!("first_come")));
             return;
         }
         let (ttl_ms, expires_at_ms) = (ttl_ms.get(), now_ms + ttl_ms.get());
@@ -207,11 +207,11 @@ impl LockServer {
     fn unlock(&mut self, now_ms: u64, unlock: Unlock, effects: &mut Effects<Self>) {
         let presented = unlock.value;
         let held = self.record.held_at(now_ms).cloned();
-        let is_proven = held.as_ref().is_some_and(|held| held.value == presented);
-        let Some(held) = held.filter(|_| is_proven || !self.rules.unlock_proves_value) else {
-            let refused = TraceKind::UnlockRefused { presented };
+        let is_owner = held.as_ref().is_some_and(|held| held.value == presented);
+        let Some(held) = held.filter(|_| is_owner || !self.rules.unlock_proves_value) else {
+            let rejected = TraceKind::UnlockRefused { presented };
             effects.push(Effect::Reply(ServerReply::NotYours));
-            effects.push(Effect::Record(refused, decided!("unlock_proves_value")));
+            effects.push(Effect::Record(rejected, decided!("unlock_proves_value")));
             return;
         };
         self.record.held = None;

@@ -61,11 +61,12 @@ switches! {
 pub struct ShardCoordinator {
     record: ShardRecord,
     rules: ShardRules,
-    known: KnownIds<Logged>,
+    op_ids: KnownIds<Logged>,
     jobs: work::Jobs,
 }
 
-type Happened = Vec<(TraceKind, Option<DecidedBy>)>;
+/// The current step's events, each with the rule and source line that caused it.
+type Events = Vec<(TraceKind, Option<DecidedBy>)>;
 
 impl Machine for ShardCoordinator {
     type Record = ShardRecord;
@@ -78,8 +79,8 @@ impl Machine for ShardCoordinator {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<ShardRecord>, rules: ShardRules) -> Self {
-        let (known, jobs) = (KnownIds::default(), work::Jobs::default());
-        Self { record: record.unwrap_or_default(), rules, known, jobs }
+        let (op_ids, jobs) = (KnownIds::default(), work::Jobs::default());
+        Self { record: record.unwrap_or_default(), rules, op_ids, jobs }
     }
 
     fn after_loss(rules: ShardRules, n_losses: u64) -> ShardRecord {
@@ -108,19 +109,19 @@ impl Machine for ShardCoordinator {
         else {
             return None;
         };
-        self.known.missing(&self.record.log, op_id.to_string(), LOG_MAX)
+        self.op_ids.missing(&self.record.log, op_id.to_string(), LOG_MAX)
     }
 
     fn fetch(&mut self, entry: &str) {
-        self.known.fetch(entry);
+        self.op_ids.fetch(entry);
     }
 
     fn fingerprints(&self) -> Option<&Fingerprints> {
-        Some(&self.known.fingerprints)
+        Some(&self.op_ids.fingerprints)
     }
 
     fn restore_fingerprints(&mut self, fingerprints: Fingerprints) {
-        self.known.fingerprints = fingerprints;
+        self.op_ids.fingerprints = fingerprints;
     }
 
     fn tick() -> ShardInput {
@@ -129,24 +130,24 @@ impl Machine for ShardCoordinator {
 
     fn step(&mut self, now_ms: u64, input: ShardInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        let mut happened = Happened::new();
+        let mut events = Events::new();
         let mut deferred = None;
-        let mut next = None;
+        let mut wakeup = None;
         let reply = match input {
-            ShardInput::Apply(apply) => self.apply(apply, &mut deferred, &mut happened),
+            ShardInput::Apply(apply) => self.apply(apply, &mut deferred, &mut events),
             ShardInput::StoreOperation { number, apply } => {
-                Some(self.store(number, apply, &mut happened))
+                Some(self.store(number, apply, &mut events))
             }
-            ShardInput::Seal(seal) => Some(self.seal(seal, &mut happened)),
-            ShardInput::Open(open) => Some(self.open(open, &mut happened)),
+            ShardInput::Seal(seal) => Some(self.seal(seal, &mut events)),
+            ShardInput::Open(open) => Some(self.open(open, &mut events)),
             ShardInput::Work(work) => {
-                Some(self.take_work(now_ms, work.into(), &mut next, &mut happened))
+                Some(self.enqueue_job(now_ms, work.into(), &mut wakeup, &mut events))
             }
             ShardInput::KeyedWork(work) => {
-                Some(self.take_work(now_ms, work, &mut next, &mut happened))
+                Some(self.enqueue_job(now_ms, work, &mut wakeup, &mut events))
             }
             ShardInput::GoOn(job) => {
-                next = self.go_on(now_ms, job, &mut happened);
+                wakeup = self.advance_job(now_ms, job, &mut events);
                 None
             }
             ShardInput::Tick => None,
@@ -154,12 +155,12 @@ impl Machine for ShardCoordinator {
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let kept = self.known.take_leaving().into_iter();
-        effects.extend(kept.map(|(key, entry)| Effect::Keep { key, entry }));
+        let evicted = self.op_ids.take_leaving().into_iter();
+        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects.extend(happened.into_iter().map(|(kind, why)| Effect::Record(kind, why)));
+        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
         effects.extend(deferred.map(Effect::Defer));
-        effects.extend(next.map(|(ms, job)| Effect::DeferFor(ms, ShardInput::GoOn(job))));
+        effects.extend(wakeup.map(|(ms, job)| Effect::DeferFor(ms, ShardInput::GoOn(job))));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -172,70 +173,71 @@ impl ShardCoordinator {
         &mut self,
         apply: Apply,
         deferred: &mut Option<ShardInput>,
-        happened: &mut Happened,
+        events: &mut Events,
     ) -> Option<ShardReply> {
         // Deduplicate before checking the map. A client that missed the response must still get it
         // after the keys have moved, or it would apply the operation again on the new shard.
         let (op_id, summary) = (apply.op_id.as_ref(), apply.op.summary());
-        if let Some(reply) = self.repeated(op_id, &summary, &fingerprint(&apply), happened) {
+        if let Some(reply) = self.deduplicate(op_id, &summary, &fingerprint(&apply), events) {
             return Some(reply);
         }
-        if let Some(reply) = self.check_map(&apply, happened) {
+        if let Some(reply) = self.check_map(&apply, events) {
             return Some(reply);
         }
-        if let Some(reply) = self.check_sequence(&apply, happened) {
+        if let Some(reply) = self.check_sequence(&apply, events) {
             return Some(reply);
         }
-        if let Err(reply) = self.result(&apply.op) {
+        if let Err(reply) = self.evaluate(&apply.op) {
             return Some(reply);
         }
-        self.note_sequence(&apply);
+        self.advance_sequence(&apply);
         self.record.number += 1;
         let number = self.record.number;
         if self.rules.atomic_apply {
-            return Some(self.store(number, apply, happened));
+            return Some(self.store(number, apply, events));
         }
         // The paper stores the sequence number, then applies the operation after an await. Another
         // request or a crash can come in between (A2, A3).
-        happened.push((TraceKind::OperationNumbered { number, summary }, decided!("atomic_apply")));
+        events.push((TraceKind::OperationNumbered { number, summary }, decided!("atomic_apply")));
         *deferred = Some(ShardInput::StoreOperation { number, apply });
         None
     }
 
-    fn check_map(&self, apply: &Apply, happened: &mut Happened) -> Option<ShardReply> {
+    /// Rejects an operation if the shard is sealed or the caller has a different shard map.
+    fn check_map(&self, apply: &Apply, events: &mut Events) -> Option<ShardReply> {
         let presented_epoch = apply.map_epoch.map_or(0, Count::get);
         let current_epoch = self.record.map_epoch;
-        let refused = |outcome: &str| TraceKind::OperationRefused {
+        let rejection = |outcome: &str| TraceKind::OperationRefused {
             outcome: outcome.to_owned(),
             presented_epoch,
             current_epoch,
         };
-        if let Some(reply) = self.misses_map("apply", happened) {
+        if let Some(reply) = self.check_storage_loss("apply", events) {
             return Some(reply);
         }
         if self.record.sealed {
-            happened.push((refused("sealed"), decided!("sealed")));
-            return Some(self.sealed());
+            events.push((rejection("sealed"), decided!("sealed")));
+            return Some(self.sealed_reply());
         }
         if self.rules.check_map_epoch && presented_epoch != current_epoch {
-            happened.push((refused("wrong_epoch"), decided!("check_map_epoch")));
+            events.push((rejection("wrong_epoch"), decided!("check_map_epoch")));
             return Some(ShardReply::WrongEpoch { current: current_epoch });
         }
         None
     }
 
     /// After storage loss, rejects requests until the shard is reopened with a shard map.
-    fn misses_map(&self, operation: &str, happened: &mut Happened) -> Option<ShardReply> {
+    fn check_storage_loss(&self, operation: &str, events: &mut Events) -> Option<ShardReply> {
         let n_losses = self.record.lost;
         (n_losses > 0).then(|| {
             let (operation, lease) = (operation.to_owned(), None);
             let kind = TraceKind::LossNoticed { n_losses, operation, lease };
-            happened.push((kind, decided!("notice_lost_storage")));
+            events.push((kind, decided!("notice_lost_storage")));
             ShardReply::StorageLost { n_losses }
         })
     }
 
-    fn sealed(&self) -> ShardReply {
+    fn sealed_reply(&self) -> ShardReply {
         ShardReply::Sealed {
             map_epoch: self.record.map_epoch,
             seq: self.record.number,
@@ -246,16 +248,16 @@ impl ShardCoordinator {
     }
 
     /// Rejects an operation that arrives out of sequence for its client.
-    fn check_sequence(&self, apply: &Apply, happened: &mut Happened) -> Option<ShardReply> {
+    fn check_sequence(&self, apply: &Apply, events: &mut Events) -> Option<ShardReply> {
         let (true, Some(client), Some(seq)) = (self.rules.check_sequence, &apply.client, apply.seq)
         else {
             return None;
         };
-        let known = self.record.sequences.get(client.as_str()).copied();
-        if known.is_none() && self.record.sequences.len() >= CLIENTS_MAX {
+        let next_seq = self.record.sequences.get(client.as_str()).copied();
+        if next_seq.is_none() && self.record.sequences.len() >= CLIENTS_MAX {
             return Some(ShardReply::Full { keys_max: CLIENTS_MAX as u64 });
         }
-        let expected = known.unwrap_or(1);
+        let expected = next_seq.unwrap_or(1);
         if seq.get() == expected {
             return None;
         }
@@ -265,12 +267,12 @@ impl ShardCoordinator {
             position: seq.get(),
             expected,
         };
-        happened.push((kind, decided!("check_sequence")));
+        events.push((kind, decided!("check_sequence")));
         Some(ShardReply::Gap { expected })
     }
 
     /// Tracks `seq` even with the rule off, so that it can be turned on while clients are active.
-    fn note_sequence(&mut self, apply: &Apply) {
+    fn advance_sequence(&mut self, apply: &Apply) {
         let (Some(client), Some(seq)) = (&apply.client, apply.seq) else { return };
         let is_known = self.record.sequences.contains_key(client.as_str());
         if is_known || self.record.sequences.len() < CLIENTS_MAX {
@@ -278,46 +280,47 @@ impl ShardCoordinator {
         }
     }
 
-    fn repeated(
+    /// Deduplicates by `op_id`. Returns the response, or `None` if the operation should go ahead.
+    fn deduplicate(
         &self,
         op_id: Option<&Label>,
         summary: &str,
         fingerprint: &str,
-        happened: &mut Happened,
+        events: &mut Events,
     ) -> Option<ShardReply> {
         if !self.rules.remember_op_ids {
             return None;
         }
         let op_id = op_id?.clone();
-        if let Some((first, status)) = self.jobs.status(&op_id) {
-            return Some(if first == summary { status } else { conflict(op_id, happened) });
+        if let Some((original, status)) = self.jobs.status(&op_id) {
+            return Some(if original == summary { status } else { conflict(op_id, events) });
         }
-        let known = self.known.find(&self.record.log, op_id.as_str());
-        let known = known.map(|known| (known.number, known.summary.as_str(), known.value));
+        let logged = self.op_ids.find(&self.record.log, op_id.as_str());
+        let logged = logged.map(|logged| (logged.number, logged.summary.as_str(), logged.value));
         // Also check operations migrated from the key's previous shard.
         let moved = self.record.moved.get(op_id.as_str());
-        let moved = moved.map(|known| (known.seq, known.summary.as_str(), known.value));
-        let Some((number, first, value)) = known.or(moved) else {
+        let moved = moved.map(|moved| (moved.seq, moved.summary.as_str(), moved.value));
+        let Some((number, original, value)) = logged.or(moved) else {
             let n_operations = self.record.log.last().map_or(0, |last| last.ordinal);
             let is_full = n_operations >= IDS_MAX;
             return is_full.then_some(ShardReply::TooManyIds { ids_max: IDS_MAX });
         };
-        let first_fingerprint = self.known.fingerprint(op_id.as_str());
-        if first != summary || first_fingerprint.is_some_and(|first| first != fingerprint) {
-            return Some(conflict(op_id, happened));
+        let stored = self.op_ids.fingerprint(op_id.as_str());
+        if original != summary || stored.is_some_and(|stored| stored != fingerprint) {
+            return Some(conflict(op_id, events));
         }
-        happened
+        events
             .push((TraceKind::OperationRepeated { op_id, number }, decided!("remember_op_ids")));
         Some(ShardReply::Duplicate { seq: number, value })
     }
 
     /// Computes the key's new value, or a rejection if a limit would be exceeded.
-    fn result(&self, op: &Op) -> Result<i64, ShardReply> {
-        let known = self.record.state.get(op.key().as_str()).copied();
-        if known.is_none() && self.record.state.len() >= KEYS_MAX {
+    fn evaluate(&self, op: &Op) -> Result<i64, ShardReply> {
+        let current = self.record.state.get(op.key().as_str()).copied();
+        if current.is_none() && self.record.state.len() >= KEYS_MAX {
             return Err(ShardReply::Full { keys_max: KEYS_MAX as u64 });
         }
-        let value = known.unwrap_or(0);
+        let value = current.unwrap_or(0);
         let result = match op {
             Op::Put { value, .. } => Some(value.get()),
             Op::Add { amount, .. } => value.checked_add(amount.get()),
@@ -327,17 +330,17 @@ impl ShardCoordinator {
         safe.map(Value::get).ok_or(out_of_range)
     }
 
-    fn store(&mut self, number: u64, apply: Apply, happened: &mut Happened) -> ShardReply {
-        let value = match self.result(&apply.op) {
+    fn store(&mut self, number: u64, apply: Apply, events: &mut Events) -> ShardReply {
+        let value = match self.evaluate(&apply.op) {
             Ok(value) => value,
             Err(reply) => return reply,
         };
         if let Some(op_id) = &apply.op_id {
-            self.known.fingerprints.insert(op_id.to_string(), fingerprint(&apply));
+            self.op_ids.fingerprints.insert(op_id.to_string(), fingerprint(&apply));
         }
         let key = apply.op.key().clone();
         self.record.state.insert(key.to_string(), value);
-        self.log(number, key, apply.op.summary(), apply.op_id, happened);
+        self.log(number, key, apply.op.summary(), apply.op_id, events);
         ShardReply::Applied { seq: number, value }
     }
 
@@ -348,43 +351,43 @@ impl ShardCoordinator {
         key: Label,
         summary: String,
         op_id: Option<Label>,
-        happened: &mut Happened,
+        events: &mut Events,
     ) {
         let ordinal = self.record.log.last().map_or(0, |last| last.ordinal) + 1;
         let value = self.record.state.get(key.as_str()).copied();
         let logged =
             Logged { ordinal, number, op_id: op_id.clone(), summary: summary.clone(), value };
-        self.known.add(&mut self.record.log, logged, LOG_MAX);
+        self.op_ids.add(&mut self.record.log, logged, LOG_MAX);
         let kind = TraceKind::OperationApplied { number, key, summary, op_id };
-        happened.push((kind, decided!("one_writer")));
+        events.push((kind, decided!("one_writer")));
     }
 
-    fn seal(&mut self, seal: Seal, happened: &mut Happened) -> ShardReply {
+    fn seal(&mut self, seal: Seal, events: &mut Events) -> ShardReply {
         let map_epoch = seal.map_epoch.get();
-        if let Some(reply) = self.misses_map("seal", happened) {
+        if let Some(reply) = self.check_storage_loss("seal", events) {
             return reply;
         }
-        if let Some(reply) = self.refuse_lower(map_epoch, happened) {
+        if let Some(reply) = self.check_epoch_order(map_epoch, events) {
             return reply;
         }
         self.jobs.cancel(self.record.map_epoch, map_epoch);
         self.record.sealed = true;
         self.record.map_epoch = map_epoch;
         let number = self.record.number;
-        happened.push((TraceKind::ShardSealed { map_epoch, number }, decided!("sealed")));
+        events.push((TraceKind::ShardSealed { map_epoch, number }, decided!("sealed")));
         let operations = self.record.operations();
         let ShardRecord { state, sequences, .. } = self.record.clone();
         ShardReply::Sealed { map_epoch, seq: number, state, sequences, operations }
     }
 
-    fn open(&mut self, open: Open, happened: &mut Happened) -> ShardReply {
+    fn open(&mut self, open: Open, events: &mut Events) -> ShardReply {
         let map_epoch = open.map_epoch.get();
-        if open.after_loss.is_none_or(|known| known.get() != self.record.lost)
-            && let Some(reply) = self.misses_map("open", happened)
+        if open.after_loss.is_none_or(|count| count.get() != self.record.lost)
+            && let Some(reply) = self.check_storage_loss("open", events)
         {
             return reply;
         }
-        if let Some(reply) = self.refuse_lower(map_epoch, happened) {
+        if let Some(reply) = self.check_epoch_order(map_epoch, events) {
             return reply;
         }
         if map_epoch == self.record.map_epoch && !self.record.sealed {
@@ -412,32 +415,33 @@ impl ShardCoordinator {
         // Copy the sequence numbers too, or the shard would expect active clients to restart at 1.
         let copied = open.sequences.into_iter().map(|(client, seq)| (client.into(), seq.get()));
         self.record.sequences.extend(copied);
-        self.record.moved.extend(open.operations.into_iter().map(|(id, one)| (id.into(), one)));
-        happened.push((TraceKind::ShardOpened { map_epoch }, decided!("check_map_epoch")));
+        self.record.moved.extend(open.operations.into_iter().map(|(id, operation)| (id.into(), operation)));
+        events.push((TraceKind::ShardOpened { map_epoch }, decided!("check_map_epoch")));
         ShardReply::Opened { map_epoch }
     }
 
-    fn refuse_lower(&self, presented_epoch: u64, happened: &mut Happened) -> Option<ShardReply> {
+    /// Rejects a `seal` or `open` whose map epoch is lower than the shard's.
+    fn check_epoch_order(&self, presented_epoch: u64, events: &mut Events) -> Option<ShardReply> {
         let current_epoch = self.record.map_epoch;
         if presented_epoch >= current_epoch {
             return None;
         }
         let outcome = "wrong_epoch".to_owned();
         let kind = TraceKind::OperationRefused { outcome, presented_epoch, current_epoch };
-        happened.push((kind, decided!("check_map_epoch")));
+        events.push((kind, decided!("check_map_epoch")));
         Some(ShardReply::WrongEpoch { current: current_epoch })
     }
 }
 
-/// The operation's client and `seq`. The map epoch is left out, because a retry may use a newer map.
+/// The operation's client and `seq`. The map epoch is omitted, because a retry may use a newer map.
 fn fingerprint(apply: &Apply) -> String {
     let position = apply.client.as_ref().zip(apply.seq);
     position.map(|(client, seq)| format!("{client} {seq}")).unwrap_or_default()
 }
 
 /// Rejects an `op_id` that was already used for a different operation.
-fn conflict(op_id: Label, happened: &mut Happened) -> ShardReply {
+fn conflict(op_id: Label, events: &mut Events) -> ShardReply {
     let kind = TraceKind::OperationConflicted { op_id: op_id.clone() };
-    happened.push((kind, decided!("remember_op_ids")));
+    events.push((kind, decided!("remember_op_ids")));
     ShardReply::Conflict { op_id }
 }

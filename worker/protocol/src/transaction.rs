@@ -45,7 +45,7 @@ pub const RETRY_FIRST_MS: u64 = 500;
 pub const RETRY_LONGEST_MS: u64 = 60_000;
 
 /// The backoff delay after `n_attempts` attempts, in ms.
-pub(crate) fn pause_ms(n_attempts: u64) -> u64 {
+pub(crate) fn pause_ms/*=>backoff_ms*/(n_attempts: u64) -> u64 {
     (RETRY_FIRST_MS << n_attempts.min(10)).min(RETRY_LONGEST_MS)
 }
 
@@ -159,15 +159,15 @@ impl Termination {
     }
 
     /// Encodes the accounts and acceptors as two cells of space-separated names.
-    pub(crate) fn to_cells(this: Option<&Self>) -> [Cell; 2] {
+    pub(crate) fn to_cells(termination: Option<&Self>) -> [Cell; 2] {
         let joined = |names: &[Name]| {
             let names: Vec<_> = names.iter().map(Name::as_str).collect();
             names.join(" ")
         };
         [
-            Cell::from(this.map(|one| joined(&one.accounts)).as_deref()),
+            Cell::from(termination.map(|config| joined(&config.accounts)).as_deref()),
             Cell::from(
-                this.filter(|one| one.is_paxos()).map(|one| joined(&one.acceptors)).as_deref(),
+                termination.filter(|config| config.is_paxos()).map(|config| joined(&config.acceptors)).as_deref(),
             ),
         ]
     }
@@ -175,8 +175,8 @@ impl Termination {
     /// The inverse of `to_cells`.
     pub(crate) fn from_cells(accounts: &Cell, acceptors: &Cell) -> Option<Self> {
         let names = |cell: &Cell| -> Vec<Name> {
-            let words = cell.as_text().unwrap_or_default().split(' ');
-            words.filter_map(|word| Name::try_from(word).ok()).collect()
+            let parts = cell.as_text().unwrap_or_default().split(' ');
+            parts.filter_map(|part| Name::try_from(part).ok()).collect()
         };
         accounts.as_text()?;
         Some(Self { accounts: names(accounts), acceptors: names(acceptors) })
@@ -333,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn legs_that_are_no_transfer_are_refused() {
+    fn invalid_legs_are_rejected() {
         let seventeen: Vec<_> =
             (0..17).map(|n| format!(r#"{{"account":"a{n}","delta":1}}"#)).collect();
         let seventeen = format!("[{}]", seventeen.join(","));
@@ -348,24 +348,24 @@ mod tests {
             (r#"[{"account":"A","delta":5}]"#, "is not a name"),
             (r#"[{"account":"a","delta":5,"more":1}]"#, "unknown field"),
         ];
-        for (json, why) in cases {
+        for (json, expected) in cases {
             let error = legs(json).expect_err(json);
-            assert!(error.contains(why), "{json}: {error}");
+            assert!(error.contains(expected), "{json}: {error}");
         }
         assert!(legs(r#"[{"account":"a","delta":-5},{"account":"b","delta":5}]"#).is_ok());
-        let most = r#"[{"account":"a","delta":-9007199254740991},{"account":"b","delta":9007199254740991}]"#;
-        assert!(legs(most).is_ok());
+        let largest = r#"[{"account":"a","delta":-9007199254740991},{"account":"b","delta":9007199254740991}]"#;
+        assert!(legs(largest).is_ok());
     }
 
     #[test]
-    fn pauses_double_up_to_the_longest() {
-        let pauses: Vec<_> = (0..9).map(pause_ms).collect();
-        assert_eq!(pauses, [500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]);
+    fn backoff_doubles_up_to_the_maximum() {
+        let delays: Vec<_> = (0..9).map(pause_ms).collect();
+        assert_eq!(delays, [500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]);
         assert_eq!(pause_ms(u64::MAX), RETRY_LONGEST_MS);
     }
 
     #[test]
-    fn a_reason_says_something() {
+    fn blank_or_overlong_reason_is_rejected() {
         for bad in [r#""""#, r#""  ""#, &format!("\"{}\"", "x".repeat(201))] {
             assert!(serde_json::from_str::<Reason>(bad).is_err(), "{bad}");
         }

@@ -16,7 +16,7 @@ use crate::table::{
 const LEADERS_MAX: usize = 64;
 
 /// The lease duration that leader election clients use by default.
-const USUAL_DURATION_S: u32 = 15;
+const DEFAULT_DURATION_S: u32 = 15;
 
 /// The `spec` of a Kubernetes Lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -82,8 +82,8 @@ impl Lease {
     }
 
     /// The lease duration, in ms. If the spec omits it, assumes that the client uses the default.
-    pub fn lasts_ms(&self) -> u64 {
-        u64::from(self.spec.lease_duration_seconds.unwrap_or(USUAL_DURATION_S)) * 1_000
+    pub fn lasts_ms/*=>duration_ms*/(&self) -> u64 {
+        u64::from(self.spec.lease_duration_seconds.unwrap_or(DEFAULT_DURATION_S)) * 1_000
     }
 
     /// `jobs`, or with its namespace `kube-system/jobs`.
@@ -129,9 +129,9 @@ impl ApiserverRecord {
     /// Whether the client called `name` in the event log became leader at version `since` and still
     /// leads.
     pub fn leads(&self, name: &str, since: u64) -> bool {
-        let Some(leader) = self.leaders.iter().find(|one| one.since == since) else { return false };
+        let Some(leader) = self.leaders.iter().find(|term| term.since == since) else { return false };
         let lease = self.leases.iter().find(|lease| lease.full_name() == leader.lease);
-        let latest = self.leaders.iter().rev().find(|one| one.lease == leader.lease);
+        let latest = self.leaders.iter().rev().find(|term| term.lease == leader.lease);
         latest == Some(leader)
             && lease.and_then(Lease::holder) == Some(&*leader.holder)
             && Label::short_for(&leader.holder).is_some_and(|short| short.as_str() == name)
@@ -139,20 +139,20 @@ impl ApiserverRecord {
 
     /// The lease's leader at `version`, if known. The namespace in `lease` is optional.
     pub fn leader_at(&self, lease: &str, version: u64) -> Option<&Leader> {
-        let is_it =
-            |one: &&Leader| one.lease == lease || one.lease.rsplit('/').next() == Some(lease);
-        let began = self.leaders.iter().rev().filter(is_it).find(|one| one.since <= version);
-        began.filter(|_| version <= self.version)
+        let is_for_lease =
+            |term: &&Leader| term.lease == lease || term.lease.rsplit('/').next() == Some(lease);
+        let latest = self.leaders.iter().rev().filter(is_for_lease).find(|term| term.since <= version);
+        latest.filter(|_| version <= self.version)
     }
 
     /// Records a leader change, if any. Returns the version at which the holder's term began, or 0
     /// if there is no holder.
-    pub(super) fn note_leader(&mut self, before: Option<&str>, lease: &Lease) -> u64 {
+    pub(super) fn record_leader(&mut self, previous_holder: Option<&str>, lease: &Lease) -> u64 {
         let Some(holder) = lease.holder() else { return 0 };
         let name = lease.full_name();
-        let known = self.leaders.iter().rev().find(|one| one.lease == name);
-        if let Some(known) = known.filter(|_| before == Some(holder)) {
-            return known.since;
+        let latest = self.leaders.iter().rev().find(|term| term.lease == name);
+        if let Some(latest) = latest.filter(|_| previous_holder == Some(holder)) {
+            return latest.since;
         }
         let leader = Leader { since: lease.version, lease: name, holder: holder.to_owned() };
         self.leaders.push(leader);
@@ -163,10 +163,10 @@ impl ApiserverRecord {
     }
 
     pub(super) fn store(&mut self, lease: Lease) {
-        let key = |one: &Lease| (one.namespace.clone(), one.name.clone());
+        let key = |lease: &Lease| (lease.namespace.clone(), lease.name.clone());
         match self.leases.binary_search_by_key(&key(&lease), key) {
-            Ok(at) => self.leases[at] = lease,
-            Err(at) => self.leases.insert(at, lease),
+            Ok(index) => self.leases[index] = lease,
+            Err(index) => self.leases.insert(index, lease),
         }
     }
 }
@@ -204,24 +204,24 @@ impl Tabled for ApiserverRecord {
 
     fn to_rows(&self) -> Vec<Rows> {
         let mut leases: Rows = Vec::new();
-        for one in &self.leases {
-            let maps = [&one.labels, &one.annotations];
+        for lease in &self.leases {
+            let maps = [&lease.labels, &lease.annotations];
             let [labels, annotations] =
                 maps.map(|map| if map.is_empty() { Cell::Null } else { json(map) });
             leases.push(vec![
-                one.made_version.into(),
-                one.namespace.as_str().into(),
-                one.name.as_str().into(),
-                one.version.into(),
-                one.made_at_ms.into(),
-                json(&one.spec),
+                lease.made_version.into(),
+                lease.namespace.as_str().into(),
+                lease.name.as_str().into(),
+                lease.version.into(),
+                lease.made_at_ms.into(),
+                json(&lease.spec),
                 labels,
                 annotations,
             ]);
         }
         leases.sort_by_key(|row| row[0].as_u64());
-        let leader = |one: &Leader| {
-            vec![one.since.into(), one.lease.as_str().into(), one.holder.as_str().into()]
+        let leader = |leader: &Leader| {
+            vec![leader.since.into(), leader.lease.as_str().into(), leader.holder.as_str().into()]
         };
         vec![
             vec![vec![0_u64.into(), self.version.into()]],

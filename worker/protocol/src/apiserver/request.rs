@@ -10,7 +10,7 @@ use crate::ids::Count;
 /// The maximum length of a lease name or namespace.
 pub const LEASE_NAME_LENGTH_MAX: usize = 253;
 
-fn usual() -> String {
+fn default_namespace() -> String {
     "default".to_owned()
 }
 
@@ -20,7 +20,7 @@ fn usual() -> String {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GetLease {
     /// The lease's namespace.
-    #[serde(default = "usual")]
+    #[serde(default = "default_namespace")]
     pub namespace: String,
     /// The lease's name.
     pub name: String,
@@ -42,7 +42,7 @@ pub struct ListLeases {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PutLease {
     /// The lease's namespace.
-    #[serde(default = "usual")]
+    #[serde(default = "default_namespace")]
     pub namespace: String,
     /// The lease's name.
     pub name: String,
@@ -66,7 +66,7 @@ pub struct PutLease {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DeleteLease {
     /// The lease's namespace.
-    #[serde(default = "usual")]
+    #[serde(default = "default_namespace")]
     pub namespace: String,
     /// The lease's name.
     pub name: String,
@@ -76,12 +76,12 @@ pub struct DeleteLease {
 }
 
 /// Returns an error message if `name` is not a valid lease name.
-pub(crate) fn name_problem(name: &str) -> Option<String> {
-    let is_inner =
+pub(crate) fn name_problem/*=>name_error*/(name: &str) -> Option<String> {
+    let is_allowed =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte);
-    let fits = (1..=LEASE_NAME_LENGTH_MAX).contains(&name.len()) && name.bytes().all(is_inner);
-    (!fits).then(|| {
-        let given: String = name.chars().take(80).collect();
-        format!("{given:?} is not a lease name: use 1 to {LEASE_NAME_LENGTH_MAX} of a-z 0-9 - .")
+    let is_valid = (1..=LEASE_NAME_LENGTH_MAX).contains(&name.len()) && name.bytes().all(is_allowed);
+    (!is_valid).then(|| {
+        let truncated: String = name.chars().take(80).collect();
+        format!("{truncated:?} is not a lease name: use 1 to {LEASE_NAME_LENGTH_MAX} of a-z 0-9 - .")
     })
 }

@@ -3,10 +3,10 @@ use crate::machine::scripted::step_anew;
 use crate::rules::{RuleValue, Rules};
 use crate::table::Tabled;
 
-/// `0 a`: stores a as holder, made from version 0; `- a` from none.
+/// Parses a write: `0 a` stores holder `a` based on version 0, and `- a` omits the version.
 fn put(text: &str) -> ApiserverInput {
     let (version, holder) = text.split_once(' ').expect("a version and a holder");
-    let version = version.parse::<u64>().ok().map(|one| one.try_into().expect("a count"));
+    let version = version.parse::<u64>().ok().map(|number| number.try_into().expect("a count"));
     let spec = Box::new(LeaseSpec {
         holder_identity: Some(holder.to_owned()),
         lease_duration_seconds: Some(15),
@@ -22,12 +22,12 @@ fn delete() -> ApiserverInput {
     ApiserverInput::Delete(DeleteLease { namespace, name, version: None })
 }
 
-/// Plays inputs with what each reply has, from disk each time.
-fn play(rules: ApiserverRules, script: Vec<(ApiserverInput, &str)>) -> ApiserverRecord {
+/// Checks that each reply contains the given text, restarting from the persisted record each time.
+fn check(rules: ApiserverRules, script: Vec<(ApiserverInput, &str)>) -> ApiserverRecord {
     let mut record = ApiserverRecord::default();
     for (input, expected) in script {
         let (reply, _) = step_anew::<ApiServer>(&mut record, rules, 7, input.clone());
-        let reply = serde_json::to_string(&reply.expect("an answer")).expect("JSON");
+        let reply = serde_json::to_string(&reply.expect("a response")).expect("JSON");
         assert!(reply.contains(expected), "{input:?}: {reply}");
         assert_eq!(ApiserverRecord::from_rows(&record.to_rows()).as_ref(), Some(&record));
     }
@@ -35,8 +35,8 @@ fn play(rules: ApiserverRules, script: Vec<(ApiserverInput, &str)>) -> Apiserver
 }
 
 #[test]
-fn an_update_needs_the_version_that_it_was_made_from() {
-    let record = play(
+fn update_requires_the_current_version() {
+    let record = check(
         ApiserverRules::repaired(),
         vec![
             (put("0 a"), r#""outcome":"stored""#),
@@ -50,22 +50,22 @@ fn an_update_needs_the_version_that_it_was_made_from() {
 }
 
 #[test]
-fn without_it_two_that_have_seen_the_same_both_get_it() {
+fn without_check_version_concurrent_updates_both_succeed() {
     let mut off = ApiserverRules::repaired();
     off.set("check_version", &RuleValue::Switch(false)).expect("a rule of the server");
-    play(off, vec![(put("0 a"), "stored"), (put("1 b"), "stored"), (put("1 c"), "stored")]);
+    check(off, vec![(put("0 a"), "stored"), (put("1 b"), "stored"), (put("1 c"), "stored")]);
 }
 
 #[test]
-fn an_update_that_changes_nothing_has_no_version_of_its_own() {
-    let again = vec![(put("0 a"), r#""version":1"#), (put("1 a"), r#""version":1"#)];
-    assert_eq!(play(ApiserverRules::repaired(), again).version, 1);
+fn no_op_update_keeps_the_version() {
+    let unchanged = vec![(put("0 a"), r#""version":1"#), (put("1 a"), r#""version":1"#)];
+    assert_eq!(check(ApiserverRules::repaired(), unchanged).version, 1);
 }
 
-/// What a fence asks: who led when the lease had this version.
+/// A version that is used as a fencing token must map back to its leader.
 #[test]
-fn a_version_says_who_led_even_when_the_lease_is_gone() {
-    let record = play(
+fn version_identifies_the_leader_even_after_deletion() {
+    let record = check(
         ApiserverRules::repaired(),
         vec![
             (put("0 a"), "stored"),
@@ -76,7 +76,7 @@ fn a_version_says_who_led_even_when_the_lease_is_gone() {
         ],
     );
     let leader =
-        |version| record.leader_at("jobs", version).map(|one| (one.holder.as_str(), one.since));
+        |version| record.leader_at("jobs", version).map(|term| (term.holder.as_str(), term.since));
     assert_eq!((leader(1), leader(2), leader(3)), (Some(("a", 1)), Some(("a", 1)), Some(("b", 3))));
     assert_eq!((leader(5), leader(6), leader(0)), (Some(("b", 5)), None, None));
     assert!(record.leader_at("others", 1).is_none());

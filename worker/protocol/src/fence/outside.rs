@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use super::{
-    FULL, FenceReply, FencedResource, FirstWrite, Happened, Mark, Read, RememberedWrite, Stored,
+    FULL, FenceReply, FencedResource, FirstWrite, Events, Mark, Read, RememberedWrite, Stored,
     Write, fingerprint, token,
 };
 use crate::event::{TraceKind, decided};
@@ -85,7 +85,7 @@ pub struct Statement {
 
 /// An operation on an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Asked {
+pub enum Asked/*=>StoreOperation*/ {
     /// Reads a value.
     Read(Read),
     /// Writes a value. With `if_version`, the write is a compare-and-swap.
@@ -112,7 +112,7 @@ pub const NOTHING: Row = Row { value: 0, token: 0, version: 0 };
 
 /// A response from an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Said {
+pub enum Said/*=>StoreResponse*/ {
     /// The row that was written or read; `None` if the key was never written.
     Row(Option<Row>),
     /// The write's condition failed. Contains the current row.
@@ -127,7 +127,7 @@ pub fn content(value: i64, token: u64, has_fence: bool) -> String {
 }
 
 /// Parses a file's content into a row.
-pub fn row_of(content: &str, version: u64) -> Option<Row> {
+pub fn row_of/*=>parse_row*/(content: &str, version: u64) -> Option<Row> {
     let (value, token) = content.split_once(" token ").unwrap_or((content, "0"));
     Some(Row { value: value.parse().ok()?, token: token.parse().ok()?, version })
 }
@@ -135,112 +135,112 @@ pub fn row_of(content: &str, version: u64) -> Option<Row> {
 impl FencedResource {
     /// Builds the request to the external store. Sequence numbers and claims apply only to the
     /// Durable Object's own storage, so they are not checked there.
-    pub(super) fn statement(&self, asked: Asked) -> Statement {
+    pub(super) fn statement(&self, operation: Asked) -> Statement {
         let has_fence = match self.rules.store {
             Store::Table => self.rules.guard != super::Guard::None,
             Store::Own | Store::Bucket => self.rules.token_in_file,
         };
-        Statement { store: self.rules.store, asked, has_fence, is_repeated: false }
+        Statement { store: self.rules.store, asked: operation, has_fence, is_repeated: false }
     }
 
     /// Prepares a write to the external store, unless the response can be determined locally.
-    pub(super) fn write_outside(
+    pub(super) fn write_external(
         &mut self,
         mut write: Write,
-        asked: &mut Option<Statement>,
-        happened: &mut Happened,
+        store_request: &mut Option<Statement>,
+        events: &mut Events,
     ) -> Option<FenceReply> {
-        if let Some(reply) = self.repeated(&write, happened) {
+        if let Some(reply) = self.deduplicate(&write, events) {
             return Some(reply);
         }
-        if self.is_full_for(&write.key) {
+        if self.exceeds_key_limit(&write.key) {
             return Some(FULL);
         }
         let fingerprint = fingerprint::of(&write);
         write.if_version = write.if_version.filter(|_| self.rules.check_version);
         // A key that was never written cannot match a nonzero version.
-        let is_there = self.record.values.contains_key(write.key.as_str());
-        if !is_there && write.if_version.is_some_and(|version| version.get() > 0) {
+        let key_exists = self.record.values.contains_key(write.key.as_str());
+        if !key_exists && write.if_version.is_some_and(|version| version.get() > 0) {
             let statement = self.statement(Asked::Write(write));
-            return Some(self.hear(statement, Said::Refused(NOTHING), happened));
+            return Some(self.handle_store_response(statement, Said::Refused(NOTHING), events));
         }
-        let is_repeated = self.note_asked(&mut write, fingerprint);
-        *asked = Some(Statement { is_repeated, ..self.statement(Asked::Write(write)) });
+        let is_repeated = self.record_attempt(&mut write, fingerprint);
+        *store_request = Some(Statement { is_repeated, ..self.statement(Asked::Write(write)) });
         None
     }
 
     /// Records the write ID before calling the store, whose response may be lost (FC-32). Returns
     /// true for a retry, which is made conditional so that it cannot overwrite a later write.
-    fn note_asked(&mut self, write: &mut Write, fingerprint: String) -> bool {
+    fn record_attempt(&mut self, write: &mut Write, fingerprint: String) -> bool {
         let write_id = write.write_id.clone().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return false };
-        if let Some(known) = self.known.find(&self.record.writes, write_id.as_str()) {
-            let over = known.over.and_then(|version| version.try_into().ok());
+        if let Some(original) = self.write_ids.find(&self.record.writes, write_id.as_str()) {
+            let over = original.over.and_then(|version| version.try_into().ok());
             write.if_version = write.if_version.or(over);
             return true;
         }
         let over = self.record.values.get(write.key.as_str()).map_or(0, |stored| stored.version);
-        self.known.fingerprints.insert(write_id.to_string(), fingerprint);
+        self.write_ids.fingerprints.insert(write_id.to_string(), fingerprint);
         self.remember(write_id, write, 0, Some(over));
         false
     }
 
     /// Records the result under the write ID, or frees the ID if the store rejected the write.
-    fn settle(&mut self, write: &Write, stored: Option<Row>) {
+    fn record_result(&mut self, write: &Write, stored: Option<Row>) {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return };
-        self.record.writes.retain(|one| one.over.is_none() || one.write_id != *write_id);
+        self.record.writes.retain(|entry| entry.over.is_none() || entry.write_id != *write_id);
         if let Some(row) = stored {
             self.remember(write_id.clone(), write, row.version, None);
-        } else if self.remembered(write).is_none() {
-            self.known.fingerprints.remove(write_id.as_str());
+        } else if self.find_write(write).is_none() {
+            self.write_ids.fingerprints.remove(write_id.as_str());
         }
     }
 
-    fn remembered(&self, write: &Write) -> Option<&RememberedWrite> {
+    fn find_write(&self, write: &Write) -> Option<&RememberedWrite> {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids)?;
-        self.known.find(&self.record.writes, write_id.as_str())
+        self.write_ids.find(&self.record.writes, write_id.as_str())
     }
 
     /// The entry of this statement's write, if another attempt has completed it.
     pub(super) fn completed(&self, statement: &Statement) -> Option<&RememberedWrite> {
         let Asked::Write(write) = &statement.asked else { return None };
-        self.remembered(write).filter(|known| {
-            known.over.is_none() && known.key == write.key && known.value == write.value.get()
+        self.find_write(write).filter(|original| {
+            original.over.is_none() && original.key == write.key && original.value == write.value.get()
         })
     }
 
     /// If an earlier attempt at `write` stored `row`, returns that attempt's fencing token. The
     /// attempt may have run under an earlier grant.
-    fn stored_under(&self, write: &Write, row: Row) -> Option<FencingToken> {
-        let first = self.remembered(write).map_or(write.token, |known| known.first.token);
+    fn earlier_attempt_token(&self, write: &Write, row: Row) -> Option<FencingToken> {
+        let first = self.find_write(write).map_or(write.token, |original| original.first.token);
         // A file without a token does not identify its writer, so a matching value is enough.
         let writer =
-            [first, write.token].into_iter().find(|one| [0, one.get()].contains(&row.token));
+            [first, write.token].into_iter().find(|token| [0, token.get()].contains(&row.token));
         writer.filter(|_| row.value == write.value.get())
     }
 
     /// Handles the external store's response.
-    pub(super) fn hear(
+    pub(super) fn handle_store_response(
         &mut self,
         statement: Statement,
-        said: Said,
-        happened: &mut Happened,
+        response: Said,
+        events: &mut Events,
     ) -> FenceReply {
-        if let Some(known) = self.completed(&statement).filter(|_| !matches!(said, Said::Row(_))) {
-            let RememberedWrite { write_id, key, first, .. } = known.clone();
+        if let Some(original) = self.completed(&statement).filter(|_| !matches!(response, Said::Row(_))) {
+            let RememberedWrite { write_id, key, first, .. } = original.clone();
             let kind = TraceKind::WriteRepeated { write_id, key };
-            happened.push((kind, decided!("remember_write_ids")));
+            events.push((kind, decided!("remember_write_ids")));
             return FenceReply::Duplicate { first };
         }
-        let Statement { store, asked, has_fence, is_repeated } = statement;
-        let key = match &asked {
+        let Statement { store, asked: operation, has_fence, is_repeated: is_retry } = statement;
+        let key = match &operation {
             Asked::Read(read) => read.key.clone(),
             Asked::Write(write) => write.key.clone(),
         };
-        let (row, is_refused) = match said {
+        let (row, is_rejected) = match response {
             Said::Failed(reason) => {
-                happened.push((TraceKind::StoreFailed { reason: reason.clone() }, None));
+                events.push((TraceKind::StoreFailed { reason: reason.clone() }, None));
                 return FenceReply::NoStore { reason };
             }
             Said::Row(row) => (row, false),
@@ -254,14 +254,14 @@ impl FencedResource {
             _ => drop(self.record.values.remove(key.as_str())),
         }
         let row = row.unwrap_or(NOTHING);
-        if let (Store::Table, true, Asked::Write(write)) = (store, has_fence, &asked) {
+        if let (Store::Table, true, Asked::Write(write)) = (store, has_fence, &operation) {
             let scope = self.scope(&write.lease, &key);
-            if !self.has_no_room_for(&scope) {
+            if !self.exceeds_scope_limit(&scope) {
                 let mark = Mark { high_water_mark: row.token, ..self.mark(&scope) };
                 self.record.marks.insert(scope, mark);
             }
         }
-        match asked {
+        match operation {
             Asked::Read(read) => {
                 let value = self.record.values.get(key.as_str()).map(|stored| stored.value);
                 let kind = TraceKind::ValueRead {
@@ -271,29 +271,29 @@ impl FencedResource {
                     value,
                     version: row.version,
                 };
-                happened.push((kind, None));
+                events.push((kind, None));
                 FenceReply::Value { value, version: row.version, token: token(row.token) }
             }
-            Asked::Write(write) if is_refused && is_repeated => {
-                let Some(token) = self.stored_under(&write, row) else {
+            Asked::Write(write) if is_rejected && is_retry => {
+                let Some(token) = self.earlier_attempt_token(&write, row) else {
                     let reason = OUTCOME_UNKNOWN.to_owned();
                     let kind = TraceKind::StoreFailed { reason: reason.clone() };
-                    happened.push((kind, decided!("store")));
+                    events.push((kind, decided!("store")));
                     return FenceReply::NoStore { reason };
                 };
                 // The first attempt succeeded, but its response was lost.
                 let write = Write { token, ..write };
-                self.settle(&write, Some(row));
+                self.record_result(&write, Some(row));
                 if let Some(write_id) = write.write_id {
                     let kind = TraceKind::WriteRepeated { write_id, key };
-                    happened.push((kind, decided!("remember_write_ids")));
+                    events.push((kind, decided!("remember_write_ids")));
                 }
                 FenceReply::Duplicate {
                     first: FirstWrite { version: row.version, token: write.token },
                 }
             }
-            Asked::Write(write) if is_refused => {
-                self.settle(&write, None);
+            Asked::Write(write) if is_rejected => {
+                self.record_result(&write, None);
                 let is_fenced = store == Store::Table && has_fence && row.token > write.token.get();
                 let outcome = if is_fenced { "fenced" } else { "changed" };
                 let kind = TraceKind::WriteRefused {
@@ -305,7 +305,7 @@ impl FencedResource {
                     outcome: outcome.to_owned(),
                     kept: (row != NOTHING).then_some(row.value),
                 };
-                happened.push((kind, decided!("store")));
+                events.push((kind, decided!("store")));
                 if is_fenced {
                     let high_water_mark = token(row.token);
                     return FenceReply::Fenced { presented: write.token, high_water_mark };
@@ -313,7 +313,7 @@ impl FencedResource {
                 FenceReply::Changed { version: row.version }
             }
             Asked::Write(write) => {
-                self.settle(&write, Some(row));
+                self.record_result(&write, Some(row));
                 let kind = TraceKind::WriteApplied {
                     lease: Label::from(&write.lease),
                     token: write.token,
@@ -322,7 +322,7 @@ impl FencedResource {
                     version: row.version,
                     write_id: write.write_id,
                 };
-                happened.push((kind, decided!("store")));
+                events.push((kind, decided!("store")));
                 FenceReply::Applied { version: row.version }
             }
         }
@@ -338,36 +338,36 @@ pub struct Memory {
 impl Memory {
     /// Executes the statement for the Durable Object named `owner`.
     pub fn perform(&mut self, owner: &str, statement: &Statement) -> Said {
-        let Statement { store, asked, has_fence, .. } = statement;
-        let key = match asked {
+        let Statement { store, asked: operation, has_fence, .. } = statement;
+        let key = match operation {
             Asked::Read(read) => &read.key,
             Asked::Write(write) => &write.key,
         };
-        let place = (*store, owner.to_owned(), key.to_string());
-        let there = self.rows.get(&place).copied();
-        let Asked::Write(write) = asked else { return Said::Row(there) };
+        let row_key = (*store, owner.to_owned(), key.to_string());
+        let current = self.rows.get(&row_key).copied();
+        let Asked::Write(write) = operation else { return Said::Row(current) };
         let (value, token) = (write.value.get(), write.token.get());
         let row = if *store == Store::Table {
             let is_allowed = |row: &Row| {
-                let is_read = write.if_version.is_none_or(|read| read.get() == row.version);
-                is_read && !(*has_fence && row.token > token)
+                let version_matches = write.if_version.is_none_or(|read| read.get() == row.version);
+                version_matches && !(*has_fence && row.token > token)
             };
-            if let Some(row) = there.filter(|row| !is_allowed(row)) {
+            if let Some(row) = current.filter(|row| !is_allowed(row)) {
                 return Said::Refused(row);
             }
-            Row { value, token, version: there.map_or(0, |row| row.version) + 1 }
+            Row { value, token, version: current.map_or(0, |row| row.version) + 1 }
         } else {
-            let version = there.map_or(0, |row| row.version);
-            if let (Some(expected), Some(row)) = (write.if_version, there)
+            let version = current.map_or(0, |row| row.version);
+            if let (Some(expected), Some(row)) = (write.if_version, current)
                 && expected.get() != version
             {
                 return Said::Refused(row);
             }
             let content = content(value, token, *has_fence);
-            let Some(row) = row_of(&content, hash(&content)) else { return Said::Row(there) };
+            let Some(row) = row_of(&content, hash(&content)) else { return Said::Row(current) };
             row
         };
-        self.rows.insert(place, row);
+        self.rows.insert(row_key, row);
         Said::Row(Some(row))
     }
 }

@@ -55,17 +55,17 @@ impl Rules for FenceRules {
     fn set(&mut self, rule: &str, value: &RuleValue) -> Result<(), BadRule> {
         let bad = |allowed: &str| BadRule { rule: rule.to_owned(), allowed: allowed.to_owned() };
         if rule == "guard" {
-            let RuleValue::Choice(word) = value else {
+            let RuleValue::Choice(choice) = value else {
                 return Err(bad("\"none\", \"at_least\", \"strict\" or \"claimed\""));
             };
-            self.guard = word.parse().map_err(|_| bad("none, at_least, strict or claimed"))?;
+            self.guard = choice.parse().map_err(|_| bad("none, at_least, strict or claimed"))?;
             return Ok(());
         }
         if rule == "store" {
-            let RuleValue::Choice(word) = value else {
+            let RuleValue::Choice(choice) = value else {
                 return Err(bad("\"own\", \"table\" or \"bucket\""));
             };
-            self.store = word.parse().map_err(|_| bad("own, table or bucket"))?;
+            self.store = choice.parse().map_err(|_| bad("own, table or bucket"))?;
             return Ok(());
         }
         let switch = match rule {

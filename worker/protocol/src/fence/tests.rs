@@ -13,52 +13,53 @@ fn guarded(guard: Guard) -> FenceRules {
     FenceRules { guard, ..FenceRules::repaired() }
 }
 
-fn safe<T: TryFrom<u64, Error: core::fmt::Debug>>(text: &str) -> T {
+fn number<T: TryFrom<u64, Error: core::fmt::Debug>>(text: &str) -> T {
     text.parse::<u64>().expect("a number").try_into().expect("a number in range")
 }
 
-/// `claim 1 after=1`, `write 1 k=5 id=w1 seq=1 if=3`, `read 1 k`, `read - k`, `land` (the payload
-/// that waits longest), `crash` (it never lands). `other/claim 1` names another lease.
-fn input(text: &str, storing: &mut Vec<Write>) -> Option<FenceInput> {
+/// Parses an input: `claim 1 after=1`, `write 1 k=5 id=w1 seq=1 if=3`, `read 1 k` or `read - k`.
+/// `land` stores the oldest deferred write, `land-last` the newest, and `crash` drops them all.
+/// A prefix names another lease: `other/claim 1`.
+fn input(text: &str, pending: &mut Vec<Write>) -> Option<FenceInput> {
     let (lease, rest) = text.split_once('/').unwrap_or(("orders", text));
     let lease = Name::try_from(lease).expect("a lease");
-    let words: Vec<_> = rest.split_whitespace().collect();
+    let args: Vec<_> = rest.split_whitespace().collect();
     let option =
-        |name: &str| words.iter().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
-    Some(match words[0] {
+        |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
+    Some(match args[0] {
         "claim" => {
-            let (token, after_loss) = (safe(words[1]), option("after").map(safe));
+            let (token, after_loss) = (number(args[1]), option("after").map(number));
             FenceInput::Claim(Claim { lease, token, after_loss })
         }
         "write" => {
-            let (key, value) = words[2].split_once('=').expect("a key and a value");
+            let (key, value) = args[2].split_once('=').expect("a key and a value");
             let value = value.parse::<i64>().expect("a number").try_into().expect("in range");
             FenceInput::Write(Write {
                 lease,
-                token: safe(words[1]),
+                token: number(args[1]),
                 key: key.try_into().expect("a key"),
                 value,
                 write_id: option("id").map(|id| Label::try_from(id).expect("an id")),
-                seq: option("seq").map(safe),
-                if_version: option("if").map(safe),
+                seq: option("seq").map(number),
+                if_version: option("if").map(number),
             })
         }
         "read" => FenceInput::Read(Read {
             lease: Some(lease),
-            token: (words[1] != "-").then(|| safe(words[1])),
-            key: words[2].try_into().expect("a key"),
+            token: (args[1] != "-").then(|| number(args[1])),
+            key: args[2].try_into().expect("a key"),
         }),
-        "land" => FenceInput::StorePayload(storing.remove(0)),
-        "land-last" => FenceInput::StorePayload(storing.pop().expect("one that waits")),
+        "land" => FenceInput::StorePayload(pending.remove(0)),
+        "land-last" => FenceInput::StorePayload(pending.pop().expect("a deferred input")),
         "crash" => {
-            storing.clear();
+            pending.clear();
             return None;
         }
-        other => panic!("no verb: {other}"),
+        other => panic!("unknown command: {other}"),
     })
 }
 
-fn said(reply: &FenceReply) -> String {
+fn format_reply(reply: &FenceReply) -> String {
     match reply {
         FenceReply::Claimed { token } => format!("claimed {token}"),
         FenceReply::Applied { version } => format!("applied {version}"),
@@ -85,29 +86,29 @@ fn said(reply: &FenceReply) -> String {
     }
 }
 
-/// Runs `input => reply` lines. The object starts anew before every one of them, from
-/// nothing but what was persisted.
+/// Runs `input => reply` lines. The state machine restarts from its persisted record before each
+/// line.
 fn check(rules: FenceRules, script: &str) -> FenceRecord {
     let mut record = FenceRecord::default();
-    let mut storing = Vec::new();
+    let mut pending = Vec::new();
     for line in script.trim().lines().map(str::trim) {
-        let (asked, expected) = line.split_once(" => ").unwrap_or((line, ""));
-        if let Some(n_losses) = asked.strip_prefix("loss ") {
+        let (command, expected) = line.split_once(" => ").unwrap_or((line, ""));
+        if let Some(n_losses) = command.strip_prefix("loss ") {
             record = FencedResource::after_loss(rules, n_losses.parse().expect("a number"));
             continue;
         }
-        let Some(input) = input(asked, &mut storing) else { continue };
+        let Some(input) = input(command, &mut pending) else { continue };
         let (reply, deferred) = step_anew::<FencedResource>(&mut record, rules, 0, input);
         for input in deferred {
             let FenceInput::StorePayload(write) = input else { panic!("deferred: {input:?}") };
-            storing.push(write);
+            pending.push(write);
         }
-        assert_eq!(reply.as_ref().map_or_else(String::new, said), expected, "{line}");
+        assert_eq!(reply.as_ref().map_or_else(String::new, format_reply), expected, "{line}");
     }
     record
 }
 
-/// The kinds of event of the last line, with the rules that decided them.
+/// Lists the last line's event kinds, each with the rule that caused it.
 fn events(rules: FenceRules, script: &str) -> String {
     let (before, last) = script.trim().rsplit_once('\n').unwrap_or(("", script.trim()));
     let record = if before.is_empty() { <_>::default() } else { check(rules, before) };
@@ -115,29 +116,29 @@ fn events(rules: FenceRules, script: &str) -> String {
     events_of::<FencedResource>(record, rules, 0, input)
 }
 
-/// What each guard says to tokens around the mark, which stands at 2.
+/// Writes with tokens 1, 2 and 3 against a high-water mark of 2.
 #[test]
-fn guards_compare() {
+fn each_guard_compares_the_token_with_the_high_water_mark() {
     let cases = [
         (Guard::None, ["applied 2", "applied 2", "applied 2"]),
         (Guard::AtLeast, ["fenced 1 by 2", "applied 2", "applied 2"]),
         (Guard::Strict, ["fenced 1 by 2", "fenced 2 by 2", "applied 2"]),
     ];
     for (guard, expected) in cases {
-        for (token, answer) in (1..).zip(expected) {
-            let script = format!("write 2 k=20 => applied 1\nwrite {token} k=7 => {answer}");
+        for (token, reply) in (1..).zip(expected) {
+            let script = format!("write 2 k=20 => applied 1\nwrite {token} k=7 => {reply}");
             check(guarded(guard), &script);
         }
     }
     let claimed = ["fenced 1 by 2", "applied 1", "not claimed 3, but 2"];
-    for (token, answer) in (1..).zip(claimed) {
-        let script = format!("claim 2 => claimed 2\nwrite {token} k=7 => {answer}");
+    for (token, reply) in (1..).zip(claimed) {
+        let script = format!("claim 2 => claimed 2\nwrite {token} k=7 => {reply}");
         check(FenceRules::repaired(), &script);
     }
 }
 
 #[test]
-fn c1_late_write_before_the_newer_holders_first() {
+fn c1_only_a_claim_stops_a_stale_write_that_arrives_first() {
     for guard in [Guard::None, Guard::AtLeast, Guard::Strict] {
         check(
             FenceRules { fence_reads: false, ..guarded(guard) },
@@ -160,22 +161,22 @@ fn c1_late_write_before_the_newer_holders_first() {
          write 2 k=21 => applied 2
          write 3 k=30 => not claimed 3, but 2",
     );
-    // The claim alone closes it, with the weaker comparison too.
+    // A claim raises the high-water mark under the `at_least` guard too.
     check(guarded(Guard::AtLeast), "claim 2 => claimed 2\nwrite 1 k=10 => fenced 1 by 2");
 }
 
 #[test]
-fn c2_refused_or_already_done() {
-    let lost = |answer: &str| {
-        format!("claim 5 => claimed 5\nwrite 5 k=1 id=w => applied 1\nwrite 5 k=1 id=w => {answer}")
+fn c2_retried_write_is_reported_as_a_duplicate() {
+    let lost = |reply: &str| {
+        format!("claim 5 => claimed 5\nwrite 5 k=1 id=w => applied 1\nwrite 5 k=1 id=w => {reply}")
     };
     check(FenceRules::repaired(), &lost("duplicate of 1 by 5"));
     check(without("remember_write_ids"), &lost("applied 2"));
-    // The paper's guard gives the answer for "stale" to its own repetition.
+    // The paper's guard rejects a retry of an applied write as stale.
     let published = FenceRules { atomic_write: true, ..FenceRules::published() };
     check(published, "write 5 k=1 id=w => applied 1\nwrite 5 k=1 id=w => fenced 5 by 5");
     check(published, "write 5 k=1 id=w => applied 1\nwrite 6 k=1 id=w => applied 2");
-    // The first result is told even to one who has been fenced since.
+    // A retry gets the original result even if its grant has since been fenced off.
     check(
         FenceRules::repaired(),
         "claim 1 => claimed 1
@@ -217,7 +218,7 @@ fn c3_writes_of_one_grant_keep_their_order() {
          claim 2 => claimed 2
          write 2 k=5 seq=3 => applied 5",
     );
-    // Token 0 is no newer grant than none, and numbers its writes all the same.
+    // Token 0 never raises the high-water mark, but its writes are still sequenced.
     check(
         guarded(Guard::AtLeast),
         "write 0 k=1 seq=1 => applied 1
@@ -226,7 +227,7 @@ fn c3_writes_of_one_grant_keep_their_order() {
 }
 
 #[test]
-fn c4_guard_and_payload_in_one_commit() {
+fn c4_non_atomic_write_lets_a_stale_value_land() {
     let published = FenceRules::published();
     let record = check(
         published,
@@ -235,12 +236,12 @@ fn c4_guard_and_payload_in_one_commit() {
          land-last => applied 1
          land => applied 2",
     );
-    assert_eq!(record.values["k"], Stored { value: 5, token: 5, version: 2 }, "the older one");
-    assert_eq!(record.marks["key/k"].high_water_mark, 6, "under the newer mark");
-    // A crash in between: the mark is up, nothing is stored, the retry is refused.
+    assert_eq!(record.values["k"], Stored { value: 5, token: 5, version: 2 }, "the older value wins");
+    assert_eq!(record.marks["key/k"].high_water_mark, 6, "the newer token set the mark");
+    // A crash between the two halves raises the mark and stores nothing. The retry is rejected.
     let record = check(published, "write 5 k=5\ncrash\nwrite 5 k=5 => fenced 5 by 5");
     assert!(record.values.is_empty());
-    // Repaired but for this: a newer claim gets in between, and the older lands.
+    // With only `atomic_write` off, an older write lands after a newer claim.
     check(
         without("atomic_write"),
         "claim 1 => claimed 1
@@ -254,8 +255,8 @@ fn c4_guard_and_payload_in_one_commit() {
 }
 
 #[test]
-fn c5_one_fence_for_what_one_lease_covers() {
-    let other_key = |answer: &str| format!("write 2 k=2 => applied 1\nwrite 1 j=1 => {answer}");
+fn c5_per_lease_fence_covers_every_key() {
+    let other_key = |reply: &str| format!("write 2 k=2 => applied 1\nwrite 1 j=1 => {reply}");
     let per_key = FenceRules { fence_per_lease: false, ..guarded(Guard::AtLeast) };
     check(per_key, &other_key("applied 1"));
     check(guarded(Guard::AtLeast), &other_key("fenced 1 by 2"));
@@ -299,7 +300,7 @@ fn c7_the_guard_does_not_fail_open() {
     }
     let no_token = r#"{"lease":"orders","key":"k","value":1}"#;
     assert!(serde_json::from_str::<Write>(no_token).is_err());
-    // 0 stands for "nobody has claimed", which is no claim.
+    // Token 0 means "unclaimed", so it never counts as a claim.
     check(
         FenceRules::repaired(),
         "write 0 k=1 => not claimed 0, but 0
@@ -312,7 +313,7 @@ fn c7_the_guard_does_not_fail_open() {
 
 #[test]
 fn c8_reads_are_fenced() {
-    let deposed = |answer: &str| format!("claim 2 => claimed 2\nread 1 k => {answer}");
+    let deposed = |reply: &str| format!("claim 2 => claimed 2\nread 1 k => {reply}");
     check(FenceRules::repaired(), &deposed("fenced 1 by 2"));
     check(without("fence_reads"), &deposed("nothing, version 0 by 0"));
     check(
@@ -326,7 +327,7 @@ fn c8_reads_are_fenced() {
 }
 
 #[test]
-fn w3_a_new_holders_read_closes_the_fence() {
+fn w3_read_by_a_new_holder_acts_as_a_claim() {
     let read = "claim 1 => claimed 1
                 write 1 k=100 => applied 1
                 read 2 k => 100, version 1 by 1";
@@ -336,21 +337,21 @@ fn w3_a_new_holders_read_closes_the_fence() {
     }
     let lost = "\nwrite 1 k=130 => applied 2\nclaim 2 => claimed 2\nwrite 2 k=101 => applied 3";
     check(without("fence_reads"), &format!("{read}{lost}"));
-    // With the paper's comparison the reader could not write any more.
+    // With the paper's guard, a read does not claim, or the reader's own write would be rejected.
     check(guarded(Guard::Strict), "read 1 k => nothing, version 0 by 0\nwrite 1 k=5 => applied 1");
 }
 
 #[test]
-fn e1_a_write_depends_on_what_was_read() {
+fn e1_conditional_write_requires_the_current_version() {
     let changed = "claim 1 => claimed 1
                    write 1 k=100 if=0 => applied 1
                    claim 2 => claimed 2
                    write 2 k=120 if=1 id=w => applied 2
                    write 2 k=120 if=1 id=w => duplicate of 2 by 2
                    claim 3 => claimed 3";
-    let (stale, of_nobody) = ("\nwrite 3 k=95 if=1 => ", "\nwrite 3 k=95 if=9 => ");
-    let refused = format!("{stale}changed to version 2{of_nobody}changed to version 2");
-    check(FenceRules::repaired(), &format!("{changed}{refused}\nwrite 3 k=95 if=2 => applied 3"));
+    let (stale, nonexistent) = ("\nwrite 3 k=95 if=1 => ", "\nwrite 3 k=95 if=9 => ");
+    let rejected = format!("{stale}changed to version 2{nonexistent}changed to version 2");
+    check(FenceRules::repaired(), &format!("{changed}{rejected}\nwrite 3 k=95 if=2 => applied 3"));
     check(without("check_version"), &format!("{changed}{stale}applied 3"));
 }
 
@@ -363,7 +364,7 @@ fn keys_and_fences_are_bounded() {
     script += "\nwrite 1 one-more=1 => full at 64\nwrite 1 k0=2 => applied 2";
     assert_eq!(check(FenceRules::repaired(), &script).values.len(), KEYS_MAX);
 
-    // Two new keys on their way at once, and room for one.
+    // Two new keys are admitted concurrently, but only one fits.
     let mut script = "claim 1 => claimed 1".to_owned();
     for n in 1..KEYS_MAX {
         script += &format!("\nwrite 1 k{n}=1\nland => applied 1");
@@ -382,7 +383,7 @@ fn keys_and_fences_are_bounded() {
 }
 
 #[test]
-fn write_ids_are_bounded_and_the_oldest_is_forgotten() {
+fn write_ids_are_bounded_and_the_oldest_is_evicted() {
     let mut script = "claim 1 => claimed 1".to_owned();
     for n in 1..=WRITES_MAX + 1 {
         script += &format!("\nwrite 1 k={n} id=w{n} => applied {n}");
@@ -415,7 +416,7 @@ fn every_event_names_the_rule_that_decided() {
 }
 
 #[test]
-fn time_is_nothing_to_it() {
+fn tick_is_a_no_op() {
     let mut machine = FencedResource::restore(None, FenceRules::repaired());
     let mut effects = Vec::new();
     machine.step(1_000, FencedResource::tick(), &mut effects);
@@ -423,7 +424,7 @@ fn time_is_nothing_to_it() {
 }
 
 #[test]
-fn records_survive_rows_and_json() {
+fn record_round_trips_through_rows_and_json() {
     let record = check(
         FenceRules::repaired(),
         "orders/claim 3 => claimed 3
@@ -434,19 +435,19 @@ fn records_survive_rows_and_json() {
     );
     assert_eq!((record.marks.len(), record.values.len(), record.writes.len()), (2, 2, 3));
     assert_eq!(FenceRecord::from_rows(&record.to_rows()), Some(record.clone()));
-    let json = serde_json::to_string(&record).expect("a record is JSON");
-    assert_eq!(serde_json::from_str::<FenceRecord>(&json).expect("and back"), record);
+    let json = serde_json::to_string(&record).expect("a serializable record");
+    assert_eq!(serde_json::from_str::<FenceRecord>(&json).expect("a round trip"), record);
     for (rows, table) in record.to_rows().iter().zip(FenceRecord::SCHEMA) {
         assert!(rows.iter().all(|row| row.len() == table.columns.len()), "{}", table.name);
     }
-    let nothing = FenceRecord::default().to_rows();
-    assert_eq!(FenceRecord::from_rows(&nothing), None, "nothing stored");
+    let empty = FenceRecord::default().to_rows();
+    assert_eq!(FenceRecord::from_rows(&empty), None, "nothing stored");
     assert_eq!(FenceRecord::from_rows(&[]), None);
 }
 
 #[test]
 fn rules_are_set_by_name() {
-    let word = |word: &str| RuleValue::Choice(word.to_owned());
+    let choice = |choice: &str| RuleValue::Choice(choice.to_owned());
     for (name, guard) in [
         ("none", Guard::None),
         ("at_least", Guard::AtLeast),
@@ -454,7 +455,7 @@ fn rules_are_set_by_name() {
         ("claimed", Guard::Claimed),
     ] {
         let mut rules = FenceRules::published();
-        assert_eq!(rules.set("guard", &word(name)), Ok(()));
+        assert_eq!(rules.set("guard", &choice(name)), Ok(()));
         assert_eq!((rules.guard, guard.as_str()), (guard, name));
     }
     let mut rules = FenceRules::published();
@@ -463,18 +464,18 @@ fn rules_are_set_by_name() {
     }
     assert_eq!(rules, FenceRules::repaired());
     for (rule, value) in [
-        ("guard", word("paranoid")),
+        ("guard", choice("paranoid")),
         ("guard", RuleValue::Switch(true)),
-        ("atomic_write", word("yes")),
+        ("atomic_write", choice("yes")),
         ("atomic", RuleValue::Switch(true)),
     ] {
         assert!(rules.set(rule, &value).is_err(), "{rule} {value}");
     }
-    assert_eq!(rules, FenceRules::repaired(), "a refused change changes nothing");
+    assert_eq!(rules, FenceRules::repaired(), "a rejected update changes nothing");
 }
 
 #[test]
-fn fc27_a_lost_fence_is_not_taken_for_a_new_one() {
+fn fc27_storage_loss_requires_a_new_claim() {
     let claimed = "claim 2 => claimed 2\nwrite 2 k=20 => applied 1\nread 2 k => 20, version 1 by 2";
     check(
         FenceRules::repaired(),

@@ -66,8 +66,8 @@ impl Known for RememberedReply {
 
 /// A grant that was released, by its holder or by force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct GivenBack {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "GivenBack"))]
+pub struct GivenBack/*=>ReleasedGrant*/ {
     /// The grant's fencing token.
     pub token: FencingToken,
     /// Whether the release was forced.
@@ -168,7 +168,7 @@ impl Tabled for LeaseRecord {
         let lease = vec![vec![
             0_u64.into(),
             Cell::from(self.holder.as_ref().map(|holder| holder.name.as_str())),
-            Cell::from(self.holder.as_ref().and_then(|h| h.nonce.as_ref().map(Label::as_str))),
+            Cell::from(self.holder.as_ref().and_then(|holder| holder.nonce.as_ref().map(Label::as_str))),
             self.token.into(),
             self.expires_at_ms.into(),
             self.max_seen_ms.into(),

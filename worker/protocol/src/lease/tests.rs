@@ -23,24 +23,24 @@ fn number<T: TryFrom<u64, Error: core::fmt::Debug>>(text: &str) -> T {
     text.parse::<u64>().expect("a number").try_into().expect("a number in range")
 }
 
-/// `A acquire 1000 id=r1 wait=500 by=900 delay=300`, `A/n1 renew 1 1000`, `A release 1`,
-/// `A leave id=r1`, `A force 1`, `tick`.
+/// Parses an input: `A acquire 1000 id=r1 wait=500 by=900 delay=300`, `A/n1 renew 1 1000`,
+/// `A release 1`, `A leave id=r1`, `A force 1` or `tick`.
 fn input(text: &str) -> LeaseInput {
-    let words: Vec<_> = text.split_whitespace().collect();
-    if words == ["tick"] {
+    let args: Vec<_> = text.split_whitespace().collect();
+    if args == ["tick"] {
         return LeaseInput::Tick;
     }
     let option =
-        |name: &str| words.iter().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
-    let (name, nonce) = words[0].split_once('/').unwrap_or((words[0], ""));
+        |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
+    let (name, nonce) = args[0].split_once('/').unwrap_or((args[0], ""));
     let holder = Label::try_from(name).expect("a name");
     let nonce = Label::try_from(nonce).ok();
     let request_id = option("id").map(|id| Label::try_from(id).expect("an id"));
-    match words[1] {
+    match args[1] {
         "acquire" => LeaseInput::Acquire(Acquire {
             holder,
             nonce,
-            ttl_ms: number(words[2]),
+            ttl_ms: number(args[2]),
             request_id,
             wait_ms: option("wait").map(number),
             not_after_ms: option("by").map(number),
@@ -54,20 +54,20 @@ fn input(text: &str) -> LeaseInput {
         "renew" => LeaseInput::Renew(Renew {
             holder,
             nonce,
-            token: number(words[2]),
-            ttl_ms: number(words[3]),
+            token: number(args[2]),
+            ttl_ms: number(args[3]),
             request_id,
         }),
-        "release" => LeaseInput::Release(Release { token: number(words[2]) }),
+        "release" => LeaseInput::Release(Release { token: number(args[2]) }),
         "force" => LeaseInput::ForceRelease(ForceRelease {
-            token: number(words[2]),
+            token: number(args[2]),
             reason: "test".to_owned(),
         }),
-        other => panic!("no verb: {other}"),
+        other => panic!("unknown command: {other}"),
     }
 }
 
-fn said(reply: &LeaseReply) -> String {
+fn format_reply(reply: &LeaseReply) -> String {
     match reply {
         LeaseReply::Granted { token, ttl_ms, .. } => format!("granted {token} for {ttl_ms}"),
         LeaseReply::Refused { holder, remaining_ms, .. } => {
@@ -85,17 +85,17 @@ fn said(reply: &LeaseReply) -> String {
     }
 }
 
-/// Runs `time input => reply` lines. The object starts anew before every one of them,
-/// from nothing but what was persisted (N1); a line without a reply is a tick.
+/// Runs `time input => reply` lines. The state machine restarts from its persisted record before
+/// each line (N1). A line without a reply is a tick.
 fn run(record: LeaseRecord, rules: LeaseRules, script: &str) -> LeaseRecord {
     let mut record = record;
     for line in script.trim().lines().map(str::trim) {
         let (at, rest) = line.split_once(' ').expect("a time first");
-        let (asked, expected) = rest.split_once(" => ").unwrap_or((rest, ""));
+        let (command, expected) = rest.split_once(" => ").unwrap_or((rest, ""));
         let (reply, deferred) =
-            step_anew::<LeaseAuthority>(&mut record, rules, number(at), input(asked));
+            step_anew::<LeaseAuthority>(&mut record, rules, number(at), input(command));
         assert_eq!(deferred, [], "a lease defers nothing: {line}");
-        assert_eq!(reply.as_ref().map_or_else(String::new, said), expected, "{line}");
+        assert_eq!(reply.as_ref().map_or_else(String::new, format_reply), expected, "{line}");
     }
     record
 }
@@ -104,13 +104,13 @@ fn check(rules: LeaseRules, script: &str) -> LeaseRecord {
     run(LeaseRecord::default(), rules, script)
 }
 
-/// The kinds of event of the last line, with the rules that decided them.
+/// Lists the last line's event kinds, each with the rule that caused it.
 fn events(rules: LeaseRules, script: &str) -> String {
     let (before, last) = script.trim().rsplit_once('\n').unwrap_or(("", script.trim()));
     let record = if before.is_empty() { <_>::default() } else { check(rules, before) };
-    let (at, asked) = last.trim().split_once(' ').expect("a time first");
-    let asked = input(asked.split(" => ").next().expect("an input"));
-    events_of::<LeaseAuthority>(record, rules, number(at), asked)
+    let (at, command) = last.trim().split_once(' ').expect("a time first");
+    let command = input(command.split(" => ").next().expect("an input"));
+    events_of::<LeaseAuthority>(record, rules, number(at), command)
 }
 
 #[test]
@@ -137,14 +137,14 @@ fn b1_renewal_is_not_acquisition() {
 }
 
 #[test]
-fn b1_a_renewal_proves_the_whole_grant() {
+fn b1_renewal_must_match_holder_nonce_and_token() {
     let renewed = |last: &str| format!("0 A/p1 acquire 1000 => granted 1 for 1000\n{last}");
     let lost = "10 B/p1 renew 1 1000 => lost to 1
                 10 A/p2 renew 1 1000 => lost to 1
                 10 A renew 1 1000 => lost to 1
                 10 A/p1 renew 1 1000 => granted 1 for 1000";
     check(LeaseRules::repaired(), &renewed(lost));
-    // Where a name is all that a holder has, it is all that there is to prove.
+    // If nonces are off or the holder has none, the name and token are enough.
     let by_name = "10 B/p1 renew 1 1000 => lost to 1\n10 A/p2 renew 1 1000 => granted 1 for 1000";
     check(published_with("renew_proves_grant"), &renewed(by_name));
     check(
@@ -154,23 +154,23 @@ fn b1_a_renewal_proves_the_whole_grant() {
 }
 
 #[test]
-fn b2_a_name_is_not_an_identity() {
-    let twins = "0 A/p1 acquire 1000 => granted 1 for 1000
+fn b2_matching_name_does_not_reacquire_a_held_lease() {
+    let same_name = "0 A/p1 acquire 1000 => granted 1 for 1000
                  10 A/p2 acquire 1000 => granted 2 for 1000
                  20 A/p1 acquire 1000 => granted 3 for 1000
                  30 A/p2 acquire 1000 => granted 4 for 1000";
-    check(LeaseRules::published(), twins);
-    check(without("holder_has_nonce"), twins);
-    let refused = "0 A/p1 acquire 1000 => granted 1 for 1000
+    check(LeaseRules::published(), same_name);
+    check(without("holder_has_nonce"), same_name);
+    let rejected = "0 A/p1 acquire 1000 => granted 1 for 1000
                    10 A/p2 acquire 1000 => refused by A for 990
                    20 A/p1 acquire 1000 => refused by A for 980
                    1000 A/p2 acquire 1000 => granted 2 for 1000";
-    check(LeaseRules::repaired(), refused);
-    check(published_with("holder_has_nonce"), refused);
+    check(LeaseRules::repaired(), rejected);
+    check(published_with("holder_has_nonce"), rejected);
 }
 
 #[test]
-fn b3_release_compares_and_clears() {
+fn b3_release_requires_the_current_token() {
     for rules in [LeaseRules::published(), LeaseRules::repaired()] {
         check(
             rules,
@@ -187,7 +187,7 @@ fn b3_release_compares_and_clears() {
 }
 
 #[test]
-fn w2_a_repeated_release_says_what_the_first_one_did() {
+fn w2_retried_release_gets_the_original_response() {
     let first = "0 A acquire 1000 => granted 1 for 1000
                  20 A release 1 => released";
     check(LeaseRules::published(), &format!("{first}\n30 A release 1 => not holder, it is 1"));
@@ -209,7 +209,7 @@ fn w2_a_repeated_release_says_what_the_first_one_did() {
 }
 
 #[test]
-fn e3_whoever_leaves_is_not_granted() {
+fn e3_canceled_request_does_not_get_the_lease() {
     let waiting = "0 H acquire 1000 => granted 1 for 1000
                    10 A acquire 1000 id=a wait=5000 => queued 1
                    20 B acquire 1000 id=b wait=5000 => queued 2";
@@ -225,7 +225,7 @@ fn e3_whoever_leaves_is_not_granted() {
              80 A acquire 1000 id=a wait=5000 => timeout"
         ),
     );
-    // It was granted in that very moment.
+    // The lease is granted just before the waiter leaves.
     check(
         LeaseRules::repaired(),
         &format!(
@@ -236,7 +236,7 @@ fn e3_whoever_leaves_is_not_granted() {
              90 B acquire 1000 id=b wait=5000 => granted 3 for 980"
         ),
     );
-    // The request comes after the word that it is not wanted.
+    // The cancellation overtakes the request.
     check(
         LeaseRules::repaired(),
         "0 A leave id=a => left
@@ -246,7 +246,7 @@ fn e3_whoever_leaves_is_not_granted() {
 }
 
 #[test]
-fn e5_a_lock_delay_follows_a_grant_that_lapsed() {
+fn e5_lock_delay_follows_expiry_but_not_release() {
     let granted = "0 A acquire 1000 delay=500 => granted 1 for 1000";
     check(
         LeaseRules::repaired(),
@@ -260,20 +260,20 @@ fn e5_a_lock_delay_follows_a_grant_that_lapsed() {
         ),
     );
     check(LeaseRules::repaired(), &format!("{granted}\n1600 B acquire 1000 => granted 2 for 1000"));
-    let given_back = "\n10 A release 1 => released\n20 B acquire 1000 => granted 2 for 1000";
-    check(LeaseRules::repaired(), &format!("{granted}{given_back}"));
+    let released = "\n10 A release 1 => released\n20 B acquire 1000 => granted 2 for 1000";
+    check(LeaseRules::repaired(), &format!("{granted}{released}"));
     let off = without("keep_lock_delay");
     check(off, &format!("{granted}\n1100 B acquire 1000 => granted 2 for 1000"));
 }
 
 #[test]
-fn b4_a_request_is_granted_once() {
-    let burned = "0 A acquire 1000 id=r1 => granted 1 for 1000
+fn b4_retried_request_is_granted_once() {
+    let wasted_tokens = "0 A acquire 1000 id=r1 => granted 1 for 1000
                   10 A acquire 1000 id=r1 => granted 2 for 1000
                   20 A release 2 => released
                   30 A acquire 1000 id=r1 => granted 3 for 1000";
-    check(LeaseRules::published(), burned);
-    // With nonces the retry is refused by its own ghost instead.
+    check(LeaseRules::published(), wasted_tokens);
+    // With nonces, the retry is blocked by the grant from its own first attempt instead.
     check(
         without("remember_requests"),
         "0 A acquire 1000 id=r1 => granted 1 for 1000
@@ -281,7 +281,7 @@ fn b4_a_request_is_granted_once() {
          20 A release 1 => released
          30 A acquire 1000 id=r1 => granted 2 for 1000",
     );
-    let repeated = "0 A acquire 1000 id=r1 => granted 1 for 1000
+    let deduplicated = "0 A acquire 1000 id=r1 => granted 1 for 1000
                     10 A acquire 1000 id=r1 => granted 1 for 990
                     15 A renew 1 1000 => granted 1 for 1000
                     20 A acquire 1000 id=r1 => granted 1 for 995
@@ -292,9 +292,9 @@ fn b4_a_request_is_granted_once() {
                     60 A acquire 1000 id=r1 => granted 1 for 0
                     2000 A acquire 1000 id=r1 => granted 1 for 0
                     2000 A acquire 1000 id=r2 => granted 3 for 1000";
-    check(LeaseRules::repaired(), repeated);
-    check(without("fifo_queue"), repeated);
-    // A refusal changed nothing: the same request may succeed later.
+    check(LeaseRules::repaired(), deduplicated);
+    check(without("fifo_queue"), deduplicated);
+    // A rejection is not stored, so the same request can succeed later.
     check(
         LeaseRules::repaired(),
         "0 A acquire 1000 id=r1 => granted 1 for 1000
@@ -304,7 +304,7 @@ fn b4_a_request_is_granted_once() {
 }
 
 #[test]
-fn b4_a_request_can_be_too_late() {
+fn b4_request_past_its_deadline_times_out() {
     let late = |last: &str| {
         format!(
             "500 A acquire 1000 by=500 => granted 1 for 1000\n2000 B acquire 1000 by=1999 => {last}"
@@ -327,7 +327,7 @@ fn b4_a_request_can_be_too_late() {
 }
 
 #[test]
-fn b5_bad_arguments_never_reach_the_machine() {
+fn b5_invalid_arguments_fail_to_deserialize() {
     let acquire = |ttl: &str, holder: &str| {
         serde_json::from_str::<Acquire>(&format!("{{\"holder\":{holder},\"ttl_ms\":{ttl}}}"))
     };
@@ -344,7 +344,7 @@ fn b5_bad_arguments_never_reach_the_machine() {
 }
 
 #[test]
-fn b6_a_lease_ends_at_its_last_moment() {
+fn b6_lease_expires_exactly_when_its_ttl_elapses() {
     for rules in [LeaseRules::published(), LeaseRules::repaired()] {
         check(
             rules,
@@ -356,7 +356,7 @@ fn b6_a_lease_ends_at_its_last_moment() {
 }
 
 #[test]
-fn b7_a_clock_that_steps_back_prolongs_nothing() {
+fn b7_backward_clock_jump_does_not_extend_the_lease() {
     let jump = |last: &str| {
         format!(
             "5000 A acquire 1000 => granted 1 for 1000
@@ -369,14 +369,14 @@ fn b7_a_clock_that_steps_back_prolongs_nothing() {
     assert_eq!((off.max_seen_ms, off.expires_at_ms), (0, 6_000));
     check(LeaseRules::published(), &jump("refused by A for 4000"));
     check(published_with("monotonic_clock"), &jump("refused by A for 1000"));
-    // It is over when it was said to be, and no date of before the jump is left.
-    let over = "refused by A for 1000\n2999 B acquire 1000 => refused by A for 1";
-    let again = "3000 B acquire 1000 => granted 2 for 1000\n3500 C acquire 1000 by=3499 => timeout";
-    check(LeaseRules::repaired(), &jump(&format!("{over}\n{again}")));
+    // The lease expires after its remaining TTL, and later deadlines use the new clock.
+    let before_expiry = "refused by A for 1000\n2999 B acquire 1000 => refused by A for 1";
+    let after_expiry = "3000 B acquire 1000 => granted 2 for 1000\n3500 C acquire 1000 by=3499 => timeout";
+    check(LeaseRules::repaired(), &jump(&format!("{before_expiry}\n{after_expiry}")));
 }
 
 #[test]
-fn fc30_a_clock_that_is_put_right_leaves_everybody_their_time() {
+fn fc30_clock_correction_preserves_the_remaining_ttl() {
     let mut lease = LeaseAuthority::restore(None, LeaseRules::repaired());
     let step = |lease: &mut LeaseAuthority, now_ms, text| {
         let mut effects = Vec::new();
@@ -391,10 +391,10 @@ fn fc30_a_clock_that_is_put_right_leaves_everybody_their_time() {
 }
 
 #[test]
-fn fc27_no_token_is_granted_twice_after_a_loss() {
+fn fc27_tokens_are_not_reused_after_storage_loss() {
     let first = |rules, n_losses| {
-        let left = LeaseAuthority::after_loss(rules, n_losses);
-        run(left, rules, "0 A acquire 1000 => granted 1000000001 for 1000")
+        let record = LeaseAuthority::after_loss(rules, n_losses);
+        run(record, rules, "0 A acquire 1000 => granted 1000000001 for 1000")
     };
     let record = first(LeaseRules::repaired(), 1);
     run(record, LeaseRules::repaired(), "1 A renew 7 1000 => lost to 1000000001");
@@ -403,17 +403,17 @@ fn fc27_no_token_is_granted_twice_after_a_loss() {
 }
 
 #[test]
-fn b8_the_numbers_survive_the_grant() {
-    let again = |last: &str| {
+fn b8_token_counter_survives_release_and_expiry() {
+    let reacquire = |last: &str| {
         format!(
             "0 A acquire 1000 => granted 1 for 1000
              10 A release 1 => released
              20 B acquire 1000 => granted {last} for 1000"
         )
     };
-    check(LeaseRules::published(), &again("2"));
-    check(LeaseRules::repaired(), &again("2"));
-    check(without("keep_token"), &again("1"));
+    check(LeaseRules::published(), &reacquire("2"));
+    check(LeaseRules::repaired(), &reacquire("2"));
+    check(without("keep_token"), &reacquire("1"));
     check(
         without("keep_token"),
         "0 A acquire 1000 => granted 1 for 1000
@@ -425,7 +425,7 @@ fn b8_the_numbers_survive_the_grant() {
 }
 
 #[test]
-fn b9_no_token_beyond_the_safe_range() {
+fn b9_tokens_stop_at_the_largest_safe_integer() {
     for rules in [LeaseRules::published(), LeaseRules::repaired()] {
         let record = LeaseRecord { token: MAX_SAFE_INTEGER - 1, ..<_>::default() };
         let record = run(
@@ -441,7 +441,7 @@ fn b9_no_token_beyond_the_safe_range() {
 }
 
 #[test]
-fn b10_first_come_first_served() {
+fn b10_waiters_are_granted_in_fifo_order() {
     check(
         LeaseRules::repaired(),
         "0 A acquire 1000 id=a => granted 1 for 1000
@@ -462,7 +462,7 @@ fn b10_first_come_first_served() {
                     70 C acquire 1000 id=c => granted 2 for 1000";
     check(without("fifo_queue"), unqueued);
     check(LeaseRules::published(), unqueued);
-    // The queue alone remembers the replies that it owes, and no others.
+    // With only `fifo_queue` on, a grant from the queue is still stored for polling.
     check(
         published_with("fifo_queue"),
         "0 A acquire 1000 id=a => granted 1 for 1000
@@ -473,7 +473,7 @@ fn b10_first_come_first_served() {
 }
 
 #[test]
-fn b10_a_place_in_the_queue_belongs_to_one_holder() {
+fn b10_queued_request_id_belongs_to_one_holder() {
     let queue = |last: &str| {
         format!(
             "0 A acquire 1000 => granted 1 for 1000
@@ -489,8 +489,8 @@ fn b10_a_place_in_the_queue_belongs_to_one_holder() {
 }
 
 #[test]
-fn b10_whoever_stopped_waiting_is_passed_over() {
-    let gone = |late: &str| {
+fn b10_timed_out_waiter_is_skipped() {
+    let abandoned = |late: &str| {
         format!(
             "0 A acquire 1000 id=a => granted 1 for 1000
              10 B acquire 1000 id=b wait=100 => queued 1
@@ -498,17 +498,17 @@ fn b10_whoever_stopped_waiting_is_passed_over() {
              {late}"
         )
     };
-    let passed = "110 B acquire 1000 id=b wait=100 => queued 1
+    let skipped = "110 B acquire 1000 id=b wait=100 => queued 1
                   111 B acquire 1000 id=b wait=100 => timeout
                   112 C acquire 1000 id=c wait=5000 => queued 1
                   1000 tick
                   1001 C acquire 1000 id=c wait=5000 => granted 2 for 999
                   1002 B acquire 1000 id=b wait=100 => timeout";
-    check(LeaseRules::repaired(), &gone(passed));
-    // A deadline does not depend on an alarm: both are over when the tick comes.
-    check(LeaseRules::repaired(), &gone("1000 tick\n1000 D acquire 100 => refused by C for 1000"));
+    check(LeaseRules::repaired(), &abandoned(skipped));
+    // Waiter deadlines do not depend on the alarm: one late tick handles timeout and expiry.
+    check(LeaseRules::repaired(), &abandoned("1000 tick\n1000 D acquire 100 => refused by C for 1000"));
     let granted = "1000 tick\n1000 D acquire 100 => refused by B for 1000";
-    check(without("check_waiter_deadline"), &gone(granted));
+    check(without("check_waiter_deadline"), &abandoned(granted));
 }
 
 #[test]
@@ -525,7 +525,7 @@ fn the_queue_is_bounded() {
 }
 
 #[test]
-fn replies_are_bounded_and_the_oldest_is_forgotten() {
+fn replies_are_bounded_and_the_oldest_is_evicted() {
     let mut script = String::new();
     for n in 1..=REPLIES_MAX + 1 {
         script += &format!("{n} A acquire 100 id=r{n} => granted {n} for 100\n");
@@ -536,10 +536,10 @@ fn replies_are_bounded_and_the_oldest_is_forgotten() {
     assert_eq!(check(LeaseRules::repaired(), &script).replies.len(), REPLIES_MAX);
 }
 
-/// N2, N3: the alarm only tidies up. Early, twice or never, it changes no answer, and
-/// when it must ring is part of the record that the grant itself stored.
+/// The alarm only cleans up. Firing early, twice or never changes no response. Its time is derived
+/// from the record that the grant stored.
 #[test]
-fn n2_n3_the_alarm_is_cosmetic() {
+fn n2_n3_responses_do_not_depend_on_the_alarm() {
     for rules in [LeaseRules::published(), LeaseRules::repaired()] {
         let with_ticks = check(
             rules,
@@ -611,8 +611,8 @@ fn every_event_names_the_rule_that_decided() {
 }
 
 #[test]
-fn records_survive_rows_and_json() {
-    let rich = check(
+fn record_round_trips_through_rows_and_json() {
+    let populated = check(
         LeaseRules::repaired(),
         "10 A/n1 acquire 1000 id=a => granted 1 for 1000
          20 B acquire 500 id=b wait=100 => queued 1
@@ -620,12 +620,12 @@ fn records_survive_rows_and_json() {
          40 D acquire 300 id=d wait=8000 => queued 3
          200 A/n1 release 1 => released",
     );
-    assert_eq!((rich.waiters.len(), rich.replies.len()), (1, 3), "rich enough to tell");
-    assert!(rich.replies.iter().any(|reply| reply.token.is_none()));
-    for record in [rich, LeaseRecord::default()] {
+    assert_eq!((populated.waiters.len(), populated.replies.len()), (1, 3), "every table has rows");
+    assert!(populated.replies.iter().any(|reply| reply.token.is_none()));
+    for record in [populated, LeaseRecord::default()] {
         assert_eq!(LeaseRecord::from_rows(&record.to_rows()), Some(record.clone()));
-        let json = serde_json::to_string(&record).expect("a record is JSON");
-        assert_eq!(serde_json::from_str::<LeaseRecord>(&json).expect("and back"), record);
+        let json = serde_json::to_string(&record).expect("a serializable record");
+        assert_eq!(serde_json::from_str::<LeaseRecord>(&json).expect("a round trip"), record);
     }
     for (rows, table) in LeaseRecord::default().to_rows().iter().zip(LeaseRecord::SCHEMA) {
         assert!(rows.iter().all(|row| row.len() == table.columns.len()), "{}", table.name);
@@ -647,9 +647,9 @@ fn rules_are_set_by_name() {
     let mut rules = LeaseRules::published();
     let unknown = rules.set("fifo", &RuleValue::Switch(true)).unwrap_err().to_string();
     assert!(unknown.contains("fifo_queue"), "{unknown}");
-    let word = rules.set("fifo_queue", &RuleValue::Choice("yes".into())).unwrap_err();
-    assert_eq!(word.to_string(), "rule \"fifo_queue\": use true or false");
-    assert_eq!(rules, LeaseRules::published(), "a refused change changes nothing");
+    let not_a_bool = rules.set("fifo_queue", &RuleValue::Choice("yes".into())).unwrap_err();
+    assert_eq!(not_a_bool.to_string(), "rule \"fifo_queue\": use true or false");
+    assert_eq!(rules, LeaseRules::published(), "a rejected update changes nothing");
     let on = LeaseRules::repaired().entries();
     assert!(on.iter().all(|(_, value)| *value == RuleValue::Switch(true)));
     assert_eq!(on.len(), 10);

@@ -18,12 +18,13 @@ fn epoch(text: &str) -> Count {
     text.parse::<u64>().expect("a number").try_into().expect("an epoch")
 }
 
-/// `put k 5 id=o1 map=1 client=a seq=1`, `add k 5`, `seal 1`, `open 1 k=5 next-of-a=2 known=o1 after=1`, `land` (the effect that
-/// waits longest), `land-last`, `crash` (they never land).
-fn input(text: &str, storing: &mut Vec<ShardInput>) -> Option<ShardInput> {
-    let words: Vec<_> = text.split_whitespace().collect();
+/// Parses an input: `put k 5 id=o1 map=1 client=a seq=1`, `add k 5`, `seal 1` or
+/// `open 1 k=5 next-of-a=2 known=o1 after=1`. `land` applies the oldest deferred operation,
+/// `land-last` the newest, and `crash` drops them all.
+fn input(text: &str, pending: &mut Vec<ShardInput>) -> Option<ShardInput> {
+    let args: Vec<_> = text.split_whitespace().collect();
     let option =
-        |name: &str| words.iter().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
+        |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
     let key = |text: &str| Label::try_from(text).expect("a key");
     let apply = |op: Op| {
         let op_id = option("id").map(|id| Label::try_from(id).expect("an id"));
@@ -31,12 +32,12 @@ fn input(text: &str, storing: &mut Vec<ShardInput>) -> Option<ShardInput> {
         let (map_epoch, seq) = (option("map").map(epoch), option("seq").map(epoch));
         ShardInput::Apply(Apply { op, op_id, map_epoch, client, seq })
     };
-    Some(match words[0] {
-        "put" => apply(Op::Put { key: key(words[1]), value: value(words[2]) }),
-        "add" => apply(Op::Add { key: key(words[1]), amount: value(words[2]) }),
-        "seal" => ShardInput::Seal(Seal { map_epoch: epoch(words[1]) }),
+    Some(match args[0] {
+        "put" => apply(Op::Put { key: key(args[1]), value: value(args[2]) }),
+        "add" => apply(Op::Add { key: key(args[1]), amount: value(args[2]) }),
+        "seal" => ShardInput::Seal(Seal { map_epoch: epoch(args[1]) }),
         "open" => {
-            let pairs = words[2..].iter().filter_map(|word| word.split_once('='));
+            let pairs = args[2..].iter().filter_map(|arg| arg.split_once('='));
             let (mut state, mut sequences) = (BTreeMap::new(), BTreeMap::new());
             for (name, text) in pairs.filter(|(name, _)| *name != "known") {
                 match name.strip_prefix("next-of-") {
@@ -52,24 +53,24 @@ fn input(text: &str, storing: &mut Vec<ShardInput>) -> Option<ShardInput> {
             });
             let operations = operations.collect();
             ShardInput::Open(Open {
-                map_epoch: epoch(words[1]),
+                map_epoch: epoch(args[1]),
                 state,
                 sequences,
                 operations,
                 after_loss,
             })
         }
-        "land" => storing.remove(0),
-        "land-last" => storing.pop().expect("one that waits"),
+        "land" => pending.remove(0),
+        "land-last" => pending.pop().expect("a deferred input"),
         "crash" => {
-            storing.clear();
+            pending.clear();
             return None;
         }
-        other => panic!("no verb: {other}"),
+        other => panic!("unknown command: {other}"),
     })
 }
 
-fn said(reply: &ShardReply) -> String {
+fn format_reply(reply: &ShardReply) -> String {
     match reply {
         ShardReply::Applied { seq, value } => format!("applied {seq}, now {value}"),
         ShardReply::Duplicate { seq, value: Some(value) } => {
@@ -95,26 +96,26 @@ fn said(reply: &ShardReply) -> String {
     }
 }
 
-/// Runs `input => reply` lines. The object starts anew before every one of them, from
-/// nothing but what was persisted.
+/// Runs `input => reply` lines. The state machine restarts from its persisted record before each
+/// line.
 fn check(rules: ShardRules, script: &str) -> ShardRecord {
     let mut record = ShardRecord::default();
-    let mut storing = Vec::new();
+    let mut pending = Vec::new();
     for line in script.trim().lines().map(str::trim) {
-        let (asked, expected) = line.split_once(" => ").unwrap_or((line, ""));
-        if let Some(n_losses) = asked.strip_prefix("loss ") {
+        let (command, expected) = line.split_once(" => ").unwrap_or((line, ""));
+        if let Some(n_losses) = command.strip_prefix("loss ") {
             record = ShardCoordinator::after_loss(rules, n_losses.parse().expect("a number"));
             continue;
         }
-        let Some(input) = input(asked, &mut storing) else { continue };
+        let Some(input) = input(command, &mut pending) else { continue };
         let (reply, deferred) = step_anew::<ShardCoordinator>(&mut record, rules, 0, input);
-        storing.extend(deferred);
-        assert_eq!(reply.as_ref().map_or_else(String::new, said), expected, "{line}");
+        pending.extend(deferred);
+        assert_eq!(reply.as_ref().map_or_else(String::new, format_reply), expected, "{line}");
     }
     record
 }
 
-/// The kinds of event of the last line, with the rules that decided them.
+/// Lists the last line's event kinds, each with the rule that caused it.
 fn events(rules: ShardRules, script: &str) -> String {
     let (before, last) = script.trim().rsplit_once('\n').unwrap_or(("", script.trim()));
     let record = if before.is_empty() { <_>::default() } else { check(rules, before) };
@@ -133,7 +134,7 @@ fn a1_a_new_shard_needs_no_row() {
 }
 
 #[test]
-fn a2_effects_follow_the_numbers() {
+fn a2_operations_take_effect_in_sequence() {
     let published = check(
         ShardRules::published(),
         "put k 1
@@ -142,29 +143,29 @@ fn a2_effects_follow_the_numbers() {
          land => applied 1, now 1",
     );
     let numbers: Vec<_> = published.log.iter().map(|logged| logged.number).collect();
-    assert_eq!(numbers, [2, 1], "the older operation has the last word");
+    assert_eq!(numbers, [2, 1], "the older operation is applied last");
     check(ShardRules::repaired(), "put k 1 => applied 1, now 1\nput k 2 => applied 2, now 2");
 }
 
 #[test]
-fn a3_number_and_operation_are_one_to_one() {
+fn a3_sequence_numbers_map_one_to_one_to_operations() {
     let script = "add k 1 id=o\ncrash\nadd k 1 id=o\nland => applied 2, now 1";
     for rules in [ShardRules::published(), without("atomic_apply")] {
         let record = check(rules, script);
         assert_eq!((record.number, record.log.len()), (2, 1), "number 1 has no operation");
     }
-    // Nothing is numbered that cannot be done.
+    // A rejected operation does not consume a sequence number.
     let too_large = "put k 9007199254740991 => applied 1, now 9007199254740991
                      add k 1 => out of range, it stays 9007199254740991";
     assert_eq!(check(ShardRules::repaired(), too_large).number, 1);
 }
 
 #[test]
-fn a4_an_operation_is_done_once() {
-    let again =
-        |answer: &str| format!("add k 5 id=o => applied 1, now 5\nadd k 5 id=o => {answer}");
-    check(ShardRules::repaired(), &again("duplicate of 1, then 5"));
-    check(without("remember_op_ids"), &again("applied 2, now 10"));
+fn a4_retried_operation_is_applied_once() {
+    let retry =
+        |reply: &str| format!("add k 5 id=o => applied 1, now 5\nadd k 5 id=o => {reply}");
+    check(ShardRules::repaired(), &retry("duplicate of 1, then 5"));
+    check(without("remember_op_ids"), &retry("applied 2, now 10"));
     check(
         ShardRules::repaired(),
         "add k 5 id=o => applied 1, now 5
@@ -176,10 +177,10 @@ fn a4_an_operation_is_done_once() {
 }
 
 #[test]
-fn a5_a_name_has_one_spelling() {
+fn a5_padded_or_empty_name_is_rejected() {
     use crate::ids::Name;
     assert!(Name::try_from("7").is_ok());
-    // " 7" is refused; "07" is a name of its own, as it is to the platform.
+    // " 7" is rejected. "07" and "7" are different names, as they are on the platform.
     assert!(Name::try_from(" 7").is_err() && Name::try_from("").is_err());
 }
 
@@ -201,7 +202,7 @@ fn a6_two_maps_are_never_served_at_once() {
     );
     let early = "add k 5 map=1 => applied 1, now 5\nadd k 5 map=0 => applied 2, now 10";
     check(without("check_map_epoch"), early);
-    // Lower epochs and sealed shards are refused whatever the rules say.
+    // Lower epochs and operations on a sealed shard are rejected under any rules.
     check(
         without("check_map_epoch"),
         "open 2 => opened for 2\nopen 1 => wrong epoch, it is 2\nseal 3 => sealed for 3 at 0\nadd k 1 => sealed for 3 at 0",
@@ -209,7 +210,7 @@ fn a6_two_maps_are_never_served_at_once() {
 }
 
 #[test]
-fn a6_a_late_copy_of_open_undoes_nothing() {
+fn a6_duplicate_open_does_not_overwrite_later_writes() {
     check(
         ShardRules::repaired(),
         "open 1 k=5 => opened for 1
@@ -221,13 +222,13 @@ fn a6_a_late_copy_of_open_undoes_nothing() {
 }
 
 #[test]
-fn a6_a_sealed_shard_tells_what_became_of_an_operation() {
-    let moved = |answer: &str| {
+fn a6_sealed_shard_still_deduplicates_retries() {
+    let moved = |reply: &str| {
         format!(
             "add k 5 id=o => applied 1, now 5
              seal 1 => sealed for 1 at 1 k=5
              add k 5 id=p => sealed for 1 at 1
-             add k 5 id=o => {answer}"
+             add k 5 id=o => {reply}"
         )
     };
     check(ShardRules::repaired(), &moved("duplicate of 1, then 5"));
@@ -235,7 +236,7 @@ fn a6_a_sealed_shard_tells_what_became_of_an_operation() {
 }
 
 #[test]
-fn what_waits_can_land_on_a_sealed_shard() {
+fn deferred_operation_can_land_after_a_seal() {
     let script = "add k 5\nseal 1 => sealed for 1 at 1\nland => applied 1, now 5";
     check(ShardRules::published(), script);
 }
@@ -249,7 +250,7 @@ fn keys_are_bounded() {
     script += "put one-more 0 => full at 64\nadd k1 1 => applied 65, now 1\n";
     script += "open 1 one-more=1 => full at 64\nopen 1 k1=7 => opened for 1";
     assert_eq!(check(ShardRules::repaired(), &script).state.len(), KEYS_MAX);
-    // Two new keys on their way at once, and room for one.
+    // Two new keys are admitted concurrently, but only one fits.
     let mut script = String::new();
     for n in 1..KEYS_MAX {
         script += &format!("put k{n} 0\nland => applied {n}, now 0\n");
@@ -259,7 +260,7 @@ fn keys_are_bounded() {
 }
 
 #[test]
-fn the_log_is_bounded_and_the_oldest_is_forgotten() {
+fn the_log_is_bounded_and_the_oldest_is_evicted() {
     let mut script = String::new();
     for n in 1..=LOG_MAX + 1 {
         script += &format!("add k 1 id=o{n} => applied {n}, now {n}\n");
@@ -292,7 +293,7 @@ fn every_event_names_the_rule_that_decided() {
 }
 
 #[test]
-fn time_is_nothing_to_it() {
+fn tick_is_a_no_op() {
     let mut machine = ShardCoordinator::restore(None, ShardRules::repaired());
     let mut effects = Vec::new();
     machine.step(1_000, ShardCoordinator::tick(), &mut effects);
@@ -300,8 +301,8 @@ fn time_is_nothing_to_it() {
 }
 
 #[test]
-fn records_survive_rows_and_json() {
-    let rich = check(
+fn record_round_trips_through_rows_and_json() {
+    let populated = check(
         ShardRules::repaired(),
         "open 3 b=-7 => opened for 3
          add a 5 id=o1 map=3 => applied 1, now 5
@@ -309,10 +310,10 @@ fn records_survive_rows_and_json() {
          seal 4 => sealed for 4 at 2 a=5 b=9007199254740991",
     );
     let never_sealed = check(ShardRules::repaired(), "add a 5 => applied 1, now 5");
-    for record in [rich, never_sealed, ShardRecord::default()] {
+    for record in [populated, never_sealed, ShardRecord::default()] {
         assert_eq!(ShardRecord::from_rows(&record.to_rows()), Some(record.clone()));
-        let json = serde_json::to_string(&record).expect("a record is JSON");
-        assert_eq!(serde_json::from_str::<ShardRecord>(&json).expect("and back"), record);
+        let json = serde_json::to_string(&record).expect("a serializable record");
+        assert_eq!(serde_json::from_str::<ShardRecord>(&json).expect("a round trip"), record);
         for (rows, table) in record.to_rows().iter().zip(ShardRecord::SCHEMA) {
             assert!(rows.iter().all(|row| row.len() == table.columns.len()), "{}", table.name);
         }
@@ -322,7 +323,7 @@ fn records_survive_rows_and_json() {
 }
 
 #[test]
-fn e6_operations_of_one_client_are_applied_in_its_order() {
+fn e6_operations_are_applied_in_client_order() {
     let late = "put lamp 0 client=a seq=2 => ";
     let script = format!(
         "{late}gap, send 1
@@ -337,7 +338,7 @@ fn e6_operations_of_one_client_are_applied_in_its_order() {
 }
 
 #[test]
-fn the_order_of_a_clients_operations_moves_with_the_keys() {
+fn client_sequence_numbers_migrate_with_the_keys() {
     let old = "put lamp 1 client=a seq=1 => applied 1, now 1
                seal 1 => sealed for 1 at 1 lamp=1 next-of-a=2";
     check(ShardRules::repaired(), old);
@@ -349,7 +350,7 @@ fn the_order_of_a_clients_operations_moves_with_the_keys() {
 }
 
 #[test]
-fn fc27_a_lost_shard_serves_nothing_until_it_is_opened() {
+fn fc27_shard_serves_nothing_after_storage_loss_until_reopened() {
     check(
         ShardRules::repaired(),
         "add k 5 => applied 1, now 5
@@ -370,7 +371,7 @@ fn fc27_a_lost_shard_serves_nothing_until_it_is_opened() {
 }
 
 #[test]
-fn fc29_an_operation_is_known_where_its_key_has_moved() {
+fn fc29_new_shard_deduplicates_migrated_operations() {
     let sealed = check(ShardRules::repaired(), "add k 5 id=o1 => applied 1, now 5");
     assert_eq!(sealed.operations()["o1"].value, Some(5));
     let opened = check(
@@ -379,6 +380,6 @@ fn fc29_an_operation_is_known_where_its_key_has_moved() {
          add k 5 id=o1 map=1 => duplicate of 9, then 5
          add k 5 id=o2 map=1 => applied 1, now 10",
     );
-    assert_eq!(opened.operations().len(), 2, "handed on with the next move");
+    assert_eq!(opened.operations().len(), 2, "both migrate with the next move");
     assert_eq!(ShardRecord::from_rows(&opened.to_rows()), Some(opened));
 }

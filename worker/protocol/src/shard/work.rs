@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Happened, Op, ShardCoordinator, ShardReply};
+use super::{Events, Op, ShardCoordinator, ShardReply};
 use crate::event::{TraceKind, decided};
 use crate::ids::{Label, OperationCount, OperationMs};
 
@@ -105,34 +105,34 @@ impl Jobs {
 }
 
 /// A job's next wake-up: the delay in ms, and the job ID.
-type Next = (u64, u64);
+type Wakeup = (u64, u64);
 
 /// The polling interval for a job whose predecessor is running late, in ms.
-const AGAIN_MS: u64 = 10;
+const POLL_MS: u64 = 10;
 
 impl Job {
-    fn left_ms(&self, now_ms: u64) -> u64 {
-        let whole_ms = self.work.n.get().unsigned_abs() * self.work.each_ms.get();
-        self.begun_ms.map_or(whole_ms, |begun_ms| (begun_ms + whole_ms).saturating_sub(now_ms))
+    fn remaining_ms(&self, now_ms: u64) -> u64 {
+        let total_ms = self.work.n.get().unsigned_abs() * self.work.each_ms.get();
+        self.begun_ms.map_or(total_ms, |begun_ms| (begun_ms + total_ms).saturating_sub(now_ms))
     }
 }
 
 impl ShardCoordinator {
     /// Queues a job and responds immediately. The job runs in the background.
-    pub(super) fn take_work(
+    pub(super) fn enqueue_job(
         &mut self,
         now_ms: u64,
         work: KeyedWork,
-        next: &mut Option<Next>,
-        happened: &mut Happened,
+        wakeup: &mut Option<Wakeup>,
+        events: &mut Events,
     ) -> ShardReply {
-        if let Some(reply) = self.repeated(work.op_id.as_ref(), &work.summary(), "", happened) {
+        if let Some(reply) = self.deduplicate(work.op_id.as_ref(), &work.summary(), "", events) {
             return reply;
         }
         if self.record.sealed {
-            return self.sealed();
+            return self.sealed_reply();
         }
-        if let Err(reply) = self.result(&sum(&work)) {
+        if let Err(reply) = self.evaluate(&total_op(&work)) {
             return reply;
         }
         let Jobs { queue, next_id, .. } = &mut self.jobs;
@@ -140,37 +140,37 @@ impl ShardCoordinator {
             return ShardReply::Busy { jobs_max: JOBS_MAX as u64 };
         }
         let n_before: i64 = queue.iter().map(|job| job.n_left).sum();
-        let wait_ms: u64 = queue.iter().map(|job| job.left_ms(now_ms)).sum();
+        let wait_ms: u64 = queue.iter().map(|job| job.remaining_ms(now_ms)).sum();
         let (id, n_left) = (*next_id, work.n.get());
         *next_id += 1;
         queue.push_back(Job { id, work, n_left, queued_ms: now_ms, begun_ms: None });
         if n_before > 0 {
-            *next = Some((wait_ms.max(AGAIN_MS), id));
+            *wakeup = Some((wait_ms.max(POLL_MS), id));
             return ShardReply::Queued { n_before };
         }
-        *next = self.go_on(now_ms, id, happened);
+        *wakeup = self.advance_job(now_ms, id, events);
         ShardReply::Begun
     }
 
     /// Starts a job, or completes one of its operations.
-    pub(super) fn go_on(&mut self, now_ms: u64, id: u64, happened: &mut Happened) -> Option<Next> {
+    pub(super) fn advance_job(&mut self, now_ms: u64, id: u64, events: &mut Events) -> Option<Wakeup> {
         let Jobs { queue, canceled, .. } = &mut self.jobs;
         if let Some(index) = canceled.iter().position(|job| job.id == id) {
             let Canceled { presented_epoch, current_epoch, .. } = canceled.remove(index);
             let outcome = "sealed".to_owned();
             let kind = TraceKind::OperationRefused { outcome, presented_epoch, current_epoch };
-            happened.push((kind, decided!("sealed")));
+            events.push((kind, decided!("sealed")));
             return None;
         }
         if queue.iter().position(|job| job.id == id)? > 0 {
-            return Some((AGAIN_MS, id));
+            return Some((POLL_MS, id));
         }
         let job = queue.front_mut()?;
         let KeyedWork { key, n, each_ms, .. } = job.work.clone();
         let (n, each_ms) = (n.get(), each_ms.get());
         let Some(begun_ms) = job.begun_ms else {
             job.begun_ms = Some(now_ms);
-            happened.push((TraceKind::WorkBegun { key, n, each_ms }, None));
+            events.push((TraceKind::WorkBegun { key, n, each_ms }, None));
             return Some((each_ms, id));
         };
         job.n_left -= 1;
@@ -178,34 +178,34 @@ impl ShardCoordinator {
             return Some((each_ms, id));
         }
         let done = queue.pop_front()?;
-        self.store_work(&done.work, happened);
+        self.store_work(&done.work, events);
         let took_ms = now_ms.saturating_sub(begun_ms);
-        happened.push((TraceKind::WorkDone { key, n, took_ms }, decided!("one_writer")));
+        events.push((TraceKind::WorkDone { key, n, took_ms }, decided!("one_writer")));
         // A duplicated request queues two jobs in one turn, but a turn has only one timer. Hand
         // this timer to the second job, which would otherwise block the queue.
-        let is_copy = |job: &&mut Job| job.work == done.work && job.queued_ms == done.queued_ms;
-        self.jobs.queue.front_mut().filter(is_copy)?.id = id;
-        self.go_on(now_ms, id, happened)
+        let is_duplicate = |job: &&mut Job| job.work == done.work && job.queued_ms == done.queued_ms;
+        self.jobs.queue.front_mut().filter(is_duplicate)?.id = id;
+        self.advance_job(now_ms, id, events)
     }
 
     /// Stores a job's result, unless a check that passed when it was queued now fails.
-    fn store_work(&mut self, work: &KeyedWork, happened: &mut Happened) {
+    fn store_work(&mut self, work: &KeyedWork, events: &mut Events) {
         // `open` may have imported this `op_id` in the meantime.
-        if self.repeated(work.op_id.as_ref(), &work.summary(), "", happened).is_some() {
+        if self.deduplicate(work.op_id.as_ref(), &work.summary(), "", events).is_some() {
             return;
         }
-        let Ok(value) = self.result(&sum(work)) else { return };
+        let Ok(value) = self.evaluate(&total_op(work)) else { return };
         self.record.state.insert(work.key.to_string(), value);
         if work.op_id.is_some() {
             self.record.number += 1;
             let number = self.record.number;
-            self.log(number, work.key.clone(), work.summary(), work.op_id.clone(), happened);
+            self.log(number, work.key.clone(), work.summary(), work.op_id.clone(), events);
         }
     }
 }
 
 /// The job's total effect as a single operation.
-fn sum(work: &KeyedWork) -> Op {
+fn total_op(work: &KeyedWork) -> Op {
     Op::Add { key: work.key.clone(), amount: work.n.into() }
 }
 
@@ -226,18 +226,18 @@ mod tests {
     }
 
     #[test]
-    fn one_operation_after_the_other_whoever_asks() {
+    fn jobs_run_one_at_a_time() {
         let mut shard = ShardCoordinator::restore(None, ShardRules::repaired());
-        let mut said = Vec::new();
+        let mut observed = Vec::new();
         let mut inputs = vec![(30, work(5)), (0, work(10))];
         while let Some((now_ms, input)) = inputs.pop() {
             let mut effects = Effects::<ShardCoordinator>::new();
             shard.step(now_ms, input, &mut effects);
             for effect in effects {
                 match effect {
-                    Effect::Reply(reply) => said.push(format!("{now_ms} {reply:?}")),
+                    Effect::Reply(reply) => observed.push(format!("{now_ms} {reply:?}")),
                     Effect::Record(TraceKind::WorkDone { n, took_ms, .. }, _) => {
-                        said.push(format!("{now_ms} {n} done in {took_ms}"));
+                        observed.push(format!("{now_ms} {n} done in {took_ms}"));
                     }
                     Effect::DeferFor(ms, input) => inputs.push((now_ms + ms, input)),
                     _ => {}
@@ -247,17 +247,17 @@ mod tests {
         }
         let expected =
             ["0 Begun", "30 Queued { n_before: 10 }", "1000 10 done in 1000", "1500 5 done in 500"];
-        assert_eq!(said, expected);
+        assert_eq!(observed, expected);
         assert_eq!(shard.record().state.get("done"), Some(&15));
     }
 
     #[test]
-    fn so_much_waits_and_no_more() {
+    fn job_queue_is_bounded() {
         let mut shard = ShardCoordinator::restore(None, ShardRules::repaired());
-        let mut happened = Vec::new();
+        let mut events = Vec::new();
         let ShardInput::Work(work) = work(1) else { panic!("work") };
         let replies = (0..=JOBS_MAX)
-            .map(|_| shard.take_work(0, work.clone().into(), &mut None, &mut happened));
+            .map(|_| shard.enqueue_job(0, work.clone().into(), &mut None, &mut events));
         let replies: Vec<_> = replies.collect();
         assert_eq!(replies.last(), Some(&ShardReply::Busy { jobs_max: JOBS_MAX as u64 }));
         assert_eq!(replies[JOBS_MAX - 1], ShardReply::Queued { n_before: JOBS_MAX as i64 - 1 });

@@ -86,7 +86,7 @@ pub struct Acceptor {
     record: AcceptorRecord,
     rules: AcceptorRules,
     /// Archived transactions.
-    others: Shelf<Kept>,
+    archive: Shelf<Kept>,
 }
 
 impl Machine for Acceptor {
@@ -100,7 +100,7 @@ impl Machine for Acceptor {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<AcceptorRecord>, rules: AcceptorRules) -> Self {
-        Self { record: record.unwrap_or_default(), rules, others: Shelf::default() }
+        Self { record: record.unwrap_or_default(), rules, archive: Shelf::default() }
     }
 
     fn after_loss(rules: AcceptorRules, _n_losses: u64) -> AcceptorRecord {
@@ -125,11 +125,11 @@ impl Machine for Acceptor {
             AcceptorInput::Received(from, message) => message.transaction(from)?,
             AcceptorInput::Tick => return None,
         };
-        self.others.missing(&self.record.transactions, &transaction)
+        self.archive.missing(&self.record.transactions, &transaction)
     }
 
     fn fetch(&mut self, entry: &str) {
-        self.others.fetch(entry);
+        self.archive.fetch(entry);
     }
 
     fn tick() -> AcceptorInput {
@@ -142,7 +142,7 @@ impl Machine for Acceptor {
 
     fn step(&mut self, _now_ms: u64, input: AcceptorInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        self.others.put_back(&mut self.record.transactions);
+        self.archive.put_back(&mut self.record.transactions);
         match input {
             AcceptorInput::Read(_) if self.record.is_lost => {
                 effects.push(Effect::Reply(AcceptorReply::StorageLost));
@@ -153,22 +153,22 @@ impl Machine for Acceptor {
                 effects.push(Effect::Record(kind, decided!("notice_lost_storage")));
             }
             AcceptorInput::Read(read) => {
-                let kept = self.record.transactions.get(&read.transaction);
-                let reply = kept.map_or(AcceptorReply::Nothing, |kept| AcceptorReply::Kept {
-                    ballot: kept.ballot,
-                    votes: kept.votes.iter().map(|(name, one)| (name.clone(), one.vote)).collect(),
+                let state = self.record.transactions.get(&read.transaction);
+                let reply = state.map_or(AcceptorReply::Nothing, |state| AcceptorReply::Kept {
+                    ballot: state.ballot,
+                    votes: state.votes.iter().map(|(name, accepted)| (name.clone(), accepted.vote)).collect(),
                 });
                 effects.push(Effect::Reply(reply));
             }
             AcceptorInput::Received(from, message) => self.receive(from, message, effects),
             AcceptorInput::Tick => {}
         }
-        self.others.make_room(&mut self.record.transactions, TRANSACTIONS_MAX, |_| Some(0));
+        self.archive.make_room(&mut self.record.transactions, TRANSACTIONS_MAX, |_| Some(0));
         if self.record != before {
             effects.insert(0, Effect::Persist(self.record.clone()));
         }
-        let left = self.others.take_leaving().into_iter();
-        effects.extend(left.map(|(key, entry)| Effect::Keep { key, entry }));
+        let evicted = self.archive.take_leaving().into_iter();
+        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -193,19 +193,19 @@ impl Acceptor {
 
     fn promise(&mut self, from: NodeId, txn: Name, ballot: u64, effects: &mut Effects<Self>) {
         let keeps_promise = self.rules.keep_promise;
-        let kept = self.record.transactions.entry(txn.clone()).or_default();
-        let promised = kept.ballot;
+        let state = self.record.transactions.entry(txn.clone()).or_default();
+        let promised = state.ballot;
         if ballot < promised && keeps_promise {
-            let refused = TraceKind::BallotRefused { transaction: txn.clone(), ballot, promised };
-            effects.push(Effect::Record(refused, decided!("keep_promise")));
+            let kind = TraceKind::BallotRefused { transaction: txn.clone(), ballot, promised };
+            effects.push(Effect::Record(kind, decided!("keep_promise")));
             let message = Message::Outvoted { transaction: txn, ballot: promised };
             effects.push(Effect::Send { to: from, message });
             return;
         }
-        kept.ballot = ballot;
-        let votes = kept.votes.clone();
-        let happened = TraceKind::BallotPromised { transaction: txn.clone(), ballot };
-        effects.push(Effect::Record(happened, decided!("keep_promise")));
+        state.ballot = ballot;
+        let votes = state.votes.clone();
+        let kind = TraceKind::BallotPromised { transaction: txn.clone(), ballot };
+        effects.push(Effect::Record(kind, decided!("keep_promise")));
         let message = Message::Promise { transaction: txn, ballot, votes };
         effects.push(Effect::Send { to: from, message });
     }
@@ -219,23 +219,23 @@ impl Acceptor {
         effects: &mut Effects<Self>,
     ) {
         let keeps_promise = self.rules.keep_promise;
-        let kept = self.record.transactions.entry(txn.clone()).or_default();
-        let promised = kept.ballot;
+        let state = self.record.transactions.entry(txn.clone()).or_default();
+        let promised = state.ballot;
         if ballot < promised && keeps_promise {
             // No response is needed: the leader of the higher ballot takes over.
-            let refused = TraceKind::BallotRefused { transaction: txn, ballot, promised };
-            effects.push(Effect::Record(refused, decided!("keep_promise")));
+            let kind = TraceKind::BallotRefused { transaction: txn, ballot, promised };
+            effects.push(Effect::Record(kind, decided!("keep_promise")));
             return;
         }
-        kept.ballot = ballot;
-        kept.votes.extend(
+        state.ballot = ballot;
+        state.votes.extend(
             votes.iter().map(|(name, vote): (&Name, &Vote)| {
                 (name.clone(), Accepted { ballot, vote: *vote })
             }),
         );
-        let happened =
+        let kind =
             TraceKind::VotesAccepted { transaction: txn.clone(), ballot, votes: votes.clone() };
-        effects.push(Effect::Record(happened, decided!("keep_promise")));
+        effects.push(Effect::Record(kind, decided!("keep_promise")));
         // Ballot 0 carries a participant's own vote, which the coordinator counts.
         let coordinator = || NodeId::Object(ObjectKind::Transaction, txn.clone());
         let to = if ballot == 0 { coordinator() } else { from };

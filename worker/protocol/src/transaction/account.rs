@@ -5,7 +5,7 @@
 //! coordinator, or an operator makes a heuristic decision and any mismatch is recorded.
 //!
 //! With three-phase commit or Paxos Commit, a participant can finish without the coordinator: see
-//! [`alone`].
+//! the termination protocols in [`alone`].
 //!
 //! Reads are not isolated. Between the commits of two legs, a reader can see money missing (N11).
 //! [`crate::invariant`] accounts for money in flight.
@@ -28,7 +28,7 @@ mod request;
 #[cfg(test)]
 mod tests;
 
-use alone::Watch;
+use alone::TerminationState;
 pub use record::{AccountRecord, Heuristic, Hold, HoldState};
 pub use request::{AccountInput, AccountReply, OpenAccount, ResolveHold};
 
@@ -38,7 +38,7 @@ pub const HOLDS_MAX: usize = 64;
 
 /// How many completed holds the record keeps. Older ones are archived, at the cost of one row each,
 /// and loaded on demand.
-const OVER_MAX: usize = 64;
+const COMPLETED_MAX: usize = 64;
 
 /// How long a completed hold is kept after FORGET, in ms. This outlasts message delays, but a
 /// message that is held manually for longer finds no record (P9).
@@ -69,17 +69,18 @@ pub struct Account {
     record: AccountRecord,
     rules: TwoPhaseRules,
     /// Termination protocol state, by transaction. Lost in a crash.
-    watches: BTreeMap<Name, Watch>,
+    watches: BTreeMap<Name, TerminationState>,
     /// Archived holds of completed transactions.
-    over: Shelf<Hold>,
+    archive: Shelf<Hold>,
 }
 
+/// The output of one step, which `step` turns into effects.
 #[derive(Default)]
-struct Out {
+struct Output {
     reply: Option<AccountReply>,
-    happened: Vec<(TraceKind, Option<DecidedBy>)>,
+    events: Vec<(TraceKind, Option<DecidedBy>)>,
     /// Messages to coordinators, by transaction name.
-    sends: Vec<(Name, Message)>,
+    to_coordinators: Vec<(Name, Message)>,
     /// Messages to other participants and to acceptors.
     to_others: Vec<(NodeId, Message)>,
 }
@@ -87,7 +88,7 @@ struct Out {
 impl Machine for Account {
     type Record = AccountRecord;
     type Rules = TwoPhaseRules;
-    type Memory = BTreeMap<Name, Watch>;
+    type Memory = BTreeMap<Name, TerminationState>;
     type Input = AccountInput;
     type Reply = AccountReply;
 
@@ -96,7 +97,7 @@ impl Machine for Account {
 
     fn restore(record: Option<AccountRecord>, rules: TwoPhaseRules) -> Self {
         let record = record.unwrap_or_default();
-        Self { record, rules, watches: BTreeMap::new(), over: Shelf::default() }
+        Self { record, rules, watches: BTreeMap::new(), archive: Shelf::default() }
     }
 
     fn after_loss(rules: TwoPhaseRules, n_losses: u64) -> AccountRecord {
@@ -118,11 +119,11 @@ impl Machine for Account {
         &self.record
     }
 
-    fn memory(&self) -> BTreeMap<Name, Watch> {
+    fn memory(&self) -> BTreeMap<Name, TerminationState> {
         self.watches.clone()
     }
 
-    fn recall(&mut self, memory: BTreeMap<Name, Watch>) {
+    fn recall(&mut self, memory: BTreeMap<Name, TerminationState>) {
         self.watches = memory;
     }
 
@@ -143,11 +144,11 @@ impl Machine for Account {
             AccountInput::Resolve(resolve) => resolve.transaction.clone(),
             _ => return None,
         };
-        self.over.missing(&self.record.holds, &transaction)
+        self.archive.missing(&self.record.holds, &transaction)
     }
 
     fn fetch(&mut self, entry: &str) {
-        self.over.fetch(entry);
+        self.archive.fetch(entry);
     }
 
     fn tick() -> AccountInput {
@@ -171,23 +172,23 @@ impl Machine for Account {
         }
     }
 
-    fn undelivered(to: &NodeId, message: &Message, _why: &str) -> Option<AccountInput> {
+    fn undelivered(to: &NodeId, message: &Message, _reason: &str) -> Option<AccountInput> {
         let NodeId::Object(ObjectKind::Transaction, name) = to else { return None };
         matches!(message, Message::Inquire { .. }).then(|| AccountInput::Undelivered(name.clone()))
     }
 
     fn step(&mut self, now_ms: u64, input: AccountInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        self.over.put_back(&mut self.record.holds);
-        let mut out = Out::default();
+        self.archive.put_back(&mut self.record.holds);
+        let mut out = Output::default();
         match input {
             AccountInput::Open(open) => self.open(&open, &mut out),
             AccountInput::Claim(claim) => out.reply = Some(self.claim(&claim, &mut out)),
             AccountInput::Resolve(resolve) => {
-                out.reply = Some(self.resolve_for_caller(resolve, &mut out));
+                out.reply = Some(self.handle_resolve_request(resolve, &mut out));
             }
-            AccountInput::Received(txn, message) => self.receive(now_ms, txn, message, &mut out),
-            AccountInput::Heard(from, message) => self.hear(from, message, &mut out),
+            AccountInput::Received(txn, message) => self.handle_coordinator_message(now_ms, txn, message, &mut out),
+            AccountInput::Heard(from, message) => self.handle_message(from, message, &mut out),
             AccountInput::Undelivered(txn) => {
                 if let Some(hold) = self.record.holds.get_mut(&txn) {
                     hold.last_error = Some("the coordinator could not be reached".to_owned());
@@ -196,16 +197,16 @@ impl Machine for Account {
             AccountInput::Tick => self.tick_holds(now_ms, now_ms, &mut out),
             AccountInput::InquireNow => self.tick_holds(now_ms, u64::MAX, &mut out),
         }
-        let age = |hold: &Hold| hold.is_over().then_some(hold.since_ms);
-        self.over.make_room(&mut self.record.holds, OVER_MAX, age);
+        let age = |hold: &Hold| hold.is_complete().then_some(hold.since_ms);
+        self.archive.make_room(&mut self.record.holds, COMPLETED_MAX, age);
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let left = self.over.take_leaving().into_iter();
-        effects.extend(left.map(|(key, entry)| Effect::Keep { key, entry }));
+        let evicted = self.archive.take_leaving().into_iter();
+        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(out.reply.map(Effect::Reply));
-        effects.extend(out.happened.into_iter().map(|(kind, why)| Effect::Record(kind, why)));
-        effects.extend(out.sends.into_iter().map(|(txn, message)| Effect::Send {
+        effects.extend(out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects.extend(out.to_coordinators.into_iter().map(|(txn, message)| Effect::Send {
             to: NodeId::Object(ObjectKind::Transaction, txn),
             message,
         }));
@@ -220,35 +221,35 @@ impl Machine for Account {
 }
 
 impl Account {
-    fn open(&mut self, open: &OpenAccount, out: &mut Out) {
+    fn open(&mut self, open: &OpenAccount, out: &mut Output) {
         if let Some(balance) = self.record.balance {
             out.reply = Some(AccountReply::Already { balance });
             return;
         }
         let balance = open.balance.get() as i64;
         self.record.balance = Some(balance);
-        out.happened.push((TraceKind::AccountOpened { balance }, None));
+        out.events.push((TraceKind::AccountOpened { balance }, None));
         out.reply = Some(AccountReply::Opened { balance });
     }
 
-    fn receive(&mut self, now_ms: u64, txn: Name, message: Message, out: &mut Out) {
+    fn handle_coordinator_message(&mut self, now_ms: u64, txn: Name, message: Message, out: &mut Output) {
         match message {
             Message::Prepare { leg, delta, fence, attempt, under, termination } => {
                 let had_voted = self.record.holds.contains_key(&txn);
                 let is_paxos = termination.as_ref().is_some_and(Termination::is_paxos);
                 if is_paxos && !had_voted && self.record.n_losses > 0 {
                     // A vote may have been lost with storage. Never vote twice; silence means no.
-                    self.be_silent("prepare", out);
+                    self.ignore_after_loss("prepare", out);
                     return;
                 }
                 let vote = self.prepare(now_ms, &txn, (leg, delta), fence, under, out);
                 match termination {
                     Some(termination) if termination.is_paxos() => {
-                        self.cast(txn, (leg, vote), termination, had_voted, out);
+                        self.propose_vote(txn, (leg, vote), termination, had_voted, out);
                     }
                     termination => {
-                        self.watch(&txn, termination);
-                        out.sends.push((txn, Message::Vote { leg, fence, attempt, vote }));
+                        self.start_watch(&txn, termination);
+                        out.to_coordinators.push((txn, Message::Vote { leg, fence, attempt, vote }));
                     }
                 }
             }
@@ -271,12 +272,12 @@ impl Account {
                     hold.last_error = Some(error.to_owned());
                 }
                 if !is_lost {
-                    self.hear_coordinator(&txn);
+                    self.postpone_termination(&txn);
                 }
             }
             Message::Resolve { decision, reason } => {
                 let answer = self.resolve(&txn, decision, &reason, out);
-                out.sends.push((txn, Message::Resolved { decision, answer }));
+                out.to_coordinators.push((txn, Message::Resolved { decision, answer }));
             }
             Message::Forget => {
                 if let Some(hold) = self.record.holds.get_mut(&txn)
@@ -285,28 +286,29 @@ impl Account {
                     hold.forget_at_ms.get_or_insert(now_ms + RETENTION_MS);
                 }
             }
-            // The other messages are meant for other roles, or are handled by `hear`.
+            // The other messages are meant for other roles, or are handled by `handle_message`.
             _ => {}
         }
     }
 
     // ---- phase one ---------------------------------------------------------------------
 
+    /// Votes on a PREPARE. `terms` is the leg's index and its delta.
     fn prepare(
         &mut self,
         now_ms: u64,
         txn: &Name,
-        digest: (u64, i64),
+        terms: (u64, i64),
         fence: u64,
-        under: Option<Grant>,
-        out: &mut Out,
+        grant: Option<Grant>,
+        out: &mut Output,
     ) -> Vote {
-        let (leg, delta) = digest;
-        let (vote, why) = match self.record.holds.get(txn).cloned() {
-            Some(hold) => self.prepare_again(txn, &hold, digest, fence),
-            None => match under.clone().and_then(|grant| self.refuse_grant(grant)) {
-                Some((reason, why)) => (Vote::No(reason), why),
-                None => self.prepare_first(now_ms, txn, digest, fence),
+        let (leg, delta) = terms;
+        let (vote, decided_by) = match self.record.holds.get(txn).cloned() {
+            Some(hold) => self.prepare_retry(txn, &hold, terms, fence),
+            None => match grant.clone().and_then(|grant| self.check_grant(grant)) {
+                Some((reason, decided_by)) => (Vote::No(reason), decided_by),
+                None => self.prepare_first(now_ms, txn, terms, fence),
             },
         };
         let kind = match vote {
@@ -315,7 +317,7 @@ impl Account {
                 leg,
                 delta,
                 available: self.available(),
-                under,
+                under: grant,
             },
             Vote::No(reason) => TraceKind::PrepareRefused {
                 transaction: txn.clone(),
@@ -323,10 +325,10 @@ impl Account {
                 delta,
                 reason: reason.as_str().to_owned(),
                 available: self.available(),
-                under,
+                under: grant,
             },
         };
-        out.happened.push((kind, why));
+        out.events.push((kind, decided_by));
         vote
     }
 
@@ -338,11 +340,12 @@ impl Account {
         }
     }
 
-    fn prepare_again(
+    /// Votes on a PREPARE for a transaction that already has a hold here.
+    fn prepare_retry(
         &mut self,
         txn: &Name,
         hold: &Hold,
-        digest: (u64, i64),
+        terms: (u64, i64),
         fence: u64,
     ) -> (Vote, Option<DecidedBy>) {
         if fence < hold.fence {
@@ -352,7 +355,7 @@ impl Account {
             return (Vote::No(NoReason::AlreadyAborted), decided!("tombstone"));
         }
         if self.rules.compare_legs {
-            if digest != (hold.leg, hold.delta) {
+            if terms != (hold.leg, hold.delta) {
                 return (Vote::No(NoReason::OtherLeg), decided!("compare_legs"));
             }
             if hold.state == HoldState::Committed {
@@ -363,25 +366,26 @@ impl Account {
         (Vote::Yes, decided!("prepared_before"))
     }
 
+    /// Votes on a new transaction. A yes vote reserves the funds.
     fn prepare_first(
         &mut self,
         now_ms: u64,
         txn: &Name,
-        digest: (u64, i64),
+        terms: (u64, i64),
         fence: u64,
     ) -> (Vote, Option<DecidedBy>) {
-        let (leg, delta) = digest;
+        let (leg, delta) = terms;
         if self.record.balance.is_none() {
             return (Vote::No(NoReason::NotOpened), decided!("opened"));
         }
-        if self.is_full() || !self.fits(delta) {
+        if self.is_full() || !self.fits_safe_range(delta) {
             return (Vote::No(NoReason::Full), decided!("safe_range"));
         }
         let available = self.available();
         // The account may have been overdrawn before the rule was turned on. Accept credits anyway,
         // because they reduce the overdraft.
-        let is_enough = available + delta >= 0 || (self.rules.reserve_holds && delta >= 0);
-        let state = if is_enough { HoldState::Prepared } else { HoldState::Aborted };
+        let has_funds = available + delta >= 0 || (self.rules.reserve_holds && delta >= 0);
+        let state = if has_funds { HoldState::Prepared } else { HoldState::Aborted };
         let hold = Hold {
             state,
             leg,
@@ -389,7 +393,7 @@ impl Account {
             fence,
             since_ms: now_ms,
             n_inquiries: 0,
-            inquire_at_ms: is_enough.then(|| now_ms + pause_ms(2)),
+            inquire_at_ms: has_funds.then(|| now_ms + pause_ms(2)),
             last_error: None,
             heuristic: None,
             forget_at_ms: None,
@@ -398,27 +402,28 @@ impl Account {
             ballot: 0,
         };
         self.record.holds.insert(txn.clone(), hold);
-        if is_enough {
+        if has_funds {
             return (Vote::Yes, decided!("reserve_holds"));
         }
-        let is_promised_away = self.record.balance.unwrap_or(0) + delta >= 0;
-        let why = if is_promised_away { decided!("reserve_holds") } else { decided!("balance") };
-        (Vote::No(NoReason::InsufficientFunds), why)
+        let is_reserved = self.record.balance.unwrap_or(0) + delta >= 0;
+        let decided_by = if is_reserved { decided!("reserve_holds") } else { decided!("balance") };
+        (Vote::No(NoReason::InsufficientFunds), decided_by)
     }
 
     fn is_full(&self) -> bool {
-        self.record.holds.values().filter(|hold| !hold.is_over()).count() >= HOLDS_MAX
+        self.record.holds.values().filter(|hold| !hold.is_complete()).count() >= HOLDS_MAX
     }
 
     /// Whether the balance stays a safe integer even if every prepared credit commits.
-    fn fits(&self, delta: i64) -> bool {
+    fn fits_safe_range(&self, delta: i64) -> bool {
         let credits: i128 =
             self.record.in_doubt().map(|(_, hold)| i128::from(hold.delta.max(0))).sum();
-        let most =
+        let max_balance =
             i128::from(self.record.balance.unwrap_or(0)) + credits + i128::from(delta.max(0));
-        most <= i128::from(MAX_SAFE_INTEGER)
+        max_balance <= i128::from(MAX_SAFE_INTEGER)
     }
 
+    /// Raises the coordinator epoch stored in the hold, so that older epochs are rejected.
     fn raise_fence(&mut self, txn: &Name, fence: u64) {
         if let (true, Some(hold)) = (self.rules.raise_fence, self.record.holds.get_mut(txn)) {
             hold.fence = hold.fence.max(fence);
@@ -427,29 +432,30 @@ impl Account {
 
     // ---- phase two ---------------------------------------------------------------------
 
+    /// Applies the coordinator's decision if possible, and responds with the result.
     fn acknowledge(
         &mut self,
         txn: Name,
         decision: Decision,
         (fence, attempt): (u64, u64),
-        out: &mut Out,
+        out: &mut Output,
     ) {
         let answer = match decision {
             Decision::Commit => self.commit(&txn, fence, out),
             Decision::Abort => self.abort(&txn, fence, out),
         };
-        self.meet_heuristic(&txn, decision, out);
-        out.sends.push((txn, Message::Ack { decision, attempt, answer }));
+        self.check_heuristic(&txn, decision, out);
+        out.to_coordinators.push((txn, Message::Ack { decision, attempt, answer }));
     }
 
-    fn commit(&mut self, txn: &Name, fence: u64, out: &mut Out) -> Answer {
-        let refused = |answer: Answer| TraceKind::DecisionRefused {
+    fn commit(&mut self, txn: &Name, fence: u64, out: &mut Output) -> Answer {
+        let rejection = |answer: Answer| TraceKind::DecisionRefused {
             transaction: txn.clone(),
             decision: Decision::Commit,
             answer,
         };
         let Some(hold) = self.record.holds.get(txn) else {
-            out.happened.push((refused(Answer::Unknown), decided!("ended")));
+            out.events.push((rejection(Answer::Unknown), decided!("ended")));
             return Answer::Unknown;
         };
         let answer = match hold.state {
@@ -462,12 +468,12 @@ impl Account {
             self.raise_fence(txn, fence);
             self.end_hold(txn, Decision::Commit, out);
         } else {
-            out.happened.push((refused(answer), refused_by(answer)));
+            out.events.push((rejection(answer), rejected_by(answer)));
         }
         answer
     }
 
-    fn abort(&mut self, txn: &Name, fence: u64, out: &mut Out) -> Answer {
+    fn abort(&mut self, txn: &Name, fence: u64, out: &mut Output) -> Answer {
         let Some(hold) = self.record.holds.get(txn) else {
             self.leave_tombstone(txn, fence, out);
             return Answer::Unknown;
@@ -485,24 +491,24 @@ impl Account {
             let transaction = txn.clone();
             let decision = Decision::Abort;
             let kind = TraceKind::DecisionRefused { transaction, decision, answer };
-            out.happened.push((kind, refused_by(answer)));
+            out.events.push((kind, rejected_by(answer)));
         }
         answer
     }
 
     /// Records an ABORT for an unknown transaction. Without this tombstone, a delayed PREPARE would
     /// reserve funds for a transaction that has already aborted (N7).
-    fn leave_tombstone(&mut self, txn: &Name, fence: u64, out: &mut Out) {
+    fn leave_tombstone(&mut self, txn: &Name, fence: u64, out: &mut Output) {
         if !self.rules.abort_tombstone {
             return;
         }
         self.record.holds.insert(txn.clone(), Hold::tombstone(fence));
         let kind = TraceKind::TombstoneLeft { transaction: txn.clone() };
-        out.happened.push((kind, decided!("abort_tombstone")));
+        out.events.push((kind, decided!("abort_tombstone")));
     }
 
     /// Commits or aborts a prepared hold. The outcome is final.
-    fn end_hold(&mut self, txn: &Name, decision: Decision, out: &mut Out) {
+    fn end_hold(&mut self, txn: &Name, decision: Decision, out: &mut Output) {
         self.watches.remove(txn);
         let Some(hold) = self.record.holds.get_mut(txn) else { return };
         let delta = hold.delta;
@@ -521,19 +527,21 @@ impl Account {
                 TraceKind::HoldAborted { transaction, delta, available: self.available() }
             }
         };
-        out.happened.push((kind, None));
+        out.events.push((kind, None));
     }
 
     // ---- in doubt ----------------------------------------------------------------------
 
+    /// When to ask for the decision next; `None` if the participant only waits (P8).
     fn inquiry_due(&self, hold: &Hold) -> Option<u64> {
-        let asks = self.rules.ask_coordinator || hold.termination.is_some();
-        if asks { hold.inquire_at_ms } else { None }
+        let inquires = self.rules.ask_coordinator || hold.termination.is_some();
+        if inquires { hold.inquire_at_ms } else { None }
     }
 
-    fn tick_holds(&mut self, now_ms: u64, due_by_ms: u64, out: &mut Out) {
-        let is_over = |hold: &Hold| hold.forget_at_ms.is_some_and(|at_ms| at_ms <= now_ms);
-        self.record.holds.retain(|_, hold| !is_over(hold));
+    /// Discards holds whose retention has ended, and follows up on those due by `due_by_ms`.
+    fn tick_holds(&mut self, now_ms: u64, due_by_ms: u64, out: &mut Output) {
+        let is_expired = |hold: &Hold| hold.forget_at_ms.is_some_and(|at_ms| at_ms <= now_ms);
+        self.record.holds.retain(|_, hold| !is_expired(hold));
         let is_due = |hold: &Hold| self.inquiry_due(hold).is_some_and(|at_ms| at_ms <= due_by_ms);
         let due: Vec<_> = self
             .record
@@ -549,14 +557,14 @@ impl Account {
             hold.inquire_at_ms = Some(now_ms + pause_ms(2 * hold.n_inquiries + 2));
             let fence = hold.fence;
             let in_doubt_ms = now_ms.saturating_sub(hold.since_ms);
-            if self.is_left_alone(&txn) {
-                self.end_alone(&txn, out);
+            if self.is_coordinator_silent(&txn) {
+                self.run_termination(&txn, out);
                 continue;
             }
             let kind = TraceKind::DecisionInquired { transaction: txn.clone(), in_doubt_ms };
-            out.happened.push((kind, decided!("ask_coordinator")));
-            self.ask_others(&txn, out);
-            out.sends.push((txn, Message::Inquire { fence }));
+            out.events.push((kind, decided!("ask_coordinator")));
+            self.prepare_termination(&txn, out);
+            out.to_coordinators.push((txn, Message::Inquire { fence }));
         }
     }
 }
@@ -573,6 +581,6 @@ pub(crate) fn is_safe(message: &Message) -> bool {
 }
 
 /// The rule that caused a decision to be rejected.
-fn refused_by(answer: Answer) -> Option<DecidedBy> {
+fn rejected_by(answer: Answer) -> Option<DecidedBy> {
     if answer == Answer::Stale { decided!("fence") } else { decided!("ended") }
 }

@@ -19,12 +19,12 @@ use super::{Decision, LEGS_MAX, Termination};
 use crate::ids::Name;
 
 /// The stride between one leader's ballot numbers: one slot per leg, plus one for the coordinator.
-const LEADERS: u64 = LEGS_MAX as u64 + 1;
+const LEADER_SLOTS: u64 = LEGS_MAX as u64 + 1;
 
-/// The leader's next ballot number above `seen`. `place` is 0 for the coordinator and the leg index
+/// The leader's next ballot number above `seen`. `slot` is 0 for the coordinator and the leg index
 /// plus 1 for a participant, so leaders never share a number.
-pub(super) fn next_number(seen: u64, place: u64) -> u64 {
-    (seen / LEADERS + 1) * LEADERS + place
+pub(super) fn next_number(seen: u64, slot: u64) -> u64 {
+    (seen / LEADER_SLOTS + 1) * LEADER_SLOTS + slot
 }
 
 /// The size of a majority of `n`.
@@ -58,10 +58,10 @@ impl Ballot {
 
     /// The ballot to retry with after being preempted by a higher one. Retries immediately only
     /// once, because dueling leaders could livelock. Further retries wait for the alarm.
-    pub(super) fn after(&self, promised: u64, place: u64) -> Option<Self> {
-        let is_outvoted = promised > self.number && !self.is_retry;
-        let next = || Self { is_retry: true, ..Self::new(next_number(promised, place)) };
-        is_outvoted.then(next)
+    pub(super) fn retry_after(&self, promised: u64, slot: u64) -> Option<Self> {
+        let is_preempted = promised > self.number && !self.is_retry;
+        let next = || Self { is_retry: true, ..Self::new(next_number(promised, slot)) };
+        is_preempted.then(next)
     }
 
     /// The ballot number.
@@ -70,12 +70,12 @@ impl Ballot {
     }
 
     /// The phase 1a message to send to every acceptor.
-    pub(super) fn question(&self, transaction: Option<Name>) -> Message {
+    pub(super) fn phase_1a(&self, transaction: Option<Name>) -> Message {
         Message::Ballot { transaction, ballot: self.number }
     }
 
     /// Records a promise. Returns the votes to propose once a majority has promised.
-    pub(super) fn promised(
+    pub(super) fn handle_promise(
         &mut self,
         termination: &Termination,
         acceptor: Name,
@@ -102,7 +102,7 @@ impl Ballot {
     }
 
     /// Records an acceptance. Returns the chosen votes when a majority has accepted.
-    pub(super) fn accepted(
+    pub(super) fn handle_accepted(
         &mut self,
         termination: &Termination,
         acceptor: Name,
@@ -138,12 +138,12 @@ mod tests {
     }
 
     #[test]
-    fn no_two_leaders_have_the_same_ballot_and_each_next_one_is_higher() {
+    fn ballot_numbers_are_unique_and_increasing() {
         let mut numbers = BTreeSet::new();
-        for place in 0..LEADERS {
+        for slot in 0..LEADER_SLOTS {
             let mut seen = 0;
             for _ in 0..4 {
-                let next = next_number(seen, place);
+                let next = next_number(seen, slot);
                 assert!(next > seen && numbers.insert(next), "{next}");
                 seen = next;
             }
@@ -152,40 +152,40 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_that_may_have_been_counted_is_proposed_again() {
-        let (all, mut ballot) = (termination(), Ballot::new(18));
+    fn vote_from_the_highest_ballot_is_proposed_again() {
+        let (config, mut ballot) = (termination(), Ballot::new(18));
         let yes = |ballot| Accepted { ballot, vote: Vote::Yes };
         let no = |ballot| Accepted { ballot, vote: Vote::No(NoReason::VoteDeadline) };
         let first = BTreeMap::from([(name("alice"), yes(0)), (name("bob"), no(17))]);
-        assert_eq!(ballot.promised(&all, name("north"), 18, first), None);
+        assert_eq!(ballot.handle_promise(&config, name("north"), 18, first), None);
         let second = BTreeMap::from([(name("bob"), yes(0))]);
-        let votes = ballot.promised(&all, name("west"), 18, second).expect("a majority");
+        let votes = ballot.handle_promise(&config, name("west"), 18, second).expect("a majority");
         assert_eq!(votes[&name("alice")], Vote::Yes);
         assert_eq!(
             votes[&name("bob")],
             Vote::No(NoReason::VoteDeadline),
-            "the later ballot counts"
+            "the vote from the higher ballot wins"
         );
-        assert_eq!(ballot.accepted(&all, name("north"), 18), None);
-        assert_eq!(ballot.accepted(&all, name("north"), 18), None, "one acceptor counts once");
-        assert_eq!(ballot.accepted(&all, name("south"), 18).map(outcome), Some(Decision::Abort));
+        assert_eq!(ballot.handle_accepted(&config, name("north"), 18), None);
+        assert_eq!(ballot.handle_accepted(&config, name("north"), 18), None, "one acceptor counts once");
+        assert_eq!(ballot.handle_accepted(&config, name("south"), 18).map(outcome), Some(Decision::Abort));
     }
 
     #[test]
-    fn whoever_is_outvoted_tries_once_more() {
+    fn preempted_leader_retries_once() {
         let first = Ballot::new(17);
-        assert_eq!(first.after(17, 0), None);
-        let second = first.after(36, 0).expect("a higher one");
+        assert_eq!(first.retry_after(17, 0), None);
+        let second = first.retry_after(36, 0).expect("a retry");
         assert!(second.number() > 36);
-        assert_eq!(second.after(70, 0), None);
+        assert_eq!(second.retry_after(70, 0), None);
     }
 
     #[test]
-    fn what_nobody_has_heard_counts_as_no() {
-        let (all, mut ballot) = (termination(), Ballot::new(17));
-        assert_eq!(ballot.promised(&all, name("north"), 17, BTreeMap::new()), None);
-        let votes = ballot.promised(&all, name("south"), 17, BTreeMap::new()).expect("a majority");
+    fn vote_that_no_acceptor_reports_is_proposed_as_no() {
+        let (config, mut ballot) = (termination(), Ballot::new(17));
+        assert_eq!(ballot.handle_promise(&config, name("north"), 17, BTreeMap::new()), None);
+        let votes = ballot.handle_promise(&config, name("south"), 17, BTreeMap::new()).expect("a majority");
         assert_eq!(outcome(&votes), Decision::Abort);
-        assert_eq!(ballot.promised(&all, name("west"), 17, BTreeMap::new()), None, "asked once");
+        assert_eq!(ballot.handle_promise(&config, name("west"), 17, BTreeMap::new()), None, "votes are proposed only once");
     }
 }

@@ -44,24 +44,28 @@ pub struct TxnCoordinator {
     flights: BTreeMap<u64, Flight>,
 }
 
+/// The output of one step, which `step` turns into effects.
 #[derive(Default)]
-struct Out {
+struct Output {
     reply: Option<TxnReply>,
+    /// The attempt whose outcome the caller waits for.
     waits_for: Option<u64>,
-    answers: Vec<(u64, TxnReply)>,
-    happened: Vec<(TraceKind, Option<DecidedBy>)>,
+    /// Responses to waiting callers, by attempt.
+    waiter_replies: Vec<(u64, TxnReply)>,
+    events: Vec<(TraceKind, Option<DecidedBy>)>,
     /// Whether to discard the messages still waiting in the outbox.
-    withdraws: bool,
+    clears_outbox: bool,
     /// Messages to participants, by account name.
-    sends: Vec<(Name, Message)>,
+    to_participants: Vec<(Name, Message)>,
     /// Messages to acceptors, by name.
     to_acceptors: Vec<(Name, Message)>,
+    /// An input to handle in a later step, after other I/O.
     deferred: Option<TxnInput>,
 }
 
-impl Out {
-    fn record(&mut self, kind: TraceKind, why: Option<DecidedBy>) {
-        self.happened.push((kind, why));
+impl Output {
+    fn record(&mut self, kind: TraceKind, decided_by: Option<DecidedBy>) {
+        self.events.push((kind, decided_by));
     }
 }
 
@@ -139,24 +143,24 @@ impl Machine for TxnCoordinator {
         }
     }
 
-    fn undelivered(to: &NodeId, message: &Message, _why: &str) -> Option<TxnInput> {
+    fn undelivered(to: &NodeId, message: &Message, _reason: &str) -> Option<TxnInput> {
         let NodeId::Object(ObjectKind::Account, name) = to else { return None };
         Some(TxnInput::Undelivered(name.clone(), message.clone()))
     }
 
     fn step(&mut self, now_ms: u64, input: TxnInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        let mut out = Out::default();
-        self.take(now_ms, input, &mut out);
+        let mut out = Output::default();
+        self.handle_input(now_ms, input, &mut out);
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
         effects.extend(out.reply.map(Effect::Reply));
         effects.extend(out.waits_for.map(Effect::Await));
-        effects.extend(out.answers.into_iter().map(|(key, reply)| Effect::Answer(key, reply)));
-        effects.extend(out.happened.into_iter().map(|(kind, why)| Effect::Record(kind, why)));
-        effects.extend(out.withdraws.then_some(Effect::Withdraw));
-        effects.extend(out.sends.into_iter().map(|(account, message)| Effect::Send {
+        effects.extend(out.waiter_replies.into_iter().map(|(key, reply)| Effect::Answer(key, reply)));
+        effects.extend(out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects.extend(out.clears_outbox.then_some(Effect::Withdraw));
+        effects.extend(out.to_participants.into_iter().map(|(account, message)| Effect::Send {
             to: NodeId::Object(ObjectKind::Account, account),
             message,
         }));
@@ -182,33 +186,33 @@ impl Machine for TxnCoordinator {
 }
 
 impl TxnCoordinator {
-    fn take(&mut self, now_ms: u64, input: TxnInput, out: &mut Out) {
+    fn handle_input(&mut self, now_ms: u64, input: TxnInput, out: &mut Output) {
         match input {
             TxnInput::Run(run) => self.run(now_ms, &run, out),
             TxnInput::Recover => self.recover(now_ms, out),
             TxnInput::Resolve(resolve) => self.resolve(resolve, out),
             TxnInput::WriteOff(write_off) => self.write_off(now_ms, write_off, out),
             TxnInput::Forget => self.forget(out),
-            TxnInput::Received(account, message) => self.receive(now_ms, account, message, out),
-            TxnInput::Heard(acceptor, message) => self.hear(now_ms, acceptor, message, out),
+            TxnInput::Received(account, message) => self.handle_participant_message(now_ms, account, message, out),
+            TxnInput::Heard(acceptor, message) => self.handle_acceptor_message(now_ms, acceptor, message, out),
             TxnInput::Undelivered(account, message) => {
-                self.undelivered_to(now_ms, &account, &message, out);
+                self.handle_undelivered(now_ms, &account, &message, out);
             }
             TxnInput::Announce { attempt, decision } => {
                 self.announce(now_ms, attempt, decision, out);
             }
             TxnInput::MarkDone { decision } => self.mark_done(decision, out),
-            TxnInput::DeliveryResumed => self.wait_anew(now_ms),
+            TxnInput::DeliveryResumed => self.restart_timeout(now_ms),
             TxnInput::Tick => {
                 if self.record.next_attempt_at_ms.is_some_and(|at_ms| at_ms <= now_ms) {
-                    self.activate(now_ms, out);
+                    self.run_recovery(now_ms, out);
                 }
             }
         }
     }
 
     /// Restarts the vote timeout when manual delivery ends, so held votes have time to arrive.
-    fn wait_anew(&mut self, now_ms: u64) {
+    fn restart_timeout(&mut self, now_ms: u64) {
         let until_ms = now_ms + VOTE_WITHIN_MS;
         if self.waits_for_messages() {
             let deadline_ms = &mut self.record.next_attempt_at_ms;
@@ -218,9 +222,9 @@ impl TxnCoordinator {
 
     /// Performs the second of two writes that should be atomic. With `atomic_phase_and_alarm` off,
     /// it runs after other I/O, so a crash can lose it.
-    fn then(&mut self, now_ms: u64, input: TxnInput, out: &mut Out) {
+    fn apply_or_defer(&mut self, now_ms: u64, input: TxnInput, out: &mut Output) {
         if self.rules.atomic_phase_and_alarm {
-            self.take(now_ms, input, out);
+            self.handle_input(now_ms, input, out);
         } else {
             out.deferred = Some(input);
         }
@@ -228,39 +232,40 @@ impl TxnCoordinator {
 
     /// The logged phase that later attempts must respect. `None` with `write_once_decision` off,
     /// except in 3PC and Paxos Commit, where the participants may have decided on their own.
-    fn binding(&self) -> Option<Phase> {
+    fn binding_phase(&self) -> Option<Phase> {
         let is_bound = self.rules.write_once_decision || self.record.termination.is_some();
         is_bound.then_some(self.record.phase)
     }
 
     // ---- phase one ---------------------------------------------------------------------
 
-    fn run(&mut self, now_ms: u64, run: &Run, out: &mut Out) {
+    fn run(&mut self, now_ms: u64, run: &Run, out: &mut Output) {
         if let Some(reply) = self
-            .refuse_legs(&run.legs, out)
-            .or_else(|| self.refuse_lease(run, out))
-            .or_else(|| self.refuse_termination(run, out))
+            .check_legs(&run.legs, out)
+            .or_else(|| self.check_lease(run, out))
+            .or_else(|| self.check_protocol(run, out))
         {
             out.reply = Some(reply);
             return;
         }
-        match (self.binding(), self.record.phase) {
-            (_, Phase::DoneCommit | Phase::DoneAbort) => self.answer_again(out),
+        match (self.binding_phase(), self.record.phase) {
+            (_, Phase::DoneCommit | Phase::DoneAbort) => self.replay_outcome(out),
             (Some(Phase::Commit | Phase::Abort), _) => {
-                self.answer_again(out);
-                self.activate(now_ms, out);
+                self.replay_outcome(out);
+                self.run_recovery(now_ms, out);
             }
             (Some(Phase::Preparing | Phase::Precommit), _) => self.join(now_ms, out),
             _ => self.begin(now_ms, run, out),
         }
     }
 
-    fn refuse_legs(&self, legs: &Legs, out: &mut Out) -> Option<TxnReply> {
+    /// Rejects a run that lists an account twice, or whose legs differ from the logged ones.
+    fn check_legs(&self, legs: &Legs, out: &mut Output) -> Option<TxnReply> {
         let legs = legs.as_slice();
-        let repeated = legs.iter().enumerate().find_map(|(index, leg)| {
+        let duplicate = legs.iter().enumerate().find_map(|(index, leg)| {
             legs[..index].iter().any(|other| other.account == leg.account).then_some(&leg.account)
         });
-        if let (true, Some(account)) = (self.rules.reject_duplicate_legs, repeated) {
+        if let (true, Some(account)) = (self.rules.reject_duplicate_legs, duplicate) {
             let reason = format!("{account} has two legs: combine them into one");
             let outcome = "refused".to_owned();
             let kind = TraceKind::RunRefused { outcome, reason: reason.clone() };
@@ -278,7 +283,7 @@ impl TxnCoordinator {
     }
 
     /// Rejects a run after log loss, or under a different lease. A retry may omit the lease.
-    fn refuse_lease(&self, run: &Run, out: &mut Out) -> Option<TxnReply> {
+    fn check_lease(&self, run: &Run, out: &mut Output) -> Option<TxnReply> {
         if self.record.is_lost {
             let reason = "the coordinator's log is lost, so the transaction may have run: check \
                           the participants and manually resolve any that are in doubt";
@@ -287,13 +292,13 @@ impl TxnCoordinator {
             out.record(kind, decided!("notice_lost_log"));
             return Some(TxnReply::Refused { reason });
         }
-        let given = run.lease.as_ref()?;
-        let known = self.record.under.as_ref().map(|grant| &grant.lease);
-        if self.record.phase == Phase::None || !self.rules.compare_legs || known == Some(given) {
+        let requested = run.lease.as_ref()?;
+        let logged = self.record.under.as_ref().map(|grant| &grant.lease);
+        if self.record.phase == Phase::None || !self.rules.compare_legs || logged == Some(requested) {
             return None;
         }
-        let known = known.map_or("no lease".to_owned(), |lease| format!("lease {lease}"));
-        let difference = format!("the log has {known} but the request has lease {given}");
+        let logged = logged.map_or("no lease".to_owned(), |lease| format!("lease {lease}"));
+        let difference = format!("the log has {logged} but the request has lease {requested}");
         let outcome = "conflict".to_owned();
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));
@@ -301,47 +306,47 @@ impl TxnCoordinator {
     }
 
     /// Rejects a retry that asks for a different commit protocol. A retry may omit the protocol.
-    fn refuse_termination(&self, run: &Run, out: &mut Out) -> Option<TxnReply> {
-        let given = run.termination()?;
-        let known = self.record.termination.as_ref();
-        let names = |one: Option<&Termination>| one.map(|one| one.acceptors.clone());
-        let is_same = names(known) == names(Some(&given));
+    fn check_protocol(&self, run: &Run, out: &mut Output) -> Option<TxnReply> {
+        let requested = run.termination()?;
+        let logged = self.record.termination.as_ref();
+        let acceptors = |config: Option<&Termination>| config.map(|config| config.acceptors.clone());
+        let is_same = acceptors(logged) == acceptors(Some(&requested));
         if self.record.phase == Phase::None || !self.rules.compare_legs || is_same {
             return None;
         }
-        let protocol = |one: Option<&Termination>| match one {
+        let protocol = |config: Option<&Termination>| match config {
             None => "two-phase commit".to_owned(),
-            Some(one) if !one.is_paxos() => "three-phase commit".to_owned(),
-            Some(one) => {
-                let names: Vec<_> = one.acceptors.iter().map(Name::as_str).collect();
+            Some(config) if !config.is_paxos() => "three-phase commit".to_owned(),
+            Some(config) => {
+                let names: Vec<_> = config.acceptors.iter().map(Name::as_str).collect();
                 format!("Paxos Commit with {}", names.join(", "))
             }
         };
-        let (known, given) = (protocol(known), protocol(Some(&given)));
-        let difference = format!("the log has {known} but the request has {given}");
+        let (logged, requested) = (protocol(logged), protocol(Some(&requested)));
+        let difference = format!("the log has {logged} but the request has {requested}");
         let outcome = "conflict".to_owned();
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));
         Some(TxnReply::Conflict { difference })
     }
 
-    fn answer_again(&self, out: &mut Out) {
+    fn replay_outcome(&self, out: &mut Output) {
         let Some(reply) = self.outcome() else { return };
-        let why = match self.binding() {
+        let decided_by = match self.binding_phase() {
             Some(_) => decided!("write_once_decision"),
             // A completed transaction is final under any rules.
             None => decided!("decision"),
         };
-        out.record(told(&reply), why);
+        out.record(outcome_event(&reply), decided_by);
         out.reply = Some(reply);
     }
 
     /// The response for the logged decision; `None` if undecided.
     fn outcome(&self) -> Option<TxnReply> {
-        self.record.phase.decision().map(|decision| self.outcome_of(decision))
+        self.record.phase.decision().map(|decision| self.reply_for(decision))
     }
 
-    fn outcome_of(&self, decision: Decision) -> TxnReply {
+    fn reply_for(&self, decision: Decision) -> TxnReply {
         let mixed = self.record.mixed().map(|leg| leg.account.clone()).collect();
         match decision {
             Decision::Commit => {
@@ -355,7 +360,8 @@ impl TxnCoordinator {
         }
     }
 
-    fn begin(&mut self, now_ms: u64, run: &Run, out: &mut Out) {
+    /// Logs PREPARING and starts the vote.
+    fn begin(&mut self, now_ms: u64, run: &Run, out: &mut Output) {
         self.record.begin(run.legs.as_slice(), now_ms);
         let grant = run.lease.clone().zip(run.token);
         self.record.under = grant.map(|(lease, token)| Grant { lease, token });
@@ -371,19 +377,19 @@ impl TxnCoordinator {
             alarm_at_ms: self.record.next_attempt_at_ms,
         };
         out.record(kind, decided!("alarm_with_preparing"));
-        self.ask(out);
+        self.send_prepares(out);
     }
 
     /// Handles a retry: joins the attempt in progress, or starts a new one after a crash.
-    fn join(&mut self, now_ms: u64, out: &mut Out) {
-        let under_way = self.flights.iter().find(|(_, flight)| flight.is_voting());
-        if let Some((attempt, _)) = under_way {
+    fn join(&mut self, now_ms: u64, out: &mut Output) {
+        let in_progress = self.flights.iter().find(|(_, flight)| flight.is_voting());
+        if let Some((attempt, _)) = in_progress {
             out.waits_for = Some(*attempt);
             return;
         }
         if self.record.phase == Phase::Precommit {
             // Voting is over, so run recovery to learn the outcome.
-            self.activate(now_ms, out);
+            self.run_recovery(now_ms, out);
             out.waits_for = Some(self.record.attempts);
             return;
         }
@@ -394,10 +400,11 @@ impl TxnCoordinator {
         if self.record.next_attempt_at_ms.is_none() && self.rules.alarm_with_preparing {
             self.record.next_attempt_at_ms = Some(now_ms + VOTE_WITHIN_MS);
         }
-        self.ask(out);
+        self.send_prepares(out);
     }
 
-    fn ask(&mut self, out: &mut Out) {
+    /// Starts a new attempt: sends PREPARE for every leg.
+    fn send_prepares(&mut self, out: &mut Output) {
         self.record.attempts += 1;
         let (attempt, fence) = (self.record.attempts, self.record.fence);
         for (leg, TxnLeg { account, delta, .. }) in (0..).zip(&self.record.legs) {
@@ -405,26 +412,26 @@ impl TxnCoordinator {
             let termination = self.record.termination.clone();
             let delta = *delta;
             let prepare = Message::Prepare { leg, delta, fence, attempt, under, termination };
-            out.sends.push((account.clone(), prepare));
+            out.to_participants.push((account.clone(), prepare));
         }
         self.flights.insert(attempt, Flight::voting(fence));
         out.waits_for = Some(attempt);
     }
 
-    fn take_vote(
+    fn handle_vote(
         &mut self,
         now_ms: u64,
         account: &Name,
         (attempt, leg): (u64, u64),
         vote: Vote,
-        out: &mut Out,
+        out: &mut Output,
     ) {
-        let is_its_leg = |known: &TxnLeg| known.account == *account;
-        let is_known = usize::try_from(leg)
-            .is_ok_and(|index| self.record.legs.get(index).is_some_and(is_its_leg));
+        let is_senders_leg = |logged: &TxnLeg| logged.account == *account;
+        let is_valid_leg = usize::try_from(leg)
+            .is_ok_and(|index| self.record.legs.get(index).is_some_and(is_senders_leg));
         let n_legs = self.record.legs.len();
         let flight = self.flights.get_mut(&attempt).filter(|flight| flight.counts_votes());
-        let Some(flight) = flight.filter(|flight| is_known && !flight.votes.contains_key(&leg))
+        let Some(flight) = flight.filter(|flight| is_valid_leg && !flight.votes.contains_key(&leg))
         else {
             // Ignore a duplicate vote, or one that arrives after the decision or a crash.
             let kind = TraceKind::VoteIgnored { account: account.clone(), vote };
@@ -445,23 +452,24 @@ impl TxnCoordinator {
         }
     }
 
-    fn decide(&mut self, now_ms: u64, attempt: u64, out: &mut Out) {
-        if self.binding().is_some_and(|phase| phase != Phase::Preparing) {
+    /// Decides once all votes are in: commits if every vote is yes, and aborts otherwise.
+    fn decide(&mut self, now_ms: u64, attempt: u64, out: &mut Output) {
+        if self.binding_phase().is_some_and(|phase| phase != Phase::Preparing) {
             // The votes arrived too late: the alarm has already decided.
             self.flights.remove(&attempt);
             if let Some(reply) = self.outcome() {
-                out.record(told(&reply), decided!("write_once_decision"));
-                out.answers.push((attempt, reply));
+                out.record(outcome_event(&reply), decided!("write_once_decision"));
+                out.waiter_replies.push((attempt, reply));
             }
             return;
         }
         let Some(flight) = self.flights.get(&attempt) else { return };
-        let no = flight.votes.iter().find_map(|(leg, vote)| match vote {
+        let no_vote = flight.votes.iter().find_map(|(leg, vote)| match vote {
             Vote::No(reason) => Some((*leg, *reason)),
             Vote::Yes => None,
         });
-        let Some((leg, reason)) = no else {
-            if self.has_third_phase() {
+        let Some((leg, reason)) = no_vote else {
+            if self.is_three_phase() {
                 self.precommit(now_ms, attempt, out);
             } else {
                 self.record_decision(now_ms, attempt, Decision::Commit, out);
@@ -469,12 +477,13 @@ impl TxnCoordinator {
             return;
         };
         let account = usize::try_from(leg).ok().and_then(|index| self.record.legs.get(index));
-        let who = account.map_or("", |leg| leg.account.as_str());
-        self.record.reason = Some(format!("{}: {who}", reason.as_str()));
+        let voter = account.map_or("", |leg| leg.account.as_str());
+        self.record.reason = Some(format!("{}: {voter}", reason.as_str()));
         self.record_decision(now_ms, attempt, Decision::Abort, out);
     }
 
-    fn record_decision(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Out) {
+    /// Logs the decision. This write is the commit point.
+    fn record_decision(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Output) {
         self.record.phase = match decision {
             Decision::Commit => Phase::Commit,
             Decision::Abort => Phase::Abort,
@@ -486,33 +495,34 @@ impl TxnCoordinator {
         let kind = TraceKind::DecisionRecorded { decision, reason, fence: self.record.fence };
         out.record(kind, decided!("decision"));
         for TxnLeg { account, by_hand, .. } in self.record.legs.clone() {
-            self.meet_by_hand(&account, by_hand, out);
+            self.check_heuristic(&account, by_hand, out);
         }
-        self.then(now_ms, TxnInput::Announce { attempt, decision }, out);
+        self.apply_or_defer(now_ms, TxnInput::Announce { attempt, decision }, out);
     }
 
     /// Sends the decision to waiting clients and the participants, now that it is logged.
-    fn announce(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Out) {
+    fn announce(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Output) {
         self.record.n_retries = 0;
         self.record.next_attempt_at_ms = Some(now_ms + pause_ms(2));
-        let reply = self.outcome_of(decision);
-        let waits = |(other, flight): (&u64, &Flight)| {
-            let is_bound = self.binding().is_some() || *other == attempt;
+        let reply = self.reply_for(decision);
+        let waiting_attempt = |(other, flight): (&u64, &Flight)| {
+            let is_bound = self.binding_phase().is_some() || *other == attempt;
             (flight.is_voting() && is_bound).then_some(*other)
         };
-        let told_now: Vec<u64> = self.flights.iter().filter_map(waits).collect();
-        for key in told_now {
+        let waiting: Vec<u64> = self.flights.iter().filter_map(waiting_attempt).collect();
+        for key in waiting {
             if key != attempt {
                 self.flights.remove(&key);
             }
-            out.record(told(&reply), None);
-            out.answers.push((key, reply.clone()));
+            out.record(outcome_event(&reply), None);
+            out.waiter_replies.push((key, reply.clone()));
         }
-        self.finish(now_ms, attempt, decision, out);
+        self.send_decision(now_ms, attempt, decision, out);
     }
 }
 
-fn told(reply: &TxnReply) -> TraceKind {
+/// The event for reporting an outcome to a client.
+fn outcome_event(reply: &TxnReply) -> TraceKind {
     let outcome = match reply {
         TxnReply::Committed { .. } => "committed",
         TxnReply::Aborted { .. } => "aborted",

@@ -115,7 +115,7 @@ impl Answer {
     }
 
     /// The participant's final outcome, if this response to `decision` reveals it.
-    pub(crate) fn in_force(self, decision: Decision) -> Option<Decision> {
+    pub(crate) fn in_force/*=>final_outcome*/(self, decision: Decision) -> Option<Decision> {
         match self {
             Self::Applied | Self::Already => Some(decision),
             Self::Aborted => Some(Decision::Abort),
@@ -333,17 +333,17 @@ impl Message {
     }
 
     /// The diagram label, with the epoch if it is above 1: `COMMIT · epoch 2`.
-    pub fn summary_of_round(&self) -> String {
-        let words = self.summary();
+    pub fn summary_of_round/*=>summary_with_epoch*/(&self) -> String {
+        let summary = self.summary();
         match self {
             Self::Prepare { fence, .. }
             | Self::Commit { fence, .. }
             | Self::Abort { fence, .. }
                 if *fence > 1 =>
             {
-                format!("{words} · epoch {fence}")
+                format!("{summary} · epoch {fence}")
             }
-            _ => words,
+            _ => summary,
         }
     }
 
@@ -380,15 +380,15 @@ impl Message {
             Self::StateReport { standing, .. } => format!("STATE {}", <&str>::from(*standing)),
             Self::Ballot { ballot, .. } => format!("BALLOT {ballot}"),
             Self::Promise { votes, .. } => {
-                let votes = votes.iter().map(|(name, one)| (name, &one.vote));
-                format!("PROMISE · {}", in_words(votes))
+                let votes = votes.iter().map(|(name, accepted)| (name, &accepted.vote));
+                format!("PROMISE · {}", format_votes(votes))
             }
             Self::Outvoted { ballot, .. } => format!("NACK · promised ballot {ballot}"),
-            Self::Accept { ballot: 0, votes, .. } => format!("ACCEPT {}", in_words(votes)),
+            Self::Accept { ballot: 0, votes, .. } => format!("ACCEPT {}", format_votes(votes)),
             Self::Accept { ballot, votes, .. } => {
-                format!("ACCEPT {} · ballot {ballot}", in_words(votes))
+                format!("ACCEPT {} · ballot {ballot}", format_votes(votes))
             }
-            Self::Accepted { votes, .. } => format!("ACCEPTED {}", in_words(votes)),
+            Self::Accepted { votes, .. } => format!("ACCEPTED {}", format_votes(votes)),
         }
     }
 }
@@ -399,12 +399,12 @@ fn signed_dollars(delta: i64) -> String {
     format!("{sign}${}", delta.unsigned_abs())
 }
 
-/// `alice yes, bob no`
-fn in_words<'a>(votes: impl IntoIterator<Item = (&'a Name, &'a Vote)>) -> String {
-    let word = |vote: &Vote| if *vote == Vote::Yes { "yes" } else { "no" };
-    let words: Vec<_> =
-        votes.into_iter().map(|(name, vote)| format!("{name} {}", word(vote))).collect();
-    if words.is_empty() { "none accepted".to_owned() } else { words.join(", ") }
+/// Formats votes as a list: `alice yes, bob no`.
+fn format_votes<'a>(votes: impl IntoIterator<Item = (&'a Name, &'a Vote)>) -> String {
+    let label = |vote: &Vote| if *vote == Vote::Yes { "yes" } else { "no" };
+    let parts: Vec<_> =
+        votes.into_iter().map(|(name, vote)| format!("{name} {}", label(vote))).collect();
+    if parts.is_empty() { "none accepted".to_owned() } else { parts.join(", ") }
 }
 
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]

@@ -18,8 +18,8 @@ use super::Decision;
 #[serde(rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub enum Standing {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Standing"))]
+pub enum Standing/*=>ParticipantState*/ {
     /// The participant has no record of the transaction.
     Unknown,
     /// The participant voted yes and does not know the other votes.
@@ -45,13 +45,13 @@ impl Standing {
 
 /// Adopts the outcome of any participant that has one. Otherwise commits if any participant is
 /// precommitted, and aborts if none is.
-pub(super) fn outcome(known: impl IntoIterator<Item = Standing>) -> Decision {
+pub(super) fn outcome(states: impl IntoIterator<Item = Standing>) -> Decision {
     let mut outcome = Decision::Abort;
-    for standing in known {
-        if let Some(decision) = standing.decision() {
+    for state in states {
+        if let Some(decision) = state.decision() {
             return decision;
         }
-        if standing == Standing::Precommitted {
+        if state == Standing::Precommitted {
             outcome = Decision::Commit;
         }
     }
@@ -63,16 +63,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_has_ended_it_decides_for_the_others() {
+    fn existing_outcome_wins_and_precommit_otherwise_commits() {
         use Standing::{Aborted, Committed, Precommitted, Prepared, Unknown};
-        for (known, expected) in [
+        for (states, expected) in [
             (vec![Prepared, Prepared], Decision::Abort),
             (vec![Prepared, Unknown], Decision::Abort),
             (vec![Prepared, Precommitted], Decision::Commit),
             (vec![Precommitted, Aborted], Decision::Abort),
             (vec![Prepared, Committed], Decision::Commit),
         ] {
-            assert_eq!(outcome(known.clone()), expected, "{known:?}");
+            assert_eq!(outcome(states.clone()), expected, "{states:?}");
         }
     }
 }

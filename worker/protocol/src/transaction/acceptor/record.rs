@@ -14,8 +14,8 @@ use crate::transaction::message::{Accepted, NoReason, Vote};
 
 /// An acceptor's state for one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Kept {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Kept"))]
+pub struct Kept/*=>AcceptorState*/ {
     /// The highest ballot promised; 0 if only the participants' own votes have arrived.
     pub ballot: u64,
     /// The vote of each account.
@@ -45,16 +45,16 @@ impl Tabled for AcceptorRecord {
 
     fn to_rows(&self) -> Vec<Rows> {
         let ballots = self.transactions.iter();
-        let ballots = ballots.map(|(txn, kept)| vec![txn.as_str().into(), kept.ballot.into()]);
-        let votes = self.transactions.iter().flat_map(|(txn, kept)| {
-            kept.votes.iter().map(move |(account, accepted)| {
-                let word = match accepted.vote {
+        let ballots = ballots.map(|(txn, state)| vec![txn.as_str().into(), state.ballot.into()]);
+        let votes = self.transactions.iter().flat_map(|(txn, state)| {
+            state.votes.iter().map(move |(account, accepted)| {
+                let vote_text = match accepted.vote {
                     Vote::Yes => "yes",
                     Vote::No(reason) => reason.as_str(),
                 };
                 // Names cannot contain a slash, so this key is unambiguous.
                 let leg = format!("{txn}/{account}");
-                vec![leg.as_str().into(), word.into(), accepted.ballot.into()]
+                vec![leg.as_str().into(), vote_text.into(), accepted.ballot.into()]
             })
         });
         let losses = self.is_lost.then(|| vec![1_u64.into()]);
@@ -63,25 +63,25 @@ impl Tabled for AcceptorRecord {
 
     fn from_rows(tables: &[Rows]) -> Option<Self> {
         let [ballots, votes, losses] = tables else { return None };
-        let kept = |row: &Vec<Cell>| {
+        let parse_state = |row: &Vec<Cell>| {
             let txn = Name::try_from(row.first()?.as_text()?).ok()?;
             Some((txn, Kept { ballot: row[1].as_u64(), votes: BTreeMap::new() }))
         };
-        let mut transactions: BTreeMap<Name, Kept> = ballots.iter().filter_map(kept).collect();
+        let mut transactions: BTreeMap<Name, Kept> = ballots.iter().filter_map(parse_state).collect();
         for row in votes {
-            let Some((txn, account, accepted)) = vote(row) else { continue };
-            if let Some(kept) = transactions.get_mut(&txn) {
-                kept.votes.insert(account, accepted);
+            let Some((txn, account, accepted)) = parse_vote(row) else { continue };
+            if let Some(state) = transactions.get_mut(&txn) {
+                state.votes.insert(account, accepted);
             }
         }
         Some(Self { transactions, is_lost: !losses.is_empty() })
     }
 }
 
-fn vote(row: &[Cell]) -> Option<(Name, Name, Accepted)> {
-    let [leg, word, ballot] = row else { return None };
+fn parse_vote(row: &[Cell]) -> Option<(Name, Name, Accepted)> {
+    let [leg, vote_text, ballot] = row else { return None };
     let (txn, account) = leg.as_text()?.split_once('/')?;
-    let vote = match word.as_text()? {
+    let vote = match vote_text.as_text()? {
         "yes" => Vote::Yes,
         reason => Vote::No(reason.parse::<NoReason>().ok()?),
     };

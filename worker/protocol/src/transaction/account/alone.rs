@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Account, Decision, Hold, HoldState, Message, Name, Out, Termination, TraceKind, Vote};
+use super::{Account, Decision, Hold, HoldState, Message, Name, Output, Termination, TraceKind, Vote};
 use super::{decided, pause_ms};
 use crate::ids::{NodeId, ObjectKind};
 use crate::transaction::ballot::{self, Ballot};
@@ -21,7 +21,7 @@ use crate::transaction::three_phase::{self, Standing};
 
 /// A participant's in-memory view of a transaction since it voted yes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Watch {
+pub struct TerminationState {
     /// Whether an inquiry to the coordinator is still unanswered.
     has_asked: bool,
     /// Three-phase commit: the states reported by the other participants.
@@ -43,7 +43,7 @@ impl Hold {
 
 impl Account {
     /// Starts tracking a newly prepared transaction for the termination protocol.
-    pub(super) fn watch(&mut self, txn: &Name, termination: Option<Termination>) {
+    pub(super) fn start_watch(&mut self, txn: &Name, termination: Option<Termination>) {
         let Some(hold) = self.record.holds.get_mut(txn) else { return };
         if termination.is_none() || hold.state != HoldState::Prepared || hold.termination.is_some()
         {
@@ -54,82 +54,82 @@ impl Account {
             // After storage loss, the participant may have forgotten earlier messages.
             return;
         }
-        self.watches.insert(txn.clone(), Watch::default());
+        self.watches.insert(txn.clone(), TerminationState::default());
     }
 
     /// Logs that a message was ignored after storage loss. The participant may have voted on the
     /// transaction before the loss, and reporting "unknown" would be treated as a no vote.
-    pub(super) fn be_silent(&self, operation: &str, out: &mut Out) {
+    pub(super) fn ignore_after_loss(&self, operation: &str, out: &mut Output) {
         let n_losses = self.record.n_losses;
         let kind =
             TraceKind::LossNoticed { n_losses, operation: operation.to_owned(), lease: None };
-        out.happened.push((kind, decided!("notice_lost_storage")));
+        out.events.push((kind, decided!("notice_lost_storage")));
     }
 
     /// Sends the participant's vote to the acceptors as ballot 0.
-    pub(super) fn cast(
+    pub(super) fn propose_vote(
         &mut self,
         txn: Name,
         (leg, vote): (u64, Vote),
         termination: Termination,
         had_voted: bool,
-        out: &mut Out,
+        out: &mut Output,
     ) {
-        let own = usize::try_from(leg).ok().and_then(|leg| termination.accounts.get(leg)).cloned();
-        let Some(own) = own else { return };
+        let own_name = usize::try_from(leg).ok().and_then(|leg| termination.accounts.get(leg)).cloned();
+        let Some(own_name) = own_name else { return };
         // Persist a no vote as a tombstone, so that a retry cannot turn it into a yes.
         self.record.holds.entry(txn.clone()).or_insert_with(|| Hold::tombstone(0));
-        let has_said_yes =
+        let voted_yes =
             self.record.holds.get(&txn).is_some_and(|hold| hold.state == HoldState::Prepared);
-        if had_voted && !has_said_yes {
+        if had_voted && !voted_yes {
             return;
         }
-        let vote = if has_said_yes { Vote::Yes } else { vote };
-        let votes = Votes::from([(own, vote)]);
+        let vote = if voted_yes { Vote::Yes } else { vote };
+        let votes = Votes::from([(own_name, vote)]);
         for acceptor in &termination.acceptors {
             let (transaction, votes) = (Some(txn.clone()), votes.clone());
             let accept = Message::Accept { transaction, ballot: 0, votes };
             out.to_others.push((NodeId::Object(ObjectKind::Acceptor, acceptor.clone()), accept));
         }
-        self.watch(&txn, Some(termination));
+        self.start_watch(&txn, Some(termination));
     }
 
     /// Notes that the coordinator is alive but undecided, which postpones termination.
-    pub(super) fn hear_coordinator(&mut self, txn: &Name) {
+    pub(super) fn postpone_termination(&mut self, txn: &Name) {
         if let Some(watch) = self.watches.get_mut(txn) {
             watch.has_asked = false;
         }
     }
 
     /// Handles PRECOMMIT in three-phase commit: all participants voted yes.
-    pub(super) fn precommit(&mut self, now_ms: u64, txn: Name, attempt: u64, out: &mut Out) {
+    pub(super) fn precommit(&mut self, now_ms: u64, txn: Name, attempt: u64, out: &mut Output) {
         let Some(hold) = self.record.holds.get_mut(&txn) else { return };
         if hold.state != HoldState::Prepared {
             // The participant has already decided, so report its outcome to the coordinator.
             let report =
                 Message::StateReport { transaction: txn.clone(), standing: hold.standing() };
-            out.sends.push((txn, report));
+            out.to_coordinators.push((txn, report));
             return;
         }
         if !hold.is_precommitted {
             hold.is_precommitted = true;
             hold.inquire_at_ms = Some(now_ms + pause_ms(2));
-            out.happened.push((TraceKind::Precommitted { transaction: txn.clone() }, None));
+            out.events.push((TraceKind::Precommitted { transaction: txn.clone() }, None));
         }
-        self.hear_coordinator(&txn);
-        out.sends.push((txn, Message::Precommitted { attempt }));
+        self.postpone_termination(&txn);
+        out.to_coordinators.push((txn, Message::Precommitted { attempt }));
     }
 
     // ---- timeouts ----------------------------------------------------------------------
 
     /// Whether an inquiry went unanswered, so that termination may begin. In 3PC, this is false
     /// after a crash, because the others may have decided while this participant was down.
-    pub(super) fn is_left_alone(&self, txn: &Name) -> bool {
+    pub(super) fn is_coordinator_silent(&self, txn: &Name) -> bool {
         self.watches.get(txn).is_some_and(|watch| watch.has_asked)
     }
 
     /// Marks an inquiry as pending. In 3PC, also asks the other participants for their state.
-    pub(super) fn ask_others(&mut self, txn: &Name, out: &mut Out) {
+    pub(super) fn prepare_termination(&mut self, txn: &Name, out: &mut Output) {
         let Some(hold) = self.record.holds.get(txn) else { return };
         let Some(termination) = &hold.termination else { return };
         if termination.is_paxos() {
@@ -142,52 +142,54 @@ impl Account {
         }
         for (leg, account) in (0..).zip(&termination.accounts) {
             if leg != hold.leg {
-                let question = Message::StateRequest { transaction: Some(txn.clone()) };
+                let request = Message::StateRequest { transaction: Some(txn.clone()) };
                 let account = NodeId::Object(ObjectKind::Account, account.clone());
-                out.to_others.push((account, question));
+                out.to_others.push((account, request));
             }
         }
     }
 
     /// Runs the termination protocol to finish without the coordinator.
-    pub(super) fn end_alone(&mut self, txn: &Name, out: &mut Out) {
+    pub(super) fn run_termination(&mut self, txn: &Name, out: &mut Output) {
         let Some(hold) = self.record.holds.get(txn) else { return };
         let (Some(termination), Some(watch)) = (&hold.termination, self.watches.get(txn)) else {
             return;
         };
         if termination.is_paxos() {
             let next = Ballot::new(ballot::next_number(hold.ballot, hold.leg + 1));
-            self.lead(txn, next, out);
+            self.lead_ballot(txn, next, out);
             return;
         }
-        let known = || watch.others.values().copied().chain([hold.standing()]);
-        let was_precommitted = known().any(|one| one == Standing::Precommitted);
-        let (transaction, decision) = (txn.clone(), three_phase::outcome(known()));
+        let states = || watch.others.values().copied().chain([hold.standing()]);
+        let was_precommitted = states().any(|state| state == Standing::Precommitted);
+        let (transaction, decision) = (txn.clone(), three_phase::outcome(states()));
         let kind = TraceKind::DecidedAlone { transaction, decision, was_precommitted };
-        out.happened.push((kind, decided!("three_phase")));
+        out.events.push((kind, decided!("three_phase")));
         self.end_hold(txn, decision, out);
     }
 
-    fn lead(&mut self, txn: &Name, next: Ballot, out: &mut Out) {
+    /// Starts leading the ballot `next`: sends phase 1a to every acceptor.
+    fn lead_ballot(&mut self, txn: &Name, next: Ballot, out: &mut Output) {
         let (hold, watch) = (self.record.holds.get_mut(txn), self.watches.get_mut(txn));
         let (Some(hold), Some(watch)) = (hold, watch) else { return };
         hold.ballot = next.number();
         let kind = TraceKind::BallotBegun { transaction: Some(txn.clone()), ballot: hold.ballot };
-        out.happened.push((kind, decided!("acceptors")));
+        out.events.push((kind, decided!("acceptors")));
         let acceptors = hold.termination.iter().flat_map(|termination| &termination.acceptors);
-        tell_all(acceptors, &next.question(Some(txn.clone())), out);
+        broadcast(acceptors, &next.phase_1a(Some(txn.clone())), out);
         watch.ballot = Some(next);
     }
 
     // ---- incoming messages -------------------------------------------------------------
 
-    pub(super) fn hear(&mut self, from: NodeId, message: Message, out: &mut Out) {
+    /// Handles a termination protocol message.
+    pub(super) fn handle_message(&mut self, from: NodeId, message: Message, out: &mut Output) {
         let Some(transaction) = message.transaction(&from) else { return };
         match message {
             Message::StateRequest { .. }
                 if self.record.n_losses > 0 && !self.record.holds.contains_key(&transaction) =>
             {
-                self.be_silent("state_request", out);
+                self.ignore_after_loss("state_request", out);
             }
             Message::StateRequest { .. } => {
                 let hold = self.record.holds.get(&transaction);
@@ -195,32 +197,32 @@ impl Account {
                 out.to_others.push((from, Message::StateReport { transaction, standing }));
             }
             Message::StateReport { standing, .. } => {
-                self.take_report(&from, &transaction, standing, out);
+                self.handle_state_report(&from, &transaction, standing, out);
             }
             Message::Promise { ballot, votes, .. } => {
-                self.take_promise(&from, &transaction, (ballot, votes), out);
+                self.handle_promise(&from, &transaction, (ballot, votes), out);
             }
             Message::Accepted { ballot, .. } => {
-                self.take_accepted(&from, &transaction, ballot, out);
+                self.handle_accepted(&from, &transaction, ballot, out);
             }
             Message::Outvoted { ballot, .. } => {
                 let Some(hold) = self.record.holds.get_mut(&transaction) else { return };
                 hold.ballot = hold.ballot.max(ballot);
-                let place = hold.leg + 1;
-                let next =
-                    self.led(&from, &transaction).and_then(|(.., led)| led.after(ballot, place));
+                let slot = hold.leg + 1;
+                let current = self.current_ballot(&from, &transaction);
+                let next = current.and_then(|(.., current)| current.retry_after(ballot, slot));
                 if let Some(next) = next {
-                    self.lead(&transaction, next, out);
+                    self.lead_ballot(&transaction, next, out);
                 }
             }
             _ => {}
         }
     }
 
-    fn take_report(&mut self, from: &NodeId, txn: &Name, standing: Standing, out: &mut Out) {
+    fn handle_state_report(&mut self, from: &NodeId, txn: &Name, standing: Standing, out: &mut Output) {
         let NodeId::Object(ObjectKind::Account, account) = from else { return };
-        let is_open = |hold: &Hold| hold.state == HoldState::Prepared;
-        if !self.record.holds.get(txn).is_some_and(is_open) {
+        let is_in_doubt = |hold: &Hold| hold.state == HoldState::Prepared;
+        if !self.record.holds.get(txn).is_some_and(is_in_doubt) {
             return;
         }
         if let Some(decision) = standing.decision() {
@@ -231,7 +233,7 @@ impl Account {
     }
 
     /// The sending acceptor, and the ballot this participant leads for an in-doubt transaction.
-    fn led<'a>(
+    fn current_ballot<'a>(
         &'a mut self,
         from: &NodeId,
         txn: &Name,
@@ -242,31 +244,31 @@ impl Account {
         Some((acceptor.clone(), hold.termination.as_ref()?, ballot))
     }
 
-    fn take_promise(
+    fn handle_promise(
         &mut self,
         from: &NodeId,
         txn: &Name,
         (number, votes): (u64, BTreeMap<Name, Accepted>),
-        out: &mut Out,
+        out: &mut Output,
     ) {
-        let Some((acceptor, termination, led)) = self.led(from, txn) else { return };
-        let Some(votes) = led.promised(termination, acceptor, number, votes) else { return };
+        let Some((acceptor, termination, current)) = self.current_ballot(from, txn) else { return };
+        let Some(votes) = current.handle_promise(termination, acceptor, number, votes) else { return };
         let accept = Message::Accept { transaction: Some(txn.clone()), ballot: number, votes };
-        tell_all(&termination.acceptors, &accept, out);
+        broadcast(&termination.acceptors, &accept, out);
     }
 
-    fn take_accepted(&mut self, from: &NodeId, txn: &Name, number: u64, out: &mut Out) {
-        let Some((acceptor, termination, led)) = self.led(from, txn) else { return };
-        let Some(votes) = led.accepted(termination, acceptor, number) else { return };
+    fn handle_accepted(&mut self, from: &NodeId, txn: &Name, number: u64, out: &mut Output) {
+        let Some((acceptor, termination, current)) = self.current_ballot(from, txn) else { return };
+        let Some(votes) = current.handle_accepted(termination, acceptor, number) else { return };
         let decision: Decision = ballot::outcome(votes);
         let kind =
             TraceKind::OutcomeLearned { transaction: Some(txn.clone()), ballot: number, decision };
-        out.happened.push((kind, decided!("acceptors")));
+        out.events.push((kind, decided!("acceptors")));
         self.end_hold(txn, decision, out);
     }
 }
 
-fn tell_all<'a>(acceptors: impl IntoIterator<Item = &'a Name>, message: &Message, out: &mut Out) {
+fn broadcast<'a>(acceptors: impl IntoIterator<Item = &'a Name>, message: &Message, out: &mut Output) {
     let to = |acceptor: &Name| NodeId::Object(ObjectKind::Acceptor, acceptor.clone());
     out.to_others.extend(acceptors.into_iter().map(|acceptor| (to(acceptor), message.clone())));
 }

@@ -4,15 +4,16 @@
 //! money. If it differs, the outcome is reported as mixed.
 
 use super::{
-    Account, AccountReply, Answer, Decision, Heuristic, HoldState, Name, Out, Reason, ResolveHold,
+    Account, AccountReply, Answer, Decision, Heuristic, HoldState, Name, Output, Reason, ResolveHold,
     TraceKind, decided,
 };
 
 impl Account {
-    pub(super) fn resolve_for_caller(
+    /// Handles a heuristic decision that an operator sent directly to the account.
+    pub(super) fn handle_resolve_request(
         &mut self,
         resolve: ResolveHold,
-        out: &mut Out,
+        out: &mut Output,
     ) -> AccountReply {
         let ResolveHold { transaction, decision, reason } = resolve;
         let answer = self.resolve(&transaction, decision, &reason, out);
@@ -32,7 +33,7 @@ impl Account {
         txn: &Name,
         decision: Decision,
         reason: &Reason,
-        out: &mut Out,
+        out: &mut Output,
     ) -> Answer {
         let Some(hold) = self.record.holds.get_mut(txn) else { return Answer::Unknown };
         match (hold.state, decision) {
@@ -46,13 +47,13 @@ impl Account {
         let reason = reason.as_str().to_owned();
         hold.heuristic = Some(Heuristic { decision, reason: reason.clone(), mixed: false });
         let kind = TraceKind::HoldResolved { transaction: txn.clone(), decision, reason };
-        out.happened.push((kind, decided!("by_hand")));
+        out.events.push((kind, decided!("by_hand")));
         self.end_hold(txn, decision, out);
         Answer::Applied
     }
 
     /// Flags a mixed outcome if the coordinator contradicts an earlier heuristic decision.
-    pub(super) fn meet_heuristic(&mut self, txn: &Name, decision: Decision, out: &mut Out) {
+    pub(super) fn check_heuristic(&mut self, txn: &Name, decision: Decision, out: &mut Output) {
         let Some(hold) = self.record.holds.get_mut(txn) else { return };
         let Some(heuristic) = &mut hold.heuristic else { return };
         if heuristic.decision == decision || heuristic.mixed {
@@ -61,6 +62,6 @@ impl Account {
         heuristic.mixed = true;
         let (by_hand, transaction) = (heuristic.decision, Some(txn.clone()));
         let kind = TraceKind::MixedFound { transaction, account: None, decision, by_hand };
-        out.happened.push((kind, decided!("by_hand")));
+        out.events.push((kind, decided!("by_hand")));
     }
 }

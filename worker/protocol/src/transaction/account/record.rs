@@ -80,7 +80,7 @@ pub struct Hold {
 
 impl Hold {
     /// Whether the hold committed or aborted without a heuristic decision.
-    pub(super) fn is_over(&self) -> bool {
+    pub(super) fn is_complete(&self) -> bool {
         self.state != HoldState::Prepared && self.heuristic.is_none()
     }
 
@@ -175,7 +175,7 @@ impl Tabled for AccountRecord {
             Cell::from((self.n_losses > 0).then_some(self.n_losses)),
         ]];
         let holds = self.holds.iter().map(|(txn, hold)| {
-            let by_hand = hold.heuristic.as_ref();
+            let heuristic = hold.heuristic.as_ref();
             let [accounts, acceptors] = Termination::to_cells(hold.termination.as_ref());
             vec![
                 txn.as_str().into(),
@@ -187,9 +187,9 @@ impl Tabled for AccountRecord {
                 hold.n_inquiries.into(),
                 Cell::from(hold.inquire_at_ms),
                 Cell::from(hold.last_error.as_deref()),
-                Cell::from(by_hand.map(|heuristic| heuristic.decision.as_str())),
-                Cell::from(by_hand.map(|heuristic| heuristic.reason.as_str())),
-                Cell::from(by_hand.map(|heuristic| u64::from(heuristic.mixed))),
+                Cell::from(heuristic.map(|heuristic| heuristic.decision.as_str())),
+                Cell::from(heuristic.map(|heuristic| heuristic.reason.as_str())),
+                Cell::from(heuristic.map(|heuristic| u64::from(heuristic.mixed))),
                 Cell::from(hold.forget_at_ms),
                 accounts,
                 acceptors,
@@ -209,13 +209,13 @@ impl Tabled for AccountRecord {
             Cell::Null => None,
             cell => Some(cell.as_i64()),
         };
-        let holds = holds.iter().filter_map(|row| Some((name(row)?, hold(row)?))).collect();
-        let marks = marks.iter().filter_map(|row| Some((name(row)?, row[1].as_u64()))).collect();
+        let holds = holds.iter().filter_map(|row| Some((parse_name(row)?, parse_hold(row)?))).collect();
+        let marks = marks.iter().filter_map(|row| Some((parse_name(row)?, row[1].as_u64()))).collect();
         Some(Self { balance, holds, marks, n_losses: n_losses.as_u64() })
     }
 }
 
-fn name(row: &[Cell]) -> Option<Name> {
+fn parse_name(row: &[Cell]) -> Option<Name> {
     Name::try_from(row.first()?.as_text()?).ok()
 }
 
@@ -223,13 +223,13 @@ fn optional(cell: &Cell) -> Option<u64> {
     (*cell != Cell::Null).then(|| cell.as_u64())
 }
 
-fn hold(row: &[Cell]) -> Option<Hold> {
+fn parse_hold(row: &[Cell]) -> Option<Hold> {
     let (
-        [_, state, leg, delta, fence, since, n, at, error, by_hand, reason, mixed, forget],
+        [_, state, leg, delta, fence, since, n_inquiries, inquire_at, error, decision, reason, mixed, forget],
         [accounts, acceptors, precommitted, ballot],
     ) = (row.first_chunk::<13>()?, row.last_chunk::<4>()?);
     let heuristic =
-        by_hand.as_text().and_then(|word| word.parse().ok()).map(|decision| Heuristic {
+        decision.as_text().and_then(|text| text.parse().ok()).map(|decision| Heuristic {
             decision,
             reason: reason.as_text().unwrap_or_default().to_owned(),
             mixed: mixed.as_u64() == 1,
@@ -240,8 +240,8 @@ fn hold(row: &[Cell]) -> Option<Hold> {
         delta: delta.as_i64(),
         fence: fence.as_u64(),
         since_ms: since.as_u64(),
-        n_inquiries: n.as_u64(),
-        inquire_at_ms: optional(at),
+        n_inquiries: n_inquiries.as_u64(),
+        inquire_at_ms: optional(inquire_at),
         last_error: error.as_text().map(str::to_owned),
         heuristic,
         forget_at_ms: optional(forget),

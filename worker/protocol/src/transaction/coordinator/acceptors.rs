@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::flight::Stage;
 use super::{
-    Flight, Message, Name, Out, Phase, Termination, TraceKind, TxnCoordinator, TxnRecord, Vote,
+    Flight, Message, Name, Output, Phase, Termination, TraceKind, TxnCoordinator, TxnRecord, Vote,
     decided,
 };
 use crate::transaction::ballot::{self, Ballot};
@@ -18,23 +18,23 @@ impl TxnCoordinator {
         self.record.termination.as_ref().is_some_and(|termination| termination.is_paxos())
     }
 
-    pub(super) fn tell_acceptors(&self, message: &Message, out: &mut Out) {
-        let acceptors = self.record.termination.iter().flat_map(|one| &one.acceptors);
+    pub(super) fn broadcast_to_acceptors(&self, message: &Message, out: &mut Output) {
+        let acceptors = self.record.termination.iter().flat_map(|config| &config.acceptors);
         out.to_acceptors.extend(acceptors.map(|name| (name.clone(), message.clone())));
     }
 
     /// Starts a new ballot. If an attempt is already leading one, the new ballot replaces it.
-    pub(super) fn lead(&mut self, out: &mut Out) {
+    pub(super) fn lead_ballot(&mut self, out: &mut Output) {
         self.begin_ballot(Ballot::new(ballot::next_number(self.record.ballot, 0)), out);
     }
 
-    fn begin_ballot(&mut self, begun: Ballot, out: &mut Out) {
-        self.record.ballot = begun.number();
+    fn begin_ballot(&mut self, ballot: Ballot, out: &mut Output) {
+        self.record.ballot = ballot.number();
         let kind = TraceKind::BallotBegun { transaction: None, ballot: self.record.ballot };
         out.record(kind, decided!("acceptors"));
-        self.tell_acceptors(&begun.question(None), out);
-        let leads = |flight: &&mut Flight| matches!(flight.stage, Stage::Ballot(_));
-        let leading = self.flights.values_mut().find(leads);
+        self.broadcast_to_acceptors(&ballot.phase_1a(None), out);
+        let is_leading = |flight: &&mut Flight| matches!(flight.stage, Stage::Ballot(_));
+        let leading = self.flights.values_mut().find(is_leading);
         let flight = match leading {
             Some(flight) => flight,
             None => {
@@ -42,42 +42,42 @@ impl TxnCoordinator {
                 self.flights.entry(self.record.attempts).or_insert_with(|| Flight::voting(fence))
             }
         };
-        flight.stage = Stage::Ballot(begun);
+        flight.stage = Stage::Ballot(ballot);
     }
 
     /// Starts a ballot after a failed call, unless one is already in progress.
-    pub(super) fn lead_unless_leading(&mut self, out: &mut Out) {
-        let leads = |flight: &Flight| matches!(flight.stage, Stage::Ballot(_));
-        if self.record.phase == Phase::Preparing && !self.flights.values().any(leads) {
-            self.lead(out);
+    pub(super) fn ensure_ballot(&mut self, out: &mut Output) {
+        let is_leading = |flight: &Flight| matches!(flight.stage, Stage::Ballot(_));
+        if self.record.phase == Phase::Preparing && !self.flights.values().any(is_leading) {
+            self.lead_ballot(out);
         }
     }
 
     /// Handles a message from an acceptor.
-    pub(super) fn hear(&mut self, now_ms: u64, acceptor: Name, message: Message, out: &mut Out) {
+    pub(super) fn handle_acceptor_message(&mut self, now_ms: u64, acceptor: Name, message: Message, out: &mut Output) {
         if self.record.phase != Phase::Preparing {
             return;
         }
         match message {
             Message::Accepted { ballot: 0, votes, .. } => {
                 for (account, vote) in votes {
-                    self.count(now_ms, &acceptor, &account, vote, out);
+                    self.count_acceptance(now_ms, &acceptor, &account, vote, out);
                 }
             }
-            Message::Accepted { ballot, .. } => self.take_accepted(now_ms, acceptor, ballot, out),
+            Message::Accepted { ballot, .. } => self.handle_accepted(now_ms, acceptor, ballot, out),
             Message::Promise { ballot, votes, .. } => {
-                let Some((_, termination, led)) = led(&mut self.flights, &self.record) else {
+                let Some((_, termination, current)) = current_ballot(&mut self.flights, &self.record) else {
                     return;
                 };
-                let Some(votes) = led.promised(termination, acceptor, ballot, votes) else {
+                let Some(votes) = current.handle_promise(termination, acceptor, ballot, votes) else {
                     return;
                 };
-                self.tell_acceptors(&Message::Accept { transaction: None, ballot, votes }, out);
+                self.broadcast_to_acceptors(&Message::Accept { transaction: None, ballot, votes }, out);
             }
             Message::Outvoted { ballot, .. } => {
                 self.record.ballot = self.record.ballot.max(ballot);
-                let led = led(&mut self.flights, &self.record);
-                if let Some(next) = led.and_then(|(.., led)| led.after(ballot, 0)) {
+                let current = current_ballot(&mut self.flights, &self.record);
+                if let Some(next) = current.and_then(|(.., current)| current.retry_after(ballot, 0)) {
                     self.begin_ballot(next, out);
                 }
             }
@@ -86,26 +86,26 @@ impl TxnCoordinator {
     }
 
     /// Counts a participant's vote once a majority of the acceptors has accepted it.
-    fn count(&mut self, now_ms: u64, acceptor: &Name, account: &Name, vote: Vote, out: &mut Out) {
-        let n_acceptors = self.record.termination.as_ref().map_or(0, |one| one.acceptors.len());
+    fn count_acceptance(&mut self, now_ms: u64, acceptor: &Name, account: &Name, vote: Vote, out: &mut Output) {
+        let n_acceptors = self.record.termination.as_ref().map_or(0, |config| config.acceptors.len());
         let leg = (0..).zip(&self.record.legs).find(|(_, leg)| leg.account == *account);
         let Some((leg, _)) = leg else { return };
-        let kept = self.flights.iter_mut().rev().find_map(|(attempt, flight)| {
-            let Stage::Votes(kept) = &mut flight.stage else { return None };
-            let acceptors = kept.entry(account.clone()).or_default();
+        let tally = self.flights.iter_mut().rev().find_map(|(attempt, flight)| {
+            let Stage::Votes(acceptances) = &mut flight.stage else { return None };
+            let acceptors = acceptances.entry(account.clone()).or_default();
             let is_new = acceptors.insert(acceptor.clone());
             Some((*attempt, is_new && acceptors.len() == ballot::majority(n_acceptors)))
         });
-        if let Some((attempt, true)) = kept {
-            self.take_vote(now_ms, account, (attempt, leg), vote, out);
+        if let Some((attempt, true)) = tally {
+            self.handle_vote(now_ms, account, (attempt, leg), vote, out);
         }
     }
 
-    fn take_accepted(&mut self, now_ms: u64, acceptor: Name, number: u64, out: &mut Out) {
-        let Some((attempt, termination, led)) = led(&mut self.flights, &self.record) else {
+    fn handle_accepted(&mut self, now_ms: u64, acceptor: Name, number: u64, out: &mut Output) {
+        let Some((attempt, termination, current)) = current_ballot(&mut self.flights, &self.record) else {
             return;
         };
-        let Some(votes) = led.accepted(termination, acceptor, number).cloned() else { return };
+        let Some(votes) = current.handle_accepted(termination, acceptor, number).cloned() else { return };
         let decision = ballot::outcome(&votes);
         let kind = TraceKind::OutcomeLearned { transaction: None, ballot: number, decision };
         out.record(kind, decided!("acceptors"));
@@ -118,7 +118,7 @@ impl TxnCoordinator {
 }
 
 /// The ballot that the coordinator is leading, and the attempt that awaits it.
-fn led<'a>(
+fn current_ballot<'a>(
     flights: &'a mut BTreeMap<u64, Flight>,
     record: &'a TxnRecord,
 ) -> Option<(u64, &'a Termination, &'a mut Ballot)> {

@@ -1,28 +1,28 @@
 //! Phase two: broadcasts the decision, and retries with backoff until all participants ACK.
 
 use super::{
-    Answer, Decision, Finishing, Flight, Message, Name, NoReason, Out, Phase, TraceKind,
+    Answer, Decision, Finishing, Flight, Message, Name, NoReason, Output, Phase, TraceKind,
     TxnCoordinator, TxnInput, TxnLeg, Vote, decided, pause_ms,
 };
 
 impl TxnCoordinator {
-    pub(super) fn receive(&mut self, now_ms: u64, account: Name, message: Message, out: &mut Out) {
+    pub(super) fn handle_participant_message(&mut self, now_ms: u64, account: Name, message: Message, out: &mut Output) {
         match message {
             Message::Vote { leg, attempt, vote, .. } => {
-                self.take_vote(now_ms, &account, (attempt, leg), vote, out);
+                self.handle_vote(now_ms, &account, (attempt, leg), vote, out);
             }
             Message::Ack { decision, attempt, answer } => {
-                self.take_ack(now_ms, &account, attempt, (decision, answer), out);
+                self.handle_ack(now_ms, &account, attempt, (decision, answer), out);
             }
             Message::Inquire { fence } => self.answer_inquiry(account, fence, out),
             Message::Resolved { decision, answer } => {
-                self.take_resolved(&account, decision, answer, out);
+                self.handle_resolved(&account, decision, answer, out);
             }
             Message::Precommitted { attempt } => {
-                self.take_precommitted(now_ms, &account, attempt, out);
+                self.handle_precommitted(now_ms, &account, attempt, out);
             }
             Message::StateReport { standing, .. } => {
-                self.take_report(now_ms, &account, standing, out);
+                self.handle_state_report(now_ms, &account, standing, out);
             }
             // The other messages are meant for participants or acceptors.
             _ => {}
@@ -30,33 +30,33 @@ impl TxnCoordinator {
     }
 
     /// Handles a failed call. A failed PREPARE counts as a no vote; ABORT will clean up (N6).
-    pub(super) fn undelivered_to(
+    pub(super) fn handle_undelivered(
         &mut self,
         now_ms: u64,
         account: &Name,
         message: &Message,
-        out: &mut Out,
+        out: &mut Output,
     ) {
         match message {
             Message::Prepare { .. } if self.has_acceptors() => {
                 // The acceptors may have this participant's vote anyway, so ask them.
-                self.lead_unless_leading(out);
+                self.ensure_ballot(out);
             }
             Message::Precommit { attempt, .. } => {
-                self.take_precommitted(now_ms, account, *attempt, out);
+                self.handle_precommitted(now_ms, account, *attempt, out);
             }
             Message::Prepare { leg, attempt, .. } => {
                 let vote = Vote::No(NoReason::Unreachable);
-                self.take_vote(now_ms, account, (*attempt, *leg), vote, out);
+                self.handle_vote(now_ms, account, (*attempt, *leg), vote, out);
             }
             Message::Commit { attempt, .. } | Message::Abort { attempt, .. } => {
                 let error = format!("{account} could not be reached");
-                self.record.note_error(account, error);
-                self.note_contact(account, true);
-                if self.any_answer_counts() {
-                    self.settle(now_ms, *attempt, account, None, out);
+                self.record.set_error(account, error);
+                self.set_missing(account, true);
+                if self.any_response_is_ack() {
+                    self.handle_untyped_ack(now_ms, *attempt, account, None, out);
                 } else {
-                    self.forget_outstanding(*attempt, account);
+                    self.remove_outstanding(*attempt, account);
                 }
             }
             _ => {}
@@ -68,7 +68,7 @@ impl TxnCoordinator {
     /// is sent. A forgotten transaction also means ABORT: every participant acknowledged it, so one
     /// that still asks must have received a late PREPARE. If the log was lost, the coordinator can
     /// presume nothing.
-    fn answer_inquiry(&mut self, account: Name, fence: u64, out: &mut Out) {
+    fn answer_inquiry(&mut self, account: Name, fence: u64, out: &mut Output) {
         let decision = match self.record.phase {
             _ if self.record.is_lost => None,
             _ if self.record.forgotten => Some(Decision::Abort),
@@ -78,12 +78,13 @@ impl TxnCoordinator {
         let fence = fence.max(self.record.fence);
         let kind = TraceKind::InquiryAnswered { account: account.clone(), decision };
         out.record(kind, decided!("status"));
-        out.sends
+        out.to_participants
             .push((account, Message::Status { decision, fence, is_lost: self.record.is_lost }));
     }
 
     // ---- the alarm ---------------------------------------------------------------------
 
+    /// Increments the coordinator's epoch, which fences off its earlier attempts.
     pub(super) fn raise_fence(&mut self) {
         if self.rules.raise_fence {
             self.record.fence += 1;
@@ -91,15 +92,15 @@ impl TxnCoordinator {
     }
 
     /// Whether only an operator can proceed: the outcome is mixed and no ACKs are outstanding.
-    pub(super) fn is_for_a_person(&self) -> bool {
+    pub(super) fn needs_operator(&self) -> bool {
         self.record.is_mixed() && self.record.n_pending() == 0
     }
 
     /// Runs recovery. Triggered by the alarm, a client's retry or an operator.
-    pub(super) fn activate(&mut self, now_ms: u64, out: &mut Out) {
+    pub(super) fn run_recovery(&mut self, now_ms: u64, out: &mut Output) {
         let phase = self.record.phase;
-        let is_under_way = phase != Phase::None && !phase.is_over();
-        if !is_under_way || self.is_for_a_person() {
+        let is_in_progress = phase != Phase::None && !phase.is_over();
+        if !is_in_progress || self.needs_operator() {
             self.record.next_attempt_at_ms = None;
             return;
         }
@@ -111,38 +112,38 @@ impl TxnCoordinator {
         self.record.attempts += 1;
         self.record.n_retries += 1;
         let (attempt, fence) = (self.record.attempts, self.record.fence);
-        let word = phase.as_str().to_owned();
+        let phase_name = phase.as_str().to_owned();
         out.record(
-            TraceKind::RecoveryStarted { phase: word, attempt, fence },
+            TraceKind::RecoveryStarted { phase: phase_name, attempt, fence },
             decided!("raise_fence"),
         );
         self.record.next_attempt_at_ms = Some(now_ms + pause_ms(self.record.n_retries + 2));
         match phase.decision() {
-            Some(decision) => self.finish(now_ms, attempt, decision, out),
-            None if self.has_acceptors() => self.lead(out),
-            None if phase == Phase::Precommit => self.go_on_from_precommit(now_ms, out),
+            Some(decision) => self.send_decision(now_ms, attempt, decision, out),
+            None if self.has_acceptors() => self.lead_ballot(out),
+            None if phase == Phase::Precommit => self.resume_precommit(now_ms, out),
             None if self.rules.alarm_records_abort_first => {
                 self.record.reason = Some(NoReason::VoteDeadline.as_str().to_owned());
                 self.record_decision(now_ms, attempt, Decision::Abort, out);
             }
-            None => self.finish(now_ms, attempt, Decision::Abort, out),
+            None => self.send_decision(now_ms, attempt, Decision::Abort, out),
         }
     }
 
     /// Sends the decision to every participant that has not acknowledged it.
-    pub(super) fn finish(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Out) {
+    pub(super) fn send_decision(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Output) {
         let by_alarm = !self.flights.contains_key(&attempt);
         let fence = self.flights.get(&attempt).map_or(self.record.fence, |flight| flight.fence);
-        let is_open = |name: &&Name| !self.record.acked.contains(*name);
-        let is_told = |leg: &&TxnLeg| !leg.mixed && leg.written_off.is_none();
-        let accounts = self.record.legs.iter().filter(is_told).map(|leg| &leg.account);
-        let outstanding: Vec<Name> = accounts.filter(is_open).cloned().collect();
+        let is_unacked = |name: &&Name| !self.record.acked.contains(*name);
+        let is_recipient = |leg: &&TxnLeg| !leg.mixed && leg.written_off.is_none();
+        let accounts = self.record.legs.iter().filter(is_recipient).map(|leg| &leg.account);
+        let outstanding: Vec<Name> = accounts.filter(is_unacked).cloned().collect();
         for account in &outstanding {
             let message = match decision {
                 Decision::Commit => Message::Commit { fence, attempt },
                 Decision::Abort => Message::Abort { fence, attempt },
             };
-            out.sends.push((account.clone(), message));
+            out.to_participants.push((account.clone(), message));
         }
         let is_settled = outstanding.is_empty();
         let acked = self.record.acked.clone();
@@ -151,57 +152,57 @@ impl TxnCoordinator {
         flight.finishing = finishing;
         if is_settled {
             self.flights.remove(&attempt);
-            self.complete_if_all(now_ms, decision, out);
+            self.complete_if_all_acked(now_ms, decision, out);
         }
     }
 
     // ---- acknowledgments ---------------------------------------------------------------
 
     /// Whether any awaited response counts as an ACK, even a rejection (P3, P4).
-    pub(super) fn any_answer_counts(&self) -> bool {
+    pub(super) fn any_response_is_ack(&self) -> bool {
         !self.rules.typed_acks
     }
 
-    fn take_ack(
+    fn handle_ack(
         &mut self,
         now_ms: u64,
         account: &Name,
         attempt: u64,
         (decision, answer): (Decision, Answer),
-        out: &mut Out,
+        out: &mut Output,
     ) {
-        if self.any_answer_counts() {
-            self.settle(now_ms, attempt, account, Some(answer), out);
+        if self.any_response_is_ack() {
+            self.handle_untyped_ack(now_ms, attempt, account, Some(answer), out);
             return;
         }
         let flight = self.flights.get(&attempt).and_then(|flight| flight.finishing.as_ref());
-        let meant = flight.map(|finishing| finishing.decision).or(self.record.phase.decision());
+        let expected = flight.map(|finishing| finishing.decision).or(self.record.phase.decision());
         let is_leg = self.record.legs.iter().any(|leg| leg.account == *account);
-        if meant != Some(decision) || !is_leg || self.record.acked.contains(account) {
+        if expected != Some(decision) || !is_leg || self.record.acked.contains(account) {
             return;
         }
-        self.forget_outstanding(attempt, account);
-        self.note_contact(account, answer == Answer::Unknown && decision == Decision::Commit);
+        self.remove_outstanding(attempt, account);
+        self.set_missing(account, answer == Answer::Unknown && decision == Decision::Commit);
         if answer.acknowledges(decision) {
             self.record.acked.insert(account.clone());
             self.record_ack(account, decision, answer, out);
             // The transaction may already be complete if a written-off participant has returned.
             if !self.record.phase.is_over() {
-                self.complete_if_all(now_ms, decision, out);
+                self.complete_if_all_acked(now_ms, decision, out);
             }
         } else {
-            self.note_refusal(account, decision, answer, out);
+            self.record_rejection(account, decision, answer, out);
         }
     }
 
     /// Records whether the participant was unreachable or had no record of the transaction.
-    fn note_contact(&mut self, account: &Name, is_missing: bool) {
+    fn set_missing(&mut self, account: &Name, is_missing: bool) {
         if let Some(leg) = self.record.legs.iter_mut().find(|leg| leg.account == *account) {
             leg.is_missing = is_missing;
         }
     }
 
-    fn record_ack(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Out) {
+    fn record_ack(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Output) {
         let kind = TraceKind::AckReceived {
             account: account.clone(),
             decision,
@@ -213,17 +214,17 @@ impl TxnCoordinator {
     }
 
     /// Records a rejection. Retries cannot fix a participant with the opposite outcome (FC-10).
-    fn note_refusal(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Out) {
+    fn record_rejection(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Output) {
         let error = format!("{account} responded to {decision} with {}", answer.as_str());
-        self.record.note_error(account, error);
+        self.record.set_error(account, error);
         if answer.contradicts(decision) {
-            self.note_mixed(account, decision, out);
+            self.record_mixed(account, decision, out);
         }
     }
 
     /// Records a mixed outcome: the participant applied the opposite of the decision. Returns true
     /// only the first time that this is reported for the leg.
-    pub(super) fn note_mixed(&mut self, account: &Name, decision: Decision, out: &mut Out) -> bool {
+    pub(super) fn record_mixed(&mut self, account: &Name, decision: Decision, out: &mut Output) -> bool {
         let mut legs = self.record.legs.iter_mut();
         let Some(leg) = legs.find(|leg| leg.account == *account && !leg.mixed) else {
             return false;
@@ -240,7 +241,7 @@ impl TxnCoordinator {
         true
     }
 
-    fn forget_outstanding(&mut self, attempt: u64, account: &Name) {
+    fn remove_outstanding(&mut self, attempt: u64, account: &Name) {
         let Some(flight) = self.flights.get_mut(&attempt) else { return };
         let Some(finishing) = &mut flight.finishing else { return };
         finishing.outstanding.retain(|name| name != account);
@@ -251,13 +252,13 @@ impl TxnCoordinator {
 
     /// Handles a response or a failure as the paper does: awaits all participants, then overwrites
     /// the stored set of ACKs, losing any that a concurrent attempt wrote.
-    fn settle(
+    fn handle_untyped_ack(
         &mut self,
         now_ms: u64,
         attempt: u64,
         account: &Name,
         answer: Option<Answer>,
-        out: &mut Out,
+        out: &mut Output,
     ) {
         let Some(flight) = self.flights.get_mut(&attempt) else { return };
         let Some(finishing) = &mut flight.finishing else { return };
@@ -282,20 +283,21 @@ impl TxnCoordinator {
         }
         self.record.acked = finishing.acked.clone();
         self.flights.remove(&attempt);
-        self.complete_if_all(now_ms, decision, out);
+        self.complete_if_all_acked(now_ms, decision, out);
     }
 
-    pub(super) fn complete_if_all(&mut self, now_ms: u64, decision: Decision, out: &mut Out) {
+    /// Clears the alarm and logs DONE if every leg is acknowledged or written off.
+    pub(super) fn complete_if_all_acked(&mut self, now_ms: u64, decision: Decision, out: &mut Output) {
         // If an account has two legs, the set of ACKs is always one short (K9).
         if self.record.acked.len() + self.record.written_off().len() != self.record.legs.len() {
             return;
         }
 
         self.record.next_attempt_at_ms = None;
-        self.then(now_ms, TxnInput::MarkDone { decision }, out);
+        self.apply_or_defer(now_ms, TxnInput::MarkDone { decision }, out);
     }
 
-    pub(super) fn mark_done(&mut self, decision: Decision, out: &mut Out) {
+    pub(super) fn mark_done(&mut self, decision: Decision, out: &mut Output) {
         self.record.phase = match decision {
             Decision::Commit => Phase::DoneCommit,
             Decision::Abort => Phase::DoneAbort,

@@ -7,16 +7,16 @@
 use std::collections::BTreeSet;
 
 use super::flight::Stage;
-use super::{Decision, Flight, Message, Name, Out, Phase, TraceKind, TxnCoordinator};
+use super::{Decision, Flight, Message, Name, Output, Phase, TraceKind, TxnCoordinator};
 use super::{decided, pause_ms};
 use crate::transaction::three_phase::{self, Standing};
 
 impl TxnCoordinator {
-    pub(super) fn has_third_phase(&self) -> bool {
+    pub(super) fn is_three_phase(&self) -> bool {
         self.record.termination.as_ref().is_some_and(|termination| !termination.is_paxos())
     }
 
-    pub(super) fn precommit(&mut self, now_ms: u64, attempt: u64, out: &mut Out) {
+    pub(super) fn precommit(&mut self, now_ms: u64, attempt: u64, out: &mut Output) {
         self.record.phase = Phase::Precommit;
         self.record.next_attempt_at_ms = Some(now_ms + pause_ms(2));
         let fence = self.record.fence;
@@ -24,32 +24,32 @@ impl TxnCoordinator {
         let accounts: BTreeSet<Name> =
             self.record.legs.iter().map(|leg| leg.account.clone()).collect();
         let precommit = Message::Precommit { fence, attempt };
-        out.sends.extend(accounts.iter().map(|account| (account.clone(), precommit.clone())));
+        out.to_participants.extend(accounts.iter().map(|account| (account.clone(), precommit.clone())));
         if let Some(flight) = self.flights.get_mut(&attempt) {
             flight.stage = Stage::Precommits(accounts);
         }
     }
 
     /// Handles an ACK of PRECOMMIT, or an unreachable participant, which is presumed crashed.
-    pub(super) fn take_precommitted(
+    pub(super) fn handle_precommitted(
         &mut self,
         now_ms: u64,
         account: &Name,
         attempt: u64,
-        out: &mut Out,
+        out: &mut Output,
     ) {
         let flight = self.flights.get_mut(&attempt).filter(|flight| flight.is_voting());
-        let Some(Stage::Precommits(silent)) = flight.map(|flight| &mut flight.stage) else {
+        let Some(Stage::Precommits(pending)) = flight.map(|flight| &mut flight.stage) else {
             return;
         };
-        silent.remove(account);
-        if silent.is_empty() && self.record.phase == Phase::Precommit {
+        pending.remove(account);
+        if pending.is_empty() && self.record.phase == Phase::Precommit {
             self.record_decision(now_ms, attempt, Decision::Commit, out);
         }
     }
 
     /// On a PRECOMMIT timeout, commits. After a restart, asks the participants for their state.
-    pub(super) fn go_on_from_precommit(&mut self, now_ms: u64, out: &mut Out) {
+    pub(super) fn resume_precommit(&mut self, now_ms: u64, out: &mut Output) {
         let is_waiting = |flight: &Flight| matches!(flight.stage, Stage::Precommits(_));
         let waiting = self.flights.iter().find(|(_, flight)| is_waiting(flight));
         if let Some(attempt) = waiting.map(|(attempt, _)| *attempt) {
@@ -59,18 +59,18 @@ impl TxnCoordinator {
         let mut flight = Flight::voting(self.record.fence);
         flight.stage = Stage::Reports([].into());
         self.flights.insert(self.record.attempts, flight);
-        let question = Message::StateRequest { transaction: None };
+        let request = Message::StateRequest { transaction: None };
         let accounts = self.record.legs.iter().map(|leg| leg.account.clone());
-        out.sends.extend(accounts.map(|account| (account, question.clone())));
+        out.to_participants.extend(accounts.map(|account| (account, request.clone())));
     }
 
     /// Handles a state report. If any participant has decided, adopts that decision.
-    pub(super) fn take_report(
+    pub(super) fn handle_state_report(
         &mut self,
         now_ms: u64,
         account: &Name,
-        standing: Standing,
-        out: &mut Out,
+        state: Standing,
+        out: &mut Output,
     ) {
         if !matches!(self.record.phase, Phase::Preparing | Phase::Precommit) {
             return;
@@ -85,12 +85,12 @@ impl TxnCoordinator {
         });
         let (attempt, decision) = match reports {
             Some((attempt, reports)) => {
-                reports.insert(account.clone(), standing);
-                let is_all = reports.len() == n_accounts;
+                reports.insert(account.clone(), state);
+                let has_all_reports = reports.len() == n_accounts;
                 let outcome = three_phase::outcome(reports.values().copied());
-                (attempt, standing.decision().or(is_all.then_some(outcome)))
+                (attempt, state.decision().or(has_all_reports.then_some(outcome)))
             }
-            None => (self.record.attempts, standing.decision()),
+            None => (self.record.attempts, state.decision()),
         };
         if let Some(decision) = decision {
             self.record_decision(now_ms, attempt, decision, out);

@@ -129,17 +129,17 @@ impl TxnRecord {
 
     /// The legs with an ACK outstanding, excluding mixed and written-off legs.
     pub fn pending(&self) -> impl Iterator<Item = &TxnLeg> {
-        let is_open = |leg: &&TxnLeg| {
+        let is_pending = |leg: &&TxnLeg| {
             !leg.mixed && leg.written_off.is_none() && !self.acked.contains(&leg.account)
         };
-        self.legs.iter().filter(is_open)
+        self.legs.iter().filter(is_pending)
     }
 
     /// The participants that were written off and have not acknowledged since.
     pub fn written_off(&self) -> Vec<Name> {
-        let is_gone =
+        let is_written_off =
             |leg: &&TxnLeg| leg.written_off.is_some() && !self.acked.contains(&leg.account);
-        self.legs.iter().filter(is_gone).map(|leg| leg.account.clone()).collect()
+        self.legs.iter().filter(is_written_off).map(|leg| leg.account.clone()).collect()
     }
 
     /// The legs whose outcome is known to differ from the coordinator's decision.
@@ -155,11 +155,11 @@ impl TxnRecord {
     /// The legs awaiting an ACK or an operator. A mixed leg is listed until the operator calls
     /// `forget`.
     pub fn in_doubt(&self) -> impl Iterator<Item = &TxnLeg> {
-        let is_open = self.next_attempt_at_ms.is_some() || self.is_mixed();
-        let waits = |leg: &&TxnLeg| {
+        let is_unfinished = self.next_attempt_at_ms.is_some() || self.is_mixed();
+        let is_waiting = |leg: &&TxnLeg| {
             leg.mixed || (leg.written_off.is_none() && !self.acked.contains(&leg.account))
         };
-        self.legs.iter().filter(waits).filter(move |_| is_open && !self.forgotten)
+        self.legs.iter().filter(is_waiting).filter(move |_| is_unfinished && !self.forgotten)
     }
 
     /// Starts a new epoch. ACKs from earlier epochs stay in the record, as in the paper.
@@ -167,7 +167,7 @@ impl TxnRecord {
         if self.phase == Phase::None {
             self.since_ms = now_ms;
         }
-        let begun = |account: &Name, delta| TxnLeg {
+        let new_leg = |account: &Name, delta| TxnLeg {
             account: account.clone(),
             delta,
             by_hand: None,
@@ -178,9 +178,9 @@ impl TxnRecord {
         };
         // Participants identify a leg by its index, so keep the order when the legs are the same.
         self.legs = if self.difference(legs).is_none() {
-            self.legs.iter().map(|leg| begun(&leg.account, leg.delta)).collect()
+            self.legs.iter().map(|leg| new_leg(&leg.account, leg.delta)).collect()
         } else {
-            legs.iter().map(|leg| begun(&leg.account, leg.delta.get())).collect()
+            legs.iter().map(|leg| new_leg(&leg.account, leg.delta.get())).collect()
         };
         self.phase = Phase::Preparing;
         self.fence += 1;
@@ -189,35 +189,35 @@ impl TxnRecord {
 
     /// Describes how `legs` differ from the logged legs, ignoring order.
     pub(super) fn difference(&self, legs: &[Leg]) -> Option<String> {
-        let mut given: Vec<&Leg> = legs.iter().collect();
+        let mut requested: Vec<&Leg> = legs.iter().collect();
         let mut missing = None;
-        for known in &self.legs {
+        for logged in &self.legs {
             let is_same =
-                |leg: &&Leg| leg.account == known.account && leg.delta.get() == known.delta;
-            match given.iter().position(is_same) {
+                |leg: &&Leg| leg.account == logged.account && leg.delta.get() == logged.delta;
+            match requested.iter().position(is_same) {
                 Some(index) => {
-                    given.remove(index);
+                    requested.remove(index);
                 }
-                None => missing = missing.or(Some(known)),
+                None => missing = missing.or(Some(logged)),
             }
         }
-        match (missing, given.first()) {
+        match (missing, requested.first()) {
             (None, None) => None,
-            (Some(known), Some(given)) => Some(format!(
+            (Some(logged), Some(requested)) => Some(format!(
                 "the log has {} {:+} but the request has {} {:+}",
-                known.account,
-                known.delta,
-                given.account,
-                given.delta.get()
+                logged.account,
+                logged.delta,
+                requested.account,
+                requested.delta.get()
             )),
             (Some(_), None) | (None, Some(_)) => {
-                let (n_known, n_given) = (self.legs.len(), legs.len());
-                Some(format!("the log has {n_known} legs but the request has {n_given}"))
+                let (n_logged, n_requested) = (self.legs.len(), legs.len());
+                Some(format!("the log has {n_logged} legs but the request has {n_requested}"))
             }
         }
     }
 
-    pub(super) fn note_error(&mut self, account: &Name, error: String) {
+    pub(super) fn set_error(&mut self, account: &Name, error: String) {
         if let Some(leg) = self.legs.iter_mut().find(|leg| leg.account == *account) {
             leg.last_error = Some(error);
         }
@@ -319,7 +319,7 @@ impl Tabled for TxnRecord {
         else {
             return None;
         };
-        let legs: Vec<(TxnLeg, bool)> = legs.iter().filter_map(|row| leg(row)).collect();
+        let legs: Vec<(TxnLeg, bool)> = legs.iter().filter_map(|row| parse_leg(row)).collect();
         let acked = legs.iter().filter(|(_, is_acked)| *is_acked);
         Some(Self {
             phase: phase.as_text()?.parse().ok()?,
@@ -330,7 +330,7 @@ impl Tabled for TxnRecord {
             since_ms: since.as_u64(),
             reason: reason.as_text().map(str::to_owned),
             forgotten: forgotten.as_u64() == 1,
-            under: grant(lease, token),
+            under: parse_grant(lease, token),
             is_lost: lost.as_u64() == 1,
             termination: Termination::from_cells(accounts, acceptors),
             ballot: ballot.as_u64(),
@@ -340,19 +340,19 @@ impl Tabled for TxnRecord {
     }
 }
 
-fn grant(lease: &Cell, token: &Cell) -> Option<Grant> {
+fn parse_grant(lease: &Cell, token: &Cell) -> Option<Grant> {
     let lease = Name::try_from(lease.as_text()?).ok()?;
     Some(Grant { lease, token: FencingToken::try_from(token.as_u64()).ok()? })
 }
 
-fn leg(row: &[Cell]) -> Option<(TxnLeg, bool)> {
+fn parse_leg(row: &[Cell]) -> Option<(TxnLeg, bool)> {
     let [_, account, delta, acked, by_hand, mixed, last_error, missing, written_off] = row else {
         return None;
     };
     let leg = TxnLeg {
         account: Name::try_from(account.as_text()?).ok()?,
         delta: delta.as_i64(),
-        by_hand: by_hand.as_text().and_then(|word| word.parse().ok()),
+        by_hand: by_hand.as_text().and_then(|text| text.parse().ok()),
         mixed: mixed.as_u64() == 1,
         last_error: last_error.as_text().map(str::to_owned),
         is_missing: missing.as_u64() == 1,
