@@ -1,9 +1,8 @@
-//! Why a request was refused, and what would have happened without the rule.
+//! Explains why a request was rejected, and what would have happened without the rule.
 //!
-//! The second part is not told but computed: the machine is restored from the last
-//! record before the event, the deciding rule is switched off, and the same input is
-//! given to it again. What it then does is what the page says. Where the event does not
-//! carry enough to rebuild the input, nothing is claimed.
+//! The counterfactual is computed: the state machine is restored from its last record before the
+//! event, the deciding rule is turned off, and the same input is replayed. There is no
+//! counterfactual if the event does not carry enough data to rebuild the input.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
@@ -19,61 +18,61 @@ use crate::wording::named;
 
 pub mod excerpt;
 
-/// A refusal, explained.
+/// The explanation of a rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rejection {
     /// Position of the event in the log.
     pub index: usize,
     /// The heading, with names in backticks.
     pub title: String,
-    /// Who refused.
+    /// The object that rejected the request.
     pub node: NodeId,
-    /// What came: label and value, `token` and `33`.
+    /// The label and value of what the request presented, such as `token` and `33`.
     pub presented: (String, String),
-    /// What the object knew: `high-water mark` and `34`.
-    pub known: (String, String),
-    /// The rule as the object has it, `guard`.
+    /// The label and value of the state it was checked against, such as `high-water mark` and `34`.
+    pub known/*=>stored*/: (String, String),
+    /// The identifier of the deciding rule, such as `guard`.
     pub rule: String,
-    /// Its name and what it says.
-    pub meaning: Meaning,
-    /// What the same machine does without it; `None` when that cannot be computed.
-    pub without: Option<Without>,
-    /// The line that decided.
+    /// The rule's display name and description.
+    pub meaning/*=>rule_info*/: Meaning,
+    /// What happens with the rule off; `None` if that cannot be computed.
+    pub without/*=>counterfactual*/: Option<Counterfactual>,
+    /// The source line that decided.
     pub decided_by: Option<DecidedBy>,
 }
 
-/// What happens with the rule off.
+/// The result of replaying a rejected request with the deciding rule off.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Without {
-    /// How the rule was set for it: `guard = none`.
+pub struct Counterfactual {
+    /// The rule's setting for the replay, such as `guard = none`.
     pub setting: String,
-    /// What the machine then did, as a sentence.
+    /// A sentence that describes the result.
     pub sentence: String,
-    /// It was refused all the same.
-    pub still_refused: bool,
+    /// Whether the request was also rejected with the rule off.
+    pub still_rejected: bool,
 }
 
-/// Explains the event at this position, if it is a refusal.
+/// Explains the event at `index`. Returns `None` if it is not a rejection.
 pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
     let event = log.shared_event(index)?;
     let outcome = refusal(&event.kind)?;
     let before = log.snapshot_at(index);
     let object = before.object(&event.node)?;
-    let (presented, known) = kinds::facts(object, &event.kind)?;
+    let (presented, stored) = kinds::facts(object, &event.kind)?;
     let rule = event.decided_by.as_ref().map_or(String::new(), |by| by.rule.clone());
     let title = title(&event.node, &outcome);
     let kind = event.node.object_kind()?;
-    let meaning = kinds::meaning(kind, &rule, object.condition.rule(&rule));
-    let without = without(&event, &before, object, &rule);
+    let rule_info = kinds::meaning(kind, &rule, object.condition.rule(&rule));
+    let counterfactual = counterfactual(&event, &before, object, &rule);
     Some(Rejection {
         index,
         title,
         node: event.node.clone(),
         presented,
-        known,
+        known: stored,
         rule,
-        meaning,
-        without,
+        meaning: rule_info,
+        without: counterfactual,
         decided_by: event.decided_by.clone(),
     })
 }
@@ -101,26 +100,26 @@ fn title(node: &NodeId, outcome: &str) -> String {
     }
 }
 
-fn without(event: &TraceEvent, before: &Snapshot, object: &Object, rule: &str) -> Option<Without> {
-    // What cannot be switched off cannot be run without.
+fn counterfactual(event: &TraceEvent, before: &Snapshot, object: &Object, rule: &str) -> Option<Counterfactual> {
+    // An object's built-in checks have no setting, so they cannot be turned off.
     let off = match object.condition.rule(rule)? {
         RuleValue::Choice(_) => RuleValue::Choice("none".to_owned()),
         RuleValue::Switch(_) => RuleValue::Switch(false),
     };
     let setting = format!("{rule} = {off}");
     let clock_ms = event.at_ms.saturating_add_signed(object.condition.clock_offset_ms);
-    let happened = kinds::rerun(&Rerun { object, rule, off, clock_ms }, event, before)?;
-    let last = happened.last()?;
-    let again = TraceEvent { kind: last.clone(), ..event.clone() };
-    let still_refused = refusal(last).is_some();
+    let events = kinds::rerun(&Rerun { object, rule, off, clock_ms }, event, before)?;
+    let last = events.last()?;
+    let replayed = TraceEvent { kind: last.clone(), ..event.clone() };
+    let still_rejected = refusal(last).is_some();
     let sentence = match kinds::consequence(object, last) {
         Some(sentence) => sentence,
-        None if still_refused => {
-            format!("The request would still fail. {}", narration::marked(&again))
+        None if still_rejected => {
+            format!("The request would still fail. {}", narration::marked(&replayed))
         }
-        None => narration::marked(&again),
+        None => narration::marked(&replayed),
     };
-    Some(Without { setting, sentence, still_refused })
+    Some(Counterfactual { setting, sentence, still_rejected })
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Explanations of refusals that the simulator produced.
+//! Tests the explanations of rejections that the simulator produces.
 
 use protocol::lease::Renew;
 use protocol::rules::Preset;
@@ -11,36 +11,36 @@ use crate::test_logs::{
 fn last_rejection(lab: &Rehearsal) -> Rejection {
     let log = Playback::of(Preset::Repaired, lab.world.log().to_vec());
     let found = (0..log.len()).rev().find_map(|index| rejection(&log, index));
-    found.expect("something was refused")
+    found.expect("a rejection")
 }
 
 #[test]
-fn the_stale_write_would_have_lost_an_update() {
+fn stale_write_would_lose_an_update_without_the_guard() {
     let explained = last_rejection(&paused_holder("strict"));
     assert_eq!(explained.title, "Fenced by resource `ledger`");
     assert_eq!(explained.presented, ("token".to_owned(), "1".to_owned()));
     assert_eq!(explained.known, ("high-water mark".to_owned(), "2".to_owned()));
     assert_eq!(explained.meaning.name, "strict guard");
-    let without = explained.without.expect("it can be run without");
+    let counterfactual = explained.without.expect("a counterfactual");
     assert_eq!(
-        without.sentence,
+        counterfactual.sentence,
         "`balance = 120` would be overwritten with 95, losing the update made with token 2."
     );
-    assert_eq!(without.setting, "guard = none");
+    assert_eq!(counterfactual.setting, "guard = none");
     assert!(explained.decided_by.expect("a line").file.ends_with("fence.rs"));
 }
 
 #[test]
-fn a_stale_claim_is_refused_with_or_without_the_guard() {
+fn stale_claim_is_rejected_with_or_without_the_guard() {
     let mut lab = paused_holder("claimed");
     lab.ask("A", "resource/ledger", claim(1));
-    let without = last_rejection(&lab).without.expect("it can be run without");
-    assert!(without.still_refused, "{without:?}");
-    assert!(without.sentence.starts_with("The request would still fail. "), "{without:?}");
+    let counterfactual = last_rejection(&lab).without.expect("a counterfactual");
+    assert!(counterfactual.still_rejected, "{counterfactual:?}");
+    assert!(counterfactual.sentence.starts_with("The request would still fail. "), "{counterfactual:?}");
 }
 
 #[test]
-fn a_zombie_renewal_would_have_been_given_a_fresh_token() {
+fn stale_renewal_would_get_a_fresh_token_without_the_rule() {
     let mut lab = paused_holder("strict");
     lab.world.advance(10_000);
     let renew = Renew {
@@ -53,12 +53,12 @@ fn a_zombie_renewal_would_have_been_given_a_fresh_token() {
     lab.ask("A", "lease/orders", protocol::object::Request::Renew(renew));
     let explained = last_rejection(&lab);
     assert_eq!((explained.rule.as_str(), explained.meaning.case), ("renew_proves_grant", "B1"));
-    let without = explained.without.expect("it can be run without");
-    assert!(without.sentence.contains("new token 3"), "{without:?}");
+    let counterfactual = explained.without.expect("a counterfactual");
+    assert!(counterfactual.sentence.contains("new token 3"), "{counterfactual:?}");
 }
 
 #[test]
-fn what_has_no_switch_is_not_run_without() {
+fn built_in_check_has_no_counterfactual() {
     let mut lab = Rehearsal::new(Preset::Repaired);
     lab.rule("lease/orders", "fifo_queue", RuleValue::Switch(false));
     lab.ask("A", "lease/orders", acquire("A", 2000));
@@ -69,7 +69,7 @@ fn what_has_no_switch_is_not_run_without() {
 }
 
 #[test]
-fn an_effect_is_no_refusal() {
+fn applied_write_is_not_a_rejection() {
     let mut lab = Rehearsal::new(Preset::Published);
     lab.ask("A", "resource/ledger", write("balance", 1, 1));
     let log = Playback::of(Preset::Published, lab.world.log().to_vec());
@@ -81,25 +81,25 @@ fn rejections(log: &Playback) -> Vec<Rejection> {
 }
 
 #[test]
-fn a_no_to_money_that_is_promised_would_have_been_an_overdraft() {
+fn spending_reserved_funds_would_overdraw_without_the_rule() {
     let log = lesson("the-coordinator-dies", "decided");
     let all = rejections(&log);
-    let no =
-        all.iter().find(|one| one.title == "Participant `alice` votes no").expect("alice votes no");
-    assert_eq!(no.presented, ("PREPARE".to_owned(), "-$80 for car".to_owned()));
-    assert_eq!(no.known, ("available".to_owned(), "$70".to_owned()));
-    assert_eq!((no.rule.as_str(), no.meaning.case), ("reserve_holds", "P1"));
-    let without = no.without.as_ref().expect("it can be run without");
-    assert_eq!(without.setting, "reserve_holds = off");
+    let no_vote =
+        all.iter().find(|card| card.title == "Participant `alice` votes no").expect("alice votes no");
+    assert_eq!(no_vote.presented, ("PREPARE".to_owned(), "-$80 for car".to_owned()));
+    assert_eq!(no_vote.known, ("available".to_owned(), "$70".to_owned()));
+    assert_eq!((no_vote.rule.as_str(), no_vote.meaning.case), ("reserve_holds", "P1"));
+    let counterfactual = no_vote.without.as_ref().expect("a counterfactual");
+    assert_eq!(counterfactual.setting, "reserve_holds = off");
     assert_eq!(
-        without.sentence,
+        counterfactual.sentence,
         "Participant `alice` would vote yes, although $30 of its $100 is already reserved. \
          If every prepared transaction commits, the account is overdrawn by $10."
     );
 }
 
 #[test]
-fn every_refusal_of_the_lessons_is_explained() {
+fn every_rejection_in_the_lessons_is_explained() {
     for (name, log) in all_lessons() {
         for index in 0..log.len() {
             let Some(event) = log.event(index) else { continue };
@@ -116,8 +116,8 @@ fn every_refusal_of_the_lessons_is_explained() {
 fn a_lost_log_card_says_what_the_rule_prevents() {
     let all = rejections(&lesson("the-coordinator-dies", "decided"));
     let card = all.iter().find(|card| card.rule == "notice_lost_log").expect("a rejection");
-    let without = card.without.as_ref().expect("a rerun");
-    assert!(without.sentence.contains("as if it were new"), "{without:?}");
+    let counterfactual = card.without.as_ref().expect("a rerun");
+    assert!(counterfactual.sentence.contains("as if it were new"), "{counterfactual:?}");
 }
 
 #[test]
@@ -136,8 +136,8 @@ step lost "Lost"
 "#;
     let all = rejections(&play(lessons::script::parse(script).expect("a script"), ""));
     let card = all.iter().find(|card| card.rule == "notice_lost_storage").expect("a rejection");
-    let without = card.without.as_ref().expect("a rerun");
-    assert!(without.sentence.contains("votes yes"), "{without:?}");
+    let counterfactual = card.without.as_ref().expect("a rerun");
+    assert!(counterfactual.sentence.contains("votes yes"), "{counterfactual:?}");
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn turning_a_rule_off_never_repeats_its_own_rejection() {
         // Claims are checked under every guard setting.
         for card in rejections(&log).into_iter().filter(|card| card.rule != "guard") {
             let original = narration::marked(log.event(card.index).expect("an event"));
-            if card.without.is_some_and(|without| without.sentence.ends_with(&original)) {
+            if card.without.is_some_and(|counterfactual| counterfactual.sentence.ends_with(&original)) {
                 repeated.push(format!("{name}, {}: {original}", card.rule));
             }
         }
