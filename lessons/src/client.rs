@@ -1,13 +1,14 @@
-//! A client: what it believes, what it has read, and what it has not yet told the log.
+//! A client's state: the leases it believes it holds, its reads, and its unreported events.
 //!
-//! The clients are the honest part of every lesson. They really send requests, and they
-//! act on what they believe, which may be stale: nobody tells a paused process that its
-//! lease is over. Pure state; the [`crate::runner`] does the waiting and the sending.
+//! Clients send real requests and act on their local state, which may be stale: a paused process
+//! is not notified when its lease expires. This module does no I/O. The [`crate::runner`] sends
+//! and waits.
 //!
-//! Invariants: a client counts its own deadline from the moment of *sending*, so by a
-//! clock that runs evenly it never believes longer than the authority granted (B6). Its
-//! events are numbered from `boot_ms * 1000` on, so that a page that was reloaded goes on
-//! numbering upwards.
+//! Invariants:
+//!
+//! - A client counts a TTL from when it *sent* the request. If its clock runs at the correct rate,
+//!   its deadline is never later than the authority's (case B6).
+//! - Event numbers start at `boot_ms * 1000`, so they keep increasing across a page reload.
 
 mod election;
 mod quorum;
@@ -28,10 +29,10 @@ use protocol::transaction::account::AccountReply;
 use crate::script::{MessageFault, Term};
 
 pub use election::Move;
-use election::Seen;
+use election::ObservedLease;
 pub use quorum::Tally;
 
-/// One client.
+/// The state of one client in a script.
 #[derive(Clone, Debug)]
 pub struct Client {
     name: Label,
@@ -40,93 +41,92 @@ pub struct Client {
     lamport: u64,
     local_seq: u64,
     beliefs: BTreeMap<Name, Belief>,
-    /// What it has seen of leases that nobody grants.
-    elections: BTreeMap<Name, Seen>,
+    /// The last observed state of each Kubernetes-style lease.
+    elections: BTreeMap<Name, ObservedLease>,
     tokens: BTreeMap<Name, FencingToken>,
     last_lease: Option<Name>,
-    /// When it asked for its grant of each lease.
-    asked_at_ms: BTreeMap<Name, u64>,
-    /// Which objects have told it that they have lost their storage: for the how-many-eth time, and
-    /// when it heard of it.
+    /// When the client sent the request that won its latest grant of each lease.
+    requested_at_ms: BTreeMap<Name, u64>,
+    /// For each object that reported a storage loss: its loss count, and when the report arrived.
     losses: BTreeMap<NodeId, (u64, u64)>,
     reads: BTreeMap<Label, i64>,
-    /// Which version of each key it has read.
+    /// The version of each key when it was last read.
     versions: BTreeMap<Label, u64>,
     sealed: Sealed,
     paused_since_ms: Option<u64>,
-    /// How far its clock is off.
+    /// The client's clock skew.
     clock_offset_ms: i64,
-    /// How many locks it has asked for, so that each gets a value of its own.
+    /// The number of Redlock attempts so far, used to make each lock value unique.
     n_locks: u64,
     next_fault: Option<MessageFault>,
     unreported: Vec<TraceEvent>,
 }
 
-/// What a sealed shard leaves to the next one.
+/// The state that a sealed shard hands over to its successor.
 #[derive(Clone, Debug, Default)]
 pub struct Sealed {
     /// The keys' values.
     pub state: BTreeMap<String, i64>,
     /// The `seq` that each client sends next.
     pub sequences: BTreeMap<String, u64>,
-    /// Its latest operations, by their ids.
+    /// The shard's recent operations, by idempotency key.
     pub operations: BTreeMap<String, MovedOperation>,
 }
 
-/// What a client believes about a lease.
+/// A client's local view of a lease that it holds. It may be stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Belief {
-    /// Of what the lease is: an authority, or an API server.
+    /// The kind of object that stores the lease: a lease authority or an API server.
     pub kind: ObjectKind,
-    /// Its token.
+    /// The grant's fencing token.
     pub token: FencingToken,
-    /// Until when it believes to hold it, by its own clock.
+    /// The expiry time by the client's wall clock.
     pub until_ms: u64,
-    /// The same by its stopwatch, which nobody can set.
+    /// The expiry time by the client's monotonic clock, which cannot be set.
     pub steady_until_ms: u64,
 }
 
-/// A request as it leaves the client.
+/// A request that is ready to send.
 #[derive(Clone, Debug)]
 pub struct Outgoing {
-    /// Names the request; the reply carries the same name.
+    /// The request's ID, which its reply also carries.
     pub message: MessageId,
-    /// Where it goes.
+    /// The destination.
     pub to: NodeId,
-    /// What it asks.
+    /// The request body.
     pub request: Request,
-    /// What travels with it.
+    /// Tracing metadata and piggybacked events.
     pub envelope: Envelope,
-    /// What the network does to it.
+    /// The network fault to inject, if any.
     pub fault: Option<MessageFault>,
     /// When it was sent.
     pub sent_at_ms: u64,
 }
 
-/// What came of a request, as far as the client can tell.
+/// The result of a command, as the client observes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// This reply.
+    /// The object replied.
     Reply(Reply),
-    /// No answer: `crashed`, `down` or `unreachable`.
+    /// The call failed: `crashed`, `down` or `unreachable`.
     Unavailable(&'static str),
-    /// Nothing at all: the request or its reply was dropped.
+    /// No response arrived, because the request or its reply was dropped.
     Silence,
-    /// What its own clock says: `valid`, `expired` or `unknown`.
+    /// The result of a local check: `valid`, `expired`, `unknown`, or `follows` in an election.
     Checked(&'static str),
-    /// The gateway in front of the object did not let it through.
+    /// The gateway has no route to the object.
     NoRoute,
-    /// Whether most lock servers gave it their lock, in time.
+    /// The result of a Redlock attempt.
     Counted {
-        /// What the client concludes.
+        /// Whether a majority of the servers granted the lock in time.
         has_majority: bool,
-        /// From what.
+        /// How many servers granted it.
         tally: Tally,
     },
 }
 
 impl Outcome {
-    /// The word used in scripts.
+    /// The outcome's name in scripts.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Reply(reply) => reply.outcome(),
@@ -138,7 +138,7 @@ impl Outcome {
         }
     }
 
-    /// One line for people.
+    /// A one-line description for display.
     pub fn summary(&self) -> String {
         match self {
             Self::Reply(reply) => reply.summary(),
@@ -152,7 +152,7 @@ impl Outcome {
 }
 
 impl Client {
-    /// A client that has done nothing yet. `boot_ms` is the time now.
+    /// Creates a client. `boot_ms` is the current time.
     pub fn new(name: Label, boot_ms: u64) -> Self {
         Self {
             name,
@@ -164,7 +164,7 @@ impl Client {
             elections: BTreeMap::new(),
             tokens: BTreeMap::new(),
             last_lease: None,
-            asked_at_ms: BTreeMap::new(),
+            requested_at_ms: BTreeMap::new(),
             losses: BTreeMap::new(),
             reads: BTreeMap::new(),
             versions: BTreeMap::new(),
@@ -177,50 +177,51 @@ impl Client {
         }
     }
 
-    /// The version of a key that it read last.
+    /// The version of `key` when the client last read it.
     pub fn version(&self, key: &Label) -> Option<u64> {
         self.versions.get(key).copied()
     }
 
-    /// Its name, by which it is known as a holder.
+    /// The client's name, which it also uses as a lease holder.
     pub fn name(&self) -> &Label {
         &self.name
     }
 
-    /// Its name in the log.
+    /// The client's node ID in the log.
     pub fn node(&self) -> NodeId {
         NodeId::Client(self.name.clone())
     }
 
-    /// Which process of its name it is. A reloaded page goes on with the same one.
+    /// Distinguishes processes that share a name. It stays the same across a page reload.
     pub fn nonce(&self) -> Label {
         Label::try_from(format!("{}-1", self.name)).unwrap_or_else(|_| self.name.clone())
     }
 
-    /// What it believes about a lease.
+    /// The client's view of `lease`, if it believes that it holds it.
     pub fn belief(&self, lease: &Name) -> Option<Belief> {
         self.beliefs.get(lease).copied()
     }
 
-    /// The last token that it was granted, whether or not it still believes in it.
+    /// The last fencing token granted for `lease`, even if that grant has ended.
     pub fn token(&self, lease: &Name) -> Option<FencingToken> {
         self.tokens.get(lease).copied()
     }
 
-    /// The last loss that it has heard of from this object.
+    /// The storage loss count that `object` last reported to this client.
     pub fn loss_of(&self, object: &NodeId) -> Option<u64> {
         self.losses.get(object).map(|(n_losses, _)| *n_losses)
     }
 
-    /// The same, if it has asked for its grant since: then that grant is newer than all that was lost.
-    pub fn heard_of_loss(&self, object: &NodeId, lease: &Name) -> Option<u64> {
-        let (n_losses, heard_ms) = self.losses.get(object)?;
-        let asked_at_ms = self.asked_at_ms.get(lease)?;
-        (asked_at_ms >= heard_ms).then_some(*n_losses)
+    /// Like [`Self::loss_of`], but only if the client requested its grant of `lease` after that
+    /// report. Such a grant is newer than any token that the object lost.
+    pub fn heard_of_loss/*=>known_loss*/(&self, object: &NodeId, lease: &Name) -> Option<u64> {
+        let (n_losses, reported_at_ms) = self.losses.get(object)?;
+        let requested_at_ms = self.requested_at_ms.get(lease)?;
+        (requested_at_ms >= reported_at_ms).then_some(*n_losses)
     }
 
-    /// What a term of a script stands for.
-    pub fn known(&self, term: &Term) -> Option<i64> {
+    /// Evaluates a script term from this client's tokens and reads.
+    pub fn known/*=>term_value*/(&self, term: &Term) -> Option<i64> {
         match term {
             Term::Number(number) => Some(*number),
             Term::Token(_) => {
@@ -231,93 +232,94 @@ impl Client {
         }
     }
 
-    /// What it was given when it sealed a shard.
+    /// The state that the client received when it last sealed a shard.
     pub fn sealed(&self) -> &Sealed {
         &self.sealed
     }
 
-    /// Since when it is paused.
+    /// When the current pause began, or `None` if the client is running.
     pub fn paused_since_ms(&self) -> Option<u64> {
         self.paused_since_ms
     }
 
-    /// Stops. False when it was paused already.
+    /// Pauses the client. Returns `false` if it was already paused.
     pub fn pause(&mut self, now_ms: u64) -> bool {
         if self.paused_since_ms.is_some() {
             return false;
         }
-        self.push(now_ms, None, TraceKind::ClientPaused);
+        self.log_event(now_ms, None, TraceKind::ClientPaused);
         self.paused_since_ms = Some(now_ms);
         true
     }
 
-    /// Goes on, and believes what it believed. False when it was not paused.
+    /// Resumes the client with its state unchanged. Returns `false` if it was not paused.
     pub fn resume(&mut self, now_ms: u64) -> bool {
         let Some(since_ms) = self.paused_since_ms.take() else { return false };
         let paused_ms = now_ms.saturating_sub(since_ms);
-        self.push(now_ms, None, TraceKind::ClientResumed { paused_ms });
+        self.log_event(now_ms, None, TraceKind::ClientResumed { paused_ms });
         true
     }
 
-    /// The time by its own clock.
+    /// Converts true time to the client's wall clock.
     pub fn clock_ms(&self, now_ms: u64) -> u64 {
         now_ms.saturating_add_signed(self.clock_offset_ms)
     }
 
-    /// Its clock is set wrong by so much, or right.
+    /// Skews the client's wall clock by `offset_ms`. Zero removes the skew.
     pub fn set_clock(&mut self, now_ms: u64, offset_ms: i64) {
         self.clock_offset_ms = offset_ms;
-        self.push(now_ms, None, TraceKind::ClockSet { offset_ms });
+        self.log_event(now_ms, None, TraceKind::ClockSet { offset_ms });
     }
 
-    /// It has found out something by itself.
-    pub fn find_out(&mut self, now_ms: u64, text: String, outcome: &str) {
-        self.push(now_ms, None, TraceKind::found_out(text, outcome));
+    /// Logs an outcome that the client determined locally.
+    pub fn find_out/*=>log_local_outcome*/(&mut self, now_ms: u64, text: String, outcome: &str) {
+        self.log_event(now_ms, None, TraceKind::found_out(text, outcome));
     }
 
-    /// Looks at its own clock, or at its stopwatch, and asks nobody.
+    /// Checks locally whether the lease is still valid, by the wall clock or, with `by_stopwatch`,
+    /// by the monotonic clock.
     pub fn check(&mut self, now_ms: u64, lease: &Name, by_stopwatch: bool) -> Outcome {
         let Some(belief) = self.belief(lease) else { return Outcome::Checked("unknown") };
-        let (timepiece, left_ms) = if by_stopwatch {
+        let (clock, left_ms) = if by_stopwatch {
             ("stopwatch", belief.steady_until_ms.saturating_sub(now_ms))
         } else {
             ("own clock", belief.until_ms.saturating_sub(self.clock_ms(now_ms)))
         };
         if left_ms > 0 {
-            // Nobody reads the last digits.
+            // Round the remaining time for display.
             let left = match left_ms.div_ceil(1_000) {
                 seconds if seconds > 120 => format!("{} min", seconds / 60),
                 seconds => format!("{seconds} s"),
             };
             let text =
-                format!("by its {timepiece}, {} holds lease {lease} for another {left}", self.name);
+                format!("by its {clock}, {} holds lease {lease} for another {left}", self.name);
             self.find_out(now_ms, text, "valid");
             return Outcome::Checked("valid");
         }
-        let summary = format!("lease {lease} has expired by its {timepiece}");
-        self.push(now_ms, None, TraceKind::ClientRefrained { summary });
-        self.give_up(now_ms, lease, "deadline");
+        let summary = format!("lease {lease} has expired by its {clock}");
+        self.log_event(now_ms, None, TraceKind::ClientRefrained { summary });
+        self.drop_belief(now_ms, lease, "deadline");
         Outcome::Checked("expired")
     }
 
-    /// What happens to its next message.
+    /// Sets the fault to inject into the next request.
     pub fn set_fault(&mut self, fault: MessageFault) {
         self.next_fault = Some(fault);
     }
 
-    /// Whether something is set to happen to its next message.
+    /// Whether a fault is set for the next request.
     pub fn has_fault(&self) -> bool {
         self.next_fault.is_some()
     }
 
-    /// Sends a request: names it, records it, and packs what has not been told yet.
+    /// Prepares a request: assigns its ID, logs it, and attaches the unreported events.
     pub fn send(&mut self, now_ms: u64, to: NodeId, request: Request) -> Outgoing {
         self.n_messages += 1;
         let message = format!("{}.{}.{}", self.name, self.boot_ms, self.n_messages);
         let message = Label::try_from(message).unwrap_or_else(|_| self.name.clone());
         let fault = self.next_fault.take();
-        self.push(now_ms, Some(&message), request.sent_to(to.clone()));
-        let on_the_way = match fault {
+        self.log_event(now_ms, Some(&message), request.sent_to(to.clone()));
+        let fault_event = match fault {
             Some(MessageFault::DropRequest) => Some(TraceKind::RequestDropped { to: to.clone() }),
             Some(MessageFault::DelayRequest(delay_ms)) => {
                 Some(TraceKind::RequestDelayed { to: to.clone(), delay_ms })
@@ -327,8 +329,8 @@ impl Client {
             }
             Some(MessageFault::DropReply | MessageFault::DelayReply(_)) | None => None,
         };
-        if let Some(kind) = on_the_way {
-            self.push(now_ms, Some(&message), kind);
+        if let Some(kind) = fault_event {
+            self.log_event(now_ms, Some(&message), kind);
         }
         let envelope = Envelope {
             request: Some(message.clone()),
@@ -340,63 +342,62 @@ impl Client {
         Outgoing { message, to, request, envelope, fault, sent_at_ms: now_ms }
     }
 
-    /// Takes what came of a request; what the client makes of it.
+    /// Processes the response to `sent`. `answer` is `None` if the request was dropped.
     pub fn receive(&mut self, now_ms: u64, sent: &Outgoing, answer: Option<Answer>) -> Outcome {
         let from = sent.to.clone();
         let message = Some(&sent.message);
         match answer {
             None => Outcome::Silence,
-            Some(Answer::Unavailable(why)) => {
-                let reason = why.as_str().to_owned();
-                self.push(now_ms, message, TraceKind::ReplyFailed { from, reason });
-                Outcome::Unavailable(why.as_str())
+            Some(Answer::Unavailable(cause)) => {
+                let reason = cause.as_str().to_owned();
+                self.log_event(now_ms, message, TraceKind::ReplyFailed { from, reason });
+                Outcome::Unavailable(cause.as_str())
             }
-            // What was thrown away is known to the network, not to the client: it learns
-            // nothing, not even the time.
+            // The drop is logged, but the client learns nothing, not even the Lamport time.
             Some(Answer::Reply { .. }) if sent.fault == Some(MessageFault::DropReply) => {
-                self.push(now_ms, message, TraceKind::ReplyDropped { from });
+                self.log_event(now_ms, message, TraceKind::ReplyDropped { from });
                 Outcome::Silence
             }
             Some(Answer::Reply { reply, lamport }) => {
                 self.lamport = self.lamport.max(lamport);
                 let (outcome, summary) = (reply.outcome().to_owned(), reply.summary());
                 let kind = TraceKind::ReplyReceived { from, outcome, summary };
-                self.push(now_ms, message, kind);
-                self.learn(now_ms, sent, &reply);
+                self.log_event(now_ms, message, kind);
+                self.apply_reply(now_ms, sent, &reply);
                 Outcome::Reply(reply)
             }
         }
     }
 
-    /// Events that the log has not been told; they stay until [`Client::reported`].
+    /// The events not yet in the lab's log. They remain until [`Client::reported`] is called.
     pub fn unreported(&self) -> &[TraceEvent] {
         &self.unreported
     }
 
-    /// The same to be sent.
+    /// Returns a copy of [`Client::unreported`] to send.
     pub fn to_report(&self) -> Vec<TraceEvent> {
         self.unreported.clone()
     }
 
-    /// The log knows this client's events up to this one.
+    /// Marks this client's events up to and including `local_seq` as logged.
     pub fn reported(&mut self, local_seq: u64) {
         self.unreported.retain(|event| event.local_seq > local_seq);
     }
 
-    fn learn(&mut self, now_ms: u64, sent: &Outgoing, reply: &Reply) {
+    fn apply_reply(&mut self, now_ms: u64, sent: &Outgoing, reply: &Reply) {
         match (reply, &sent.request) {
             (Reply::Lease(reply), _) => {
                 if let NodeId::Object(ObjectKind::Lease, lease) = &sent.to {
-                    self.learn_of_lease(now_ms, lease.clone(), sent.sent_at_ms, reply);
+                    self.apply_lease_reply(now_ms, lease.clone(), sent.sent_at_ms, reply);
                 }
             }
             (Reply::Apiserver(reply), _) => {
                 if let NodeId::Object(_, name) = &sent.to {
-                    self.learn_of_election(now_ms, name, sent.sent_at_ms, reply);
+                    self.apply_election_reply(now_ms, name, sent.sent_at_ms, reply);
                 }
             }
             (Reply::Resource(FenceReply::Value { value, version, .. }), Request::Read(read)) => {
-                self.learn_value(&read.key, *value, *version);
+                self.record_read(&read.key, *value, *version);
             }
             (
                 Reply::Resource(FenceReply::StorageLost { n_losses })
@@ -411,11 +412,11 @@ impl Client {
                     Request::Read(read) => read.lease.as_ref(),
                     _ => None,
                 };
-                // Refused by its own token: a well-behaved client takes that as the end.
+                // A well-behaved client gives up the lease when its current token is fenced.
                 let believed = lease.and_then(|lease| Some((lease, self.belief(lease)?.token)));
                 if let Some((lease, _)) = believed.filter(|(_, token)| token == presented) {
                     let lease = lease.clone();
-                    self.give_up(now_ms, &lease, "lost");
+                    self.drop_belief(now_ms, &lease, "lost");
                 }
             }
             (
@@ -432,7 +433,7 @@ impl Client {
         }
     }
 
-    fn learn_value(&mut self, key: &Label, value: Option<i64>, version: u64) {
+    fn record_read(&mut self, key: &Label, value: Option<i64>, version: u64) {
         self.versions.insert(key.clone(), version);
         match value {
             Some(value) => self.reads.insert(key.clone(), value),
@@ -440,7 +441,7 @@ impl Client {
         };
     }
 
-    fn learn_of_lease(&mut self, now_ms: u64, lease: Name, sent_at_ms: u64, reply: &LeaseReply) {
+    fn apply_lease_reply(&mut self, now_ms: u64, lease: Name, sent_at_ms: u64, reply: &LeaseReply) {
         match reply {
             LeaseReply::Granted { token, ttl_ms, .. } => {
                 let steady_until_ms = sent_at_ms + ttl_ms;
@@ -449,33 +450,33 @@ impl Client {
                 let belief = Belief { kind, token: *token, until_ms, steady_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
                 self.tokens.insert(lease.clone(), *token);
-                self.asked_at_ms.insert(lease.clone(), sent_at_ms);
+                self.requested_at_ms.insert(lease.clone(), sent_at_ms);
                 self.last_lease = Some(lease.clone());
                 let lease = NodeId::Object(kind, lease);
                 let kind = TraceKind::BeliefGained { lease, token: *token, until_ms };
-                self.push(now_ms, None, kind);
+                self.log_event(now_ms, None, kind);
             }
             LeaseReply::Lost { .. } | LeaseReply::NotHolder { .. } => {
-                self.give_up(now_ms, &lease, "lost");
+                self.drop_belief(now_ms, &lease, "lost");
             }
-            // Somebody else has it. Its own name says nothing: by the repaired rules whoever
-            // holds the lease and asks again is refused as well.
+            // Another client holds the lease. A rejection that names this client does not mean the
+            // lease is lost: the repaired rules also reject an acquire by the current holder.
             LeaseReply::Refused { holder, .. } if *holder != self.name => {
-                self.give_up(now_ms, &lease, "lost");
+                self.drop_belief(now_ms, &lease, "lost");
             }
-            LeaseReply::Released => self.give_up(now_ms, &lease, "released"),
+            LeaseReply::Released => self.drop_belief(now_ms, &lease, "released"),
             _ => {}
         }
     }
 
-    fn give_up(&mut self, now_ms: u64, lease: &Name, reason: &str) {
+    fn drop_belief(&mut self, now_ms: u64, lease: &Name, reason: &str) {
         let Some(belief) = self.beliefs.remove(lease) else { return };
         let lease = NodeId::Object(belief.kind, lease.clone());
         let reason = reason.to_owned();
-        self.push(now_ms, None, TraceKind::BeliefLost { lease, token: belief.token, reason });
+        self.log_event(now_ms, None, TraceKind::BeliefLost { lease, token: belief.token, reason });
     }
 
-    fn push(&mut self, now_ms: u64, request: Option<&MessageId>, kind: TraceKind) {
+    fn log_event(&mut self, now_ms: u64, request: Option<&MessageId>, kind: TraceKind) {
         self.lamport += 1;
         self.local_seq += 1;
         self.unreported.push(TraceEvent {

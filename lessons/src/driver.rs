@@ -1,11 +1,10 @@
-//! What the runner needs of the world: time, and a way to reach the objects.
+//! The runner's interface to a clock and to a lab's objects.
 //!
-//! Three drivers exist: the simulator ([`crate::sim_driver`]), the page (fetch), and the
-//! smoke test (blocking HTTP on threads). A script cannot tell them apart.
+//! There are three drivers: the simulator ([`crate::sim_driver`]), the browser (`fetch`), and the
+//! smoke test (blocking HTTP on threads). A script behaves the same on all of them.
 //!
-//! Invariant: a driver changes nothing. It carries requests, replies and events as they
-//! are; faults on messages are the client's ([`crate::client`]), faults on objects are
-//! the objects' own.
+//! Invariant: a driver passes requests, replies and events through unchanged. Message faults are
+//! injected by the client ([`crate::client`]), and object faults by the objects themselves.
 
 use core::fmt;
 
@@ -18,16 +17,16 @@ use protocol::trace::TraceEvent;
 
 pub use protocol::sim::Answer;
 
-/// A way to reach one lab. All futures run on one thread; none needs to be `Send`.
+/// A connection to one lab. All futures run on one thread, so none needs to be `Send`.
 #[allow(async_fn_in_trait, reason = "every user awaits on the thread that made the future")]
 pub trait Driver {
-    /// The time in ms since 1970. It never runs backwards.
+    /// Unix time in milliseconds. It never decreases.
     fn now_ms(&self) -> u64;
 
-    /// Waits: in real time, or until the simulated clock gets there.
+    /// Sleeps for `ms` of real or simulated time.
     async fn sleep(&self, ms: u64);
 
-    /// Sends a request and waits for its answer.
+    /// Sends a request and waits for its response.
     async fn send(
         &self,
         to: &NodeId,
@@ -35,7 +34,7 @@ pub trait Driver {
         request: &Request,
     ) -> Result<Answer, DriverError>;
 
-    /// Does to an object what a person may do to it.
+    /// Sends a control request, such as a crash or a fault injection, to an object.
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError>;
 
     /// Changes the rules of an object.
@@ -43,27 +42,27 @@ pub trait Driver {
         self.control(to, &Control::Rules(update)).await.map(drop)
     }
 
-    /// Reports events of clients, and notes. Reporting an event twice does no harm.
+    /// Appends client events and notes to the log. This is idempotent.
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError>;
 
-    /// The lab's log from `seq + 1` on, complete.
+    /// Returns all of the lab's events after `seq`.
     async fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>, DriverError>;
 
-    /// Waits until the log goes on after `seq`, for so many ms at most. `false`, and at once: this
-    /// driver is not told what happens, so that the log has to be asked for again after a while.
+    /// Waits up to `within_ms` for events after `seq`. Returns `false` immediately if the driver
+    /// has no event stream, in which case the caller must poll the log.
     async fn news_after(&self, _seq: u64, _within_ms: u64) -> bool {
         false
     }
 
-    /// Called when every future of the runner waits. `true`: something may have changed,
-    /// ask again. The simulator moves its clock here, a blocking driver sleeps for a
-    /// moment; a driver whose futures wake the task leaves it at `false`.
+    /// Called when all of the runner's futures are pending. Returns `true` if they should be polled
+    /// again. The simulator advances its clock here, and a blocking driver sleeps briefly. A driver
+    /// whose futures wake the task keeps the default.
     fn idle(&self) -> bool {
         false
     }
 }
 
-/// The lab could not be reached, or did not understand. Not an outcome of the protocol.
+/// A transport failure or a request that the lab could not process. Never a protocol outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DriverError(pub String);
 

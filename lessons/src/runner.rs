@@ -1,4 +1,4 @@
-//! Plays a script through a driver: step by step for a reader, to the end for a test.
+//! Executes a script through a driver, one step at a time or to the end.
 //!
 //! ```
 //! use std::rc::Rc;
@@ -13,11 +13,11 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! Invariant: what happens is the objects' doing. The runner sends, waits and compares; an
-//! expectation that is not met is reported, and the run goes on.
+//! Invariant: all outcomes come from the objects. The runner only sends requests, waits and checks
+//! assertions. A failed assertion is reported and does not stop the run.
 //!
-//! Each step is noted in the log before its first command, so that a page
-//! that was reloaded knows how far it got ([`Runner::restore`]).
+//! The start of each step is logged before its first command, so a run can resume after a page
+//! reload ([`Runner::restore`]).
 
 pub mod recording;
 mod checks;
@@ -53,49 +53,51 @@ pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
 
 use delivery::Waiting;
-use flight::Flight;
-use recording::Kept;
-use request::Desk;
-use ttl_scaling::Pace;
+use flight::InFlightRequest;
+use recording::RecordingPosition;
+use request::RequestContext;
+use ttl_scaling::TtlScaler;
 
-/// How long after its expiry a lease is taken to be over, in ms: the alarm may ring late.
+/// Extra time to wait after a lease's expiry, because its alarm may fire late.
 const EXPIRY_MARGIN_MS: u64 = 60;
-/// How often a queued client asks again, in ms.
+/// The polling interval of a client that is queued for a lease.
 const POLL_MS: u64 = 150;
 
-/// A script in the middle of its run.
+/// A running script and the state of its clients.
 pub struct Runner<D> {
     script: Script,
     variant: String,
     driver: Rc<D>,
     clients: BTreeMap<Label, Client>,
-    flights: Vec<Flight>,
-    n_flights: u64,
+    in_flight: Vec<InFlightRequest>,
+    /// The number of requests sent so far, which is also the ID of the latest one.
+    n_sent: u64,
+    /// When each lease or lock expires, by the driver's clock.
     expiries_ms: BTreeMap<Name, u64>,
-    pace: Pace,
+    scaler: TtlScaler,
     log: Vec<TraceEvent>,
     lab_seq: u64,
-    /// Remarks that the log may not know yet. They go with whatever is sent first.
-    remarks: Vec<TraceEvent>,
+    /// The runner's own events that may not be logged yet. They piggyback on the next request.
+    lab_events: Vec<TraceEvent>,
     next_step: usize,
-    set_up: bool,
-    /// The command under way is a person's, not the script's.
-    is_by_hand: bool,
-    /// Where what is done by hand is written down; nothing where it is not.
-    kept: Option<Kept>,
-    /// Letters that a person has dealt with, and how, which the script may still ask for.
-    by_hand: Vec<(OutboxAction, Waiting)>,
+    is_set_up: bool,
+    /// Whether the current command came from the user and not from the script.
+    is_manual: bool,
+    /// `Some` while manual commands are being recorded into the script.
+    recording: Option<RecordingPosition>,
+    /// What the user did to held messages that the script may still refer to.
+    manual_actions: Vec<(OutboxAction, Waiting)>,
 }
 
 impl<D: Driver + 'static> Runner<D> {
-    /// A run in a fresh lab, in the script's first variant.
+    /// Creates a runner for the script's default variant in a new lab.
     pub fn new(script: Script, driver: Rc<D>) -> Self {
         let variant = script.default_variant().to_owned();
         Self::with_variant(script, &variant, driver)
     }
 
-    /// A run in a fresh lab, in this variant. The lab's objects begin with the variant's rules
-    /// ([`Script::preset`]).
+    /// Creates a runner for `variant` in a new lab. The lab's objects must start with the variant's
+    /// preset ([`Script::preset`]).
     pub fn with_variant(script: Script, variant: &str, driver: Rc<D>) -> Self {
         let now_ms = driver.now_ms();
         let clients = script.cast.clients.iter();
@@ -103,27 +105,27 @@ impl<D: Driver + 'static> Runner<D> {
         Self {
             variant: variant.to_owned(),
             clients: clients.collect(),
-            flights: Vec::new(),
-            n_flights: 0,
+            in_flight: Vec::new(),
+            n_sent: 0,
             expiries_ms: BTreeMap::new(),
-            pace: Pace::default(),
+            scaler: TtlScaler::default(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,
-            remarks: Vec::new(),
+            lab_events: Vec::new(),
             next_step: 0,
-            set_up: false,
-            is_by_hand: false,
-            kept: None,
-            by_hand: Vec::new(),
+            is_set_up: false,
+            is_manual: false,
+            recording: None,
+            manual_actions: Vec::new(),
             script,
             driver,
         }
     }
 
-    /// A run that goes on where the log ends. The variant is the one in the log.
+    /// Resumes a run from the end of `log`, in the variant that the log records.
     pub fn restore(script: Script, driver: Rc<D>, log: &[TraceEvent]) -> Self {
-        let remarks = || log.iter().rev().filter_map(|event| event.kind.remark());
-        let chosen = remarks().find_map(|remark| match remark {
+        let remarks_newest_first = || log.iter().rev().filter_map(|event| event.kind.remark());
+        let chosen = remarks_newest_first().find_map(|remark| match remark {
             Remark::Variant(id) => Some(id),
             _ => None,
         });
@@ -141,25 +143,26 @@ impl<D: Driver + 'static> Runner<D> {
                 }
                 TraceKind::BeliefGained { lease: NodeId::Object(_, lease), until_ms, .. } => {
                     let offset_ms = offsets_ms.get(&event.node).copied().unwrap_or(0);
-                    // The client counts from sending, the authority from a little later.
+                    // The client counts the TTL from its send time. The authority starts later.
                     let until_ms = until_ms.saturating_add_signed(-offset_ms) + 250;
                     runner.expiries_ms.insert(lease.clone(), until_ms);
                 }
                 TraceKind::MajorityGained { until_ms, .. } => {
-                    runner.note_locks(until_ms + 250);
+                    runner.set_lock_expiry(until_ms + 250);
                 }
                 _ => {}
             }
         }
-        // A lab of an earlier release may have done steps that the script has no more.
+        // A log from an earlier release may contain steps that the script no longer has.
         let position = |id: &str| runner.script.steps.iter().position(|step| step.id == id);
         let last = log.iter().rev().filter_map(|event| event.kind.step()).find_map(position);
         runner.next_step = last.map_or(0, |index| index + 1);
-        // It may have been left in the middle of its beginning: who is opened already says so.
+        // Setup may have been interrupted, so rerun it if it sends requests and no step has begun.
+        // That is safe: an account that is already open just reports it.
         let is_act = |line: &Line| matches!(line.command, Command::Act { .. });
-        let may_lack = last.is_none() && runner.script.setup.iter().any(is_act);
-        runner.set_up = chosen.is_some() && !may_lack;
-        runner.pace = Pace::restore(log);
+        let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_act);
+        runner.is_set_up = chosen.is_some() && !may_be_incomplete;
+        runner.scaler = TtlScaler::restore(log);
         runner.log = log.to_vec();
         runner
     }
@@ -169,62 +172,62 @@ impl<D: Driver + 'static> Runner<D> {
         &self.script
     }
 
-    /// The variant that is played; empty when the script has none.
+    /// The ID of the running variant, or an empty string if the script has no variants.
     pub fn variant(&self) -> &str {
         &self.variant
     }
 
-    /// The clients, by name.
+    /// The clients, ordered by name.
     pub fn clients(&self) -> impl Iterator<Item = &Client> {
         self.clients.values()
     }
 
-    /// The step that comes next; `None` at the end.
+    /// The next step, or `None` at the end of the script.
     pub fn next_step(&self) -> Option<&Step> {
         let rest = self.script.steps.get(self.next_step..)?;
         rest.iter().find(|step| step.only.includes(&self.variant))
     }
 
-    /// Plays the next step; `None` at the end.
+    /// Runs the next step. Returns `None` at the end of the script.
     pub async fn run_step(&mut self) -> Result<Option<StepReport>, RunError> {
-        if !self.set_up {
+        if !self.is_set_up {
             self.set_up().await?;
         }
         let Some(step) = self.next_step().cloned() else { return Ok(None) };
-        self.remark(TraceKind::step_begun(&step.id));
-        let index = self.script.steps.iter().position(|one| one.id == step.id);
-        let (this_step, n_flights) = (self.next_step, self.n_flights);
+        self.queue_lab_event(TraceKind::step_begun(&step.id));
+        let index = self.script.steps.iter().position(|candidate| candidate.id == step.id);
+        let (this_step, n_sent) = (self.next_step, self.n_sent);
         self.next_step = index.map_or(self.script.steps.len(), |index| index + 1);
         let performed = self.perform_all(&step.lines).await;
-        if performed.is_err() && !self.has_begun(&step.id, n_flights).await {
-            self.remarks.clear();
+        if performed.is_err() && !self.has_begun(&step.id, n_sent).await {
+            self.lab_events.clear();
             self.next_step = this_step;
         }
         let commands = performed?;
         let mut report = StepReport { step: step.id.clone(), commands, answer: None };
-        if let Some(asked) = step.prediction(&self.variant) {
+        if let Some(predict) = step.prediction(&self.variant) {
             self.read_log().await.map_err(|problem| RunError {
                 line: step.number,
                 command: step.id.clone(),
                 problem,
             })?;
-            report.answer = answer(asked, self.log.iter().rev());
+            report.answer = answer(predict, self.log.iter().rev());
         }
         Ok(Some(report))
     }
 
-    /// A step whose beginning the lab does not know has not begun, and is still the next. If nobody
-    /// can tell, it has: what was asked for may have been done.
-    async fn has_begun(&mut self, step: &str, n_flights: u64) -> bool {
-        if self.remarks.is_empty() {
+    /// Whether a failed step reached the lab. If not, it remains the next step. If the log is
+    /// unavailable, a step that sent a request counts as begun, since it may have taken effect.
+    async fn has_begun(&mut self, step: &str, n_sent: u64) -> bool {
+        if self.lab_events.is_empty() {
             return true;
         }
-        self.n_flights != n_flights
+        self.n_sent != n_sent
             && (self.read_log().await.is_err()
                 || self.log.iter().any(|event| event.kind.step() == Some(step)))
     }
 
-    /// Plays all steps that are left.
+    /// Runs all remaining steps.
     pub async fn run_to_end(&mut self) -> Result<Vec<StepReport>, RunError> {
         let mut reports = Vec::new();
         while let Some(report) = self.run_step().await? {
@@ -233,15 +236,16 @@ impl<D: Driver + 'static> Runner<D> {
         Ok(reports)
     }
 
-    /// Waits until a client that has asked hears something, and tells the log. For the time between
-    /// steps, in which nothing else would take notice of a reply. It may be dropped at any moment:
-    /// what the log has not been told then is told with whatever comes next.
+    /// Waits for an in-flight request to complete, then flushes client events to the log. Call it
+    /// between steps, when nothing else polls for responses.
+    ///
+    /// This method is cancel safe: unreported events are sent with the next request or flush.
     pub async fn listen(&mut self) -> Result<(), DriverError> {
-        let n_landed = self.n_landed();
+        let n_completed = self.n_completed();
         poll_fn(|context| {
             loop {
-                self.poll_flights(context);
-                if self.n_landed() > n_landed {
+                self.poll_in_flight(context);
+                if self.n_completed() > n_completed {
                     return Poll::Ready(());
                 }
                 if !self.driver.idle() {
@@ -253,47 +257,47 @@ impl<D: Driver + 'static> Runner<D> {
         self.flush(None).await
     }
 
-    fn n_landed(&self) -> usize {
-        self.flights.iter().filter(|flight| flight.landed.is_some()).count()
+    fn n_completed(&self) -> usize {
+        self.in_flight.iter().filter(|pending| pending.outcome.is_some()).count()
     }
 
-    /// Does one command that is not in the script: the sandbox, and "break it".
+    /// Runs a manual command, such as one from the sandbox or the "Break it" controls.
     pub async fn perform(&mut self, command: Command) -> Result<CommandReport, RunError> {
-        if !self.set_up {
+        if !self.is_set_up {
             self.set_up().await?;
         }
-        match self.kept {
-            // It only sets the lab up.
-            Some(kept) if command != Command::Wait(0) => self.perform_and_keep(command, kept).await,
-            _ => self.perform_once(command).await,
+        match self.recording {
+            // `wait 0ms` only triggers setup, so it is not recorded.
+            Some(position) if command != Command::Wait(0) => self.perform_and_record(command, position).await,
+            _ => self.perform_manual(command).await,
         }
     }
 
-    async fn perform_once(&mut self, command: Command) -> Result<CommandReport, RunError> {
+    async fn perform_manual(&mut self, command: Command) -> Result<CommandReport, RunError> {
         let line = Line { number: 0, only: Default::default(), command, replies: Vec::new() };
-        self.is_by_hand = true;
+        self.is_manual = true;
         let report = self.perform_line(&line).await;
-        self.is_by_hand = false;
+        self.is_manual = false;
         let report = report?;
         self.flush(None).await.map_err(|error| RunError::at(&line, error.0))?;
         Ok(report)
     }
 
-    /// Notes the variant and does what comes before the first step.
+    /// Logs the variant and runs the commands before the first step.
     async fn set_up(&mut self) -> Result<(), RunError> {
-        self.remark(TraceKind::variant_chosen(&self.variant));
+        self.queue_lab_event(TraceKind::variant_chosen(&self.variant));
         let mut setup = self.script.setup.clone();
-        // To set what is so already would cost two requests and two rows for each object.
-        let given = ObjectAct::Rules(self.script.preset(&self.variant).into());
-        setup.retain(|line| !matches!(&line.command, Command::Object(_, act) if *act == given));
-        let (began_ms, n_trips) = (self.driver.now_ms(), setup.len() as u64 + 1);
+        // Skip rules that equal the preset: each would cost two requests and two rows per object.
+        let preset_rules = ObjectAct::Rules(self.script.preset(&self.variant).into());
+        setup.retain(|line| !matches!(&line.command, Command::Object(_, act) if *act == preset_rules));
+        let (began_ms, n_round_trips) = (self.driver.now_ms(), setup.len() as u64 + 1);
         let performed = self.perform_all(&setup).await;
         if performed.is_err() {
-            self.remarks.clear();
+            self.lab_events.clear();
         }
         performed?;
-        self.pace.note(self.driver.now_ms().saturating_sub(began_ms) / n_trips);
-        self.set_up = true;
+        self.scaler.record_rtt(self.driver.now_ms().saturating_sub(began_ms) / n_round_trips);
+        self.is_set_up = true;
         Ok(())
     }
 
@@ -311,12 +315,12 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     async fn perform_line(&mut self, line: &Line) -> Result<CommandReport, RunError> {
-        let done = self.perform_command(&line.command).await;
-        let (outcome, control, mut checks) = done.map_err(|problem| RunError::at(line, problem))?;
+        let result = self.perform_command(&line.command).await;
+        let (outcome, control, mut checks) = result.map_err(|problem| RunError::at(line, problem))?;
         for check in &mut checks {
             check.line = line.number;
         }
-        for expected in line.replies.iter().filter(|one| one.only.includes(&self.variant)) {
+        for expected in line.replies.iter().filter(|reply| reply.only.includes(&self.variant)) {
             let number = |value: &_| self.number(value);
             checks.push(checks::check_reply(expected, outcome.as_ref(), number));
         }
@@ -324,9 +328,9 @@ impl<D: Driver + 'static> Runner<D> {
         Ok(CommandReport { line: line.number, command, outcome, control, checks })
     }
 
-    async fn perform_command(&mut self, command: &Command) -> Result<Performed, String> {
-        // What a client does by itself is told with what follows it.
-        let is_silent = matches!(
+    async fn perform_command(&mut self, command: &Command) -> Result<CommandResult, String> {
+        // Client commands need no flush here: their events are reported with a later command.
+        let is_client_command = matches!(
             command,
             Command::Act { .. }
                 | Command::Pause(_)
@@ -334,12 +338,12 @@ impl<D: Driver + 'static> Runner<D> {
                 | Command::SetClock(..)
                 | Command::Message(..)
         );
-        if !is_silent {
+        if !is_client_command {
             self.flush(None).await?;
         }
         match command {
             Command::Act { client, act, start } => {
-                let outcome = self.act(client, act, *start).await?;
+                let outcome = self.run_client_command(client, act, *start).await?;
                 return Ok((outcome, None, Vec::new()));
             }
             Command::Finish(client) => {
@@ -347,8 +351,8 @@ impl<D: Driver + 'static> Runner<D> {
                 return Ok((Some(outcome), None, Vec::new()));
             }
             Command::Object(object, ObjectAct::Waiting { action, message, to, nth }) => {
-                let which = (message.as_str(), to.as_ref(), *nth);
-                let reply = self.act_on_waiting(object, *action, which).await?;
+                let selector = (message.as_str(), to.as_ref(), *nth);
+                let reply = self.act_on_held(object, *action, selector).await?;
                 return Ok((None, Some(reply), Vec::new()));
             }
             Command::Delivery(mode) => {
@@ -360,9 +364,9 @@ impl<D: Driver + 'static> Runner<D> {
                 return Ok((None, None, vec![check]));
             }
             Command::Object(object, act) => {
-                let control = objects::control_of(act)?;
+                let control = objects::to_control(act)?;
                 let driver = Rc::clone(&self.driver);
-                let reply = self.meanwhile(driver.control(object, &control)).await?;
+                let reply = self.while_polling(driver.control(object, &control)).await?;
                 return Ok((None, Some(reply), Vec::new()));
             }
             Command::Expect(expectation) => {
@@ -390,14 +394,14 @@ impl<D: Driver + 'static> Runner<D> {
                 self.sleep(until_ms.saturating_sub(self.driver.now_ms())).await;
             }
             Command::Note(text) => {
-                self.remark(TraceKind::noted(text.clone()));
+                self.queue_lab_event(TraceKind::noted(text.clone()));
                 self.flush(None).await?;
             }
         }
         Ok((None, None, Vec::new()))
     }
 
-    async fn act(
+    async fn run_client_command(
         &mut self,
         client: &Label,
         act: &Act,
@@ -413,9 +417,9 @@ impl<D: Driver + 'static> Runner<D> {
         }
         if let Act::Through { gateway, act } = act {
             if !self.has_route(client, gateway).await? {
-                return Ok(Some(self.turn_back(client, gateway)?));
+                return Ok(Some(self.log_no_route(client, gateway)?));
             }
-            return Box::pin(self.act(client, act, start)).await;
+            return Box::pin(self.run_client_command(client, act, start)).await;
         }
         if let Act::Redlock { ttl_ms } = act {
             return self.redlock(client, *ttl_ms).await.map(Some);
@@ -428,22 +432,22 @@ impl<D: Driver + 'static> Runner<D> {
             return Ok(None);
         }
         let sent_at_ms = self.driver.now_ms();
-        let mut outcome = self.landing(id).await?;
+        let mut outcome = self.await_response(id).await?;
         if !matches!(act, Act::Run { .. }) {
-            self.pace.note(self.driver.now_ms().saturating_sub(sent_at_ms));
+            self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         }
         let polls = matches!(act, Act::Acquire { poll: true, .. });
         while polls && outcome.word() == "queued" {
             self.sleep(POLL_MS).await;
             let id = self.send(client, act)?;
-            outcome = self.landing(id).await?;
+            outcome = self.await_response(id).await?;
         }
         Ok(Some(outcome))
     }
 
     fn send(&mut self, client: &Label, act: &Act) -> Result<u64, String> {
-        let desk = self.desk(client)?;
-        let (to, request) = desk.request(act)?.ok_or("this command is not a request")?;
+        let context = self.request_context(client)?;
+        let (to, request) = context.request(act)?.ok_or("this command is not a request")?;
         self.send_request(client, to, request)
     }
 
@@ -455,23 +459,23 @@ impl<D: Driver + 'static> Runner<D> {
     ) -> Result<u64, String> {
         let now_ms = self.driver.now_ms();
         let mut sent = self.client_mut(client)?.send(now_ms, to, request);
-        sent.envelope.events.splice(0..0, self.remarks.iter().cloned());
-        self.n_flights += 1;
-        let flight = Flight::new(self.n_flights, client.clone(), sent, &self.driver);
-        self.flights.push(flight);
-        Ok(self.n_flights)
+        sent.envelope.events.splice(0..0, self.lab_events.iter().cloned());
+        self.n_sent += 1;
+        let pending = InFlightRequest::new(self.n_sent, client.clone(), sent, &self.driver);
+        self.in_flight.push(pending);
+        Ok(self.n_sent)
     }
 
     async fn finish(&mut self, client: &Label) -> Result<Outcome, String> {
         if self.client_mut(client)?.paused_since_ms().is_some() {
             return Err(format!("{client} is paused and cannot read a response: resume it first"));
         }
-        let oldest = self.flights.iter().find(|flight| flight.client == *client);
-        let id = oldest.map(|flight| flight.id);
+        let oldest = self.in_flight.iter().find(|pending| pending.client == *client);
+        let id = oldest.map(|pending| pending.id);
         let id = id.ok_or_else(|| {
             format!("{client} has no request in progress: first use start {client} write …")
         })?;
-        self.landing(id).await
+        self.await_response(id).await
     }
 
     fn resume(&mut self, client: &Label) -> Result<(), String> {
@@ -480,30 +484,30 @@ impl<D: Driver + 'static> Runner<D> {
         if !resumed.resume(now_ms) {
             return Err(format!("{client} is not paused: pause it first"));
         }
-        for flight in self.flights.iter_mut().filter(|flight| flight.client == *client) {
+        for pending in self.in_flight.iter_mut().filter(|pending| pending.client == *client) {
             if let (Some(answer), Some(client)) =
-                (flight.held.take(), self.clients.get_mut(&flight.client))
+                (pending.buffered.take(), self.clients.get_mut(&pending.client))
             {
-                flight.landed = Some(Ok(client.receive(now_ms, &flight.sent, answer)));
+                pending.outcome = Some(Ok(client.receive(now_ms, &pending.sent, answer)));
             }
         }
         Ok(())
     }
 
-    fn desk(&self, client: &Label) -> Result<Desk<'_>, String> {
+    fn request_context(&self, client: &Label) -> Result<RequestContext<'_>, String> {
         let client = self.clients.get(client).ok_or_else(|| format!("{client} is not a client"))?;
-        Ok(Desk {
-            cast: &self.script.cast,
+        Ok(RequestContext {
+            declarations: &self.script.cast,
             clients: &self.clients,
             client,
-            pace: &self.pace,
+            scaler: &self.scaler,
             now_ms: self.driver.now_ms(),
         })
     }
 
     fn number(&self, value: &crate::script::Value) -> Result<i64, String> {
         let client = self.clients.keys().next().ok_or("the script has no clients")?;
-        self.desk(client)?.number(value)
+        self.request_context(client)?.number(value)
     }
 
     fn client_mut(&mut self, name: &Label) -> Result<&mut Client, String> {
@@ -512,18 +516,18 @@ impl<D: Driver + 'static> Runner<D> {
 
     async fn sleep(&mut self, ms: u64) {
         let driver = Rc::clone(&self.driver);
-        self.meanwhile(driver.sleep(ms)).await;
+        self.while_polling(driver.sleep(ms)).await;
     }
 
-    /// Waits for the future, and lets what is in flight land meanwhile.
-    async fn meanwhile<T>(&mut self, future: impl Future<Output = T>) -> T {
+    /// Awaits `future` while also polling the in-flight requests.
+    async fn while_polling<T>(&mut self, future: impl Future<Output = T>) -> T {
         let mut future = pin!(future);
         poll_fn(|context| {
             loop {
-                if let Poll::Ready(done) = future.as_mut().poll(context) {
-                    return Poll::Ready(done);
+                if let Poll::Ready(result) = future.as_mut().poll(context) {
+                    return Poll::Ready(result);
                 }
-                self.poll_flights(context);
+                self.poll_in_flight(context);
                 if !self.driver.idle() {
                     return Poll::Pending;
                 }
@@ -532,17 +536,17 @@ impl<D: Driver + 'static> Runner<D> {
         .await
     }
 
-    /// Waits until this flight has landed.
-    async fn landing(&mut self, id: u64) -> Result<Outcome, String> {
+    /// Waits for the in-flight request `id` to complete, and removes it.
+    async fn await_response(&mut self, id: u64) -> Result<Outcome, String> {
         poll_fn(|context| {
             loop {
-                self.poll_flights(context);
-                let index = self.flights.iter().position(|flight| flight.id == id);
+                self.poll_in_flight(context);
+                let index = self.in_flight.iter().position(|pending| pending.id == id);
                 let Some(index) = index else {
                     return Poll::Ready(Err("this request is no longer in progress".to_owned()));
                 };
-                if let Some(outcome) = self.flights[index].landed.take() {
-                    self.flights.remove(index);
+                if let Some(outcome) = self.in_flight[index].outcome.take() {
+                    self.in_flight.remove(index);
                     return Poll::Ready(outcome.map_err(|error| error.0));
                 }
                 if !self.driver.idle() {
@@ -553,34 +557,35 @@ impl<D: Driver + 'static> Runner<D> {
         .await
     }
 
-    fn poll_flights(&mut self, context: &mut Context<'_>) {
-        for flight in &mut self.flights {
-            let Some(answer) = flight.poll(context) else { continue };
-            let Some(client) = self.clients.get_mut(&flight.client) else { continue };
+    fn poll_in_flight(&mut self, context: &mut Context<'_>) {
+        for pending in &mut self.in_flight {
+            let Some(answer) = pending.poll(context) else { continue };
+            let Some(client) = self.clients.get_mut(&pending.client) else { continue };
             let answer = match answer {
                 Ok(answer) => answer,
                 Err(error) => {
-                    flight.landed = Some(Err(error));
+                    pending.outcome = Some(Err(error));
                     continue;
                 }
             };
             let now_ms = self.driver.now_ms();
             if let Some(Answer::Reply { reply, .. }) = &answer {
-                client.reported(flight.told());
-                self.remarks.retain(|remark| !flight.sent.envelope.events.contains(remark));
+                client.reported(pending.last_event_seq());
+                self.lab_events.retain(|event| !pending.sent.envelope.events.contains(event));
                 if let Reply::Lease(LeaseReply::Granted { ttl_ms, .. }) = reply
-                    && let NodeId::Object(_, lease) = &flight.sent.to
+                    && let NodeId::Object(_, lease) = &pending.sent.to
                 {
                     self.expiries_ms.insert(lease.clone(), now_ms + ttl_ms);
                 }
             }
             if client.paused_since_ms().is_some() {
-                flight.held = Some(answer);
+                pending.buffered = Some(answer);
             } else {
-                flight.landed = Some(Ok(client.receive(now_ms, &flight.sent, answer)));
+                pending.outcome = Some(Ok(client.receive(now_ms, &pending.sent, answer)));
             }
         }
     }
 }
 
-type Performed = (Option<Outcome>, Option<ControlReply>, Vec<Check>);
+/// A command's client outcome, control reply and assertion results.
+type CommandResult = (Option<Outcome>, Option<ControlReply>, Vec<Check>);

@@ -1,9 +1,9 @@
-//! The driver of the simulator: a whole lab in memory, with its own time.
+//! The simulator's driver: an in-memory lab with a virtual clock.
 //!
-//! The page uses it when there is no server, and says SIMULATED; the golden tests use it
-//! always. Messages take a fixed time each way, so that a diagram by time is readable.
+//! The golden tests always use it. The front end uses it, labeled as simulated, when there is no
+//! server. Messages have a fixed one-way latency by default, which keeps the timeline readable.
 //!
-//! Invariant: the same script gives the same log, to the last byte.
+//! Invariant: runs are deterministic. The same script produces a byte-identical log.
 
 use std::cell::{Ref, RefCell};
 use std::collections::BTreeSet;
@@ -22,27 +22,27 @@ use protocol::trace::TraceEvent;
 
 use crate::driver::{Answer, Driver, DriverError};
 
-/// How long a message takes one way, in ms, unless told otherwise.
+/// The default one-way message latency.
 pub const LATENCY_MS: u64 = 12;
 
-/// A lab in memory.
+/// A [`Driver`] for an in-memory lab.
 pub struct SimDriver {
     world: RefCell<World>,
-    wakes_ms: RefCell<BTreeSet<u64>>,
+    wakeups_ms: RefCell<BTreeSet<u64>>,
     latency_ms: Rc<dyn Fn() -> u64>,
 }
 
 impl SimDriver {
-    /// An empty lab at this time; new objects start with the preset's rules.
+    /// Creates an empty lab whose clock starts at `start_ms`. New objects use the preset's rules.
     pub fn new(start_ms: u64, preset: Preset) -> Self {
         Self {
             world: RefCell::new(World::new(start_ms, preset)),
-            wakes_ms: RefCell::default(),
+            wakeups_ms: RefCell::default(),
             latency_ms: Rc::new(|| LATENCY_MS),
         }
     }
 
-    /// The same with messages that take this long one way, in ms.
+    /// Sets the one-way latency between clients and objects.
     pub fn with_latency_ms(mut self, latency_ms: u64) -> Self {
         self.latency_ms = Rc::new(move || latency_ms);
         self
@@ -56,7 +56,7 @@ impl SimDriver {
         self
     }
 
-    /// The lab itself, for tables and records. Do not hold it across an `await`.
+    /// The simulated lab, for inspecting tables and records. Do not hold it across an `await`.
     pub fn world(&self) -> Ref<'_, World> {
         self.world.borrow()
     }
@@ -69,7 +69,7 @@ impl Driver for SimDriver {
 
     async fn sleep(&self, ms: u64) {
         let until_ms = self.now_ms() + ms;
-        self.wakes_ms.borrow_mut().insert(until_ms);
+        self.wakeups_ms.borrow_mut().insert(until_ms);
         poll_fn(|_| if self.now_ms() < until_ms { Poll::Pending } else { Poll::Ready(()) }).await;
     }
 
@@ -89,8 +89,8 @@ impl Driver for SimDriver {
     }
 
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
-        let done = self.world.borrow_mut().control(to, control.clone());
-        done.map_err(|refused| DriverError(refused.0))
+        let result = self.world.borrow_mut().control(to, control.clone());
+        result.map_err(|error| DriverError(error.0))
     }
 
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {
@@ -103,24 +103,24 @@ impl Driver for SimDriver {
         Ok(world.log().iter().filter(|event| event.seq > seq).cloned().collect())
     }
 
-    /// Moves the clock to the next moment at which anything can happen.
+    /// Advances the clock to the next wakeup or scheduled event.
     fn idle(&self) -> bool {
         let mut world = self.world.borrow_mut();
-        let mut wakes_ms = self.wakes_ms.borrow_mut();
-        *wakes_ms = wakes_ms.split_off(&(world.now_ms() + 1));
+        let mut wakeups_ms = self.wakeups_ms.borrow_mut();
+        *wakeups_ms = wakeups_ms.split_off(&(world.now_ms() + 1));
         let next_ms =
-            [wakes_ms.first().copied(), world.next_event_ms()].into_iter().flatten().min();
+            [wakeups_ms.first().copied(), world.next_event_ms()].into_iter().flatten().min();
         let Some(next_ms) = next_ms else { return false };
         world.advance_to(next_ms);
         true
     }
 }
 
-/// Runs a future that a runner drives to its end. In the simulator nothing ever waits for
-/// the outside, so one poll is enough.
+/// Runs one of the runner's futures to completion. The simulator does no I/O and advances its own
+/// clock, so a single poll is enough.
 ///
 /// # Panics
-/// When the future waits for something that can no longer happen.
+/// If the future waits for something that can no longer happen.
 pub fn block_on<F: Future>(future: F) -> F::Output {
     let mut future = pin!(future);
     match future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {

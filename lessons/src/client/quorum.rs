@@ -1,4 +1,4 @@
-//! What a client makes of the answers of several lock servers.
+//! Decides whether a Redlock client holds a majority of the locks.
 
 use core::fmt;
 
@@ -7,19 +7,19 @@ use protocol::trace::TraceKind;
 
 use super::Client;
 
-/// How many lock servers gave a client their lock.
+/// The result of requesting a lock from every lock server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tally {
-    /// What the client made up for these locks.
+    /// The unique value that identifies this attempt.
     pub value: Label,
-    /// How many gave theirs.
+    /// The number of servers that granted the lock.
     pub n_locked: u64,
-    /// How many were asked.
+    /// The total number of servers.
     pub n_servers: u64,
 }
 
 impl Tally {
-    /// Whether these are more than half.
+    /// Whether more than half of the servers granted the lock.
     pub fn is_majority(&self) -> bool {
         self.n_locked * 2 > self.n_servers
     }
@@ -32,28 +32,27 @@ impl fmt::Display for Tally {
 }
 
 impl Client {
-    /// Names the next locks: nobody else has this value.
+    /// Returns a unique value for the next lock attempt.
     pub fn next_lock_value(&mut self) -> Label {
         self.n_locks += 1;
         let value = format!("{}-{}", self.name, self.n_locks);
         Label::try_from(value).unwrap_or_else(|_| self.name.clone())
     }
 
-    /// Counts the locks that it asked for at that time, for so long. Whether it believes that it
-    /// holds the lock.
+    /// Returns whether the client holds the lock, and logs the result.
     ///
-    /// What the answers took is gone from the time that it has, and so is what the clocks may
-    /// drift apart meanwhile: one part in a hundred, and 2 ms, as in the description of Redlock.
-    pub fn count(&mut self, now_ms: u64, tally: &Tally, (asked_at_ms, ttl_ms): (u64, u64)) -> bool {
+    /// As in the Redlock specification, the validity time is the TTL minus the time since
+    /// `sent_at_ms`, minus a clock drift allowance of 1% plus 2 ms.
+    pub fn count/*=>check_majority*/(&mut self, now_ms: u64, tally: &Tally, (sent_at_ms, ttl_ms): (u64, u64)) -> bool {
         let Tally { value, n_locked, n_servers } = tally.clone();
-        let until_ms = (asked_at_ms + ttl_ms).saturating_sub(ttl_ms / 100 + 2);
+        let until_ms = (sent_at_ms + ttl_ms).saturating_sub(ttl_ms / 100 + 2);
         let has_majority = tally.is_majority() && now_ms < until_ms;
         let kind = if has_majority {
             TraceKind::MajorityGained { value, n_locked, n_servers, until_ms }
         } else {
             TraceKind::MajorityMissed { value, n_locked, n_servers }
         };
-        self.push(now_ms, None, kind);
+        self.log_event(now_ms, None, kind);
         has_majority
     }
 }

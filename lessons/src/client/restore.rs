@@ -1,7 +1,7 @@
-//! A client, rebuilt from the log after the page was reloaded.
+//! Rebuilds a client from the log after a page reload.
 //!
-//! What the log tells is enough to go on: beliefs, reads, the pause. What was in flight
-//! when the page went away is lost, as it would be for any process that crashed.
+//! The log has enough to continue: leases, reads and the pause state. In-flight requests are lost,
+//! as in any process crash.
 
 use std::collections::BTreeMap;
 
@@ -11,24 +11,24 @@ use protocol::trace::{MessageId, ObjectRecord, TraceEvent, TraceKind};
 use super::{Belief, Client, Sealed};
 
 impl Client {
-    /// The client as the log knows it. `boot_ms` is the time now.
+    /// Rebuilds the client by replaying `log`. `boot_ms` is the current time.
     pub fn restore(name: Label, boot_ms: u64, log: &[TraceEvent]) -> Self {
         let mut client = Self::new(name, boot_ms);
         let node = client.node();
-        let mut answers = BTreeMap::new();
+        let mut replies = BTreeMap::new();
         for event in log {
             if event.node == node {
                 client.lamport = client.lamport.max(event.lamport);
                 client.local_seq = client.local_seq.max(event.local_seq);
-                client.remember(event, &answers);
-            } else if let (Some(request), Some(learnt)) = (&event.request, Learnt::from(event)) {
-                answers.insert(request.clone(), learnt);
+                client.replay(event, &replies);
+            } else if let (Some(request), Some(data)) = (&event.request, ReplyData::from_event(event)) {
+                replies.insert(request.clone(), data);
             }
         }
         client
     }
 
-    fn remember(&mut self, event: &TraceEvent, answers: &BTreeMap<MessageId, Learnt>) {
+    fn replay(&mut self, event: &TraceEvent, replies: &BTreeMap<MessageId, ReplyData>) {
         match &event.kind {
             TraceKind::ClientPaused => self.paused_since_ms = Some(event.at_ms),
             TraceKind::ClientResumed { .. } => self.paused_since_ms = None,
@@ -46,14 +46,14 @@ impl Client {
                 self.beliefs.remove(lease);
             }
             TraceKind::ReplyReceived { .. } => {
-                match event.request.as_ref().and_then(|request| answers.get(request)) {
-                    Some(Learnt::Value { key, value, version }) => {
-                        self.learn_value(key, *value, *version);
+                match event.request.as_ref().and_then(|request| replies.get(request)) {
+                    Some(ReplyData::Value { key, value, version }) => {
+                        self.record_read(key, *value, *version);
                     }
-                    Some(Learnt::Election { version, transitions }) => {
-                        self.learn_numbers(*version, *transitions);
+                    Some(ReplyData::Election { version, transitions }) => {
+                        self.record_election_counters(*version, *transitions);
                     }
-                    Some(Learnt::Sealed(sealed)) => self.sealed = sealed.clone(),
+                    Some(ReplyData::Sealed(sealed)) => self.sealed = sealed.clone(),
                     None => {}
                 }
             }
@@ -62,15 +62,15 @@ impl Client {
     }
 }
 
-/// What a reply told, which the client's own event does not repeat.
-enum Learnt {
+/// A reply's contents, taken from the object's event because the client's event omits them.
+enum ReplyData {
     Value { key: Label, value: Option<i64>, version: u64 },
     Sealed(Sealed),
     Election { version: u64, transitions: u64 },
 }
 
-impl Learnt {
-    fn from(event: &TraceEvent) -> Option<Self> {
+impl ReplyData {
+    fn from_event(event: &TraceEvent) -> Option<Self> {
         match (&event.kind, &event.record) {
             (TraceKind::ValueRead { key, value, version, .. }, _) => {
                 Some(Self::Value { key: key.clone(), value: *value, version: *version })

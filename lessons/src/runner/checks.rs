@@ -1,4 +1,4 @@
-//! What a script expects, compared with what happened.
+//! Evaluates a script's assertions against replies and the event log.
 
 use core::fmt;
 use std::rc::Rc;
@@ -12,27 +12,27 @@ use serde_json::{Map, Value as Json};
 use super::Runner;
 use crate::client::Outcome;
 use crate::driver::Driver;
-use crate::fact::{Fact, count, record_fact};
+use crate::fact::{FieldValue, count, record_field};
 use crate::script::{Expectation, FieldExpected, ReplyExpected, Value};
 
-/// How long an expectation about the log is given to become true, in ms: events of alarms
-/// and crashes reach the log a little later than the reply.
-pub(super) const PATIENCE_MS: u64 = 1_500;
-/// How often the log is asked for meanwhile by a driver that is not told what happens, in ms.
-pub(super) const AGAIN_MS: u64 = 100;
-/// So much longer an expectation is given while the log goes on.
-const PATIENCE_FACTOR: u64 = 5;
+/// How long to wait for an assertion about the log to pass. Alarm and crash events reach the log
+/// slightly after the reply.
+pub(super) const LOG_TIMEOUT_MS: u64 = 1_500;
+/// The log polling interval for drivers that have no event stream.
+pub(super) const LOG_POLL_MS: u64 = 100;
+/// New events extend a timeout, up to this multiple of it.
+const MAX_TIMEOUT_FACTOR: u64 = 5;
 
-/// One comparison.
+/// The result of one assertion.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Check {
-    /// Where in the script, from 1.
+    /// The line number in the script, starting at 1.
     pub line: usize,
     /// What was expected, as text.
     pub expected: String,
-    /// What was found.
+    /// The actual value, as text.
     pub found: String,
-    /// Whether they agree.
+    /// Whether the assertion passed.
     pub met: bool,
 }
 
@@ -47,8 +47,8 @@ pub(super) fn check_reply(
     outcome: Option<&Outcome>,
     number: impl Fn(&Value) -> Result<i64, String>,
 ) -> Check {
-    let facts = match outcome {
-        Some(Outcome::Reply(reply)) => reply_facts(reply),
+    let fields = match outcome {
+        Some(Outcome::Reply(reply)) => reply_fields(reply),
         Some(Outcome::Counted { tally, .. }) => vec![
             ("n_locked".to_owned(), count(tally.n_locked)),
             ("n_servers".to_owned(), count(tally.n_servers)),
@@ -59,62 +59,62 @@ pub(super) fn check_reply(
     let mut found = word.to_owned();
     let mut met = word == expected.outcome;
     for (name, want) in &expected.fields {
-        let fact = facts.iter().find(|(fact, _)| fact == name).map(|(_, fact)| fact);
-        met &= fact.is_some_and(|fact| agrees(fact, want, &number));
-        found += &fact.map_or(format!(" without {name}"), |fact| format!(" {name}={fact}"));
+        let actual = fields.iter().find(|(field, _)| field == name).map(|(_, value)| value);
+        met &= actual.is_some_and(|actual| field_matches(actual, want, &number));
+        found += &actual.map_or(format!(" without {name}"), |actual| format!(" {name}={actual}"));
     }
     Check { line: expected.number, expected: expected.to_string(), found, met }
 }
 
-fn agrees(
-    fact: &Fact,
+fn field_matches(
+    actual: &FieldValue,
     want: &FieldExpected,
     number: impl Fn(&Value) -> Result<i64, String>,
 ) -> bool {
-    match (fact, want) {
-        (Fact::Number(fact), FieldExpected::Number(want)) => number(want) == Ok(*fact),
-        (Fact::Word(fact), FieldExpected::Word(want)) => fact == want,
-        (Fact::Nothing, FieldExpected::Word(want)) => want == "nothing",
+    match (actual, want) {
+        (FieldValue::Number(actual), FieldExpected::Number(want)) => number(want) == Ok(*actual),
+        (FieldValue::Word(actual), FieldExpected::Word(want)) => actual == want,
+        (FieldValue::Nothing, FieldExpected::Word(want)) => want == "nothing",
         _ => false,
     }
 }
 
-/// What a reply says, by the names of its JSON members; those of a member that has members of
-/// its own come last.
-fn reply_facts(reply: &Reply) -> Vec<(String, Fact)> {
-    fn read(members: Map<String, Json>, facts: &mut Vec<(String, Fact)>) {
-        let mut inner = Vec::new();
-        for (name, value) in members {
+/// Flattens a reply's JSON into named values. Outer fields come before nested ones.
+fn reply_fields(reply: &Reply) -> Vec<(String, FieldValue)> {
+    fn flatten(object: Map<String, Json>, fields: &mut Vec<(String, FieldValue)>) {
+        let mut nested = Vec::new();
+        for (name, value) in object {
             match value {
-                Json::Object(members) => inner.push(members),
-                Json::String(word) => facts.push((name, Fact::Word(word))),
-                Json::Null => facts.push((name, Fact::Nothing)),
-                other => facts.extend(other.as_i64().map(|number| (name, Fact::Number(number)))),
+                Json::Object(object) => nested.push(object),
+                Json::String(word) => fields.push((name, FieldValue::Word(word))),
+                Json::Null => fields.push((name, FieldValue::Nothing)),
+                other => fields.extend(other.as_i64().map(|number| (name, FieldValue::Number(number)))),
             }
         }
-        inner.into_iter().for_each(|members| read(members, facts));
+        nested.into_iter().for_each(|object| flatten(object, fields));
     }
-    let mut facts = Vec::new();
-    if let Ok(Json::Object(members)) = serde_json::to_value(reply) {
-        read(members, &mut facts);
+    let mut fields = Vec::new();
+    if let Ok(Json::Object(object)) = serde_json::to_value(reply) {
+        flatten(object, &mut fields);
     }
-    facts
+    fields
 }
 
 impl<D: Driver + 'static> Runner<D> {
-    /// Compares; what only needs the log to catch up is given a moment.
+    /// Evaluates an assertion, allowing a short time for the log to catch up.
     pub(super) async fn check(&mut self, expectation: &Expectation) -> Result<Check, String> {
-        self.check_within(expectation, PATIENCE_MS).await
+        self.check_within(expectation, LOG_TIMEOUT_MS).await
     }
 
-    /// Waits on while anything happens, within reason: on a busy machine the same takes longer.
+    /// Re-evaluates an assertion until it passes or the log has been idle for `within_ms`. New
+    /// events extend the wait, up to [`MAX_TIMEOUT_FACTOR`] times, to tolerate an overloaded host.
     pub(super) async fn check_within(
         &mut self,
         expectation: &Expectation,
         within_ms: u64,
     ) -> Result<Check, String> {
-        let longest_ms = self.driver.now_ms() + within_ms * PATIENCE_FACTOR;
-        let mut give_up_ms = self.driver.now_ms() + within_ms;
+        let max_deadline_ms = self.driver.now_ms() + within_ms * MAX_TIMEOUT_FACTOR;
+        let mut deadline_ms = self.driver.now_ms() + within_ms;
         let mut n_events = self.log.len();
         loop {
             self.read_log().await?;
@@ -122,63 +122,63 @@ impl<D: Driver + 'static> Runner<D> {
             let now_ms = self.driver.now_ms();
             if self.log.len() > n_events {
                 n_events = self.log.len();
-                give_up_ms = (now_ms + within_ms).min(longest_ms);
+                deadline_ms = (now_ms + within_ms).min(max_deadline_ms);
             }
-            if met || now_ms >= give_up_ms {
+            if met || now_ms >= deadline_ms {
                 let expected = format!("expect {expectation}");
                 return Ok(Check { line: 0, expected, found, met });
             }
-            self.await_news(give_up_ms, AGAIN_MS).await;
+            self.await_events(deadline_ms, LOG_POLL_MS).await;
         }
     }
 
-    /// Waits for the log to go on, until this time at most. Where nobody tells of events it is to
-    /// be read again after so many ms.
-    pub(super) async fn await_news(&mut self, give_up_ms: u64, again_ms: u64) {
+    /// Waits for new events until `deadline_ms`. If the driver has no event stream, sleeps for
+    /// `poll_ms` instead.
+    pub(super) async fn await_events(&mut self, deadline_ms: u64, poll_ms: u64) {
         let last_seq = self.log.last().map_or(0, |event| event.seq);
-        let within_ms = give_up_ms.saturating_sub(self.driver.now_ms());
+        let within_ms = deadline_ms.saturating_sub(self.driver.now_ms());
         let driver = Rc::clone(&self.driver);
-        if !self.meanwhile(driver.news_after(last_seq, within_ms)).await {
-            self.sleep(again_ms).await;
+        if !self.while_polling(driver.news_after(last_seq, within_ms)).await {
+            self.sleep(poll_ms).await;
         }
     }
 
     pub(super) async fn read_log(&mut self) -> Result<(), String> {
         let last_seq = self.log.last().map_or(0, |event| event.seq);
         let driver = Rc::clone(&self.driver);
-        let news = self.meanwhile(driver.log_after(last_seq)).await?;
-        self.log.extend(news);
+        let events = self.while_polling(driver.log_after(last_seq)).await?;
+        self.log.extend(events);
         Ok(())
     }
 
     fn compare(&self, expectation: &Expectation) -> (bool, String) {
         let violations = invariant::check(&self.log);
-        let broken = |one: Invariant| violations.iter().find(|found| found.invariant == one);
-        let sentence = |found: &Violation| format!("event {}: {}", found.seq, found.sentence);
+        let broken = |wanted: Invariant| violations.iter().find(|violation| violation.invariant == wanted);
+        let describe = |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
         match expectation {
-            Expectation::Broken(one) => match broken(*one) {
-                Some(found) => (true, sentence(found)),
-                None => (false, format!("{} holds", one.word())),
+            Expectation::Broken(wanted) => match broken(*wanted) {
+                Some(violation) => (true, describe(violation)),
+                None => (false, format!("{} holds", wanted.word())),
             },
-            Expectation::Holds(one) => match broken(*one) {
-                Some(found) => (false, sentence(found)),
-                None => (true, format!("{} holds", one.word())),
+            Expectation::Holds(wanted) => match broken(*wanted) {
+                Some(violation) => (false, describe(violation)),
+                None => (true, format!("{} holds", wanted.word())),
             },
             Expectation::AllHold => match violations.first() {
-                Some(found) => (false, sentence(found)),
+                Some(violation) => (false, describe(violation)),
                 None => (true, "all invariants hold".to_owned()),
             },
             Expectation::Field { object, field, value } => {
-                let fact = self.record(object).map_or(Fact::Nothing, |one| record_fact(one, field));
-                let met = agrees(&fact, value, |value| self.number(value));
-                (met, format!("{}.{field}={fact}", object.name()))
+                let actual = self.record(object).map_or(FieldValue::Nothing, |record| record_field(record, field));
+                let met = field_matches(&actual, value, |value| self.number(value));
+                (met, format!("{}.{field}={actual}", object.name()))
             }
         }
     }
 
     /// The object's latest durable record in the log.
     pub(super) fn record(&self, object: &NodeId) -> Option<&ObjectRecord> {
-        let own = self.log.iter().rev().filter(|event| event.node == *object);
-        own.filter_map(|event| event.record.as_ref()).next()
+        let events = self.log.iter().rev().filter(|event| event.node == *object);
+        events.filter_map(|event| event.record.as_ref()).next()
     }
 }

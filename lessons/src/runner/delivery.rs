@@ -1,7 +1,7 @@
-//! Messages between objects, by hand: which one waits, and what is done to it.
+//! Manual delivery of messages between objects: finding, delivering, dropping and duplicating them.
 //!
-//! Invariant: a message is found in the log and nowhere else, so that a script, the page and
-//! a recording mean the same one.
+//! Invariant: held messages are identified from the log alone, so a script, the front end and a
+//! recording all refer to the same message.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -11,54 +11,54 @@ use protocol::ids::{Name, NodeId};
 use protocol::trace::{DeliveryMode, MessageId, TraceEvent, TraceKind};
 
 use super::Runner;
-use super::checks::{AGAIN_MS, Check, PATIENCE_MS};
+use super::checks::{LOG_POLL_MS, Check, LOG_TIMEOUT_MS};
 use crate::driver::Driver;
 use crate::script::{Command, Expectation, FieldExpected, ObjectAct, WAIT_FIELD_MAX_MS};
 
-/// The same as [`AGAIN_MS`] while a delivered message is on its way: it arrives soon.
-const ARRIVAL_MS: u64 = 20;
+/// The log polling interval after a delivery. It is short because the message arrives soon.
+const ARRIVAL_POLL_MS: u64 = 20;
 
-/// A message in the outbox of its sender, held for a person.
+/// A message held in its sender's outbox for manual delivery.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting {
-    /// Its number in that outbox.
+pub struct Waiting/*=>HeldMessage*/ {
+    /// The message's number in that outbox.
     pub number: u64,
-    /// Its name in the log.
+    /// The message's ID in the log.
     pub message: MessageId,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
-    /// Where it goes.
+    /// The recipient.
     pub to: NodeId,
-    /// What it is: `prepare`.
+    /// The message type: `prepare`.
     pub operation: String,
-    /// What it says: `prepare -30`.
+    /// A summary of the contents: `prepare -30`.
     pub summary: String,
 }
 
-/// Which message a command means: its word, whom it goes to, and which of several.
-type Which<'a> = (&'a str, Option<&'a Name>, u64);
+/// Selects a held message by type, recipient and position among the matches (starting at 1).
+type Selector<'a> = (&'a str, Option<&'a Name>, u64);
 
 impl Waiting {
-    fn is_meant(&self, from: &NodeId, (message, to, _): Which<'_>) -> bool {
+    fn matches(&self, from: &NodeId, (message, to, _): Selector<'_>) -> bool {
         self.from == *from
             && (message == "*" || self.operation == message)
             && to.is_none_or(|name| self.to.name() == name.as_str())
     }
 }
 
-/// The messages that wait at the end of this log, oldest first.
-pub fn waiting<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<Waiting> {
-    let mut waiting: Vec<Waiting> = Vec::new();
-    let mut said: BTreeMap<&MessageId, (&str, &str)> = BTreeMap::new();
+/// Returns the messages that are still held at the end of `log`, oldest first.
+pub fn waiting/*=>held_messages*/<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<Waiting> {
+    let mut messages: Vec<Waiting> = Vec::new();
+    let mut contents: BTreeMap<&MessageId, (&str, &str)> = BTreeMap::new();
     for event in log {
         let from = &event.node;
         match (&event.kind, &event.request) {
             (TraceKind::MessageSent { operation, summary, .. }, Some(message)) => {
-                said.insert(message, (operation, summary));
+                contents.insert(message, (operation, summary));
             }
             (TraceKind::MessageHeld { to, number }, Some(message)) => {
-                let Some((operation, summary)) = said.get(message) else { continue };
-                waiting.push(Waiting {
+                let Some((operation, summary)) = contents.get(message) else { continue };
+                messages.push(Waiting {
                     number: *number,
                     message: message.clone(),
                     from: from.clone(),
@@ -71,24 +71,24 @@ pub fn waiting<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<Waiting
                 TraceKind::MessageReleased { number, .. }
                 | TraceKind::MessageDropped { number, .. },
                 _,
-            ) => waiting.retain(|one| (&one.from, one.number) != (from, *number)),
+            ) => messages.retain(|held| (&held.from, held.number) != (from, *number)),
             _ => {}
         }
     }
-    waiting
+    messages
 }
 
-/// What a command does to one of these messages, and to which; nothing if it is about none.
-pub fn meant<'a>(all: &'a [Waiting], command: &Command) -> Option<(OutboxAction, &'a Waiting)> {
+/// Returns the command's outbox action and the message that it selects, if any.
+pub fn meant/*=>target_of*/<'a>(messages: &'a [Waiting], command: &Command) -> Option<(OutboxAction, &'a Waiting)> {
     let Command::Object(from, ObjectAct::Waiting { action, message, to, nth }) = command else {
         return None;
     };
-    Some((*action, nth_meant(all, from, (message, to.as_ref(), *nth))?))
+    Some((*action, select(messages, from, (message, to.as_ref(), *nth))?))
 }
 
-fn nth_meant<'a>(all: &'a [Waiting], from: &NodeId, which: Which<'_>) -> Option<&'a Waiting> {
-    let nth = usize::try_from(which.2.saturating_sub(1)).unwrap_or(usize::MAX);
-    all.iter().filter(|one| one.is_meant(from, which)).nth(nth)
+fn select<'a>(messages: &'a [Waiting], from: &NodeId, selector: Selector<'_>) -> Option<&'a Waiting> {
+    let nth = usize::try_from(selector.2.saturating_sub(1)).unwrap_or(usize::MAX);
+    messages.iter().filter(|held| held.matches(from, selector)).nth(nth)
 }
 
 impl<D: Driver + 'static> Runner<D> {
@@ -98,62 +98,63 @@ impl<D: Driver + 'static> Runner<D> {
     ) -> Result<ControlReply, String> {
         let driver = Rc::clone(&self.driver);
         let control = Control::Delivery(Delivery { mode });
-        Ok(self.meanwhile(driver.control(&NodeId::Lab, &control)).await?)
+        Ok(self.while_polling(driver.control(&NodeId::Lab, &control)).await?)
     }
 
-    /// Acts on a waiting message; one that is delivered has arrived, or has failed to, when
-    /// this returns, so that the next line of a script finds what it led to.
-    pub(super) async fn act_on_waiting(
+    /// Applies `action` to a held message. A delivery waits until the message arrives or fails, so
+    /// that the script's next line sees its effects.
+    pub(super) async fn act_on_held(
         &mut self,
         from: &NodeId,
         action: OutboxAction,
-        which: Which<'_>,
+        selector: Selector<'_>,
     ) -> Result<ControlReply, String> {
-        if let Some(reply) = self.done_by_hand(from, action, which)? {
+        if let Some(reply) = self.take_manual_action(from, action, selector)? {
             return Ok(reply);
         }
-        let found = self.await_waiting(from, which).await?;
-        if self.is_by_hand {
-            self.by_hand.push((action, found.clone()));
+        let found = self.await_held(from, selector).await?;
+        if self.is_manual {
+            self.manual_actions.push((action, found.clone()));
         }
-        let n_arrived = self.n_arrivals(&found.message);
+        let n_before = self.n_finished_attempts(&found.message);
         let driver = Rc::clone(&self.driver);
         let control = Control::Outbox { id: found.number, action };
-        let reply = self.meanwhile(driver.control(from, &control)).await?;
+        let reply = self.while_polling(driver.control(from, &control)).await?;
         if action == OutboxAction::Deliver {
-            let give_up_ms = self.driver.now_ms() + PATIENCE_MS;
-            while self.n_arrivals(&found.message) == n_arrived && self.driver.now_ms() < give_up_ms
+            let deadline_ms = self.driver.now_ms() + LOG_TIMEOUT_MS;
+            while self.n_finished_attempts(&found.message) == n_before && self.driver.now_ms() < deadline_ms
             {
-                self.await_news(give_up_ms, ARRIVAL_MS).await;
+                self.await_events(deadline_ms, ARRIVAL_POLL_MS).await;
                 self.read_log().await?;
             }
         }
         Ok(reply)
     }
 
-    /// What a person has done already, out of impatience or curiosity, is not asked for again.
-    fn done_by_hand(
+    /// If the user already applied this scripted action, returns its reply so that it is not
+    /// repeated. Fails if the user's action conflicts with the script's.
+    fn take_manual_action(
         &mut self,
         from: &NodeId,
         action: OutboxAction,
-        which: Which<'_>,
+        selector: Selector<'_>,
     ) -> Result<Option<ControlReply>, String> {
-        let is_meant = |(_, one): &(OutboxAction, Waiting)| one.is_meant(from, which);
-        let found = self.by_hand.iter().position(is_meant).filter(|_| !self.is_by_hand);
+        let is_match = |(_, held): &(OutboxAction, Waiting)| held.matches(from, selector);
+        let found = self.manual_actions.iter().position(is_match).filter(|_| !self.is_manual);
         let Some(index) = found else { return Ok(None) };
-        let (done, one) = self.by_hand.remove(index);
-        let id = one.number;
-        match (done, action) {
+        let (manual_action, held) = self.manual_actions.remove(index);
+        let id = held.number;
+        match (manual_action, action) {
             (OutboxAction::Deliver, OutboxAction::Deliver) => {
                 Ok(Some(ControlReply::MessageReleased { id }))
             }
             (OutboxAction::Drop, OutboxAction::Drop) => {
                 Ok(Some(ControlReply::MessageDropped { id }))
             }
-            // A copy more or less: the message itself still waits.
+            // Duplicating leaves the original message held.
             (OutboxAction::Duplicate, _) => Ok(None),
             _ => {
-                let (summary, to) = (one.summary, one.to.name().to_owned());
+                let (summary, to) = (held.summary, held.to.name().to_owned());
                 Err(format!(
                     "this step needs the message `{summary}` to {to}, which you already delivered or dropped"
                 ))
@@ -161,29 +162,29 @@ impl<D: Driver + 'static> Runner<D> {
         }
     }
 
-    /// The message may still be on its way into the log.
-    async fn await_waiting(&mut self, from: &NodeId, which: Which<'_>) -> Result<Waiting, String> {
-        let give_up_ms = self.driver.now_ms() + PATIENCE_MS;
+    /// Finds a held message, waiting briefly in case it has not been logged yet.
+    async fn await_held(&mut self, from: &NodeId, selector: Selector<'_>) -> Result<Waiting, String> {
+        let deadline_ms = self.driver.now_ms() + LOG_TIMEOUT_MS;
         loop {
             self.read_log().await?;
-            let all = waiting(&self.log);
-            if let Some(found) = nth_meant(&all, from, which) {
+            let messages = waiting(&self.log);
+            if let Some(found) = select(&messages, from, selector) {
                 return Ok(found.clone());
             }
-            if self.driver.now_ms() >= give_up_ms {
-                let name = |one: &Waiting| {
-                    format!("{} of {} to {}", one.summary, one.from.name(), one.to.name())
+            if self.driver.now_ms() >= deadline_ms {
+                let describe = |held: &Waiting| {
+                    format!("{} of {} to {}", held.summary, held.from.name(), held.to.name())
                 };
-                let all: Vec<_> = all.iter().map(name).collect();
-                let all = if all.is_empty() { "nothing".to_owned() } else { all.join(", ") };
-                return Err(format!("no such message is pending; pending messages: {all}"));
+                let messages: Vec<_> = messages.iter().map(describe).collect();
+                let messages = if messages.is_empty() { "nothing".to_owned() } else { messages.join(", ") };
+                return Err(format!("no such message is pending; pending messages: {messages}"));
             }
-            self.await_news(give_up_ms, AGAIN_MS).await;
+            self.await_events(deadline_ms, LOG_POLL_MS).await;
         }
     }
 
-    /// How often a message has come to its end: arrived, or known not to arrive.
-    fn n_arrivals(&self, message: &MessageId) -> usize {
+    /// Counts the message's finished delivery attempts, successful or failed.
+    fn n_finished_attempts(&self, message: &MessageId) -> usize {
         let is_end = |event: &&TraceEvent| {
             event.request.as_ref() == Some(message)
                 && matches!(
@@ -194,7 +195,7 @@ impl<D: Driver + 'static> Runner<D> {
         self.log.iter().filter(is_end).count()
     }
 
-    /// Waits until a record says so; a check that fails if it does not in time.
+    /// Waits until a field of an object's record has a value. The check fails on timeout.
     pub(super) async fn wait_field(
         &mut self,
         (object, field, value): (&NodeId, &str, &FieldExpected),

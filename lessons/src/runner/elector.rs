@@ -1,4 +1,4 @@
-//! One attempt of a candidate to lead, or to go on leading.
+//! Runs a candidate's attempts to acquire or renew a Kubernetes-style lease.
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind, TtlMs};
 
@@ -6,11 +6,11 @@ use super::Runner;
 use crate::client::{Move, Outcome};
 use crate::driver::Driver;
 
-/// How long a candidate waits until it looks again, in ms.
+/// How long a follower waits before its next attempt.
 const RETRY_MS: u64 = 400;
 
 impl<D: Driver + 'static> Runner<D> {
-    /// Tries once, or until it leads.
+    /// Makes one attempt or, if `waits` is set, retries until the client is the leader.
     pub(super) async fn elect(
         &mut self,
         client: &Label,
@@ -19,7 +19,7 @@ impl<D: Driver + 'static> Runner<D> {
         waits: bool,
     ) -> Result<Outcome, String> {
         loop {
-            let outcome = self.stand(client, name, ttl_ms).await?;
+            let outcome = self.try_acquire_or_renew(client, name, ttl_ms).await?;
             if !waits || outcome.word() == "stored" {
                 return Ok(outcome);
             }
@@ -27,36 +27,36 @@ impl<D: Driver + 'static> Runner<D> {
         }
     }
 
-    async fn stand(
+    async fn try_acquire_or_renew(
         &mut self,
         client: &Label,
         name: &Name,
-        given: TtlMs,
+        script_ttl: TtlMs,
     ) -> Result<Outcome, String> {
         let server = NodeId::Object(ObjectKind::Apiserver, name.clone());
-        let ttl_ms: TtlMs = self.pace.enough(given.get())?;
-        let lasts_s = u32::try_from(ttl_ms.get().div_ceil(1_000)).unwrap_or(u32::MAX);
-        let asked_at_ms = self.driver.now_ms();
-        let look = self.client_mut(client)?.look_at(asked_at_ms, name, lasts_s);
-        let id = self.send_request(client, server.clone(), look)?;
-        let mut outcome = self.landing(id).await?;
-        self.pace.note(self.driver.now_ms().saturating_sub(asked_at_ms));
+        let ttl_ms: TtlMs = self.scaler.scale(script_ttl.get())?;
+        let duration_s = u32::try_from(ttl_ms.get().div_ceil(1_000)).unwrap_or(u32::MAX);
+        let sent_at_ms = self.driver.now_ms();
+        let request = self.client_mut(client)?.look_at(sent_at_ms, name, duration_s);
+        let id = self.send_request(client, server.clone(), request)?;
+        let mut outcome = self.await_response(id).await?;
+        self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         if outcome.word() == "conflict" {
-            // What it knew is old: it has to look, like everybody else.
+            // The cached lease is stale, so discard it and read the current one.
             self.client_mut(client)?.forget_election(name);
-            let look = self.client_mut(client)?.look_at(asked_at_ms, name, lasts_s);
-            let id = self.send_request(client, server.clone(), look)?;
-            outcome = self.landing(id).await?;
+            let request = self.client_mut(client)?.look_at(sent_at_ms, name, duration_s);
+            let id = self.send_request(client, server.clone(), request)?;
+            outcome = self.await_response(id).await?;
         }
         if !matches!(outcome.word(), "found" | "missing") {
             return Ok(outcome);
         }
         let now_ms = self.driver.now_ms();
-        match self.client_mut(client)?.next_move(now_ms, name, lasts_s) {
+        match self.client_mut(client)?.next_move(now_ms, name, duration_s) {
             Move::Follows => Ok(Outcome::Checked("follows")),
             Move::Asks(request) => {
                 let id = self.send_request(client, server, *request)?;
-                self.landing(id).await
+                self.await_response(id).await
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Requests in flight.
 //!
-//! Invariant: a flight lands once, in the order in which the world answers, whatever the
-//! script is waiting for meanwhile. A reply to a paused client waits until it resumes.
+//! Invariant: each request completes once, in the order that responses arrive, whatever the script
+//! is waiting for. A response to a paused client is buffered until the client resumes.
 
 use std::pin::Pin;
 use std::rc::Rc;
@@ -13,62 +13,63 @@ use crate::client::{Outcome, Outgoing};
 use crate::driver::{Answer, Driver, DriverError};
 use crate::script::MessageFault;
 
-pub(super) type Answering = Pin<Box<dyn Future<Output = Result<Option<Answer>, DriverError>>>>;
+pub(super) type ResponseFuture = Pin<Box<dyn Future<Output = Result<Option<Answer>, DriverError>>>>;
 
-/// One request on its way.
-pub(super) struct Flight {
+/// A request whose outcome the script has not consumed yet.
+pub(super) struct InFlightRequest {
     pub(super) id: u64,
     pub(super) client: Label,
     pub(super) sent: Outgoing,
-    answering: Option<Answering>,
-    /// The answer has arrived and the client is paused.
-    pub(super) held: Option<Option<Answer>>,
-    pub(super) landed: Option<Result<Outcome, DriverError>>,
+    future: Option<ResponseFuture>,
+    /// The result that arrived while the client was paused. `Some(None)` is a dropped request.
+    pub(super) buffered: Option<Option<Answer>>,
+    /// Set once the client has processed the response, or the driver has failed.
+    pub(super) outcome: Option<Result<Outcome, DriverError>>,
 }
 
-impl Flight {
+impl InFlightRequest {
     pub(super) fn new<D: Driver + 'static>(
         id: u64,
         client: Label,
         sent: Outgoing,
         driver: &Rc<D>,
     ) -> Self {
-        let answering: Answering = Box::pin(travel(Rc::clone(driver), sent.clone()));
-        Self { id, client, sent, answering: Some(answering), held: None, landed: None }
+        let future: ResponseFuture = Box::pin(round_trip(Rc::clone(driver), sent.clone()));
+        Self { id, client, sent, future: Some(future), buffered: None, outcome: None }
     }
 
-    /// The highest event that this request tells the log.
-    pub(super) fn told(&self) -> u64 {
+    /// The `local_seq` of the last event that piggybacks on this request.
+    pub(super) fn last_event_seq(&self) -> u64 {
         self.sent.envelope.events.last().map_or(0, |event| event.local_seq)
     }
 
-    /// The answer, when it has just arrived.
+    /// Polls for the response. Returns `Some` exactly once, when it arrives.
     pub(super) fn poll(
         &mut self,
         context: &mut Context<'_>,
     ) -> Option<Result<Option<Answer>, DriverError>> {
-        let answering = self.answering.as_mut()?;
-        let Poll::Ready(answer) = answering.as_mut().poll(context) else { return None };
-        self.answering = None;
-        Some(answer)
+        let future = self.future.as_mut()?;
+        let Poll::Ready(response) = future.as_mut().poll(context) else { return None };
+        self.future = None;
+        Some(response)
     }
 }
 
-/// There and back; `None` when the request never arrives.
-async fn travel<D: Driver>(driver: Rc<D>, sent: Outgoing) -> Result<Option<Answer>, DriverError> {
+/// Sends the request with its injected fault, if any. Returns `None` if the request is dropped.
+async fn round_trip<D: Driver>(driver: Rc<D>, sent: Outgoing) -> Result<Option<Answer>, DriverError> {
     match sent.fault {
         Some(MessageFault::DropRequest) => return Ok(None),
         Some(MessageFault::DelayRequest(delay_ms)) => driver.sleep(delay_ms).await,
         _ => {}
     }
-    let answer = driver.send(&sent.to, &sent.envelope, &sent.request).await?;
+    let response = driver.send(&sent.to, &sent.envelope, &sent.request).await?;
     match sent.fault {
-        // The client takes the first answer; the second finds nobody waiting.
+        // The client uses the first response and ignores the second.
         Some(MessageFault::DuplicateRequest) => {
             driver.send(&sent.to, &sent.envelope, &sent.request).await?;
         }
         Some(MessageFault::DelayReply(delay_ms)) => driver.sleep(delay_ms).await,
         _ => {}
     }
-    Ok(Some(answer))
+    Ok(Some(response))
 }

@@ -1,7 +1,7 @@
-//! What stands between a client and the object that it wants.
+//! Routes a client's request through a gateway resource.
 //!
-//! Invariant: whether there is a way is read from the gateway each time, and from nothing else.
-//! So whoever breaks the gateway has really cut everybody off who goes through it.
+//! Invariant: the route is read from the gateway on every request and never cached, so breaking
+//! the gateway cuts off all clients that use it.
 
 use protocol::fence::{FenceReply, Read};
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
@@ -11,7 +11,7 @@ use super::Runner;
 use crate::client::Outcome;
 use crate::driver::Driver;
 
-/// The key of the gateway that says whether there is a way.
+/// The gateway's key that enables the route when it is nonzero.
 const ROUTE: &str = "route";
 
 impl<D: Driver + 'static> Runner<D> {
@@ -20,19 +20,19 @@ impl<D: Driver + 'static> Runner<D> {
         client: &Label,
         gateway: &Name,
     ) -> Result<bool, String> {
-        let key = Label::try_from(ROUTE).map_err(|bad| bad.to_string())?;
+        let key = Label::try_from(ROUTE).map_err(|error| error.to_string())?;
         let to = NodeId::Object(ObjectKind::Resource, gateway.clone());
         let read = Request::Read(Read { lease: None, token: None, key });
         let id = self.send_request(client, to, read)?;
-        let outcome = self.landing(id).await?;
+        let outcome = self.await_response(id).await?;
         let Outcome::Reply(Reply::Resource(FenceReply::Value { value, .. })) = outcome else {
             return Ok(false);
         };
         Ok(value.is_some_and(|route| route != 0))
     }
 
-    /// The client does not get through, and says so.
-    pub(super) fn turn_back(&mut self, client: &Label, gateway: &Name) -> Result<Outcome, String> {
+    /// Logs that the client could not get through the gateway.
+    pub(super) fn log_no_route(&mut self, client: &Label, gateway: &Name) -> Result<Outcome, String> {
         let now_ms = self.driver.now_ms();
         let text = format!("there is no way through {gateway}");
         self.client_mut(client)?.find_out(now_ms, text, Outcome::NoRoute.word());

@@ -1,7 +1,7 @@
-//! Telling the log what the run remarks and what the clients have done.
+//! Reports the runner's and the clients' events to the lab's log.
 //!
-//! Invariant: events of other clients are told before a client acts, so that the order of the log
-//! respects causality. The one who is about to act takes its own along with the request.
+//! Invariant: the other clients' events are flushed before a client acts, so the log's order
+//! respects causality. The acting client's own events piggyback on its request.
 
 use std::rc::Rc;
 
@@ -13,9 +13,9 @@ use crate::client::Client;
 use crate::driver::{Driver, DriverError};
 
 impl<D: Driver + 'static> Runner<D> {
-    pub(super) fn remark(&mut self, kind: TraceKind) {
+    pub(super) fn queue_lab_event(&mut self, kind: TraceKind) {
         self.lab_seq += 1;
-        self.remarks.push(TraceEvent {
+        self.lab_events.push(TraceEvent {
             seq: 0,
             at_ms: self.driver.now_ms(),
             node: NodeId::Lab,
@@ -29,20 +29,20 @@ impl<D: Driver + 'static> Runner<D> {
         });
     }
 
-    /// Tells the log what the clients have not told yet; all but one, who is about to send.
+    /// Sends all unreported events to the log, except those of a client that is about to send.
     pub(super) async fn flush(&mut self, except: Option<&Label>) -> Result<(), DriverError> {
         let clients = self.clients.values().filter(|client| Some(client.name()) != except);
-        let clients: Vec<_> = clients.flat_map(Client::unreported).cloned().collect();
-        // The one who is about to send takes the remarks along.
-        if clients.is_empty() && (self.remarks.is_empty() || except.is_some()) {
+        let client_events: Vec<_> = clients.flat_map(Client::unreported).cloned().collect();
+        // If a client is about to send, the lab events can piggyback on its request.
+        if client_events.is_empty() && (self.lab_events.is_empty() || except.is_some()) {
             return Ok(());
         }
-        let mut events = self.remarks.clone();
-        events.extend(clients);
+        let mut events = self.lab_events.clone();
+        events.extend(client_events);
         events.sort_by_key(|event| event.at_ms);
         let driver = Rc::clone(&self.driver);
-        self.meanwhile(driver.report(events.clone())).await?;
-        self.remarks.retain(|remark| !events.contains(remark));
+        self.while_polling(driver.report(events.clone())).await?;
+        self.lab_events.retain(|event| !events.contains(event));
         for event in events {
             if let NodeId::Client(name) = &event.node
                 && let Some(client) = self.clients.get_mut(name)

@@ -1,7 +1,7 @@
-//! Redlock, as its clients do it: ask every lock server at once, and count.
+//! The client side of Redlock: request the lock from all servers concurrently and count the grants.
 //!
-//! Invariant: the servers know nothing of each other. What a majority of them is worth is
-//! the client's own conclusion, and it has no number that others could compare.
+//! Invariant: the servers are independent. Only the client concludes that it holds a majority, and
+//! it gets no fencing token that a resource could compare.
 
 use protocol::ids::{Label, NodeId, ObjectKind, TtlMs};
 use protocol::object::Request;
@@ -12,70 +12,71 @@ use crate::client::{Outcome, Tally};
 use crate::driver::Driver;
 
 impl<D: Driver + 'static> Runner<D> {
-    /// A majority that answers when its locks are about to expire is asked again, for longer.
+    /// Tries to acquire the lock. If a majority grants it too late, retries with a longer TTL.
     pub(super) async fn redlock(
         &mut self,
         client: &Label,
-        given: TtlMs,
+        script_ttl: TtlMs,
     ) -> Result<Outcome, String> {
         loop {
-            let ttl_ms = self.pace.enough(given.get())?;
-            let asked_at_ms = self.driver.now_ms();
-            let (has_majority, tally) = self.ask_for_majority(client, ttl_ms).await?;
-            self.pace.note(self.driver.now_ms().saturating_sub(asked_at_ms));
+            let ttl_ms = self.scaler.scale(script_ttl.get())?;
+            let sent_at_ms = self.driver.now_ms();
+            let (has_majority, tally) = self.try_lock_majority(client, ttl_ms).await?;
+            self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
             let is_late = !has_majority && tally.is_majority();
-            if !is_late || self.pace.enough::<TtlMs>(given.get())? <= ttl_ms {
+            if !is_late || self.scaler.scale::<TtlMs>(script_ttl.get())? <= ttl_ms {
                 return Ok(Outcome::Counted { has_majority, tally });
             }
         }
     }
 
-    async fn ask_for_majority(
+    async fn try_lock_majority(
         &mut self,
         client: &Label,
         ttl_ms: TtlMs,
     ) -> Result<(bool, Tally), String> {
         let is_server = |node: &&NodeId| node.object_kind() == Some(ObjectKind::Server);
         let servers: Vec<_> = self.script.cast.objects.iter().filter(is_server).cloned().collect();
-        let asked_at_ms = self.driver.now_ms();
+        let sent_at_ms = self.driver.now_ms();
         let value = self.client_mut(client)?.next_lock_value();
         let lock = Request::Lock(Lock { value: value.clone(), ttl_ms });
-        let outcomes = self.ask_all(client, &servers, &lock).await?;
+        let outcomes = self.broadcast(client, &servers, &lock).await?;
         let n_locked = outcomes.iter().filter(|outcome| outcome.word() == "locked").count() as u64;
         let tally = Tally { value: value.clone(), n_locked, n_servers: servers.len() as u64 };
         let now_ms = self.driver.now_ms();
-        self.note_locks(now_ms + ttl_ms.get());
+        self.set_lock_expiry(now_ms + ttl_ms.get());
         let has_majority =
-            self.client_mut(client)?.count(now_ms, &tally, (asked_at_ms, ttl_ms.get()));
+            self.client_mut(client)?.count(now_ms, &tally, (sent_at_ms, ttl_ms.get()));
         if !has_majority {
-            // Who did not answer may have given its lock all the same.
+            // A server that did not respond may still have granted the lock.
             let may_be_locked = servers.into_iter().zip(&outcomes);
             let may_be_locked = may_be_locked.filter(|(_, outcome)| outcome.word() != "taken");
             let servers: Vec<_> = may_be_locked.map(|(server, _)| server).collect();
-            self.ask_all(client, &servers, &Request::Unlock(Unlock { value })).await?;
+            self.broadcast(client, &servers, &Request::Unlock(Unlock { value })).await?;
         }
         Ok((has_majority, tally))
     }
 
-    /// All locks are over by then. Those who gave none may be counted: nobody waits for them.
-    pub(super) fn note_locks(&mut self, until_ms: u64) {
+    /// Records when every server's lock expires. Including servers that granted none is harmless,
+    /// since scripts do not wait for those.
+    pub(super) fn set_lock_expiry(&mut self, until_ms: u64) {
         let servers = self.script.cast.of_kind(ObjectKind::Server);
         self.expiries_ms.extend(servers.map(|server| (server.clone(), until_ms)));
     }
 
-    async fn ask_all(
+    async fn broadcast(
         &mut self,
         client: &Label,
         servers: &[NodeId],
         request: &Request,
     ) -> Result<Vec<Outcome>, String> {
-        let mut flights = Vec::new();
+        let mut request_ids = Vec::new();
         for server in servers {
-            flights.push(self.send_request(client, server.clone(), request.clone())?);
+            request_ids.push(self.send_request(client, server.clone(), request.clone())?);
         }
         let mut outcomes = Vec::new();
-        for id in flights {
-            outcomes.push(self.landing(id).await?);
+        for id in request_ids {
+            outcomes.push(self.await_response(id).await?);
         }
         Ok(outcomes)
     }

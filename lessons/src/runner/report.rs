@@ -1,4 +1,4 @@
-//! What a run says of its steps, or why it cannot go on.
+//! The results and errors of a run.
 
 use core::fmt;
 
@@ -9,53 +9,53 @@ use crate::client::Outcome;
 use crate::driver::DriverError;
 use crate::script::Line;
 
-/// What one step did.
+/// The results of one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StepReport {
-    /// The step's id; `setup` for what comes before the first one.
+    /// The step's ID.
     pub step: String,
     /// Its commands, in order.
     pub commands: Vec<CommandReport>,
-    /// What a prediction is compared with ([`answer`](crate::answer::answer)); nothing without a
-    /// question.
+    /// The outcome that a prediction is checked against ([`answer`](crate::answer::answer)), or
+    /// `None` if the step has no question.
     pub answer: Option<String>,
 }
 
 impl StepReport {
-    /// What was compared.
+    /// The results of all assertions in the step.
     pub fn checks(&self) -> impl Iterator<Item = &Check> {
         self.commands.iter().flat_map(|command| &command.checks)
     }
 
-    /// Whether everything was as the script expects.
+    /// Whether all assertions passed.
     pub fn is_as_expected(&self) -> bool {
         self.checks().all(|check| check.met)
     }
 }
 
-/// What one command did.
+/// The result of one command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommandReport {
-    /// Where in the script, from 1; 0 outside a script.
+    /// The line number in the script, starting at 1, or 0 for a manual command.
     pub line: usize,
     /// The command as text.
     pub command: String,
-    /// What the client got, if it asked for something.
+    /// The client's outcome, if the command produced one.
     pub outcome: Option<Outcome>,
-    /// What a person's act on an object led to.
+    /// The reply to a control request, if the command sent one.
     pub control: Option<ControlReply>,
-    /// What was compared.
+    /// The results of the command's assertions.
     pub checks: Vec<Check>,
 }
 
-/// Why a run cannot go on: a mistake in the script, or no lab.
+/// An error that stops a run: an invalid command or an unreachable lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunError {
-    /// Where in the script, from 1; 0 outside a script.
+    /// The line number in the script, starting at 1, or 0 for a manual command.
     pub line: usize,
     /// The command as text.
     pub command: String,
-    /// What is wrong, and what to do.
+    /// The cause and how to fix it.
     pub problem: String,
 }
 
@@ -68,7 +68,7 @@ impl fmt::Display for RunError {
 impl std::error::Error for RunError {}
 
 impl RunError {
-    /// Why the run cannot go on after this line.
+    /// Creates an error for `line`.
     pub(super) fn at(line: &Line, problem: String) -> Self {
         Self { line: line.number, command: line.command.to_string(), problem }
     }

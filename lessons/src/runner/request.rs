@@ -1,7 +1,7 @@
-//! From what a script says to the request that a client sends.
+//! Builds the request for a client command.
 //!
-//! The numbers are worked out here, from what the client knows at this moment: a client
-//! that read before its pause computes with what it read then.
+//! Values are evaluated at send time from the client's own state, so a client that read a key
+//! before a pause computes with that stale value.
 
 use std::collections::BTreeMap;
 
@@ -13,44 +13,45 @@ use protocol::shard::{Apply, Op, Open, Seal};
 use protocol::transaction::account::ResolveHold;
 use protocol::transaction::coordinator::{ResolveLeg, Run};
 
-use super::ttl_scaling::Pace;
+use super::ttl_scaling::TtlScaler;
 use crate::client::Client;
 use crate::script::{Act, Cast, Term, Under, Value};
 
-/// Everything that a request is made from.
-pub(super) struct Desk<'a> {
-    pub(super) cast: &'a Cast,
+/// The state needed to build a request for one client.
+pub(super) struct RequestContext<'a> {
+    pub(super) declarations: &'a Cast,
     pub(super) clients: &'a BTreeMap<Label, Client>,
     pub(super) client: &'a Client,
-    pub(super) pace: &'a Pace,
-    /// The true time.
+    pub(super) scaler: &'a TtlScaler,
+    /// The driver's time, without the client's clock offset.
     pub(super) now_ms: u64,
 }
 
-impl Desk<'_> {
-    /// What is asked for with a message that is late on purpose may be over when it comes.
-    fn long_enough(&self, ttl_ms: TtlMs) -> Result<TtlMs, String> {
-        if self.client.has_fault() { Ok(ttl_ms) } else { self.pace.enough(ttl_ms.get()) }
+impl RequestContext<'_> {
+    /// Scales a TTL, unless the request has an injected fault: a delay may be meant to outlast it.
+    fn scaled_ttl(&self, ttl_ms: TtlMs) -> Result<TtlMs, String> {
+        if self.client.has_fault() { Ok(ttl_ms) } else { self.scaler.scale(ttl_ms.get()) }
     }
 
-    /// The object and the request; the error says what is missing. `None`: not a request.
-    pub(super) fn request(&self, act: &Act) -> Result<Option<(NodeId, Request)>, String> {
+    /// Returns the destination and the request, or `None` if the command is not a single request.
+    /// Fails if the client lacks a value that the request needs.
+    pub(super) fn request(&self, command: &Act) -> Result<Option<(NodeId, Request)>, String> {
         let name = self.client.name().clone();
         let nonce = Some(self.client.nonce());
         let lease_node = |lease: &Name| NodeId::Object(ObjectKind::Lease, lease.clone());
         let resource_node = |name: &Name| NodeId::Object(ObjectKind::Resource, name.clone());
         let shard_node = |name: &Name| NodeId::Object(ObjectKind::Shard, name.clone());
         let txn_node = |name: &Name| NodeId::Object(ObjectKind::Transaction, name.clone());
-        Ok(Some(match act {
+        Ok(Some(match command {
             Act::Check { .. } | Act::Redlock { .. } | Act::Elect { .. } | Act::Through { .. } => {
                 return Ok(None);
             }
             Act::Acquire { lease, ttl_ms, request, wait_ms, poll: _, lock_delay_ms, within_ms } => {
-                let (ttl_ms, wait_ms) = (self.long_enough(*ttl_ms)?, *wait_ms);
+                let (ttl_ms, wait_ms) = (self.scaled_ttl(*ttl_ms)?, *wait_ms);
                 let request_id = request.clone();
                 let clock_ms = self.client.clock_ms(self.now_ms);
                 let not_after_ms = within_ms.map(|ms| TimestampMs::try_from(clock_ms + ms.get()));
-                let not_after_ms = not_after_ms.transpose().map_err(|bad| bad.to_string())?;
+                let not_after_ms = not_after_ms.transpose().map_err(|error| error.to_string())?;
                 let acquire = Acquire {
                     holder: name,
                     nonce,
@@ -64,7 +65,7 @@ impl Desk<'_> {
             }
             Act::Renew { lease, ttl_ms, token } => {
                 let token = self.token(lease, token.as_ref())?;
-                let ttl_ms = self.long_enough(*ttl_ms)?;
+                let ttl_ms = self.scaled_ttl(*ttl_ms)?;
                 let renew = Renew { holder: name, nonce, token, ttl_ms, request_id: None };
                 (lease_node(lease), Request::Renew(renew))
             }
@@ -78,7 +79,7 @@ impl Desk<'_> {
                 (lease_node(lease), Request::ForceRelease(ForceRelease { token, reason }))
             }
             Act::Claim { object, under, after_loss } => {
-                let (lease, token) = self.under(under)?;
+                let (lease, token) = self.resolve_grant(under)?;
                 let after_loss = after_loss.or_else(|| self.client.heard_of_loss(object, &lease));
                 let after_loss = after_loss.filter(|n| *n > 0).map(count).transpose()?;
                 let claim = Claim { lease, token, after_loss };
@@ -89,12 +90,12 @@ impl Desk<'_> {
                 (object.clone(), request)
             }
             Act::Read { resource, key, under } => {
-                let under = under.as_ref().map(|under| self.under(under)).transpose()?;
+                let under = under.as_ref().map(|under| self.resolve_grant(under)).transpose()?;
                 let (lease, token) = under.unzip();
                 (resource_node(resource), Request::Read(Read { lease, token, key: key.clone() }))
             }
             Act::Write { resource, key, value, under, id, seq, is_conditional } => {
-                let (lease, token) = self.under(under)?;
+                let (lease, token) = self.resolve_grant(under)?;
                 let value = self.value(value)?;
                 let (key, write_id) = (key.clone(), id.clone());
                 let seq = seq.map(count).transpose()?;
@@ -132,7 +133,7 @@ impl Desk<'_> {
                 if *copy {
                     let sealed = self.client.sealed();
                     for (key, value) in &sealed.state {
-                        let value = (*value).try_into().map_err(|bad| format!("{bad}"))?;
+                        let value = (*value).try_into().map_err(|error| format!("{error}"))?;
                         open.state.insert(label(key)?, value);
                     }
                     for (client, seq) in &sealed.sequences {
@@ -148,8 +149,8 @@ impl Desk<'_> {
             Act::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
                 let vote_within_ms =
-                    within_ms.map(|within_ms| self.pace.enough(within_ms.get())).transpose()?;
-                let under = under.as_ref().map(|under| self.under(under)).transpose()?;
+                    within_ms.map(|within_ms| self.scaler.scale(within_ms.get())).transpose()?;
+                let under = under.as_ref().map(|under| self.resolve_grant(under)).transpose()?;
                 let (lease, token) = under.unzip();
                 let (three_phase, acceptors) = (*three_phase, acceptors.clone());
                 let run = Run { legs, vote_within_ms, lease, token, three_phase, acceptors };
@@ -168,13 +169,13 @@ impl Desk<'_> {
         }))
     }
 
-    /// The number that a script's value stands for, by what each client knows.
+    /// Evaluates a script expression from the clients' tokens and reads.
     pub(super) fn number(&self, value: &Value) -> Result<i64, String> {
-        let known = |term: &Term| match term {
+        let lookup = |term: &Term| match term {
             Term::Number(number) => Some(*number),
             Term::Token(client) | Term::Read(client, _) => self.clients.get(client)?.known(term),
         };
-        value.evaluate(known).map_err(|term| {
+        value.evaluate(lookup).map_err(|term| {
             format!(
                 "{term} is not known yet: the client must first acquire the lease or read the key"
             )
@@ -182,13 +183,13 @@ impl Desk<'_> {
     }
 
     fn value(&self, value: &Value) -> Result<protocol::ids::Value, String> {
-        self.number(value)?.try_into().map_err(|bad| format!("{bad}"))
+        self.number(value)?.try_into().map_err(|error| format!("{error}"))
     }
 
-    fn under(&self, under: &Under) -> Result<(Name, FencingToken), String> {
-        let lease = under.lease.as_ref().or_else(|| self.cast.only_lease());
+    fn resolve_grant(&self, grant: &Under) -> Result<(Name, FencingToken), String> {
+        let lease = grant.lease.as_ref().or_else(|| self.declarations.only_lease());
         let lease = lease.ok_or("specify the lease: lease=orders")?;
-        Ok((lease.clone(), self.token(lease, under.token.as_ref())?))
+        Ok((lease.clone(), self.token(lease, grant.token.as_ref())?))
     }
 
     fn token(&self, lease: &Name, token: Option<&Value>) -> Result<FencingToken, String> {
@@ -208,9 +209,9 @@ impl Desk<'_> {
 }
 
 fn label(text: &str) -> Result<Label, String> {
-    Label::try_from(text).map_err(|bad| bad.to_string())
+    Label::try_from(text).map_err(|error| error.to_string())
 }
 
 fn count(number: u64) -> Result<Count, String> {
-    number.try_into().map_err(|bad| format!("{bad}"))
+    number.try_into().map_err(|error| format!("{error}"))
 }

@@ -1,34 +1,35 @@
-//! How quickly the world answers, so that a time which has to be long enough is.
+//! Scales a script's TTLs and timeouts to the measured latency.
 //!
-//! A script says `ttl=1s` and means: long enough to read and to look at the clock, and soon over.
-//! Over a slow network, or on a busy machine, that takes longer than a second.
+//! A script's `ttl=1s` is meant to outlast a few requests and still expire soon. On a slow network
+//! or an overloaded host, those requests take more than a second.
 
 use std::collections::VecDeque;
 
 use protocol::ids::{NodeId, OutOfRange};
 use protocol::trace::{TraceEvent, TraceKind};
 
-/// How many round trips fit into a time that a script gives, and how many of the slow ones: a busy
-/// machine answers quickly most of the time, and now and then not at all for a second.
-const TRIPS: u64 = 12;
-const SLOW_TRIPS: u64 = 8;
-/// Nobody is made to wait for longer than this, in ms.
-const LONGEST_MS: u64 = 10_000;
-/// The latest round trips count.
-const KEPT: usize = 9;
+/// A TTL must cover this many median round trips.
+const MEDIAN_RTTS_PER_TTL: u64 = 12;
+/// A TTL must also cover this many slow round trips. An overloaded host usually responds quickly
+/// but sometimes stalls for a second.
+const SLOW_RTTS_PER_TTL: u64 = 8;
+/// The upper limit for scaling, so that the user never waits long for an expiry.
+const MAX_SCALED_MS: u64 = 10_000;
+/// The number of recent round-trip times to keep.
+const WINDOW: usize = 9;
 
 #[derive(Debug, Default)]
-pub(super) struct Pace {
-    trips_ms: VecDeque<u64>,
+pub(super) struct TtlScaler {
+    rtts_ms: VecDeque<u64>,
 }
 
-impl Pace {
+impl TtlScaler {
     /// Recovers the measured round trips after a reload.
     ///
     /// A request counts only if no client or step did anything before its response. Otherwise its
     /// duration can include a pause, or the time that the user spent reading.
     pub(super) fn restore(log: &[TraceEvent]) -> Self {
-        let mut pace = Self::default();
+        let mut scaler = Self::default();
         let events = log.iter().filter(|event| !matches!(event.node, NodeId::Object(..)));
         for (sent, received) in events.clone().zip(events.skip(1)) {
             if let TraceKind::RequestSent { operation, .. } = &sent.kind
@@ -37,34 +38,34 @@ impl Pace {
                 // A whole transaction takes several round trips.
                 && operation.as_str() != "run"
             {
-                pace.note(received.at_ms.saturating_sub(sent.at_ms));
+                scaler.record_rtt(received.at_ms.saturating_sub(sent.at_ms));
             }
         }
-        pace
+        scaler
     }
 
-    pub(super) fn note(&mut self, trip_ms: u64) {
-        self.trips_ms.push_back(trip_ms);
-        if self.trips_ms.len() > KEPT {
-            self.trips_ms.pop_front();
+    pub(super) fn record_rtt(&mut self, rtt_ms: u64) {
+        self.rtts_ms.push_back(rtt_ms);
+        if self.rtts_ms.len() > WINDOW {
+            self.rtts_ms.pop_front();
         }
     }
 
-    /// The time that the script gives, or more where answers are slow.
-    pub(super) fn enough<T>(&self, given_ms: u64) -> Result<T, String>
+    /// Returns `script_ms`, increased if round trips are slow.
+    pub(super) fn scale<T>(&self, script_ms: u64) -> Result<T, String>
     where
         T: TryFrom<u64, Error = OutOfRange>,
     {
-        self.enough_ms(given_ms).try_into().map_err(|bad: OutOfRange| bad.to_string())
+        self.scale_ms(script_ms).try_into().map_err(|error: OutOfRange| error.to_string())
     }
 
-    /// The slowest answer does not count: it may be slow on purpose.
-    fn enough_ms(&self, given_ms: u64) -> u64 {
-        let mut trips_ms: Vec<u64> = self.trips_ms.iter().copied().collect();
-        trips_ms.sort_unstable();
-        let median_ms = trips_ms.get(trips_ms.len() / 2).copied().unwrap_or(0);
-        let slow_ms = trips_ms.iter().nth_back(1).copied().unwrap_or(0);
-        given_ms.max((median_ms * TRIPS).max(slow_ms * SLOW_TRIPS).min(LONGEST_MS))
+    /// The slow round trip is the second slowest, because the slowest may be an injected delay.
+    fn scale_ms(&self, script_ms: u64) -> u64 {
+        let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
+        rtts_ms.sort_unstable();
+        let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);
+        let slow_ms = rtts_ms.iter().nth_back(1).copied().unwrap_or(0);
+        script_ms.max((median_ms * MEDIAN_RTTS_PER_TTL).max(slow_ms * SLOW_RTTS_PER_TTL).min(MAX_SCALED_MS))
     }
 }
 
@@ -73,17 +74,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_second_is_longer_where_answers_are_slow() {
-        let mut pace = Pace::default();
-        assert_eq!(pace.enough_ms(1_000), 1_000);
-        [20, 20, 20, 5_000, 20].into_iter().for_each(|trip_ms| pace.note(trip_ms));
-        assert_eq!(pace.enough_ms(1_000), 1_000, "one was slow on purpose");
-        pace.note(400);
-        assert_eq!(pace.enough_ms(1_000), 3_200, "two were slow");
-        (0..KEPT).for_each(|_| pace.note(300));
-        assert_eq!(pace.enough_ms(1_000), 3_600);
-        assert_eq!(pace.enough_ms(3_600_000), 3_600_000);
-        (0..KEPT).for_each(|_| pace.note(60_000));
-        assert_eq!(pace.enough_ms(1_000), LONGEST_MS);
+    fn ttl_grows_with_round_trip_time() {
+        let mut scaler = TtlScaler::default();
+        assert_eq!(scaler.scale_ms(1_000), 1_000);
+        [20, 20, 20, 5_000, 20].into_iter().for_each(|rtt_ms| scaler.record_rtt(rtt_ms));
+        assert_eq!(scaler.scale_ms(1_000), 1_000, "a single outlier is ignored");
+        scaler.record_rtt(400);
+        assert_eq!(scaler.scale_ms(1_000), 3_200, "a second slow round trip counts");
+        (0..WINDOW).for_each(|_| scaler.record_rtt(300));
+        assert_eq!(scaler.scale_ms(1_000), 3_600);
+        assert_eq!(scaler.scale_ms(3_600_000), 3_600_000);
+        (0..WINDOW).for_each(|_| scaler.record_rtt(60_000));
+        assert_eq!(scaler.scale_ms(1_000), MAX_SCALED_MS);
     }
 }
