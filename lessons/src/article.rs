@@ -1,32 +1,32 @@
-//! A text without a script, as the page loads it from `/articles/NAME.json`.
+//! Articles, which have no script. The front end loads them from `/articles/NAME.json`.
 //!
-//! As in a [`crate::lesson::Lesson`], the HTML was made from Markdown at build time.
+//! As in a [`crate::lesson::Lesson`], the HTML is rendered from Markdown at build time.
 
 use serde::{Deserialize, Serialize};
 
-/// One text.
+/// A rendered article.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Article {
-    /// The name of its file and its page.
+    /// The name used in its file path and URL.
     pub slug: String,
     /// The title.
     pub title: String,
     /// One or two sentences.
     pub summary: String,
-    /// What stands above the first section.
+    /// The text before the first section.
     pub lead_html: String,
-    /// In order.
+    /// The sections, in order.
     pub sections: Vec<Section>,
 }
 
-/// A part with a heading, which can be linked to.
+/// A linkable section of an article.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
-    /// Its place on the page.
+    /// The URL fragment.
     pub id: String,
     /// The heading.
     pub title: String,
-    /// The text below it.
+    /// The section's body.
     pub html: String,
 }
 

@@ -1,15 +1,15 @@
-//! What goes wrong, one case at a time: what lessons, rules and source cite by a number.
+//! Case studies of failures, which lessons, rules and source comments cite by number.
 
 use serde::{Deserialize, Serialize};
 
-/// One case.
+/// A case study.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Case {
-    /// `B1`, `FC-05`.
+    /// The case's ID: `B1`, `FC-05`.
     pub number: String,
-    /// A section of a paper, or the published work or report that it comes from.
+    /// The paper section, publication or bug report that the case comes from.
     pub source: String,
-    /// The case, in one sentence.
+    /// A one-sentence summary.
     pub says: String,
 }

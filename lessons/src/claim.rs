@@ -1,16 +1,16 @@
-//! What the two papers claim, and what became of it in the lab.
+//! The two papers' claims and the lab's verdict on each.
 
 use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
 
-/// The two papers, by the letter that their claims begin with.
+/// Each paper's claim ID prefix and title.
 pub const PAPERS: [(char, &str); 2] = [
     ('L', "The Leader You Never Elected"),
     ('C', "Coordinator Failure Domains in Durable-Object 2PC"),
 ];
 
-/// What the page `/claims` loads.
+/// The data for the `/claims` page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Findings {
     /// Every claim of the papers, in their order.
@@ -19,21 +19,21 @@ pub struct Findings {
     pub cases: Vec<Case>,
 }
 
-/// One claim.
+/// A claim that one of the papers makes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Claim {
-    /// `L5.strict`: the paper, its section, and a word.
+    /// The paper, the section and a keyword: `L5.strict`.
     pub id: String,
-    /// Where the paper says it: `L §5`.
+    /// The section that makes the claim: `L §5`.
     pub section: String,
-    /// The claim, in our words.
+    /// A paraphrase of the claim.
     pub says: String,
-    /// What became of it.
+    /// The result of testing the claim.
     pub verdict: Verdict,
-    /// What is seen in the lab; the condition, if there is one; or why it is not shown.
+    /// The evidence: what the lab shows, under which condition, or why it does not test the claim.
     pub shown: String,
-    /// The step of a lesson in which it can be tried.
+    /// The lesson step that demonstrates the result.
     #[serde(flatten)]
     pub at: Option<Place>,
 }
@@ -43,38 +43,38 @@ pub struct Claim {
 pub struct Place {
     /// The lesson's slug.
     pub lesson: String,
-    /// Under which rules.
+    /// The variant's ID.
     pub variant: String,
-    /// The step.
+    /// The step's ID.
     pub step: String,
 }
 
 impl Place {
-    /// The lesson, opened at the step.
-    pub fn address(&self) -> String {
+    /// The URL that opens the lesson at this step.
+    pub fn address/*=>url*/(&self) -> String {
         format!("/lessons/{}?rules={}&step={}", self.lesson, self.variant, self.step)
     }
 }
 
-/// What became of a claim.
+/// The result of testing a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// It is so.
+    /// The claim holds.
     Holds,
-    /// It is so under a condition that the paper does not name.
+    /// The claim holds under a condition that the paper does not state.
     HoldsIf,
-    /// It is not so, or not in the published code.
+    /// The claim is false, either in general or for the published code.
     Refuted,
-    /// The lab does not show it.
+    /// The lab does not test the claim.
     NotShown,
 }
 
 impl Verdict {
-    /// Every one, the most surprising first.
+    /// Every verdict, with the most surprising first.
     pub const ALL: [Self; 4] = [Self::Refuted, Self::HoldsIf, Self::Holds, Self::NotShown];
 
-    /// As a reader is told.
+    /// The display label.
     pub fn word(self) -> &'static str {
         match self {
             Self::Holds => "Holds",
@@ -84,7 +84,7 @@ impl Verdict {
         }
     }
 
-    /// As the styles call it.
+    /// The CSS class.
     pub fn class(self) -> &'static str {
         match self {
             Self::Holds => "holds",

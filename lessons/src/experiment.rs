@@ -1,25 +1,25 @@
-//! A short script in the middle of a text, which the reader runs with one button.
+//! A short script embedded in a lesson or article, which the learner runs with one button.
 //!
-//! It is part of the text's HTML: a table of what PostgreSQL said at each step, and the button,
-//! which works once the page's program has taken its place. That adds what the lab's own table says.
+//! The static HTML has a table of PostgreSQL's recorded output for each step, and the button. Once
+//! the wasm bundle mounts, the button runs the script and adds the results from the lab's D1 table.
 
 use serde::{Deserialize, Serialize};
 
-/// The attribute of the element around the table. It holds an [`Experiment`] as JSON.
+/// The attribute on the table's wrapper element that holds an [`Experiment`] as JSON.
 pub const ATTRIBUTE: &str = "data-experiment";
 
-/// What stands above the lab's answers.
+/// The heading of the column with the lab's results.
 pub const LAB: &str = "The lab's D1 table";
-/// What stands above those of PostgreSQL.
+/// The heading of the column with PostgreSQL's results.
 pub const POSTGRES: &str = "PostgreSQL (recorded)";
-/// Beside the button, until it has been pressed.
+/// The status text beside the button before the first run.
 pub const READY: &str = "Runs on real Durable Objects and writes to a real D1 table.";
 
-/// One of them.
+/// An experiment's script and reference results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Experiment {
-    /// In each of its steps something is written. The title of its variant is on the button.
+    /// The script. Each step performs a write, and the variant's title labels the button.
     pub script: String,
-    /// What PostgreSQL said at each step; its tests compare that with what it says.
+    /// PostgreSQL's recorded output for each step, which the PostgreSQL tests verify.
     pub postgres: Vec<String>,
 }

@@ -1,9 +1,9 @@
-//! The names that lessons had when a name began with a number. Links, bookmarks and browsers have
-//! kept them, and still find the lesson.
+//! Maps former lesson slugs and moved steps to their current locations, for old links, bookmarks
+//! and browser storage.
 //!
-//! The number was that of the file, never the lesson's place in the course.
+//! A former slug starts with its file's number, which is not the lesson's position in the course.
 
-/// Steps that are in another lesson today: where they were, which, and where they are.
+/// Steps that moved to another lesson: the former lesson, the step ID and the current lesson.
 const MOVED_STEPS: [(&str, &str, &str); 4] = [
     ("partition", "enough", "the-clock-jumps"),
     ("partition", "far", "the-clock-jumps"),
@@ -11,13 +11,13 @@ const MOVED_STEPS: [(&str, &str, &str); 4] = [
     ("somebody-elses-store", "file", "a-file-in-a-bucket"),
 ];
 
-/// The lesson to which a link to a step of this lesson leads.
+/// Returns the slug of the lesson that now contains this step.
 pub fn lesson_with<'a>(slug: &'a str, step: &str) -> &'a str {
     let moved = MOVED_STEPS.iter().find(|(from, id, _)| (*from, *id) == (slug, step));
     moved.map_or(slug, |(_, _, to)| to)
 }
 
-/// All of them; today's name is what follows the number.
+/// All former slugs. The current slug is the part after the number.
 const NUMBERED: [&str; 24] = [
     "01-one-name-one-writer",
     "02-the-lease",
@@ -45,17 +45,17 @@ const NUMBERED: [&str; 24] = [
     "24-half-a-step",
 ];
 
-/// Every former name, with today's.
+/// Returns each former slug with its current slug.
 pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
     NUMBERED.into_iter().filter_map(|former| Some((former, former.split_once('-')?.1)))
 }
 
-/// Today's name of the lesson that is or was called so; any other name stays as it is.
-pub fn today(name: &str) -> &str {
-    all().find(|(former, _)| *former == name).map_or(name, |(_, today)| today)
+/// Maps a former slug to the current one. Any other name is returned unchanged.
+pub fn today/*=>current_slug*/(name: &str) -> &str {
+    all().find(|(former, _)| *former == name).map_or(name, |(_, current)| current)
 }
 
-/// What the lesson of this name was called before.
-pub fn before(slug: &str) -> Option<&'static str> {
-    all().find(|(_, today)| *today == slug).map(|(former, _)| former)
+/// Returns the lesson's former slug, if it had one.
+pub fn before/*=>former_slug*/(slug: &str) -> Option<&'static str> {
+    all().find(|(_, current)| *current == slug).map(|(former, _)| former)
 }

@@ -1,41 +1,40 @@
-//! One lesson, as the page loads it from `/lessons/SLUG.json`.
+//! A lesson, in the form that the front end loads from `/lessons/SLUG.json`.
 //!
-//! Prose is HTML that was made from Markdown at build time and can be trusted as such.
-//! The script is text; the page parses it ([`crate::script::parse`]) and runs it.
+//! Prose is trusted HTML, rendered from Markdown at build time. The script is plain text, which
+//! the front end parses ([`crate::script::parse`]) and runs.
 
 use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
 use crate::catalogue::Entry;
 
-/// A whole lesson.
+/// A compiled lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lesson {
-    /// What the catalogue says of it.
+    /// The lesson's entry in the course index.
     pub entry: Entry,
-    /// The sections of the papers it is about: `L §5`.
+    /// The paper sections that the lesson covers: `L §5`.
     pub paper: Vec<String>,
-    /// The cases that it replays.
+    /// The case studies that the lesson reproduces.
     pub cases: Vec<Case>,
-    /// The claims of the papers that it tests, by id.
+    /// The IDs of the papers' claims that the lesson tests.
     pub claims: Vec<String>,
-    /// What you will see.
+    /// The introduction.
     pub intro_html: String,
-    /// The settings under which the script runs, first the default; the same ids as in the
-    /// script.
+    /// The prose for each of the script's variants, with the default first.
     pub variants: Vec<VariantProse>,
-    /// How the lesson goes on after the first variant.
+    /// Where the lesson continues after the first variant.
     #[serde(default)]
     pub then: Option<SecondHalf>,
-    /// One entry for every step of the script, in its order.
+    /// The prose for each of the script's steps, in order.
     pub steps: Vec<StepProse>,
-    /// What to take away.
+    /// The closing summary.
     pub debrief_html: String,
-    /// The lines of source that decide.
+    /// Links to the source code that determines the lesson's outcomes.
     pub sources: Vec<SourceLink>,
     /// The script.
     pub script: String,
-    /// A second script whose steps are counted and not looked at; none in most lessons.
+    /// An optional second script, whose steps are measured instead of animated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measure: Option<String>,
 }
@@ -47,24 +46,24 @@ impl Lesson {
     }
 }
 
-/// The cure, or what happens without it: the same script under other rules, from the step on that
-/// differs.
+/// A second run of the script under different rules, which add or remove the fix. It is shown from
+/// the first step that differs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SecondHalf {
-    /// Under which rules.
+    /// The ID of the variant to switch to.
     pub variant: String,
-    /// The step that is shown next; those before it have been seen.
+    /// The ID of the first step to show. The learner has already seen the earlier steps.
     pub from: String,
 }
 
-/// What is said about a variant.
+/// The prose of one variant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VariantProse {
-    /// As in the script.
+    /// The variant's ID in the script.
     pub id: String,
-    /// On the switch.
+    /// The label in the variant selector.
     pub title: String,
-    /// Which rule is different, and what to watch for.
+    /// Explains which rule differs and what to watch for.
     pub html: String,
     /// The seconds that a live run waits, rounded up.
     pub live_seconds: u32,
@@ -73,26 +72,26 @@ pub struct VariantProse {
 /// The prose of one step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepProse {
-    /// As in the script.
+    /// The step's ID in the script.
     pub id: String,
-    /// As in the script.
+    /// The step's title in the script.
     pub title: String,
-    /// In every variant.
+    /// The prose shown in every variant.
     pub html: String,
-    /// In addition, in one variant.
+    /// Additional prose for specific variants.
     pub variant_html: Vec<VariantHtml>,
-    /// The questions that can come before the step; the script says which one does.
+    /// The questions that can precede the step. The script selects one for each variant.
     pub predictions: Vec<Prediction>,
 }
 
 impl StepProse {
-    /// What is said in this variant only.
+    /// The additional prose for `variant`, if any.
     pub fn in_variant(&self, variant: &str) -> Option<&str> {
-        let found = self.variant_html.iter().find(|one| one.variant == variant);
-        found.map(|one| one.html.as_str())
+        let found = self.variant_html.iter().find(|prose| prose.variant == variant);
+        found.map(|prose| prose.html.as_str())
     }
 
-    /// The question with this id.
+    /// The question with this ID.
     pub fn prediction(&self, id: &str) -> Option<&Prediction> {
         self.predictions.iter().find(|prediction| prediction.id == id)
     }
@@ -101,16 +100,16 @@ impl StepProse {
 /// Prose that belongs to one variant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VariantHtml {
-    /// Which.
+    /// The variant's ID.
     pub variant: String,
-    /// What.
+    /// The prose.
     pub html: String,
 }
 
 /// A question to answer before the decisive step runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Prediction {
-    /// As in the script.
+    /// The question's ID in the script.
     pub id: String,
     /// The question.
     pub question_html: String,
@@ -119,16 +118,16 @@ pub struct Prediction {
 }
 
 impl Prediction {
-    /// The options in the order in which they are shown: mixed, and the same for everybody. What
-    /// a reader has chosen is kept by the position in the file.
+    /// The option indices in display order: a deterministic shuffle by FNV-1a hash. Saved answers
+    /// use the original indices.
     pub fn shown_order(&self) -> Vec<usize> {
-        let fnv = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-        let sum = |index: &usize| {
+        let fnv = |state: u64, byte: u8| (state ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+        let hash = |index: &usize| {
             let text = self.options[*index].text_html.bytes();
             self.id.bytes().chain(text).fold(0xcbf2_9ce4_8422_2325, fnv)
         };
         let mut order: Vec<usize> = (0..self.options.len()).collect();
-        order.sort_by_key(sum);
+        order.sort_by_key(hash);
         order
     }
 }
@@ -136,34 +135,33 @@ impl Prediction {
 /// One answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PredictionOption {
-    /// What will happen, as the script calls it: `applied`, `fenced`. The run decides
-    /// whether it did; a golden test checks that the right answer is the one.
+    /// The predicted outcome, as scripts spell it: `applied`, `fenced`. It is compared with the
+    /// run's outcome. A golden test verifies the correct option's outcome.
     pub outcome: String,
-    /// What will happen and why, in the reader's words.
+    /// The option's text: what will happen and why.
     pub text_html: String,
-    /// Why that is right, or not.
+    /// Explains why the option is correct or incorrect.
     pub explanation_html: String,
-    /// Whether it is.
+    /// Whether this is the correct option.
     pub right: bool,
 }
 
-/// A line of source that a lesson points at.
+/// A link from a lesson to a declaration in the source code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SourceLink {
-    /// What it is.
+    /// The link text.
     pub label: String,
-    /// The file, from the root of the repository.
+    /// The file's path, relative to the repository root.
     pub file: String,
     /// The function, type or field.
     pub anchor: String,
-    /// Where it begins, from 1.
+    /// The declaration's line number, starting at 1.
     pub line: u32,
 }
 
-/// The address on this site of a source file, which the trace and the lessons name by its
-/// path in the repository.
+/// Maps a source file's repository path, as used in traces and lessons, to its URL on this site.
 ///
-/// The site serves what is below `worker/protocol/src` as it was compiled.
+/// The site serves the files under `worker/protocol/src` that it was built from.
 pub fn source_url(file: &str) -> String {
     format!("/source/{}", file.strip_prefix("worker/protocol/src/").unwrap_or(file))
 }

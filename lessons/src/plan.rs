@@ -1,52 +1,52 @@
-//! Plans for a workshop: what to do when, and what to say there.
+//! Workshop plans: timed agendas with presenter notes.
 
 use serde::{Deserialize, Serialize};
 
-/// One plan.
+/// A workshop's agenda.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Plan {
-    /// How long it takes.
+    /// The total duration.
     pub minutes: u32,
-    /// What it is about.
+    /// The workshop's title.
     pub title: String,
-    /// What comes when.
+    /// The agenda items, in order.
     #[serde(rename = "stop")]
     pub stops: Vec<Stop>,
 }
 
-/// One part of a plan: a lesson, or something else with a title.
+/// An agenda item: a lesson, or another activity with a title.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stop {
-    /// The lesson that all take together.
+    /// The slug of the lesson that the group takes together.
     #[serde(default)]
     pub lesson: Option<String>,
-    /// What it is called; a lesson has its own title.
+    /// The item's title. A lesson needs none.
     #[serde(default)]
     pub title: Option<String>,
-    /// How long it takes.
+    /// The planned duration.
     pub minutes: u32,
-    /// What to say and to ask.
+    /// The presenter's talking points and questions.
     pub notes: String,
-    /// It can be left out when time runs short.
+    /// Whether the item can be skipped if time runs short.
     #[serde(default)]
     pub can_be_skipped: bool,
 }
 
-/// How a workshop is doing against its plan.
+/// A workshop's progress relative to its plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// The stop is to be over at this minute.
+    /// The minute at which the current item is scheduled to end.
     pub until_minute: u32,
-    /// How many minutes late it is by now.
+    /// The number of minutes behind schedule.
     pub n_late: u32,
-    /// The next one that can be left out, if it is late.
+    /// The index of the next skippable item, if the workshop is behind schedule.
     pub to_skip: Option<usize>,
 }
 
 impl Plan {
-    /// How it stands at this minute, with this stop under way.
+    /// The progress at `minute`, where `stop` is the index of the current item.
     pub fn progress(&self, stop: usize, minute: u32) -> Progress {
         let until_minute = self.stops.iter().take(stop + 1).map(|stop| stop.minutes).sum();
         let n_late = minute.saturating_sub(until_minute);
@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_late_is_told_what_to_leave_out() {
+    fn late_workshop_suggests_the_next_skippable_stop() {
         let stop = |minutes, can_be_skipped| Stop {
             lesson: None,
             title: Some("Talk".to_owned()),

@@ -27,7 +27,7 @@ use crate::plan::Plan;
 use crate::script::{Script, Step, parse};
 
 pub use glossary::GlossaryEntry;
-use markdown::Links;
+use markdown::Renderer;
 use page::Page;
 
 /// The files of one lesson.
@@ -44,14 +44,14 @@ pub struct Source {
 impl Source {
     /// The position in the course, starting at 0. An extra lesson also has 0.
     pub fn number(&self) -> u32 {
-        let mut course = SOURCES.iter().filter(|one| !EXTRA_LESSONS.contains(&one.slug));
-        let place = course.position(|one| one.slug == self.slug);
-        place.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
+        let mut course = SOURCES.iter().filter(|source| !EXTRA_LESSONS.contains(&source.slug));
+        let position = course.position(|source| source.slug == self.slug);
+        position.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
     }
 
     /// The estimated duration, or 0 if the Markdown cannot be parsed.
     pub fn minutes(&self) -> u32 {
-        Page::parse(self.markdown).map_or(0, |page| page.front.minutes)
+        Page::parse(self.markdown).map_or(0, |page| page.front_matter.minutes)
     }
 }
 
@@ -197,12 +197,12 @@ pub fn cases() -> Result<Vec<Case>, Problems> {
 pub fn articles() -> Result<Vec<Article>, Problems> {
     let (mut articles, mut problems) = (Vec::new(), Vec::new());
     for (slug, markdown) in ARTICLES {
-        let mut links = Links::new(SOURCES.iter().map(|one| one.slug).collect());
-        match articles::read(slug, markdown, &mut links) {
+        let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+        match articles::read(slug, markdown, &mut renderer) {
             Ok(article) => articles.push(article),
             Err(problem) => problems.push(format!("{slug}: {problem}")),
         }
-        problems.extend(links.problems.into_iter().map(|one| format!("{slug}: {one}")));
+        problems.extend(renderer.problems.into_iter().map(|problem| format!("{slug}: {problem}")));
     }
     if problems.is_empty() { Ok(articles) } else { Err(Problems(problems)) }
 }
@@ -218,8 +218,8 @@ pub fn lessons() -> Result<Vec<Lesson>, Problems> {
     for source in SOURCES {
         match lesson(source) {
             Ok(lesson) => lessons.push(lesson),
-            Err(found) => {
-                problems.extend(found.into_iter().map(|one| format!("{}: {one}", source.slug)));
+            Err(errors) => {
+                problems.extend(errors.into_iter().map(|problem| format!("{}: {problem}", source.slug)));
             }
         }
     }
@@ -234,12 +234,12 @@ fn json<T: serde::Serialize>(value: &T) -> Result<String, Problems> {
 pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     let script = parse(source.script).map_err(|error| vec![error.to_string()])?;
     let page = Page::parse(source.markdown).map_err(|error| vec![error])?;
-    let mut links = Links::new(SOURCES.iter().map(|one| one.slug).collect());
-    let mut lesson = assemble(source, &script, &page, &mut links);
-    lesson.sources = source_links(&page, &mut links);
-    let mut problems = links.problems;
+    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let mut lesson = assemble(source, &script, &page, &mut renderer);
+    lesson.sources = source_links(&page, &mut renderer);
+    let mut problems = renderer.problems;
     let cases = cases().map_err(|problems| problems.0)?;
-    lesson.cases = cases::chosen(&cases, &page.front.cases, &mut problems);
+    lesson.cases = cases::look_up(&cases, &page.front_matter.cases, &mut problems);
     problems.extend(check::structure(&script, &page));
     problems.extend(check::behavior(&script, &mut lesson));
     problems
@@ -247,58 +247,58 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     if problems.is_empty() { Ok(lesson) } else { Err(problems) }
 }
 
-fn assemble(source: &Source, script: &Script, page: &Page, links: &mut Links) -> Lesson {
-    let front = &page.front;
+fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Renderer) -> Lesson {
+    let front_matter = &page.front_matter;
     let measure = MEASURES.iter().find(|(slug, _)| *slug == source.slug);
     let mut variants = Vec::new();
     for variant in &script.variants {
         let text = page.variants.get(&variant.id).map_or("", String::as_str);
         let (id, title) = (variant.id.clone(), variant.title.clone());
-        variants.push(VariantProse { id, title, html: links.text_html(text), live_seconds: 0 });
+        variants.push(VariantProse { id, title, html: renderer.text_html(text), live_seconds: 0 });
     }
     Lesson {
-        then: front.then.clone(),
-        steps: script.steps.iter().map(|step| step_prose(step, page, links)).collect(),
+        then: front_matter.then.clone(),
+        steps: script.steps.iter().map(|step| step_prose(step, page, renderer)).collect(),
         variants,
-        intro_html: links.text_html(&page.intro),
-        debrief_html: links.text_html(&page.debrief) + &fix::section_html(&page.fix, script, links),
+        intro_html: renderer.text_html(&page.intro),
+        debrief_html: renderer.text_html(&page.debrief) + &fix::section_html(&page.fix, script, renderer),
         entry: Entry {
             number: source.number(),
             slug: source.slug.to_owned(),
-            title: front.title.clone(),
-            part: front.part,
-            summary: front.summary.clone(),
-            minutes: front.minutes,
+            title: front_matter.title.clone(),
+            part: front_matter.part,
+            summary: front_matter.summary.clone(),
+            minutes: front_matter.minutes,
             available: true,
-            in_an_hour: front.in_an_hour,
+            in_an_hour: front_matter.in_an_hour,
         },
-        paper: front.paper.clone(),
+        paper: front_matter.paper.clone(),
         cases: Vec::new(),
-        claims: front.claims.clone(),
+        claims: front_matter.claims.clone(),
         sources: Vec::new(),
         script: source.script.to_owned(),
         measure: measure.map(|(_, text)| (*text).to_owned()),
     }
 }
 
-fn step_prose(step: &Step, page: &Page, links: &mut Links) -> StepProse {
+fn step_prose(step: &Step, page: &Page, renderer: &mut Renderer) -> StepProse {
     let prose = page.steps.get(&step.id).cloned().unwrap_or_default();
     let in_variant = prose.in_variant.iter().map(|(variant, text)| VariantHtml {
         variant: variant.clone(),
-        html: links.text_html(text),
+        html: renderer.text_html(text),
     });
     StepProse {
         id: step.id.clone(),
         title: step.title.clone(),
         variant_html: in_variant.collect(),
-        html: links.text_html(&prose.text),
-        predictions: prose.questions.iter().map(|question| question.publish(links)).collect(),
+        html: renderer.text_html(&prose.text),
+        predictions: prose.questions.iter().map(|question| question.publish(renderer)).collect(),
     }
 }
 
-fn source_links(page: &Page, links: &mut Links) -> Vec<SourceLink> {
+fn source_links(page: &Page, renderer: &mut Renderer) -> Vec<SourceLink> {
     let found = page.sources.iter().filter_map(|(label, target)| {
-        let (file, anchor, line) = links.source(target)?;
+        let (file, anchor, line) = renderer.source(target)?;
         Some(SourceLink { label: label.clone(), file, anchor, line })
     });
     found.collect()

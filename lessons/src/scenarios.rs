@@ -1,7 +1,7 @@
-//! Scenes to begin with in the workbench: a script each, in the middle of something.
+//! The sandbox's starter scenarios. Each is a script that sets up a situation to explore.
 
-/// The script of each, in the order in which they are offered; the first is where one begins.
-pub const SCENES: [&str; 7] = [
+/// The scenarios' scripts, in menu order. The first is the default.
+pub const SCENES/*=>SCENARIOS*/: [&str; 7] = [
     include_str!("../scenes/two-clients.txt"),
     include_str!("../scenes/paused-holder.txt"),
     include_str!("../scenes/no-fence.txt"),
@@ -21,10 +21,10 @@ mod tests {
     use crate::sim_driver::{SimDriver, block_on};
 
     #[test]
-    fn each_scene_comes_to_where_it_says() {
+    fn scenarios_round_trip_and_pass_their_assertions() {
         for text in SCENES {
             let script = parse(text).expect(text);
-            assert_eq!(script.to_string(), text, "as the workbench would print it");
+            assert_eq!(script.to_string(), text, "the scenario must be in canonical format");
             let driver = Rc::new(SimDriver::new(1_000_000, script.preset("")));
             let steps = block_on(Runner::new(script, driver).run_to_end()).expect(text);
             let unmet = steps.iter().flat_map(|step| step.checks()).find(|check| !check.met);

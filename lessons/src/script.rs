@@ -1,4 +1,4 @@
-//! The script language: what clients do, what goes wrong, and what is expected.
+//! The script language: client commands, fault injection and assertions.
 //!
 //! ```text
 //! variant strict "The paper's fence"
@@ -15,12 +15,12 @@
 //!   expect all invariants hold
 //! ```
 //!
-//! One command a line; `#` starts a comment. A line that begins with `[variant]` counts in
-//! that variant only. The same script runs in the simulator, in the page and against a
-//! deployment.
+//! Each line holds one command, and `#` starts a comment. A line that begins with `[variant]`
+//! applies only to that variant. The same script runs in the simulator, in the browser and against
+//! a deployment.
 //!
-//! Invariant: what is printed parses to the same script ([`parse`] and `Display`), so a
-//! sandbox can save what it did. Comments are not kept.
+//! Invariant: `Display` and [`parse`] round-trip, so the sandbox can save a recorded script.
+//! Comments are not preserved.
 
 mod client_command;
 mod object_command;
@@ -47,52 +47,52 @@ pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;
 pub use value::{Term, Value, duration_text, parse_duration};
 
-/// A whole script.
+/// A parsed script.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Script {
-    /// What it shows: `title "Two at once"`. A lesson's stands in its prose.
+    /// The scenario's title: `title "Two at once"`. A lesson's title is in its Markdown instead.
     pub title: String,
-    /// The settings under which it can run, first the default. Empty: one without a name.
+    /// The variants, with the default first. If empty, the script has one unnamed variant.
     pub variants: Vec<Variant>,
-    /// Who and what takes part.
+    /// The declared clients and objects.
     pub cast: Cast,
-    /// Which objects run on one machine, so that they die together.
+    /// Groups of objects that share a host, and so crash together.
     pub machines: Vec<Machine>,
-    /// Done before the first step.
+    /// The commands that run before the first step.
     pub setup: Vec<Line>,
     /// The steps, in order.
     pub steps: Vec<Step>,
 }
 
 impl Script {
-    /// The steps that a variant has.
+    /// The steps that run in `variant`.
     pub fn steps_of<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a Step> {
         self.steps.iter().filter(move |step| step.only.includes(variant))
     }
 
-    /// The variant and the position of a step that a link names. An earlier release may have had the
-    /// step in a variant that is without it today: then in the first that has it.
+    /// Returns the variant and position of a linked step. If `variant` lacks the step,
+    /// as in a link from an earlier release, falls back to the first variant that has it.
     pub fn find_step(&self, variant: &str, step: &str) -> Option<(&str, usize)> {
-        let asked = self.variants.iter().filter(|one| one.id == variant);
-        asked.chain(&self.variants).find_map(|one| {
-            let position = self.steps_of(&one.id).position(|known| known.id == step)?;
-            Some((one.id.as_str(), position))
+        let preferred = self.variants.iter().filter(|candidate| candidate.id == variant);
+        preferred.chain(&self.variants).find_map(|candidate| {
+            let position = self.steps_of(&candidate.id).position(|other| other.id == step)?;
+            Some((candidate.id.as_str(), position))
         })
     }
 
-    /// The objects that a variant sets up, in this order. They are on the stage from the beginning.
-    pub fn staged<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a NodeId> {
+    /// The objects whose rules the setup sets, in order. The diagram shows them from the start.
+    pub fn staged/*=>initial_objects*/<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a NodeId> {
         self.set_up(variant).map(|(object, _)| object)
     }
 
-    /// The rules that the objects of a variant's lab begin with: those that it names first.
+    /// The default rules for a variant's lab: the first preset in its setup, or else `Repaired`.
     pub fn preset(&self, variant: &str) -> Preset {
         let named = self.set_up(variant).find_map(|(_, update)| update.preset);
         named.unwrap_or(Preset::Repaired)
     }
 
-    /// The rules under which a variant sets up its objects, in this order.
-    pub fn set_up<'a>(
+    /// The `rules` commands in a variant's setup, in order.
+    pub fn set_up/*=>initial_rules*/<'a>(
         &'a self,
         variant: &'a str,
     ) -> impl Iterator<Item = (&'a NodeId, &'a RulesUpdate)> {
@@ -103,40 +103,40 @@ impl Script {
         })
     }
 
-    /// The objects of each machine that a variant names.
+    /// The groups of colocated objects in `variant`.
     pub fn machines_of<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a [NodeId]> {
         let machines = self.machines.iter().filter(move |machine| machine.only.includes(variant));
         machines.map(|machine| machine.objects.as_slice())
     }
 
-    /// The id of the default variant; empty when the script has none.
+    /// The default variant's ID, or an empty string if the script has no variants.
     pub fn default_variant(&self) -> &str {
         self.variants.first().map_or("", |variant| variant.id.as_str())
     }
 }
 
-/// One setting under which the same script runs: `variant strict "The paper's fence"`.
+/// A named configuration of a script: `variant strict "The paper's fence"`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variant {
-    /// The word in `[…]`.
+    /// The ID used in `[…]` prefixes.
     pub id: String,
-    /// What the page calls it.
+    /// The display name.
     pub title: String,
 }
 
-/// Objects that run on one machine: `[shared] machine rent car`. The platform says nothing of where
-/// it puts them. So this only draws what a script plays, which is that they crash together.
+/// Objects that share a host: `[shared] machine rent car`. The platform does not expose placement,
+/// so this affects only the diagram. The script itself crashes the objects together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Machine {
-    /// In which variants.
+    /// The variants that this applies to.
     pub only: Only,
-    /// What runs on it.
+    /// The objects on the host.
     pub objects: Vec<NodeId>,
 }
 
-/// The clients and objects of a script, in the order in which they are declared.
+/// A script's clients and objects, in declaration order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cast {
+pub struct Cast/*=>Declarations*/ {
     /// The clients.
     pub clients: Vec<Label>,
     /// The objects.
@@ -144,7 +144,7 @@ pub struct Cast {
 }
 
 impl Cast {
-    /// The names of one kind's objects.
+    /// The names of the objects of one kind.
     pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &Name> {
         self.objects.iter().filter_map(move |node| match node {
             NodeId::Object(found, name) if *found == kind => Some(name),
@@ -152,84 +152,84 @@ impl Cast {
         })
     }
 
-    /// What clients can hold: leases that somebody grants, and those that candidates take.
+    /// The names of all leases: those of lease authorities, then those of API servers.
     pub fn leases(&self) -> impl Iterator<Item = &Name> {
         self.of_kind(ObjectKind::Lease).chain(self.of_kind(ObjectKind::Apiserver))
     }
 
-    /// The lease, when there is exactly one; commands need not name it then.
+    /// The lease, if there is exactly one. Commands can then omit its name.
     pub fn only_lease(&self) -> Option<&Name> {
         let mut leases = self.leases();
         leases.next().filter(|_| leases.next().is_none())
     }
 }
 
-/// Which variants a line counts in.
+/// The variants that a line applies to. An empty list means all of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Only(pub Vec<String>);
+pub struct Only/*=>VariantFilter*/(pub Vec<String>);
 
 impl Only {
-    /// Whether it counts in this one.
+    /// Whether the line applies to `variant`.
     pub fn includes(&self, variant: &str) -> bool {
         self.0.is_empty() || self.0.iter().any(|id| id == variant)
     }
 }
 
-/// One step: what happens at one press of the button.
+/// A group of commands that runs on one press of Next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Where in the text, from 1.
+    /// The line number, starting at 1.
     pub number: usize,
-    /// Names it in the prose, in the log (`step: <id>`) and in links.
+    /// Identifies the step in the lesson text, in the log (`step: <id>`) and in links.
     pub id: String,
-    /// What the transport bar shows.
+    /// The title in the playback bar.
     pub title: String,
-    /// Which variants have it.
+    /// The variants that include the step.
     pub only: Only,
-    /// The questions to ask before it runs; at most one counts in a variant.
+    /// The questions to ask before the step runs. At most one applies to each variant.
     pub predicts: Vec<Predict>,
-    /// What it does.
+    /// The step's commands.
     pub lines: Vec<Line>,
 }
 
 impl Step {
-    /// The question to ask before it runs.
+    /// The question to ask before the step runs in `variant`.
     pub fn prediction(&self, variant: &str) -> Option<&Predict> {
         self.predicts.iter().find(|predict| predict.only.includes(variant))
     }
 }
 
-/// A question to ask before a step runs: `predict stale`, or `predict told by bob.balance`.
+/// A question to ask before a step runs: `predict stale`, or `predict paid by bob.balance`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Predict {
-    /// In which variants.
+    /// The variants that ask the question.
     pub only: Only,
-    /// Names it in the prose.
+    /// Identifies the question in the lesson text.
     pub id: String,
-    /// The field of a durable record that holds the answer when the step is over, as in
-    /// [`Expectation::Field`]. Nothing: the last reply of the step is the answer.
+    /// The field of a durable record that holds the answer after the step, as in
+    /// [`Expectation::Field`]. If `None`, the answer is the step's last reply.
     pub by: Option<(NodeId, String)>,
 }
 
-/// One command and what is expected of it.
+/// A command and the assertions on its reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// Where in the text, from 1.
+    /// The line number, starting at 1.
     pub number: usize,
-    /// Which variants do it.
+    /// The variants that run the command.
     pub only: Only,
-    /// What to do.
+    /// The command.
     pub command: Command,
-    /// What the reply must be: `-> fenced presented=1`.
+    /// The assertions on the reply: `-> fenced presented=1`.
     pub replies: Vec<ReplyExpected>,
 }
 
-/// What a reply must be.
+/// An assertion on a reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplyExpected {
-    /// Where in the text, from 1.
+    /// The line number, starting at 1.
     pub number: usize,
-    /// In which variants.
+    /// The variants that this applies to.
     pub only: Only,
     /// The reply's tag, or `silence`, `crashed`, `down`, `unreachable`.
     pub outcome: String,
@@ -237,81 +237,81 @@ pub struct ReplyExpected {
     pub fields: Vec<(String, FieldExpected)>,
 }
 
-/// What a field of a reply must be.
+/// The expected value of a field in a reply or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FieldExpected {
-    /// This number.
+    /// A numeric expression.
     Number(Value),
-    /// This word; `nothing` for a field without a value.
+    /// A string, or `nothing` for a field without a value.
     Word(String),
 }
 
-/// How long nothing may happen in the lab until [`Command::WaitField`] gives up, in ms: an alarm
-/// comes after 2 s, a second try after 4, and on a busy machine all of that later.
+/// How long the log may stay idle before [`Command::WaitField`] times out. An alarm fires after 2 s
+/// and its retry after 4 s, and both take longer on an overloaded host.
 pub const WAIT_FIELD_MAX_MS: u64 = 30_000;
 
 /// One command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {
-    /// A client does something: `A acquire orders ttl=2s`. With `start` in front it does
-    /// not wait for the reply.
+    /// A client command: `A acquire orders ttl=2s`. With a `start` prefix, the script does not wait
+    /// for the reply.
     Act {
-        /// Who.
+        /// The client that runs the command.
         client: Label,
-        /// What.
+        /// The command.
         act: Act,
-        /// Whether the script goes on before the reply is there.
+        /// Whether the script continues without waiting for the reply.
         start: bool,
     },
     /// `finish A`: waits for the oldest request that A started.
     Finish(Label),
-    /// `pause A`: A stops; replies wait.
+    /// `pause A`: pauses A's process. Replies to it are buffered.
     Pause(Label),
-    /// `resume A`: A goes on as if no time had passed.
+    /// `resume A`: A continues, unaware of the pause.
     Resume(Label),
-    /// `clock A -1h`: A's clock is set wrong, or right with 0.
+    /// `clock A -1h`: skews A's clock. An offset of 0 removes the skew.
     SetClock(Label, i64),
-    /// `drop request from A`: happens to A's next request.
+    /// `drop request from A`: injects a fault into A's next request.
     Message(Label, MessageFault),
-    /// Something is done to an object.
+    /// A control command for an object.
     Object(NodeId, ObjectAct),
     /// `wait 500ms`.
     Wait(u64),
-    /// `wait until orders expires`: a lease, or the lock of a lock server.
+    /// `wait until orders expires`: waits for a lease, or a lock server's lock, to expire.
     WaitExpiry(Name),
-    /// `wait until t1.phase=done_commit`: gives up after [`WAIT_FIELD_MAX_MS`].
+    /// `wait until t1.phase=done_commit`: times out after [`WAIT_FIELD_MAX_MS`] without new events.
     WaitField {
-        /// Which object.
+        /// The object whose record to read.
         object: NodeId,
         /// As in [`Expectation::Field`].
         field: String,
-        /// What it waits for.
+        /// The value to wait for.
         value: FieldExpected,
     },
-    /// `delivery manual`: how messages between objects leave, in the whole lab.
+    /// `delivery manual`: sets the lab's delivery mode for messages between objects.
     Delivery(DeliveryMode),
     /// `expect …`.
     Expect(Expectation),
-    /// `note "text"`: a line in the log.
+    /// `note "text"`: adds a note to the log.
     Note(String),
 }
 
-/// What happens to the next message of a client.
+/// A network fault injected into a client's next request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MessageFault {
-    /// `drop request from A`: it never arrives.
+    /// `drop request from A`: the request never arrives.
     DropRequest,
-    /// `drop reply to A`: it arrives, the answer does not come back.
+    /// `drop reply to A`: the request runs, but its response is lost.
     DropReply,
     /// `delay request from A 800ms`
     DelayRequest(u64),
     /// `delay reply to A 800ms`
     DelayReply(u64),
-    /// `duplicate request from A`: it arrives twice.
+    /// `duplicate request from A`: the request arrives twice.
     DuplicateRequest,
 }
 
-/// What must be true now.
+/// An assertion about the invariants or an object's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Expectation {
     /// `expect broken no_older_effect`
@@ -320,26 +320,26 @@ pub enum Expectation {
     Holds(Invariant),
     /// `expect all invariants hold`
     AllHold,
-    /// `expect ledger.balance=110`: in the object's durable record.
+    /// `expect ledger.balance=110`: checks a field of the object's durable record.
     Field {
-        /// Which object.
+        /// The object whose record to read.
         object: NodeId,
-        /// `token`, `holder`, `mark`, `number`, `phase`, `balance`, `available`, or a key; of an
-        /// account also the name of a transaction, for the state of its hold.
+        /// `token`, `holder`, `mark`, `number`, `phase`, `balance`, `available`, or a key. For an
+        /// account, a transaction's name selects the state of its hold.
         field: String,
-        /// What.
+        /// The expected value.
         value: FieldExpected,
     },
 }
 
-/// Why a text is not a script; `problem` says what to do.
+/// A parse error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScriptError {
-    /// Where, from 1.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// The line.
+    /// The text of the line.
     pub text: String,
-    /// What is wrong, and what to write instead.
+    /// The cause and how to fix it.
     pub problem: String,
 }
 

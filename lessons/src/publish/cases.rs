@@ -17,7 +17,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Case>, String> {
 }
 
 /// Looks up cases by number, and adds unknown numbers to `problems`.
-pub(super) fn chosen(cases: &[Case], numbers: &[String], problems: &mut Vec<String>) -> Vec<Case> {
+pub(super) fn look_up(cases: &[Case], numbers: &[String], problems: &mut Vec<String>) -> Vec<Case> {
     let case = |number: &String| {
         let found = cases.iter().find(|case| case.number == *number);
         if found.is_none() {

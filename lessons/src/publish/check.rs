@@ -12,10 +12,10 @@ use crate::sim_driver::{SimDriver, block_on};
 
 /// Collects validation errors.
 #[derive(Default)]
-struct Found(Vec<String>);
+struct Errors(Vec<String>);
 
-impl Found {
-    fn demand(&mut self, met: bool, problem: impl FnOnce() -> String) {
+impl Errors {
+    fn require(&mut self, met: bool, problem: impl FnOnce() -> String) {
         if !met {
             self.0.push(problem());
         }
@@ -28,71 +28,71 @@ fn has_text(text: &str) -> bool {
 
 /// Checks that the prose and the script have the same variants, steps and questions.
 pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
-    let mut found = Found::default();
-    found.demand(has_text(&page.intro), || "add an introduction above the first ##".to_owned());
-    found.demand(has_text(&page.debrief), || "add ## debrief".to_owned());
-    found.demand(!page.sources.is_empty(), || "add ## sources".to_owned());
-    found.demand(!script.variants.is_empty(), || "the script has no variants".to_owned());
+    let mut errors = Errors::default();
+    errors.require(has_text(&page.intro), || "add an introduction above the first ##".to_owned());
+    errors.require(has_text(&page.debrief), || "add ## debrief".to_owned());
+    errors.require(!page.sources.is_empty(), || "add ## sources".to_owned());
+    errors.require(!script.variants.is_empty(), || "the script has no variants".to_owned());
     for variant in &script.variants {
         let id = &variant.id;
         let text = page.variants.get(id);
-        found.demand(text.is_some_and(|text| has_text(text)), || format!("add ## variant {id}"));
+        errors.require(text.is_some_and(|text| has_text(text)), || format!("add ## variant {id}"));
     }
     let is_variant = |id: &String| script.variants.iter().any(|variant| variant.id == *id);
     for id in page.variants.keys() {
-        found.demand(is_variant(id), || format!("the script has no variant {id}"));
+        errors.require(is_variant(id), || format!("the script has no variant {id}"));
     }
-    if let Some(SecondHalf { variant, from }) = &page.front.then {
-        let is_there = script.steps_of(variant).any(|step| step.id == *from);
+    if let Some(SecondHalf { variant, from }) = &page.front_matter.then {
+        let exists = script.steps_of(variant).any(|step| step.id == *from);
         let is_other = is_variant(variant) && *variant != script.default_variant();
-        found.demand(is_there && is_other, || {
+        errors.require(exists && is_other, || {
             format!("then: {variant} must be a non-default variant with a step {from}")
         });
     }
     for id in page.steps.keys() {
         let is_step = script.steps.iter().any(|step| step.id == *id);
-        found.demand(is_step, || format!("the script has no step {id}"));
+        errors.require(is_step, || format!("the script has no step {id}"));
     }
     for step in &script.steps {
         let id = &step.id;
         let Some(prose) = page.steps.get(id) else {
-            found.demand(false, || format!("add ## step {id}"));
+            errors.require(false, || format!("add ## step {id}"));
             continue;
         };
-        found.demand(has_text(&prose.text), || format!("step {id}: add text above the first ###"));
+        errors.require(has_text(&prose.text), || format!("step {id}: add text above the first ###"));
         for variant in prose.in_variant.keys() {
-            found.demand(is_variant(variant), || format!("step {id}: no variant {variant}"));
+            errors.require(is_variant(variant), || format!("step {id}: no variant {variant}"));
         }
-        questions(step, &prose.questions, &mut found);
+        questions(step, &prose.questions, &mut errors);
     }
-    found.0
+    errors.0
 }
 
-fn questions(step: &Step, questions: &[Question], found: &mut Found) {
+fn questions(step: &Step, questions: &[Question], errors: &mut Errors) {
     let id = &step.id;
-    for Predict { id: asked, .. } in &step.predicts {
-        let is_there = questions.iter().any(|question| question.id == *asked);
-        found.demand(is_there, || format!("step {id}: add ### predict {asked}"));
+    for Predict { id: predict_id, .. } in &step.predicts {
+        let exists = questions.iter().any(|question| question.id == *predict_id);
+        errors.require(exists, || format!("step {id}: add ### predict {predict_id}"));
     }
     for question in questions {
         let name = &question.id;
-        let is_asked = step.predicts.iter().any(|asked| asked.id == *name);
-        found.demand(is_asked, || format!("step {id}: the script does not ask {name}"));
-        found.demand(has_text(&question.text), || format!("{name}: add the question's text"));
+        let is_in_script = step.predicts.iter().any(|predict| predict.id == *name);
+        errors.require(is_in_script, || format!("step {id}: the script does not ask {name}"));
+        errors.require(has_text(&question.text), || format!("{name}: add the question's text"));
         let n_options = question.options.len();
-        found.demand((3..=4).contains(&n_options), || {
+        errors.require((3..=4).contains(&n_options), || {
             format!("{name}: give 3 or 4 answers, not {n_options}")
         });
         let n_right = question.options.iter().filter(|option| option.right).count();
-        found.demand(n_right == 1, || format!("{name}: {n_right} answers are right"));
+        errors.require(n_right == 1, || format!("{name}: {n_right} answers are right"));
         for option in &question.options {
-            let whole = has_text(&option.text) && has_text(&option.explanation);
-            found.demand(whole, || {
+            let is_complete = has_text(&option.text) && has_text(&option.explanation);
+            errors.require(is_complete, || {
                 format!("{name}: add an indented explanation below: {}", option.text)
             });
             // Learners who chose another answer also see this explanation.
             let praises = option.explanation.starts_with("Right");
-            found.demand(!praises, || {
+            errors.require(!praises, || {
                 format!("{name}: explain the answer without starting with \"Right\"")
             });
         }
@@ -102,17 +102,17 @@ fn questions(step: &Step, questions: &[Question], found: &mut Found) {
 /// Checks the script's assertions and the correct answers in the simulator. Also records how long
 /// each variant waits.
 pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
-    let mut found = Found::default();
+    let mut errors = Errors::default();
     for variant in &script.variants {
         let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
         let mut runner = Runner::with_variant(script.clone(), &variant.id, Rc::clone(&driver));
         match block_on(runner.run_to_end()) {
             Ok(reports) => {
                 for report in &reports {
-                    outcomes(script, lesson, &variant.id, report, &mut found);
+                    outcomes(script, lesson, &variant.id, report, &mut errors);
                 }
             }
-            Err(error) => found.0.push(format!("[{}] {error}", variant.id)),
+            Err(error) => errors.0.push(format!("[{}] {error}", variant.id)),
         }
         let waited_ms = driver.now_ms() - START_MS;
         let prose = lesson.variants.iter_mut().find(|prose| prose.id == variant.id);
@@ -120,7 +120,7 @@ pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
             prose.live_seconds = u32::try_from(waited_ms.div_ceil(1_000)).unwrap_or(u32::MAX);
         }
     }
-    found.0
+    errors.0
 }
 
 fn outcomes(
@@ -128,22 +128,22 @@ fn outcomes(
     lesson: &Lesson,
     variant: &str,
     report: &StepReport,
-    found: &mut Found,
+    errors: &mut Errors,
 ) {
     for check in report.checks() {
-        found.demand(check.met, || {
+        errors.require(check.met, || {
             let line = check.line;
             format!("[{variant}] line {line}: {} but {}", check.expected, check.found)
         });
     }
     let step = script.steps.iter().find(|step| step.id == report.step);
-    let asked = step.and_then(|step| step.prediction(variant));
-    let question = asked.and_then(|asked| lesson.step(&report.step)?.prediction(&asked.id));
-    let right = question.and_then(|question| question.options.iter().find(|one| one.right));
+    let predict = step.and_then(|step| step.prediction(variant));
+    let question = predict.and_then(|predict| lesson.step(&report.step)?.prediction(&predict.id));
+    let right = question.and_then(|question| question.options.iter().find(|option| option.right));
     let Some(right) = right else { return };
-    let word = report.answer.as_deref().unwrap_or("no reply");
-    found.demand(right.outcome == word, || {
+    let actual = report.answer.as_deref().unwrap_or("no reply");
+    errors.require(right.outcome == actual, || {
         let step = &report.step;
-        format!("[{variant}] step {step}: the right answer is {}, but: {word}", right.outcome)
+        format!("[{variant}] step {step}: the right answer is {}, but: {actual}", right.outcome)
     });
 }

@@ -21,9 +21,9 @@ pub(super) fn read(text: &str) -> Result<Vec<Claim>, String> {
 /// Checks that each demonstrated claim points to a step with an assertion, and that the lesson
 /// lists the claim.
 pub(super) fn problems(claims: &[Claim], lessons: &[Lesson]) -> Vec<String> {
-    let mut found: Vec<String> = claims.iter().filter_map(|one| problem(one, lessons)).collect();
+    let mut found: Vec<String> = claims.iter().filter_map(|claim| problem(claim, lessons)).collect();
     for lesson in lessons {
-        for id in lesson.claims.iter().filter(|id| !claims.iter().any(|one| one.id == **id)) {
+        for id in lesson.claims.iter().filter(|id| !claims.iter().any(|claim| claim.id == **id)) {
             found.push(format!("{}: claims.toml has no {id}", lesson.entry.slug));
         }
     }
@@ -39,17 +39,17 @@ fn problem(claim: &Claim, lessons: &[Lesson]) -> Option<String> {
     if !is_shown {
         return Some(format!("{id}: a not_shown claim cannot name a lesson"));
     }
-    let Some(lesson) = lessons.iter().find(|one| one.entry.slug == *slug) else {
+    let Some(lesson) = lessons.iter().find(|lesson| lesson.entry.slug == *slug) else {
         return Some(format!("{id}: there is no lesson {slug}"));
     };
     if !lesson.claims.contains(id) {
         return Some(format!("{id}: {slug} does not name it"));
     }
     let script = parse(&lesson.script).ok()?;
-    let step = script.steps_of(variant).find(|one| one.id == *step);
+    let step = script.steps_of(variant).find(|candidate| candidate.id == *step);
     match step {
         None => Some(format!("{id}: {slug} has no such step in {variant}")),
-        Some(step) if !can_fail(step, variant) => {
+        Some(step) if !has_assertion(step, variant) => {
             Some(format!("{id}: step {} of {slug} compares nothing", step.id))
         }
         Some(_) => None,
@@ -57,10 +57,10 @@ fn problem(claim: &Claim, lessons: &[Lesson]) -> Option<String> {
 }
 
 /// Whether the step has an assertion in this variant.
-fn can_fail(step: &Step, variant: &str) -> bool {
-    let compares = |line: &&Line| {
+fn has_assertion(step: &Step, variant: &str) -> bool {
+    let is_assertion = |line: &&Line| {
         matches!(line.command, Command::Expect(_) | Command::WaitField { .. })
             || line.replies.iter().any(|reply| reply.only.includes(variant))
     };
-    step.lines.iter().filter(|line| line.only.includes(variant)).any(|line| compares(&line))
+    step.lines.iter().filter(|line| line.only.includes(variant)).any(|line| is_assertion(&line))
 }

@@ -17,11 +17,11 @@ const SCRIPTS: &[(&str, &str)] =
     &[("late-payday", include_str!("../../experiments/late-payday.txt"))];
 
 /// Validates an experiment and renders it as HTML.
-pub(super) fn html(name: &str, answers: &str) -> Result<String, String> {
+pub(super) fn html(name: &str, outputs: &str) -> Result<String, String> {
     let script = SCRIPTS.iter().find(|(known, _)| *known == name);
     let (_, text) = script.ok_or_else(|| format!("there is no experiment {name}"))?;
     let script = parse(text).map_err(|error| format!("experiment {name}: {error}"))?;
-    let postgres: Vec<String> = answers.lines().map(str::to_owned).collect();
+    let postgres: Vec<String> = outputs.lines().map(str::to_owned).collect();
     if postgres.len() != script.steps.len() {
         let n_steps = script.steps.len();
         return Err(format!("experiment {name}: write {n_steps} answers, one for each step"));
@@ -30,20 +30,20 @@ pub(super) fn html(name: &str, answers: &str) -> Result<String, String> {
     if !problems.is_empty() {
         return Err(problems.join("\n"));
     }
-    let rows = script.steps.iter().zip(&postgres).map(|(step, said)| {
-        let (title, said) = (escaped(&step.title), escaped(said));
-        format!("<tr><th scope=\"row\">{title}</th><td>…</td><td><code>{said}</code></td></tr>")
+    let rows = script.steps.iter().zip(&postgres).map(|(step, output)| {
+        let (title, output) = (escaped(&step.title), escaped(output));
+        format!("<tr><th scope=\"row\">{title}</th><td>…</td><td><code>{output}</code></td></tr>")
     });
     let rows: String = rows.collect();
-    let begin = script.variants.first().map_or("Run it", |variant| variant.title.as_str());
-    let begin = escaped(begin);
+    let button_label = script.variants.first().map_or("Run it", |variant| variant.title.as_str());
+    let button_label = escaped(button_label);
     let experiment = Experiment { script: (*text).to_owned(), postgres };
     let json = serde_json::to_string(&experiment).map_err(|error| error.to_string())?;
     Ok(format!(
         "<div class=\"experiment\" {ATTRIBUTE}=\"{}\"><table><thead><tr><td></td>\
          <th scope=\"col\">{LAB}</th><th scope=\"col\">{POSTGRES}</th></tr></thead>\
          <tbody>{rows}</tbody></table>\
-         <div class=\"experiment-run\"><button class=\"button primary\" type=\"button\">{begin}\
+         <div class=\"experiment-run\"><button class=\"button primary\" type=\"button\">{button_label}\
          </button><p>{READY}</p></div></div>\n",
         escaped(&json)
     ))

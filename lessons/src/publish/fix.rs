@@ -18,7 +18,7 @@ use protocol::fence::outside::store_sql;
 use protocol::object;
 use protocol::rules::{RuleValue, RulesUpdate};
 
-use super::markdown::{Links, locate};
+use super::markdown::{Renderer, locate};
 use crate::highlight::{RUST, line_html};
 use crate::lesson::source_url;
 use crate::script::{Command, ObjectAct, Script};
@@ -40,8 +40,8 @@ struct Fix<'a> {
     expression: String,
 }
 
-/// Renders the section, or nothing if it is empty. Adds any errors to `links.problems`.
-pub(super) fn section_html(markdown: &str, script: &Script, links: &mut Links) -> String {
+/// Renders the section, or an empty string if it is blank. Adds errors to `renderer.problems`.
+pub(super) fn section_html(markdown: &str, script: &Script, renderer: &mut Renderer) -> String {
     if markdown.trim().is_empty() {
         return String::new();
     }
@@ -51,13 +51,13 @@ pub(super) fn section_html(markdown: &str, script: &Script, links: &mut Links) -
             prose.extend([line, "\n"]);
             continue;
         };
-        html += &links.html(&std::mem::take(&mut prose));
+        html += &renderer.html(&std::mem::take(&mut prose));
         match Fix::parse(arguments, script).and_then(|fix| fix.html()) {
             Ok(figure) => html += &figure,
-            Err(problem) => links.problems.push(format!("{line}: {problem}")),
+            Err(problem) => renderer.problems.push(format!("{line}: {problem}")),
         }
     }
-    format!("{HEADING}{html}{}{NOTE}", links.html(&prose))
+    format!("{HEADING}{html}{}{NOTE}", renderer.html(&prose))
 }
 
 impl<'a> Fix<'a> {
@@ -82,9 +82,9 @@ impl<'a> Fix<'a> {
 
     fn html(&self) -> Result<String, String> {
         let Self { rule, values: [before, after], target, expression } = self;
-        let place = locate(target).ok_or("there is no such file or function")?;
-        let function = specialize::function_at(place.text, place.line);
-        let [old, new] = self.values.map(|value| match place.anchor {
+        let declaration = locate(target).ok_or("there is no such file or function")?;
+        let function = specialize::function_at(declaration.text, declaration.line);
+        let [old, new] = self.values.map(|value| match declaration.anchor {
             // The database runs this check, so compare the statements that it receives.
             "store_sql" => Ok(sql_clauses(&store_sql(value != "none", false))),
             _ => Setting { expression, value }.apply(&function),
@@ -94,7 +94,7 @@ impl<'a> Fix<'a> {
             return Err(format!("{expression} makes no difference in this function"));
         }
         let rows: String = diff::rows(&old, &new).into_iter().map(row_html).collect();
-        let (url, line, name) = (source_url(place.file), place.line, place.anchor);
+        let (url, line, name) = (source_url(declaration.file), declaration.line, declaration.anchor);
         let file = url.trim_start_matches("/source/");
         Ok(format!(
             "<figure class=\"diff\"><figcaption><span>Rule <b>{rule}</b>: {before} → {after}\

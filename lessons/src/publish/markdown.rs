@@ -9,8 +9,8 @@
 //!
 //! A code block tagged `experiment` embeds an experiment (`experiments.rs`).
 //!
-//! Invariant: other URL schemes and raw HTML are rejected, so the page may insert
-//! the result as it is.
+//! Invariant: other URL schemes and raw HTML are rejected, so the front end can insert the result
+//! without sanitizing it.
 
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
@@ -80,32 +80,32 @@ const STARTERS: &[(&str, &str)] = &[
 const PANES: [&str; 5] = ["lanes", "requests", "tables", "source", "transcript"];
 
 /// Code blocks in these languages get a Copy button.
-const COPIED: [&str; 3] = ["sql", "sh", "yaml"];
+const COPYABLE_LANGUAGES: [&str; 3] = ["sql", "sh", "yaml"];
 
 /// Wraps a copyable block. The button is shown only if the Clipboard API is available.
-const SQL_BEGINS: &str = "<div class=\"sql\"><pre tabindex=\"0\"><code>";
-const SQL_ENDS: &str = "</code></pre><p class=\"copying\">\
+const COPYABLE_OPEN: &str = "<div class=\"sql\"><pre tabindex=\"0\"><code>";
+const COPYABLE_CLOSE: &str = "</code></pre><p class=\"copying\">\
     <button class=\"button small\" type=\"button\">Copy</button>\
     <span role=\"status\"></span></p></div>\n";
 
 /// Renders Markdown, resolves its links, and collects the broken ones.
-pub(super) struct Links {
+pub(super) struct Renderer {
     slugs: Vec<&'static str>,
     pub(super) problems: Vec<String>,
     /// The glossary terms already seen in this text, or `None` if tooltips are off.
-    explains: Option<Vec<&'static str>>,
+    seen_terms: Option<Vec<&'static str>>,
 }
 
-impl Links {
+impl Renderer {
     pub(super) fn new(slugs: Vec<&'static str>) -> Self {
-        Self { slugs, problems: Vec::new(), explains: None }
+        Self { slugs, problems: Vec::new(), seen_terms: None }
     }
 
     /// Renders Markdown with glossary tooltips.
     pub(super) fn text_html(&mut self, markdown: &str) -> String {
-        self.explains = Some(Vec::new());
+        self.seen_terms = Some(Vec::new());
         let html = self.html(markdown);
-        self.explains = None;
+        self.seen_terms = None;
         html
     }
 
@@ -114,7 +114,7 @@ impl Links {
         // The nesting depth of links, emphasis and code blocks, which get no tooltips.
         let mut n_plain = 0_u32;
         let mut in_source = false;
-        let mut in_sql = false;
+        let mut in_copyable = false;
         let mut in_javascript = false;
         let mut in_starter = false;
         let mut experiment: Option<(String, String)> = None;
@@ -125,17 +125,17 @@ impl Links {
                 Event::End(TagEnd::Link | TagEnd::Emphasis | TagEnd::CodeBlock) => n_plain -= 1,
                 _ => {}
             }
-            if let (Event::Text(text), 0, Some(known)) = (&event, n_plain, &mut self.explains) {
-                for (part, term) in annotate(text, known) {
+            if let (Event::Text(text), 0, Some(seen)) = (&event, n_plain, &mut self.seen_terms) {
+                for (part, term) in annotate(text, seen) {
                     events.push(match term {
                         None => Event::Text(part.to_owned().into()),
-                        Some(meaning) => Event::InlineHtml(term_html(part, meaning).into()),
+                        Some(definition) => Event::InlineHtml(term_html(part, definition).into()),
                     });
                 }
                 continue;
             }
-            if let (Event::Text(text), Some((_, answers))) = (&event, &mut experiment) {
-                answers.push_str(text);
+            if let (Event::Text(text), Some((_, outputs))) = (&event, &mut experiment) {
+                outputs.push_str(text);
                 continue;
             }
             events.push(match event {
@@ -152,13 +152,13 @@ impl Links {
                     Event::InlineHtml(CowStr::Borrowed("</a>"))
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
-                    if COPIED.contains(&language.as_ref()) =>
+                    if COPYABLE_LANGUAGES.contains(&language.as_ref()) =>
                 {
-                    in_sql = true;
-                    Event::InlineHtml(CowStr::Borrowed(SQL_BEGINS))
+                    in_copyable = true;
+                    Event::InlineHtml(CowStr::Borrowed(COPYABLE_OPEN))
                 }
-                Event::End(TagEnd::CodeBlock) if std::mem::take(&mut in_sql) => {
-                    Event::InlineHtml(CowStr::Borrowed(SQL_ENDS))
+                Event::End(TagEnd::CodeBlock) if std::mem::take(&mut in_copyable) => {
+                    Event::InlineHtml(CowStr::Borrowed(COPYABLE_CLOSE))
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
                     if language.as_ref() == "js" =>
@@ -188,8 +188,8 @@ impl Links {
                     continue;
                 }
                 Event::End(TagEnd::CodeBlock) if experiment.is_some() => {
-                    let (name, answers) = experiment.take().unwrap_or_default();
-                    match experiments::html(&name, &answers) {
+                    let (name, outputs) = experiment.take().unwrap_or_default();
+                    match experiments::html(&name, &outputs) {
                         Ok(html) => Event::InlineHtml(html.into()),
                         Err(problem) => {
                             self.problems.push(problem);
@@ -219,7 +219,7 @@ impl Links {
         };
         let mut code = String::new();
         html::push_html(&mut code, std::iter::once(Event::Text(CowStr::Borrowed(text))));
-        format!("<details><summary>{name}</summary>{SQL_BEGINS}{code}{SQL_ENDS}</details>\n")
+        format!("<details><summary>{name}</summary>{COPYABLE_OPEN}{code}{COPYABLE_CLOSE}</details>\n")
     }
 
     /// Renders one line without the enclosing `<p>`.
@@ -272,10 +272,10 @@ impl Links {
 }
 
 /// A term with a tooltip that works by mouse, touch and keyboard.
-fn term_html(word: &str, meaning: &str) -> String {
-    let (word, meaning) = (experiments::escaped(word), experiments::escaped(meaning));
+fn term_html(word: &str, definition: &str) -> String {
+    let (word, definition) = (experiments::escaped(word), experiments::escaped(definition));
     format!(
-        "<dfn tabindex=\"0\" aria-description=\"{meaning}\" data-says=\"{meaning}\">{word}</dfn>"
+        "<dfn tabindex=\"0\" aria-description=\"{definition}\" data-says=\"{definition}\">{word}</dfn>"
     )
 }
 
@@ -328,19 +328,19 @@ mod tests {
 
     #[test]
     fn links_are_resolved_or_reported() {
-        let mut links = Links::new(vec!["the-fence"]);
+        let mut renderer = Renderer::new(vec!["the-fence"]);
         let html =
-            links.html("[a](lesson:the-fence) [b](source:worker/protocol/src/fence.rs#admit)");
+            renderer.html("[a](lesson:the-fence) [b](source:worker/protocol/src/fence.rs#admit)");
         assert!(html.contains("href=\"/lessons/the-fence\""), "{html}");
         assert!(html.contains("/source/fence.rs#L"), "{html}");
-        let html = links.html("[c](source:worker/protocol/src/transaction/account.rs#available)");
+        let html = renderer.html("[c](source:worker/protocol/src/transaction/account.rs#available)");
         assert!(html.contains("/source/transaction/account.rs#L"), "{html}");
-        assert!(links.html("[Tables](pane:tables)").contains("href=\"#tab-tables\""));
-        assert_eq!(links.problems, Vec::<String>::new());
-        links.html(
+        assert!(renderer.html("[Tables](pane:tables)").contains("href=\"#tab-tables\""));
+        assert_eq!(renderer.problems, Vec::<String>::new());
+        renderer.html(
             "[a](lesson:no) [b](source:worker/protocol/src/fence.rs#no) [c](http://x) <b>x</b>",
         );
-        assert_eq!(links.problems.len(), 5, "{:?}", links.problems);
+        assert_eq!(renderer.problems.len(), 5, "{:?}", renderer.problems);
     }
 
     #[test]
@@ -356,8 +356,8 @@ mod tests {
     }
 
     #[test]
-    fn a_statement_keeps_its_lines_and_has_a_button() {
-        let html = Links::new(Vec::new()).html("```sql\nSELECT 1\nWHERE 1 < 2;\n```\n\nText.");
+    fn sql_block_keeps_its_lines_and_gets_a_copy_button() {
+        let html = Renderer::new(Vec::new()).html("```sql\nSELECT 1\nWHERE 1 < 2;\n```\n\nText.");
         let (statement, rest) = html.split_once("</code></pre>").expect("a statement");
         assert_eq!(
             statement,
@@ -367,23 +367,23 @@ mod tests {
             rest.contains(">Copy</button>") && rest.ends_with("</div>\n<p>Text.</p>\n"),
             "{rest}"
         );
-        assert!(!Links::new(Vec::new()).html("```\nx\n```").contains("button"));
+        assert!(!Renderer::new(Vec::new()).html("```\nx\n```").contains("button"));
     }
 
     #[test]
-    fn an_experiment_has_an_answer_for_each_step() {
-        let mut links = Links::new(Vec::new());
-        let html = links.html("```experiment late-payday\nUPDATE 1\nUPDATE 1\nUPDATE 0\n```");
-        assert_eq!(links.problems, Vec::<String>::new());
+    fn experiment_requires_one_output_line_per_step() {
+        let mut renderer = Renderer::new(Vec::new());
+        let html = renderer.html("```experiment late-payday\nUPDATE 1\nUPDATE 1\nUPDATE 0\n```");
+        assert_eq!(renderer.problems, Vec::<String>::new());
         assert!(html.contains("Ben</th><td>…</td><td><code>UPDATE 0</code></td>"), "{html}");
-        links.html("```experiment late-payday\nUPDATE 1\n```\n\n```experiment no\n```");
-        assert_eq!(links.problems.len(), 2, "{:?}", links.problems);
+        renderer.html("```experiment late-payday\nUPDATE 1\n```\n\n```experiment no\n```");
+        assert_eq!(renderer.problems.len(), 2, "{:?}", renderer.problems);
     }
 
     #[test]
-    fn lines_are_joined_with_a_blank() {
-        let mut links = Links::new(Vec::new());
-        assert_eq!(links.html("One.\nTwo."), "<p>One. Two.</p>\n");
-        assert_eq!(links.inline_html("One `x`."), "One <code>x</code>.");
+    fn soft_breaks_become_spaces() {
+        let mut renderer = Renderer::new(Vec::new());
+        assert_eq!(renderer.html("One.\nTwo."), "<p>One. Two.</p>\n");
+        assert_eq!(renderer.inline_html("One `x`."), "One <code>x</code>.");
     }
 }

@@ -23,13 +23,13 @@
 
 use std::collections::BTreeMap;
 
-use super::markdown::Links;
+use super::markdown::Renderer;
 use crate::catalogue::Part;
 use crate::lesson::{Prediction, PredictionOption, SecondHalf};
 
 /// The front matter.
 #[derive(Clone, Debug)]
-pub(super) struct Front {
+pub(super) struct FrontMatter {
     pub(super) title: String,
     pub(super) part: Part,
     pub(super) summary: String,
@@ -44,7 +44,7 @@ pub(super) struct Front {
 /// A parsed lesson file.
 #[derive(Clone, Debug)]
 pub(super) struct Page {
-    pub(super) front: Front,
+    pub(super) front_matter: FrontMatter,
     pub(super) intro: String,
     pub(super) variants: BTreeMap<String, String>,
     pub(super) steps: BTreeMap<String, StepText>,
@@ -79,23 +79,23 @@ pub(super) struct Answer {
 }
 
 impl Question {
-    pub(super) fn publish(&self, links: &mut Links) -> Prediction {
+    pub(super) fn publish(&self, renderer: &mut Renderer) -> Prediction {
         let options = self.options.iter().map(|answer| PredictionOption {
             outcome: answer.outcome.clone(),
-            text_html: links.inline_html(&answer.text),
-            explanation_html: links.inline_html(&answer.explanation),
+            text_html: renderer.inline_html(&answer.text),
+            explanation_html: renderer.inline_html(&answer.explanation),
             right: answer.right,
         });
         Prediction {
             id: self.id.clone(),
             options: options.collect(),
-            question_html: links.inline_html(&self.text),
+            question_html: renderer.inline_html(&self.text),
         }
     }
 }
 
 /// The section that the parser is in.
-enum Place {
+enum Section {
     Intro,
     Variant(String),
     Step(String),
@@ -109,9 +109,9 @@ enum Place {
 impl Page {
     pub(super) fn parse(markdown: &str) -> Result<Self, String> {
         let rest = markdown.strip_prefix("---\n").ok_or("begin with front matter: ---")?;
-        let (front, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
+        let (front_matter, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
         let mut page = Self {
-            front: Front::parse(front)?,
+            front_matter: FrontMatter::parse(front_matter)?,
             intro: String::new(),
             variants: BTreeMap::new(),
             steps: BTreeMap::new(),
@@ -119,71 +119,71 @@ impl Page {
             fix: String::new(),
             sources: Vec::new(),
         };
-        let mut place = Place::Intro;
+        let mut section = Section::Intro;
         for line in body.lines() {
             match line.strip_prefix("##") {
-                Some(heading) => place = page.open(&place, heading)?,
-                None => page.add(&place, line)?,
+                Some(heading) => section = page.start_section(&section, heading)?,
+                None => page.add_line(&section, line)?,
             }
         }
         Ok(page)
     }
 
-    fn open(&mut self, place: &Place, heading: &str) -> Result<Place, String> {
-        let bad = || {
+    fn start_section(&mut self, section: &Section, heading: &str) -> Result<Section, String> {
+        let syntax_error = || {
             format!(
                 "##{heading}: use `## variant x`, `## step x`, `## debrief`, `## fix`, `## sources`, and below a step `### in x` or `### predict x`"
             )
         };
         let words: Vec<_> = heading.split_whitespace().collect();
-        match (words.as_slice(), place) {
-            (["variant", id], _) => Ok(Place::Variant((*id).to_owned())),
+        match (words.as_slice(), section) {
+            (["variant", id], _) => Ok(Section::Variant((*id).to_owned())),
             (["step", id], _) => {
                 self.steps.insert((*id).to_owned(), StepText::default());
-                Ok(Place::Step((*id).to_owned()))
+                Ok(Section::Step((*id).to_owned()))
             }
-            (["debrief"], _) => Ok(Place::Debrief),
-            (["fix"], _) => Ok(Place::Fix),
-            (["sources"], _) => Ok(Place::Sources),
+            (["debrief"], _) => Ok(Section::Debrief),
+            (["fix"], _) => Ok(Section::Fix),
+            (["sources"], _) => Ok(Section::Sources),
             (
-                ["#", what, id],
-                Place::Step(step) | Place::StepIn(step, _) | Place::Question(step),
-            ) => match *what {
-                "in" => Ok(Place::StepIn(step.clone(), (*id).to_owned())),
+                ["#", keyword, id],
+                Section::Step(step) | Section::StepIn(step, _) | Section::Question(step),
+            ) => match *keyword {
+                "in" => Ok(Section::StepIn(step.clone(), (*id).to_owned())),
                 "predict" => {
                     let question = Question { id: (*id).to_owned(), ..Question::default() };
                     self.steps.entry(step.clone()).or_default().questions.push(question);
-                    Ok(Place::Question(step.clone()))
+                    Ok(Section::Question(step.clone()))
                 }
-                _ => Err(bad()),
+                _ => Err(syntax_error()),
             },
-            _ => Err(bad()),
+            _ => Err(syntax_error()),
         }
     }
 
-    fn add(&mut self, place: &Place, line: &str) -> Result<(), String> {
+    fn add_line(&mut self, section: &Section, line: &str) -> Result<(), String> {
         let push = |text: &mut String| {
             text.push_str(line);
             text.push('\n');
         };
-        match place {
-            Place::Intro => push(&mut self.intro),
-            Place::Variant(id) => push(self.variants.entry(id.clone()).or_default()),
-            Place::Step(id) => push(&mut self.steps.entry(id.clone()).or_default().text),
-            Place::StepIn(id, variant) => {
+        match section {
+            Section::Intro => push(&mut self.intro),
+            Section::Variant(id) => push(self.variants.entry(id.clone()).or_default()),
+            Section::Step(id) => push(&mut self.steps.entry(id.clone()).or_default().text),
+            Section::StepIn(id, variant) => {
                 let step = self.steps.entry(id.clone()).or_default();
                 push(step.in_variant.entry(variant.clone()).or_default());
             }
-            Place::Question(id) => {
+            Section::Question(id) => {
                 let step = self.steps.entry(id.clone()).or_default();
                 if let Some(question) = step.questions.last_mut() {
-                    question.add(line)?;
+                    question.add_line(line)?;
                 }
             }
-            Place::Debrief => push(&mut self.debrief),
-            Place::Fix => push(&mut self.fix),
-            Place::Sources if line.is_empty() => {}
-            Place::Sources => {
+            Section::Debrief => push(&mut self.debrief),
+            Section::Fix => push(&mut self.fix),
+            Section::Sources if line.is_empty() => {}
+            Section::Sources => {
                 let item = line.strip_prefix("- ").and_then(|item| item.split_once(": "));
                 let (label, target) =
                     item.ok_or_else(|| format!("{line}: write `- the guard: file.rs#admit`"))?;
@@ -195,21 +195,21 @@ impl Page {
 }
 
 impl Question {
-    fn add(&mut self, line: &str) -> Result<(), String> {
-        let bad = || {
+    fn add_line(&mut self, line: &str) -> Result<(), String> {
+        let syntax_error = || {
             format!("{line}: write `- [x] applied: It is stored.`, its explanation below, indented")
         };
         let marked = line.strip_prefix("- [x] ").map(|rest| (true, rest));
         let marked = marked.or_else(|| line.strip_prefix("- [ ] ").map(|rest| (false, rest)));
         if let Some((right, rest)) = marked {
-            let (outcome, text) = rest.split_once(": ").ok_or_else(bad)?;
+            let (outcome, text) = rest.split_once(": ").ok_or_else(syntax_error)?;
             let (outcome, text) = (outcome.to_owned(), text.to_owned());
             self.options.push(Answer { right, outcome, text, explanation: String::new() });
             return Ok(());
         }
         let text = match self.options.last_mut() {
             None => &mut self.text,
-            Some(_) if !line.is_empty() && !line.starts_with("  ") => return Err(bad()),
+            Some(_) if !line.is_empty() && !line.starts_with("  ") => return Err(syntax_error()),
             Some(answer) => &mut answer.explanation,
         };
         text.push_str(line.trim_start());
@@ -218,7 +218,7 @@ impl Question {
     }
 }
 
-impl Front {
+impl FrontMatter {
     fn parse(text: &str) -> Result<Self, String> {
         let mut fields = BTreeMap::new();
         for line in text.lines() {
@@ -240,7 +240,7 @@ impl Front {
         };
         let cases = fields.remove("cases").map_or(Vec::new(), list);
         let mut take = |name: &str| fields.remove(name).ok_or(format!("front matter: add {name}:"));
-        let front = Self {
+        let front_matter = Self {
             then: then.transpose()?,
             in_an_hour,
             title: take("title")?.to_owned(),
@@ -254,7 +254,7 @@ impl Front {
             claims: list(take("claims")?),
         };
         match fields.first_key_value() {
-            None => Ok(front),
+            None => Ok(front_matter),
             Some((name, _)) => Err(format!("front matter: {name} is not known")),
         }
     }

@@ -33,8 +33,8 @@ fn problems(plan: &Plan, lessons: &[&str]) -> Vec<String> {
             _ => {}
         }
     }
-    let place = |problem| format!("plans.toml, the plan of {} minutes: {problem}", plan.minutes);
-    problems.into_iter().map(place).collect()
+    let with_context = |problem| format!("plans.toml, the plan of {} minutes: {problem}", plan.minutes);
+    problems.into_iter().map(with_context).collect()
 }
 
 #[cfg(test)]
@@ -42,13 +42,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_plan_that_does_not_add_up_is_refused() {
+    fn invalid_plan_reports_every_problem() {
         let text = "[[plan]]\nminutes = 20\ntitle = \"x\"\n\
                     [[plan.stop]]\nminutes = 5\nlesson = \"no\"\nnotes = \"x\"\n\
                     [[plan.stop]]\nminutes = 5\nnotes = \"x\"\n";
-        let problems = read(text, &["the-fence"]).expect_err("it is wrong").join("\n");
-        for wrong in ["10 minutes", "no lesson no", "neither lesson nor title"] {
-            assert!(problems.contains(wrong), "{wrong}: {problems}");
+        let problems = read(text, &["the-fence"]).expect_err("the plan is invalid").join("\n");
+        for expected in ["10 minutes", "no lesson no", "neither lesson nor title"] {
+            assert!(problems.contains(expected), "{expected}: {problems}");
         }
     }
 }

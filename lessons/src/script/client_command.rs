@@ -1,4 +1,4 @@
-//! What a client can do.
+//! The commands that clients run.
 
 use protocol::ids::{Label, Name, NodeId, TtlMs, VoteWithinMs, WaitMs};
 use protocol::object::Request;
@@ -6,193 +6,191 @@ use protocol::transaction::{Acceptors, Decision, Legs, Reason};
 
 use super::Value;
 
-/// What a client does. Where a token is left out, the client sends the one that it
-/// believes it holds.
+/// A client command. If it omits the token, the client sends the last one that it was granted.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Act {
-    /// `acquire orders ttl=2s`; with `await` instead of `acquire` it asks again while it
-    /// is told `queued`.
+pub enum Act/*=>ClientCommand*/ {
+    /// `acquire orders ttl=2s`. With `await` instead of `acquire`, the client polls while queued.
     Acquire {
-        /// Which.
+        /// The lease.
         lease: Name,
-        /// For how long.
+        /// The requested TTL.
         ttl_ms: TtlMs,
-        /// Names the request.
+        /// The request's idempotency key.
         request: Option<Label>,
-        /// Ready to queue.
+        /// How long the client is willing to wait in the queue.
         wait_ms: Option<WaitMs>,
-        /// Asks again while queued.
+        /// Whether to retry while the reply is `queued`.
         poll: bool,
-        /// How long nobody is to be granted after it, should it lapse.
+        /// The lock delay: how long new grants are blocked if this one expires.
         lock_delay_ms: Option<WaitMs>,
-        /// `within=1min`: not to be granted later than that, by the client's clock.
+        /// `within=1min`: the deadline for the grant, relative to the client's clock.
         within_ms: Option<WaitMs>,
     },
     /// `renew orders ttl=2s`
     Renew {
-        /// Which.
+        /// The lease.
         lease: Name,
-        /// For how long.
+        /// The requested TTL.
         ttl_ms: TtlMs,
-        /// Which grant.
+        /// The fencing token of the grant to renew.
         token: Option<Value>,
     },
     /// `release orders`
     Release {
-        /// Which.
+        /// The lease.
         lease: Name,
-        /// Which grant.
+        /// The fencing token of the grant to release.
         token: Option<Value>,
     },
     /// `force-release orders token=1 reason="…"`
     ForceRelease {
-        /// Which.
+        /// The lease.
         lease: Name,
-        /// Which grant.
+        /// The fencing token of the grant to release.
         token: Value,
-        /// Why.
+        /// The reason, for the log.
         reason: String,
     },
-    /// `redlock ttl=2s`: asks every lock server of the script at once.
+    /// `redlock ttl=2s`: requests the lock from all declared lock servers concurrently.
     Redlock {
-        /// For how long.
+        /// The requested TTL.
         ttl_ms: TtlMs,
     },
-    /// `elect jobs ttl=2s`: stands for a lease of Kubernetes, once; with `wait`, until it leads.
+    /// `elect jobs ttl=2s`: tries to acquire or renew a Kubernetes-style lease.
     Elect {
-        /// The API server, and its lease of the same name.
+        /// The name of both the API server and its lease.
         lease: Name,
-        /// For how long it leads after each renewal.
+        /// The lease duration.
         ttl_ms: TtlMs,
-        /// Tries again until it leads.
+        /// `wait`: retry until the client is the leader.
         waits: bool,
     },
-    /// `through gateway acquire orders ttl=1h`: only if the key `route` of that resource is not 0,
-    /// which the client reads first.
+    /// `through gateway acquire orders ttl=1h`: reads the gateway's `route` key, and runs the inner
+    /// command only if it is nonzero.
     Through {
-        /// What stands in the way.
+        /// The resource that acts as the gateway.
         gateway: Name,
-        /// What is done behind it.
+        /// The inner command.
         act: Box<Self>,
     },
-    /// `check orders`: looks at its own clock only, and asks nobody.
+    /// `check orders`: checks the lease's expiry locally, without a request.
     Check {
-        /// Which.
+        /// The lease.
         lease: Name,
-        /// `by=stopwatch`: not at its clock, which can be set, but at a time that only runs on.
+        /// `by=stopwatch`: use the monotonic clock instead of the wall clock.
         by_stopwatch: bool,
     },
     /// `claim ledger`, or `claim alice`
     Claim {
-        /// Which resource, or account.
+        /// The resource or account to claim.
         object: NodeId,
-        /// Under which lease.
+        /// The lease and fencing token to present.
         under: Under,
-        /// `after-loss=1`: the loss of its storage that the client has heard of; 0 for none. Without
-        /// it, the one of which it was told before it asked for its grant.
+        /// `after-loss=1`: the object's storage loss count to acknowledge, or 0 for none. Defaults
+        /// to the count that the client knew before it requested its grant.
         after_loss: Option<u64>,
     },
     /// `read ledger balance`
     Read {
-        /// Which.
+        /// The resource.
         resource: Name,
-        /// Where.
+        /// The key to read.
         key: Label,
-        /// Under which lease; nothing when the client shows no token (`token=none`).
+        /// The lease and fencing token to present, or `None` for an unfenced read (`token=none`).
         under: Option<Under>,
     },
     /// `write ledger balance=A.balance+20`
     Write {
-        /// Which.
+        /// The resource.
         resource: Name,
-        /// Where.
+        /// The key to write.
         key: Label,
-        /// What.
+        /// The new value.
         value: Value,
-        /// Under which lease.
+        /// The lease and fencing token to present.
         under: Under,
-        /// Names the write.
+        /// The write's idempotency key.
         id: Option<Label>,
-        /// Its position among this grant's writes.
+        /// The write's sequence number within the grant.
         seq: Option<u64>,
-        /// `if=read`: only if the key is as the client read it last.
+        /// `if=read`: compare-and-swap against the version that the client last read.
         is_conditional: bool,
     },
     /// `apply stock apples+=3` or `apply stock apples=3`
     Apply {
-        /// Which.
+        /// The shard.
         shard: Name,
-        /// Where.
+        /// The key to update.
         key: Label,
-        /// Sets the key, or adds to it.
+        /// Whether to add to the key instead of setting it.
         add: bool,
-        /// What.
+        /// The new value or the amount to add.
         value: Value,
-        /// Names the operation.
+        /// The operation's idempotency key.
         id: Option<Label>,
-        /// The epoch of the client's map.
+        /// The epoch of the client's shard map.
         map_epoch: Option<u64>,
-        /// Its position among this client's operations.
+        /// The client's sequence number for this operation.
         seq: Option<u64>,
     },
     /// `seal stock epoch=2`
     Seal {
-        /// Which.
+        /// The shard.
         shard: Name,
-        /// The epoch of the map that no longer names it.
+        /// The epoch of the first shard map that excludes this shard.
         map_epoch: u64,
     },
-    /// `open stock-2 epoch=2 copy`: `copy` brings what the client was given at its seal.
+    /// `open stock-2 epoch=2 copy`
     Open {
-        /// Which.
+        /// The shard.
         shard: Name,
-        /// The epoch of the map.
+        /// The shard map's epoch.
         map_epoch: u64,
-        /// With the state of the last seal.
+        /// Whether to load the state that the client received from its last `seal`.
         copy: bool,
     },
     /// `run t1 alice-30 bob+30 within=2s`
     Run {
-        /// Which.
+        /// The transaction's coordinator.
         transaction: Name,
-        /// Who gets what.
+        /// Each participant's balance change.
         legs: Legs,
         /// How long the coordinator waits for votes.
         within_ms: Option<VoteWithinMs>,
-        /// `lease=orders`: under which lease; nothing when the client shows none.
+        /// `lease=orders`: the lease and fencing token to present, if any.
         under: Option<Under>,
-        /// `three-phase`: by three-phase commit.
+        /// `three-phase`: use three-phase commit.
         three_phase: bool,
-        /// `acceptors=north,south,west`: by Paxos Commit.
+        /// `acceptors=north,south,west`: use Paxos Commit with these acceptors.
         acceptors: Option<Acceptors>,
     },
-    /// `resolve bob t1=abort reason="…"`: a person decides for an account. With a
-    /// transaction in the first place its coordinator passes it on: `resolve t1 bob=abort`.
+    /// `resolve bob t1=abort reason="…"`: an operator's heuristic decision for a participant.
+    /// `resolve t1 bob=abort` sends it through the coordinator.
     Resolve {
-        /// Whom it is said to.
+        /// The participant or coordinator that receives the request.
         object: NodeId,
-        /// The transaction, or the account.
+        /// The transaction if `object` is a participant, or the participant if it is a coordinator.
         about: Name,
-        /// What to do.
+        /// Commit or abort.
         decision: Decision,
-        /// Why.
+        /// The operator's reason.
         reason: Reason,
     },
-    /// `open alice balance=100`, `recover t1`: an operation of which the client has nothing to
-    /// work out or to learn. The members of its body are `name=value`.
+    /// `open alice balance=100`, `recover t1`: any other request, which needs no client state.
+    /// Its body's fields are written as `name=value`.
     Ask {
-        /// Whom.
+        /// The destination.
         object: NodeId,
-        /// What.
+        /// The request.
         request: Request,
     },
 }
 
-/// The lease and the token that a client shows.
+/// The lease and fencing token that a client presents with a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Under {
-    /// The lease; nothing when the script has only one.
+pub struct Under/*=>GrantRef*/ {
+    /// The lease. It can be omitted if the script declares only one.
     pub lease: Option<Name>,
-    /// The token; nothing for the one that the client believes it holds.
+    /// The fencing token. Defaults to the last one that the client was granted.
     pub token: Option<Value>,
 }

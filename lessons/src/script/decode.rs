@@ -1,7 +1,7 @@
-//! Scripts as people save and paste them: other encodings, quotation marks that a word processor has
-//! put in, capitals at the beginning of a line.
+//! Normalizes saved and pasted scripts: text encodings, line endings, typographic punctuation and
+//! autocapitalized keywords.
 
-/// The text of a file. The error says what the file is not.
+/// Decodes a file as UTF-8, UTF-16 or Windows-1252. Fails on binary data or invalid UTF-16.
 pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
     let utf_16 = |read: fn([u8; 2]) -> u16, bytes: &[u8]| {
         let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]])).collect();
@@ -13,13 +13,13 @@ pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
         _ if bytes.contains(&0) => Err("This is not a text file."),
         _ => Ok(match core::str::from_utf8(bytes) {
             Ok(text) => text.trim_start_matches('\u{feff}').to_owned(),
-            Err(_) => bytes.iter().copied().map(of_windows).collect(),
+            Err(_) => bytes.iter().copied().map(from_windows_1252).collect(),
         }),
     }
 }
 
-/// What an editor of Windows means that knows no UTF-8, as far as a script has it.
-fn of_windows(byte: u8) -> char {
+/// Decodes a Windows-1252 byte: quotes and dashes become ASCII, and the rest is read as Latin-1.
+fn from_windows_1252(byte: u8) -> char {
     match byte {
         0x84 | 0x93 | 0x94 => '"',
         0x96 | 0x97 => '-',
@@ -27,59 +27,59 @@ fn of_windows(byte: u8) -> char {
     }
 }
 
-/// The lines, wherever the text was written.
+/// Splits text into lines with LF, CRLF or CR endings, and drops any byte order mark.
 pub(super) fn lines(text: &str) -> impl Iterator<Item = &str> {
     let text = text.trim_start_matches('\u{feff}');
-    // A system of before 2001 ended them with this alone.
-    let is_old = text.contains('\r') && !text.contains('\n');
-    text.split(if is_old { '\r' } else { '\n' }).map(|line| line.trim_end_matches('\r'))
+    // Classic Mac OS ends lines with a bare CR.
+    let is_cr_only = text.contains('\r') && !text.contains('\n');
+    text.split(if is_cr_only { '\r' } else { '\n' }).map(|line| line.trim_end_matches('\r'))
 }
 
-/// The line with the marks that the language knows. What stands in quotation marks stays.
-pub(super) fn plain(line: &str) -> String {
-    const MARKS: [char; 5] = ['“', '”', '„', '«', '»'];
-    let mut plain = String::with_capacity(line.len());
+/// Converts typographic quotes, dashes, arrows and spaces to ASCII. Quoted text is unchanged.
+pub(super) fn normalize_punctuation(line: &str) -> String {
+    const QUOTES: [char; 5] = ['“', '”', '„', '«', '»'];
+    let mut normalized = String::with_capacity(line.len());
     let mut opened_by = None;
     for c in line.chars() {
-        let is_mark = MARKS.contains(&c);
+        let is_typographic_quote = QUOTES.contains(&c);
         match (opened_by, c) {
-            (None, c) if c == '"' || is_mark => {
+            (None, c) if c == '"' || is_typographic_quote => {
                 opened_by = Some(c);
-                plain.push('"');
+                normalized.push('"');
             }
-            (Some(opened), c) if c == '"' && opened == '"' || is_mark && opened != '"' => {
+            (Some(opened), c) if c == '"' && opened == '"' || is_typographic_quote && opened != '"' => {
                 opened_by = None;
-                plain.push('"');
+                normalized.push('"');
             }
-            (None, c) if c.is_whitespace() => plain.push(' '),
-            (None, '−' | '–') => plain.push('-'),
-            (None, '→') => plain.push_str("->"),
-            (_, c) => plain.push(c),
+            (None, c) if c.is_whitespace() => normalized.push(' '),
+            (None, '−' | '–') => normalized.push('-'),
+            (None, '→') => normalized.push_str("->"),
+            (_, c) => normalized.push(c),
         }
     }
-    plain
+    normalized
 }
 
-/// The line with its keywords in small letters; names, and what is quoted, stay.
-pub(super) fn lowered(line: &str, is_name: impl Fn(&str) -> bool) -> String {
+/// Lowercases a line, except for names and quoted text.
+pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> String {
     let lower = |word: &str| {
         let has_name = word.split(['.', '+', '-', '=']).any(&is_name);
         match word.split_once('=') {
-            Some((option, value)) if has_name => format!("{}={value}", lower_but(option, &is_name)),
-            _ => lower_but(word, &is_name),
+            Some((option, value)) if has_name => format!("{}={value}", lowercase_unless_name(option, &is_name)),
+            _ => lowercase_unless_name(word, &is_name),
         }
     };
     let mut n_words = 0;
-    let mut declares = false;
+    let mut is_declaration = false;
     let parts = line.split('"').enumerate().map(|(nth, part)| {
         if nth % 2 == 1 {
             return part.to_owned();
         }
         let words = part.split(' ').map(|word| {
-            let word_lowered = if declares { word.to_owned() } else { lower(word) };
+            let word_lowered = if is_declaration { word.to_owned() } else { lower(word) };
             if !word.is_empty() {
-                // What follows such a word is a name that is new.
-                declares |= n_words == 0 && NAMING.contains(&word_lowered.as_str());
+                // The rest of a declaration introduces new names, which keep their case.
+                is_declaration |= n_words == 0 && DECLARATION_KEYWORDS.contains(&word_lowered.as_str());
                 n_words += 1;
             }
             word_lowered
@@ -89,7 +89,7 @@ pub(super) fn lowered(line: &str, is_name: impl Fn(&str) -> bool) -> String {
     parts.collect::<Vec<_>>().join("\"")
 }
 
-const NAMING: [&str; 13] = [
+const DECLARATION_KEYWORDS: [&str; 13] = [
     "clients",
     "variant",
     "step",
@@ -105,7 +105,7 @@ const NAMING: [&str; 13] = [
     "apiserver",
 ];
 
-fn lower_but(word: &str, is_name: impl Fn(&str) -> bool) -> String {
+fn lowercase_unless_name(word: &str, is_name: impl Fn(&str) -> bool) -> String {
     if is_name(word) { word.to_owned() } else { word.to_lowercase() }
 }
 
@@ -117,13 +117,13 @@ mod tests {
         "clients A B\r\nlease orders\r\nstep one \"A asks\"\r\n\tA acquire orders ttl=2s\r\n";
 
     #[test]
-    fn a_file_is_read_as_editors_write_it() {
+    fn common_encodings_are_decoded() {
         let as_16 = |bytes: fn(u16) -> [u8; 2]| {
             let units = core::iter::once(0xfeff).chain(SCRIPT.encode_utf16());
             units.flat_map(bytes).collect::<Vec<u8>>()
         };
-        let with_mark = format!("\u{feff}{SCRIPT}").into_bytes();
-        for file in [with_mark, as_16(u16::to_le_bytes), as_16(u16::to_be_bytes)] {
+        let with_bom = format!("\u{feff}{SCRIPT}").into_bytes();
+        for file in [with_bom, as_16(u16::to_le_bytes), as_16(u16::to_be_bytes)] {
             assert_eq!(decode(&file).as_deref(), Ok(SCRIPT));
         }
         assert_eq!(decode(b"note \x93hi\x94").as_deref(), Ok("note \"hi\""));
@@ -131,23 +131,23 @@ mod tests {
     }
 
     #[test]
-    fn a_script_from_a_word_processor_means_the_same() {
-        let meant = super::super::parse(SCRIPT).expect("a script");
+    fn typographic_punctuation_and_capitals_are_normalized() {
+        let expected = super::super::parse(SCRIPT).expect("a script");
         let pasted = "Clients A B\rLease orders\rStep one “A asks”\r\u{a0}A Acquire orders TTL=2S";
-        assert_eq!(super::super::parse(pasted), Ok(meant));
-        // A quotation inside a quotation is text.
-        assert_eq!(plain("note \"he said “go” – twice\""), "note \"he said “go” – twice\"");
-        assert_eq!(plain("A run t1 alice−30 → x"), "A run t1 alice-30 -> x");
+        assert_eq!(super::super::parse(pasted), Ok(expected));
+        // Punctuation inside quoted text is preserved.
+        assert_eq!(normalize_punctuation("note \"he said “go” – twice\""), "note \"he said “go” – twice\"");
+        assert_eq!(normalize_punctuation("A run t1 alice−30 → x"), "A run t1 alice-30 -> x");
     }
 
     #[test]
-    fn names_keep_their_capitals() {
+    fn lowercasing_preserves_names() {
         let is_name = |name: &str| ["A", "Ledger"].contains(&name);
         let line = "Start A Write Ledger balance=A.balance+20 ID=W1 \"Wait A\"";
         assert_eq!(
-            lowered(line, is_name),
+            lowercase_keywords(line, is_name),
             "start A write Ledger balance=A.balance+20 id=w1 \"Wait A\""
         );
-        assert_eq!(lowered("Clients Anna B", is_name), "clients Anna B");
+        assert_eq!(lowercase_keywords("Clients Anna B", is_name), "clients Anna B");
     }
 }

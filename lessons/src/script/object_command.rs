@@ -1,46 +1,47 @@
-//! What a person can do to an object.
+//! Control commands for objects: rule changes, crashes and other injected faults.
 
 use protocol::control::{AlarmAction, Crash, Fault, OutboxAction};
 use protocol::ids::Name;
 use protocol::rules::RulesUpdate;
 
-/// What is done to an object.
+/// A control command for an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ObjectAct {
+pub enum ObjectAct/*=>ObjectCommand*/ {
     /// `rules ledger published guard=none`
     Rules(RulesUpdate),
-    /// `crash orders at after_persist` and, if it is to stay so, `stay down`
+    /// `crash orders at after_persist`, with these options:
     ///
-    /// Of votes and acknowledgements it says which: `at after_nth_vote n=2`; of a request, what is
-    /// asked and by whom: `at after_persist on acquire from=A`; of its storage, if that is gone:
-    /// `and lose storage`.
+    /// - `at after_nth_vote n=2` selects a vote or an acknowledgment.
+    /// - `on acquire from=A` selects a request by operation and sender.
+    /// - `and lose storage` also erases the object's storage.
+    /// - `and stay down` keeps the object down until `restart`.
     Crash(Crash),
     /// `restart orders`
     Restart,
     /// `clock orders +1h`
     Clock(i64),
-    /// What happens to messages from now on, or to as many as `times` says:
+    /// Injects a fault into all matching messages, or only the next `times` of them:
     ///
-    /// - `unreachable orders acquire from=A times=2`: they do not arrive.
-    /// - `slow ledger write 600ms times=1`: the second half of the step takes this long.
-    /// - `hold t1 commit to=bob`, and so with `drop`, `delay … 300ms` and `duplicate`: what the
-    ///   object is about to send.
-    /// - `drop ledger write reply from=A then=takeover`, and so with `delay … 300ms` and
-    ///   `duplicate`: what clients ask of the object, or with `reply` its answer.
+    /// - `unreachable orders acquire from=A times=2`: the requests do not arrive.
+    /// - `slow ledger write 600ms times=1`: delays the second half of a non-atomic write.
+    /// - `hold t1 commit to=bob`, also with `drop`, `delay … 300ms` or `duplicate`: affects the
+    ///   object's outgoing messages.
+    /// - `drop ledger write reply from=A then=takeover`, also with `delay … 300ms` or `duplicate`:
+    ///   affects client requests to the object or, with `reply`, its responses.
     Fault(Fault),
     /// `deliver t1 commit to=bob`, `drop waiting t1 commit`, `duplicate waiting t1 commit`:
-    /// what is done to a message that waits in the object's outbox.
+    /// acts on a message held in the object's outbox.
     Waiting {
-        /// What.
+        /// Whether to deliver, drop or duplicate the message.
         action: OutboxAction,
-        /// Which kind of message.
+        /// The message type, or `*` for any.
         message: String,
-        /// To which object.
+        /// The recipient, or `None` for any.
         to: Option<Name>,
-        /// Which of several that match, from 1, the oldest.
+        /// The position among the matching messages. The oldest is 1.
         nth: u64,
     },
-    /// `heal orders`: no faults any more.
+    /// `heal orders`: clears all injected faults.
     Heal,
     /// `alarm orders suppress`
     Alarm(AlarmAction),

@@ -1,7 +1,7 @@
-//! From text to script, line by line.
+//! The line-by-line script parser.
 //!
-//! Invariant: every name that a script uses has been declared above, so that a slip of the
-//! pen is an error with a line number and not a new object.
+//! Invariant: every name must be declared before use, so a typo is an error with a line number and
+//! never creates a new object.
 
 mod client_commands;
 mod object_commands;
@@ -11,75 +11,75 @@ use protocol::invariant::Invariant;
 use protocol::trace::DeliveryMode;
 
 use super::decode;
-use super::tokens::Words;
+use super::tokens::Tokens;
 use super::{
     Cast, Command, Expectation, FieldExpected, Line, Machine, MessageFault, Only, Predict,
     ReplyExpected, Script, ScriptError, Step, Value, Variant, parse_duration,
 };
-use client_commands::parse_act;
-use object_commands::{parse_object_act, parse_offset};
+use client_commands::parse_client_command;
+use object_commands::{parse_object_command, parse_offset};
 
 type Parsed<T> = Result<T, ScriptError>;
 
-/// Reads a script. The first error is reported with its line.
+/// Parses a script. Returns the first error, with its line number.
 pub fn parse(text: &str) -> Parsed<Script> {
     let mut script = Script::default();
     for (index, line) in decode::lines(text).enumerate() {
-        let line = decode::plain(line);
-        // A line that is refused has left no trace.
-        if let Err(problem) = parse_line(&mut script, &mut Words::new(index + 1, &line)?) {
-            let lowered = decode::lowered(&line, |word| is_name(&script.cast, word));
-            let again = Words::new(index + 1, &lowered)?;
-            parse_line(&mut script, &mut { again }).map_err(|_| problem)?;
+        let line = decode::normalize_punctuation(line);
+        // A rejected line leaves the script unchanged, so retry it with lowercase keywords.
+        if let Err(problem) = parse_line(&mut script, &mut Tokens::new(index + 1, &line)?) {
+            let lowercased = decode::lowercase_keywords(&line, |word| is_name(&script.cast, word));
+            let retry = Tokens::new(index + 1, &lowercased)?;
+            parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
         }
     }
     Ok(script)
 }
 
-/// Reads one command, as a sandbox needs it.
-pub fn parse_command(cast: &Cast, text: &str) -> Parsed<Command> {
-    let read = |line: &str| {
-        let mut words = Words::new(1, line)?;
-        let command = parse_in(cast, &mut words)?;
-        words.finish()?;
+/// Parses a single command, such as one typed into the sandbox.
+pub fn parse_command(declarations: &Cast, text: &str) -> Parsed<Command> {
+    let try_parse = |line: &str| {
+        let mut tokens = Tokens::new(1, line)?;
+        let command = parse_command_tokens(declarations, &mut tokens)?;
+        tokens.finish()?;
         Ok(command)
     };
-    let line = decode::plain(text);
-    read(&line).or_else(|problem| {
-        read(&decode::lowered(&line, |word| is_name(cast, word))).map_err(|_| problem)
+    let line = decode::normalize_punctuation(text);
+    try_parse(&line).or_else(|problem| {
+        try_parse(&decode::lowercase_keywords(&line, |word| is_name(declarations, word))).map_err(|_| problem)
     })
 }
 
-fn is_name(cast: &Cast, word: &str) -> bool {
-    find_object(cast, word).is_some() || cast.clients.iter().any(|one| one.as_str() == word)
+fn is_name(declarations: &Cast, word: &str) -> bool {
+    find_object(declarations, word).is_some() || declarations.clients.iter().any(|client| client.as_str() == word)
 }
 
-/// Adds what a line says, or nothing of it.
-fn parse_line(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
-    if words.is_empty() {
+/// Adds one line to the script. On error, the script is unchanged.
+fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    if tokens.is_empty() {
         return Ok(());
     }
-    let only = parse_only(script, words)?;
-    if words.take("->") {
-        return parse_reply(script, only, words);
+    let only = parse_variant_filter(script, tokens)?;
+    if tokens.take("->") {
+        return parse_reply(script, only, tokens);
     }
-    match words.peek() {
-        Some("title") => return parse_title(script, words),
-        Some("variant") => return parse_variant(script, words),
+    match tokens.peek() {
+        Some("title") => return parse_title(script, tokens),
+        Some("variant") => return parse_variant(script, tokens),
         Some(word) if word == "clients" || word.parse::<ObjectKind>().is_ok() => {
             if !script.steps.is_empty() {
-                return Err(words.error("declare it above the first step"));
+                return Err(tokens.error("declare it above the first step"));
             }
-            return parse_declaration(&mut script.cast, words);
+            return parse_declaration(&mut script.cast, tokens);
         }
-        Some("machine") => return parse_machine(script, only, words),
-        Some("step") => return parse_step(script, only, words),
-        Some("predict") => return parse_predict(script, only, words),
+        Some("machine") => return parse_machine(script, only, tokens),
+        Some("step") => return parse_step(script, only, tokens),
+        Some("predict") => return parse_predict(script, only, tokens),
         _ => {}
     }
-    let command = parse_in(&script.cast, words)?;
-    words.finish()?;
-    let line = Line { number: words.number, only, command, replies: Vec::new() };
+    let command = parse_command_tokens(&script.cast, tokens)?;
+    tokens.finish()?;
+    let line = Line { number: tokens.number, only, command, replies: Vec::new() };
     match script.steps.last_mut() {
         Some(step) => step.lines.push(line),
         None => script.setup.push(line),
@@ -87,120 +87,120 @@ fn parse_line(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
     Ok(())
 }
 
-fn parse_only(script: &Script, words: &mut Words<'_>) -> Parsed<Only> {
-    let inner = words.peek().and_then(|word| word.strip_prefix('[')?.strip_suffix(']'));
+fn parse_variant_filter(script: &Script, tokens: &mut Tokens<'_>) -> Parsed<Only> {
+    let inner = tokens.peek().and_then(|word| word.strip_prefix('[')?.strip_suffix(']'));
     let Some(inner) = inner.map(str::to_owned) else { return Ok(Only::default()) };
-    words.next("a variant")?;
+    tokens.next("a variant")?;
     let ids: Vec<String> = inner.split('|').map(str::to_owned).collect();
     for id in &ids {
         if !script.variants.iter().any(|variant| variant.id == *id) {
-            let known: Vec<_> = script.variants.iter().map(|one| one.id.as_str()).collect();
+            let known: Vec<_> = script.variants.iter().map(|variant| variant.id.as_str()).collect();
             let known = if known.is_empty() { "none yet".to_owned() } else { known.join(", ") };
             return Err(
-                words.error(format!("[{id}] is not a variant of this script (known: {known})"))
+                tokens.error(format!("[{id}] is not a variant of this script (known: {known})"))
             );
         }
     }
     Ok(Only(ids))
 }
 
-fn parse_title(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
-    words.next("title")?;
-    let title = words.next("the title, in quotation marks: title \"Two at once\"")?;
-    words.finish()?;
+fn parse_title(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    tokens.next("title")?;
+    let title = tokens.next("the title, in quotation marks: title \"Two at once\"")?;
+    tokens.finish()?;
     script.title = title;
     Ok(())
 }
 
-fn parse_variant(script: &mut Script, words: &mut Words<'_>) -> Parsed<()> {
-    words.next("variant")?;
-    let id = words.next("the variant's ID: variant strict \"The paper's fence\"")?;
-    let title = words.next("the variant's title, in quotation marks")?;
-    words.finish()?;
+fn parse_variant(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    tokens.next("variant")?;
+    let id = tokens.next("the variant's ID: variant strict \"The paper's fence\"")?;
+    let title = tokens.next("the variant's title, in quotation marks")?;
+    tokens.finish()?;
     if script.variants.iter().any(|variant| variant.id == id) {
-        return Err(words.error(format!("variant {id} already exists: choose another ID")));
+        return Err(tokens.error(format!("variant {id} already exists: choose another ID")));
     }
     script.variants.push(Variant { id, title });
     Ok(())
 }
 
-fn parse_declaration(cast: &mut Cast, words: &mut Words<'_>) -> Parsed<()> {
-    let what = words.next("what to declare")?;
-    let mut declared = cast.clone();
+fn parse_declaration(declarations: &mut Cast, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    let keyword = tokens.next("what to declare")?;
+    let mut updated = declarations.clone();
     let mut n_declared = 0;
-    while let Some(name) = words.peek().map(str::to_owned) {
-        words.next("a name")?;
+    while let Some(name) = tokens.peek().map(str::to_owned) {
+        tokens.next("a name")?;
         n_declared += 1;
-        if is_name(&declared, &name) {
-            return Err(words.error(format!("{name} is already declared: choose another name")));
+        if is_name(&updated, &name) {
+            return Err(tokens.error(format!("{name} is already declared: choose another name")));
         }
-        match ObjectKind::from_word(&what) {
-            None => declared.clients.push(label(words, name)?),
-            Some(kind) => declared.objects.push(NodeId::Object(kind, object_name(words, &name)?)),
+        match ObjectKind::from_word(&keyword) {
+            None => updated.clients.push(label(tokens, name)?),
+            Some(kind) => updated.objects.push(NodeId::Object(kind, object_name(tokens, &name)?)),
         }
     }
     if n_declared == 0 {
-        return Err(words.error(format!("add a name: {what} A")));
+        return Err(tokens.error(format!("add a name: {keyword} A")));
     }
-    *cast = declared;
+    *declarations = updated;
     Ok(())
 }
 
-fn parse_machine(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<()> {
-    words.next("machine")?;
+fn parse_machine(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    tokens.next("machine")?;
     if !script.steps.is_empty() {
-        return Err(words.error("declare it above the first step"));
+        return Err(tokens.error("declare it above the first step"));
     }
-    let mut objects = vec![object(&script.cast, words)?];
-    while words.peek().is_some() {
-        objects.push(object(&script.cast, words)?);
+    let mut objects = vec![object(&script.cast, tokens)?];
+    while tokens.peek().is_some() {
+        objects.push(object(&script.cast, tokens)?);
     }
     script.machines.push(Machine { only, objects });
     Ok(())
 }
 
-fn parse_step(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<()> {
-    words.next("step")?;
-    let id = words.next("the step's ID: step stale \"A wakes and writes\"")?;
-    let title = words.next("the step's title, in quotation marks")?;
-    words.finish()?;
+fn parse_step(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    tokens.next("step")?;
+    let id = tokens.next("the step's ID: step stale \"A wakes and writes\"")?;
+    let title = tokens.next("the step's title, in quotation marks")?;
+    tokens.finish()?;
     if script.steps.iter().any(|step| step.id == id) {
-        return Err(words.error(format!("step {id} already exists: choose another ID")));
+        return Err(tokens.error(format!("step {id} already exists: choose another ID")));
     }
-    let number = words.number;
+    let number = tokens.number;
     script.steps.push(Step { number, id, title, only, predicts: Vec::new(), lines: Vec::new() });
     Ok(())
 }
 
-fn parse_predict(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<()> {
-    words.next("predict")?;
-    let id = words.next("the question's ID")?;
-    let by = if words.take("by") { Some(parse_place(&script.cast, words)?) } else { None };
-    words.finish()?;
+fn parse_predict(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    tokens.next("predict")?;
+    let id = tokens.next("the question's ID")?;
+    let by = if tokens.take("by") { Some(parse_field_path(&script.cast, tokens)?) } else { None };
+    tokens.finish()?;
     let Some(step) = script.steps.last_mut() else {
-        return Err(words.error("move this line into a step"));
+        return Err(tokens.error("move this line into a step"));
     };
     if !step.lines.is_empty() {
-        return Err(words.error("`predict` must come first: move it directly below `step`"));
+        return Err(tokens.error("`predict` must come first: move it directly below `step`"));
     }
     step.predicts.push(Predict { only, id, by });
     Ok(())
 }
 
-fn parse_reply(script: &mut Script, only: Only, words: &mut Words<'_>) -> Parsed<()> {
+fn parse_reply(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
     let lines = script.steps.last_mut().map_or(&mut script.setup, |step| &mut step.lines);
-    let answered = |line: &&mut Line| {
+    let expects_reply = |line: &&mut Line| {
         matches!(line.command, Command::Act { start: false, .. } | Command::Finish(_))
     };
-    let Some(line) = lines.last_mut().filter(answered) else {
-        return Err(words.error("put it below a command that gets a reply: A acquire …, finish A"));
+    let Some(line) = lines.last_mut().filter(expects_reply) else {
+        return Err(tokens.error("put it below a command that gets a reply: A acquire …, finish A"));
     };
-    let outcome = words.next("the outcome: -> applied")?;
-    let fields = words.pairs("presented=1")?.into_iter();
+    let outcome = tokens.next("the outcome: -> applied")?;
+    let fields = tokens.pairs("presented=1")?.into_iter();
     let fields =
-        fields.map(|(name, value)| Ok((name, field_expected(&script.cast, words, &value)?)));
+        fields.map(|(name, value)| Ok((name, field_expected(&script.cast, tokens, &value)?)));
     let fields = fields.collect::<Parsed<_>>()?;
-    line.replies.push(ReplyExpected { number: words.number, only, outcome, fields });
+    line.replies.push(ReplyExpected { number: tokens.number, only, outcome, fields });
     Ok(())
 }
 
@@ -227,253 +227,253 @@ const COMMANDS: [&str; 20] = [
     "expect",
 ];
 
-fn parse_in(cast: &Cast, words: &mut Words<'_>) -> Parsed<Command> {
-    let first = words.next("a command")?;
+fn parse_command_tokens(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+    let first = tokens.next("a command")?;
     Ok(match first.as_str() {
         "start" => {
-            let client = client(cast, words)?;
-            Command::Act { client, act: parse_act(cast, words)?, start: true }
+            let client = client(declarations, tokens)?;
+            Command::Act { client, act: parse_client_command(declarations, tokens)?, start: true }
         }
-        "finish" => Command::Finish(client(cast, words)?),
-        "pause" => Command::Pause(client(cast, words)?),
-        // What the button in the picture says.
-        "resume" | "wake" => Command::Resume(client(cast, words)?),
-        "drop" | "delay" | "duplicate" if matches!(words.peek(), Some("request" | "reply")) => {
-            parse_message(cast, &first, words)?
+        "finish" => Command::Finish(client(declarations, tokens)?),
+        "pause" => Command::Pause(client(declarations, tokens)?),
+        // `wake` is an alias for `resume`.
+        "resume" | "wake" => Command::Resume(client(declarations, tokens)?),
+        "drop" | "delay" | "duplicate" if matches!(tokens.peek(), Some("request" | "reply")) => {
+            parse_message_fault(declarations, &first, tokens)?
         }
-        "drop" | "duplicate" if words.take("waiting") => {
-            parse_object(cast, &format!("{first} waiting"), words)?
+        "drop" | "duplicate" if tokens.take("waiting") => {
+            parse_object(declarations, &format!("{first} waiting"), tokens)?
         }
-        "clock" if is_client(cast, words) => {
-            Command::SetClock(client(cast, words)?, parse_offset(words)?)
+        "clock" if is_client(declarations, tokens) => {
+            Command::SetClock(client(declarations, tokens)?, parse_offset(tokens)?)
         }
         "rules" | "crash" | "restart" | "clock" | "unreachable" | "slow" | "heal" | "alarm"
-        | "hold" | "drop" | "delay" | "duplicate" | "deliver" => parse_object(cast, &first, words)?,
-        "delivery" if words.take("manual") => Command::Delivery(DeliveryMode::Manual),
-        "delivery" if words.take("auto") => Command::Delivery(DeliveryMode::Auto),
-        "delivery" => return Err(words.error("write: delivery manual, or delivery auto")),
-        "wait" if words.take("until") => parse_wait_until(cast, words)?,
-        "wait" => Command::Wait(duration(words, "a duration: wait 500ms")?),
-        "expect" => Command::Expect(parse_expectation(cast, words)?),
-        "note" => Command::Note(words.next("the text, in quotation marks")?),
-        name if cast.clients.iter().any(|client| client.as_str() == name) => {
-            let client = label(words, first.clone())?;
-            Command::Act { client, act: parse_act(cast, words)?, start: false }
+        | "hold" | "drop" | "delay" | "duplicate" | "deliver" => parse_object(declarations, &first, tokens)?,
+        "delivery" if tokens.take("manual") => Command::Delivery(DeliveryMode::Manual),
+        "delivery" if tokens.take("auto") => Command::Delivery(DeliveryMode::Auto),
+        "delivery" => return Err(tokens.error("write: delivery manual, or delivery auto")),
+        "wait" if tokens.take("until") => parse_wait_until(declarations, tokens)?,
+        "wait" => Command::Wait(duration(tokens, "a duration: wait 500ms")?),
+        "expect" => Command::Expect(parse_expectation(declarations, tokens)?),
+        "note" => Command::Note(tokens.next("the text, in quotation marks")?),
+        name if declarations.clients.iter().any(|client| client.as_str() == name) => {
+            let client = label(tokens, first.clone())?;
+            Command::Act { client, act: parse_client_command(declarations, tokens)?, start: false }
         }
         other => {
             let kinds = ObjectKind::ALL.map(ObjectKind::as_str);
-            let names = cast.clients.iter().map(Label::as_str);
+            let names = declarations.clients.iter().map(Label::as_str);
             let known = COMMANDS.into_iter().chain(kinds).chain(["clients", "step"]).chain(names);
-            let advice = match meant(other, known) {
+            let advice = match closest_match(other, known) {
                 Some(word) => format!("did you mean {word}?"),
                 None => format!("use a client's name, {} or note", COMMANDS.join(", ")),
             };
-            return Err(words.error(format!("there is no command {other:?}: {advice}")));
+            return Err(tokens.error(format!("there is no command {other:?}: {advice}")));
         }
     })
 }
 
-fn parse_object(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Command> {
-    let object = object(cast, words)?;
-    let act = parse_object_act(cast, verb, &object, words)?;
+fn parse_object(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+    let object = object(declarations, tokens)?;
+    let act = parse_object_command(declarations, verb, &object, tokens)?;
     Ok(Command::Object(object, act))
 }
 
-fn parse_wait_until(cast: &Cast, words: &mut Words<'_>) -> Parsed<Command> {
-    if words.peek().is_some_and(|word| word.contains('=')) {
-        let (object, field, value) = parse_field(cast, words, "wait until t1.phase=done_commit")?;
+fn parse_wait_until(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+    if tokens.peek().is_some_and(|word| word.contains('=')) {
+        let (object, field, value) = parse_field(declarations, tokens, "wait until t1.phase=done_commit")?;
         return Ok(Command::WaitField { object, field, value });
     }
-    let is_next = |name: &Name| words.peek() == Some(name.as_str());
-    let names_server = cast.of_kind(ObjectKind::Server).any(is_next);
+    let is_next = |name: &Name| tokens.peek() == Some(name.as_str());
+    let names_server = declarations.of_kind(ObjectKind::Server).any(is_next);
     let kind = if names_server { ObjectKind::Server } else { ObjectKind::Lease };
-    let lease = object_of(cast, kind, words)?;
-    if !words.take("expires") {
-        return Err(words.error("write: wait until orders expires"));
+    let lease = object_of_kind(declarations, kind, tokens)?;
+    if !tokens.take("expires") {
+        return Err(tokens.error("write: wait until orders expires"));
     }
     Ok(Command::WaitExpiry(lease))
 }
 
-fn parse_message(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Command> {
+fn parse_message_fault(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<Command> {
     let problem = "write: drop request from A, drop reply to A, delay request from A 800ms, \
          delay reply to A 800ms, duplicate request from A";
-    let is_request = words.take_all(&["request", "from"]);
-    if !is_request && !words.take_all(&["reply", "to"]) {
-        return Err(words.error(problem));
+    let is_request = tokens.take_all(&["request", "from"]);
+    if !is_request && !tokens.take_all(&["reply", "to"]) {
+        return Err(tokens.error(problem));
     }
-    let client = client(cast, words)?;
+    let client = client(declarations, tokens)?;
     let fault = match (verb, is_request) {
         ("drop", true) => MessageFault::DropRequest,
         ("drop", false) => MessageFault::DropReply,
-        ("delay", true) => MessageFault::DelayRequest(duration(words, "a duration: 800ms")?),
-        ("delay", false) => MessageFault::DelayReply(duration(words, "a duration: 800ms")?),
+        ("delay", true) => MessageFault::DelayRequest(duration(tokens, "a duration: 800ms")?),
+        ("delay", false) => MessageFault::DelayReply(duration(tokens, "a duration: 800ms")?),
         ("duplicate", true) => MessageFault::DuplicateRequest,
-        _ => return Err(words.error(problem)),
+        _ => return Err(tokens.error(problem)),
     };
     Ok(Command::Message(client, fault))
 }
 
-fn parse_expectation(cast: &Cast, words: &mut Words<'_>) -> Parsed<Expectation> {
-    if words.take_all(&["all", "invariants", "hold"]) {
+fn parse_expectation(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Expectation> {
+    if tokens.take_all(&["all", "invariants", "hold"]) {
         return Ok(Expectation::AllHold);
     }
     for (word, make) in [
         ("broken", Expectation::Broken as fn(Invariant) -> Expectation),
         ("holds", Expectation::Holds),
     ] {
-        if words.take(word) {
+        if tokens.take(word) {
             let known: Vec<_> = Invariant::ALL.iter().copied().map(Invariant::word).collect();
-            let found = words.next("an invariant")?.parse();
-            let problem = || words.error(format!("use one of: {}", known.join(", ")));
+            let found = tokens.next("an invariant")?.parse();
+            let problem = || tokens.error(format!("use one of: {}", known.join(", ")));
             return Ok(make(found.map_err(|_| problem())?));
         }
     }
     let example = "expect ledger.balance=110, expect broken no_lost_update, \
          expect holds one_holder, or expect all invariants hold";
-    let (object, field, value) = parse_field(cast, words, example)?;
+    let (object, field, value) = parse_field(declarations, tokens, example)?;
     Ok(Expectation::Field { object, field, value })
 }
 
 fn parse_field(
-    cast: &Cast,
-    words: &mut Words<'_>,
+    declarations: &Cast,
+    tokens: &mut Tokens<'_>,
     example: &str,
 ) -> Parsed<(NodeId, String, FieldExpected)> {
-    let word = words.next(&format!("what: {example}"))?;
+    let word = tokens.next(&format!("what: {example}"))?;
     let field = word.split_once('=').and_then(|(left, want)| Some((left.split_once('.')?, want)));
     let Some(((name, field), want)) = field else {
-        return Err(words.error(format!("write: {example}")));
+        return Err(tokens.error(format!("write: {example}")));
     };
-    let object = find_object(cast, name)
+    let object = find_object(declarations, name)
         .cloned()
-        .ok_or_else(|| words.error(format!("{name} is not declared above")))?;
-    let value = field_expected(cast, words, want)?;
+        .ok_or_else(|| tokens.error(format!("{name} is not declared above")))?;
+    let value = field_expected(declarations, tokens, want)?;
     Ok((object, field.to_owned(), value))
 }
 
-fn parse_place(cast: &Cast, words: &mut Words<'_>) -> Parsed<(NodeId, String)> {
+fn parse_field_path(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<(NodeId, String)> {
     let example = "predict told by bob.balance";
-    let word = words.next(&format!("the field that holds the answer: {example}"))?;
-    let place = word.split_once('.');
-    let Some((name, field)) = place else { return Err(words.error(format!("write: {example}"))) };
-    let object = find_object(cast, name).cloned();
-    let object = object.ok_or_else(|| words.error(format!("{name} is not declared above")))?;
+    let word = tokens.next(&format!("the field that holds the answer: {example}"))?;
+    let path = word.split_once('.');
+    let Some((name, field)) = path else { return Err(tokens.error(format!("write: {example}"))) };
+    let object = find_object(declarations, name).cloned();
+    let object = object.ok_or_else(|| tokens.error(format!("{name} is not declared above")))?;
     Ok((object, field.to_owned()))
 }
 
-fn field_expected(cast: &Cast, words: &Words<'_>, text: &str) -> Parsed<FieldExpected> {
+fn field_expected(declarations: &Cast, tokens: &Tokens<'_>, text: &str) -> Parsed<FieldExpected> {
     let looks_like_number = text.starts_with(|c: char| c.is_ascii_digit() || c == '-');
     if looks_like_number || text.contains('.') {
-        return value(cast, words, text).map(FieldExpected::Number);
+        return value(declarations, tokens, text).map(FieldExpected::Number);
     }
     Ok(FieldExpected::Word(text.to_owned()))
 }
 
-fn assignment(cast: &Cast, words: &mut Words<'_>, example: &str) -> Parsed<(Label, Value)> {
-    let word = words.next(&format!("key and value: {example}"))?;
+fn assignment(declarations: &Cast, tokens: &mut Tokens<'_>, example: &str) -> Parsed<(Label, Value)> {
+    let word = tokens.next(&format!("key and value: {example}"))?;
     let Some((key, text)) = word.split_once('=') else {
-        return Err(words.error(format!("write key and value as in: {example}")));
+        return Err(tokens.error(format!("write key and value as in: {example}")));
     };
-    Ok((label(words, key.to_owned())?, value(cast, words, text)?))
+    Ok((label(tokens, key.to_owned())?, value(declarations, tokens, text)?))
 }
 
-fn value(cast: &Cast, words: &Words<'_>, text: &str) -> Parsed<Value> {
-    let value = Value::parse(text).map_err(|problem| words.error(problem))?;
+fn value(declarations: &Cast, tokens: &Tokens<'_>, text: &str) -> Parsed<Value> {
+    let value = Value::parse(text).map_err(|problem| tokens.error(problem))?;
     for client in value.clients() {
-        declared_client(cast, client.as_str(), words)?;
+        declared_client(declarations, client.as_str(), tokens)?;
     }
     Ok(value)
 }
 
-fn duration(words: &mut Words<'_>, what: &str) -> Parsed<u64> {
-    let text = words.next(what)?;
-    parse_duration(&text).map_err(|problem| words.error(problem))
+fn duration(tokens: &mut Tokens<'_>, what: &str) -> Parsed<u64> {
+    let text = tokens.next(what)?;
+    parse_duration(&text).map_err(|problem| tokens.error(problem))
 }
 
-fn optional_label(words: &mut Words<'_>, name: &str) -> Parsed<Option<Label>> {
-    let text = words.named(name);
-    text.map(|text| label(words, text)).transpose()
+fn optional_label(tokens: &mut Tokens<'_>, name: &str) -> Parsed<Option<Label>> {
+    let text = tokens.named(name);
+    text.map(|text| label(tokens, text)).transpose()
 }
 
-fn optional_number(words: &mut Words<'_>, name: &str) -> Parsed<Option<u64>> {
-    let Some(text) = words.named(name) else { return Ok(None) };
+fn optional_number(tokens: &mut Tokens<'_>, name: &str) -> Parsed<Option<u64>> {
+    let Some(text) = tokens.named(name) else { return Ok(None) };
     let number = text.parse().ok().filter(|n| *n <= protocol::ids::MAX_SAFE_INTEGER);
-    let problem = || words.error(format!("{name}={text}: use a whole number, 0 or greater"));
+    let problem = || tokens.error(format!("{name}={text}: use a whole number, 0 or greater"));
     number.map(Some).ok_or_else(problem)
 }
 
-fn label(words: &Words<'_>, text: String) -> Parsed<Label> {
-    text.try_into().map_err(|bad: protocol::ids::BadName| words.error(bad.to_string()))
+fn label(tokens: &Tokens<'_>, text: String) -> Parsed<Label> {
+    text.try_into().map_err(|error: protocol::ids::BadName| tokens.error(error.to_string()))
 }
 
-fn object_name(words: &Words<'_>, text: &str) -> Parsed<Name> {
-    text.try_into().map_err(|bad: protocol::ids::BadName| words.error(bad.to_string()))
+fn object_name(tokens: &Tokens<'_>, text: &str) -> Parsed<Name> {
+    text.try_into().map_err(|error: protocol::ids::BadName| tokens.error(error.to_string()))
 }
 
-fn client(cast: &Cast, words: &mut Words<'_>) -> Parsed<Label> {
-    let name = words.next("a client")?;
-    declared_client(cast, &name, words)
+fn client(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Label> {
+    let name = tokens.next("a client")?;
+    declared_client(declarations, &name, tokens)
 }
 
-fn is_client(cast: &Cast, words: &Words<'_>) -> bool {
-    words.peek().is_some_and(|name| cast.clients.iter().any(|client| client.as_str() == name))
+fn is_client(declarations: &Cast, tokens: &Tokens<'_>) -> bool {
+    tokens.peek().is_some_and(|name| declarations.clients.iter().any(|client| client.as_str() == name))
 }
 
-fn declared_client(cast: &Cast, name: &str, words: &Words<'_>) -> Parsed<Label> {
-    let found = cast.clients.iter().find(|client| client.as_str() == name);
+fn declared_client(declarations: &Cast, name: &str, tokens: &Tokens<'_>) -> Parsed<Label> {
+    let found = declarations.clients.iter().find(|client| client.as_str() == name);
     found.cloned().ok_or_else(|| {
-        undeclared(words, name, "client", "clients", cast.clients.iter().map(Label::as_str))
+        undeclared(tokens, name, "client", "clients", declarations.clients.iter().map(Label::as_str))
     })
 }
 
-fn find_object<'a>(cast: &'a Cast, name: &str) -> Option<&'a NodeId> {
-    cast.objects.iter().find(|node| node.name() == name)
+fn find_object<'a>(declarations: &'a Cast, name: &str) -> Option<&'a NodeId> {
+    declarations.objects.iter().find(|node| node.name() == name)
 }
 
-fn object(cast: &Cast, words: &mut Words<'_>) -> Parsed<NodeId> {
-    let name = words.next("an object")?;
-    find_object(cast, &name).cloned().ok_or_else(|| {
-        undeclared(words, &name, "object", "resource", cast.objects.iter().map(NodeId::name))
+fn object(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<NodeId> {
+    let name = tokens.next("an object")?;
+    find_object(declarations, &name).cloned().ok_or_else(|| {
+        undeclared(tokens, &name, "object", "resource", declarations.objects.iter().map(NodeId::name))
     })
 }
 
-fn object_of(cast: &Cast, kind: ObjectKind, words: &mut Words<'_>) -> Parsed<Name> {
-    let name = words.next(&format!("a {}", kind.as_str()))?;
-    declared(cast, kind, &name, words)
+fn object_of_kind(declarations: &Cast, kind: ObjectKind, tokens: &mut Tokens<'_>) -> Parsed<Name> {
+    let name = tokens.next(&format!("a {}", kind.as_str()))?;
+    declared(declarations, kind, &name, tokens)
 }
 
-fn declared_lease(cast: &Cast, name: &str, words: &Words<'_>) -> Parsed<Name> {
-    let found = cast.leases().find(|one| one.as_str() == name);
-    found.cloned().map_or_else(|| declared(cast, ObjectKind::Lease, name, words), Ok)
+fn declared_lease(declarations: &Cast, name: &str, tokens: &Tokens<'_>) -> Parsed<Name> {
+    let found = declarations.leases().find(|candidate| candidate.as_str() == name);
+    found.cloned().map_or_else(|| declared(declarations, ObjectKind::Lease, name, tokens), Ok)
 }
 
-fn declared(cast: &Cast, kind: ObjectKind, name: &str, words: &Words<'_>) -> Parsed<Name> {
-    let found = cast.of_kind(kind).find(|one| one.as_str() == name);
+fn declared(declarations: &Cast, kind: ObjectKind, name: &str, tokens: &Tokens<'_>) -> Parsed<Name> {
+    let found = declarations.of_kind(kind).find(|candidate| candidate.as_str() == name);
     found.cloned().ok_or_else(|| {
-        let names = cast.of_kind(kind).map(Name::as_str);
-        undeclared(words, name, kind.as_str(), kind.as_str(), names)
+        let names = declarations.of_kind(kind).map(Name::as_str);
+        undeclared(tokens, name, kind.as_str(), kind.as_str(), names)
     })
 }
 
-/// Nobody has this name: somebody has one like it, or it is still to be declared.
+/// The error for an undeclared name. It suggests a similar name, if any, and the declaration.
 fn undeclared<'a>(
-    words: &Words<'_>,
+    tokens: &Tokens<'_>,
     name: &str,
-    what: &str,
-    declares: &str,
+    kind: &str,
+    keyword: &str,
     known: impl Iterator<Item = &'a str>,
 ) -> ScriptError {
-    let near = meant(name, known);
-    let near = near.map_or(String::new(), |near| format!("use {near}, or "));
-    words.error(format!(
-        "{name} is not a declared {what}: {near}declare it above with `{declares} {name}`"
+    let suggestion = closest_match(name, known);
+    let suggestion = suggestion.map_or(String::new(), |suggestion| format!("use {suggestion}, or "));
+    tokens.error(format!(
+        "{name} is not a declared {kind}: {suggestion}declare it above with `{keyword} {name}`"
     ))
 }
 
-/// The known word that somebody most likely meant, if one is near enough.
-fn meant<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let near = known.map(|one| (strsim::osa_distance(word, one), one));
-    // With more than a third of its letters wrong it is another word.
-    let near = near.filter(|(n_wrong, one)| *n_wrong > 0 && n_wrong * 3 <= one.len());
-    near.min_by_key(|(n_wrong, _)| *n_wrong).map(|(_, one)| one)
+/// The known word with the smallest edit distance to `word`, if it is close enough to be a typo.
+fn closest_match<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    let candidates = known.map(|candidate| (strsim::osa_distance(word, candidate), candidate));
+    // Allow at most one edit per three characters.
+    let candidates = candidates.filter(|(distance, candidate)| *distance > 0 && distance * 3 <= candidate.len());
+    candidates.min_by_key(|(distance, _)| *distance).map(|(_, candidate)| candidate)
 }

@@ -1,4 +1,4 @@
-//! From script to text, so that what was done in a sandbox can be kept.
+//! Formats a script as text, so that the sandbox can save it.
 
 use core::fmt::{self, Display, Formatter};
 
@@ -16,7 +16,7 @@ use super::{
 impl Display for Script {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if !self.title.is_empty() {
-            // It may come from elsewhere than a script.
+            // The title may come from user input, and the syntax cannot escape double quotes.
             writeln!(f, "title \"{}\"", self.title.replace('"', "'"))?;
         }
         for variant in &self.variants {
@@ -109,7 +109,7 @@ impl Display for Command {
                 }
                 MessageFault::DuplicateRequest => write!(f, "duplicate request from {client}"),
             },
-            Self::Object(object, act) => fmt_object_act(f, object.name(), act),
+            Self::Object(object, act) => fmt_object_command(f, object.name(), act),
             Self::Wait(ms) => write!(f, "wait {}", duration_text(*ms)),
             Self::WaitExpiry(lease) => write!(f, "wait until {lease} expires"),
             Self::WaitField { object, field, value } => {
@@ -202,7 +202,7 @@ impl Display for Act {
     }
 }
 
-/// The operation's word, and the members of its body by name.
+/// Formats a request as its operation, the object, and `name=value` for each field.
 fn fmt_request(f: &mut Formatter<'_>, object: &str, request: &Request) -> fmt::Result {
     write!(f, "{} {object}", request.operation().as_str())?;
     let Ok(Json::Object(body)) = serde_json::to_value(request) else { return Ok(()) };
@@ -238,7 +238,7 @@ impl Display for Expectation {
     }
 }
 
-fn fmt_object_act(f: &mut Formatter<'_>, object: &str, act: &ObjectAct) -> fmt::Result {
+fn fmt_object_command(f: &mut Formatter<'_>, object: &str, act: &ObjectAct) -> fmt::Result {
     match act {
         ObjectAct::Rules(update) => {
             let preset = match update.preset {
@@ -259,7 +259,7 @@ fn fmt_object_act(f: &mut Formatter<'_>, object: &str, act: &ObjectAct) -> fmt::
         }
         ObjectAct::Fault(fault) => fmt_fault(f, object, fault),
         ObjectAct::Waiting { action, message, to, nth } => {
-            fmt_waiting(f, object, *action, (message, to.as_ref(), *nth))
+            fmt_outbox_command(f, object, *action, (message, to.as_ref(), *nth))
         }
         ObjectAct::Restart => write!(f, "restart {object}"),
         ObjectAct::Clock(offset_ms) => write!(f, "clock {object} {}", offset_text(*offset_ms)),
@@ -279,7 +279,7 @@ fn fmt_fault(f: &mut Formatter<'_>, object: &str, fault: &Fault) -> fmt::Result 
         FaultAction::Duplicate => "duplicate",
     };
     write!(f, "{verb} {object}")?;
-    // An object that cannot be reached at all needs no further word.
+    // `unreachable` applies to all messages by default, so omit the `*`.
     if *action != FaultAction::Unreachable || message != "*" {
         write!(f, " {message}")?;
     }
@@ -299,7 +299,7 @@ fn offset_text(offset_ms: i64) -> String {
     }
 }
 
-fn fmt_waiting(
+fn fmt_outbox_command(
     f: &mut Formatter<'_>,
     object: &str,
     action: OutboxAction,

@@ -89,13 +89,16 @@ mod tests {
     use crate::script::{Command, parse};
 
     #[test]
-    fn the_examples_are_a_script_and_miss_no_command() {
+    fn examples_parse_and_cover_every_command() {
         let lines = REFERENCE.iter().flat_map(|(_, lines)| *lines).map(|(line, _)| *line);
         let text = lines.collect::<Vec<_>>().join("\n");
         let script = parse(&text).unwrap_or_else(|error| panic!("{error}"));
         let commands: Vec<_> = script.steps[0].lines.iter().map(|line| &line.command).collect();
-        let has = |is: fn(&Command) -> bool| assert!(commands.iter().any(|one| is(one)), "{text}");
-        // A new kind of command has to be named here and above.
+        let assert_has = |matches: fn(&Command) -> bool| {
+            assert!(commands.iter().any(|command| matches(command)), "{text}");
+        };
+        // This match is exhaustive so that a new command fails to compile until it is listed here.
+        // Add an example to `REFERENCE` too.
         for command in &commands {
             match command {
                 Command::Act { .. }
@@ -113,9 +116,9 @@ mod tests {
                 | Command::Note(_) => {}
             }
         }
-        has(|one| matches!(one, Command::Finish(_)));
-        has(|one| matches!(one, Command::SetClock(..)));
-        has(|one| matches!(one, Command::WaitField { .. }));
-        has(|one| matches!(one, Command::Note(_)));
+        assert_has(|command| matches!(command, Command::Finish(_)));
+        assert_has(|command| matches!(command, Command::SetClock(..)));
+        assert_has(|command| matches!(command, Command::WaitField { .. }));
+        assert_has(|command| matches!(command, Command::Note(_)));
     }
 }

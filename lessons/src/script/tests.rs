@@ -1,4 +1,4 @@
-//! The language, by example: what is read, what is refused and how, what is printed.
+//! Tests for parsing, parse errors and printing.
 
 use super::*;
 
@@ -102,30 +102,30 @@ step work "A works"
 "#;
 
 #[test]
-fn every_command_is_read_and_printed_as_it_was() {
+fn every_command_prints_as_it_was_parsed() {
     let script = parse(EVERYTHING).unwrap();
     assert_eq!(script.to_string(), EVERYTHING);
 }
 
 #[test]
-fn printing_and_parsing_again_gives_the_same_script() {
+fn printed_script_parses_to_an_equal_script() {
     let mut script = parse(EVERYTHING).unwrap();
-    let mut again = parse(&script.to_string()).unwrap();
-    for script in [&mut script, &mut again] {
+    let mut reparsed = parse(&script.to_string()).unwrap();
+    for script in [&mut script, &mut reparsed] {
         // Comments and blank lines are not kept, so line numbers may differ.
         script.steps.iter_mut().for_each(|step| step.number = 0);
     }
-    assert_eq!(script, again);
+    assert_eq!(script, reparsed);
 }
 
 #[test]
-fn comments_and_blank_lines_say_nothing() {
+fn comments_and_blank_lines_are_ignored() {
     let script = parse("# a lesson\n\nclients A # and nobody else\n").unwrap();
     assert_eq!(script.cast.clients.len(), 1);
 }
 
 #[test]
-fn a_mistake_is_reported_with_its_line_and_what_to_do() {
+fn parse_errors_give_the_line_and_a_fix() {
     let head = "variant v \"V\"\nclients A\nlease orders\nresource ledger\n\
         account alice bob\ntransaction t1\nacceptor north south west\n";
     let cases = [
@@ -219,37 +219,37 @@ fn a_mistake_is_reported_with_its_line_and_what_to_do() {
 }
 
 #[test]
-fn a_single_command_can_be_read_for_a_sandbox() {
-    let cast = parse(EVERYTHING).unwrap().cast;
-    let command = parse_command(&cast, "A write ledger balance=5").unwrap();
+fn single_command_parses_against_declarations() {
+    let declarations = parse(EVERYTHING).unwrap().cast;
+    let command = parse_command(&declarations, "A write ledger balance=5").unwrap();
     assert_eq!(command.to_string(), "A write ledger balance=5");
-    assert!(parse_command(&cast, "Z write ledger balance=5").is_err());
+    assert!(parse_command(&declarations, "Z write ledger balance=5").is_err());
 }
 
 #[test]
-fn a_variant_says_what_is_on_the_stage_and_by_which_rules() {
+fn variant_setup_determines_initial_objects_and_preset() {
     let text = "variant published \"\"\nvariant own \"\"\nclients A\nlease orders\nresource ledger\n\
                 [published] rules orders published\n[published] rules ledger published guard=none\n\
                 [own] rules ledger guard=none\n\nstep one \"\"\n  rules orders published\n";
     let script = parse(text).unwrap();
-    let staged = |variant| script.staged(variant).map(ToString::to_string).collect::<Vec<_>>();
-    assert_eq!(staged("published"), ["lease/orders", "resource/ledger"]);
-    assert_eq!(staged("own"), ["resource/ledger"]);
+    let objects = |variant| script.staged(variant).map(ToString::to_string).collect::<Vec<_>>();
+    assert_eq!(objects("published"), ["lease/orders", "resource/ledger"]);
+    assert_eq!(objects("own"), ["resource/ledger"]);
     assert_eq!(script.preset("published"), Preset::Published);
     assert_eq!(script.preset("own"), Preset::Repaired);
 }
 
 #[test]
-fn a_step_is_found_in_the_variant_that_has_it() {
+fn find_step_falls_back_to_a_variant_that_has_the_step() {
     let text = "variant a \"A\"\nvariant b \"B\"\nstep one \"1\"\n[a] step two \"2\"\n[b] step three \"3\"\n";
     let script = parse(text).unwrap();
-    for (asked, found) in [
+    for (link, expected) in [
         (("b", "one"), Some(("b", 0))),
         (("b", "three"), Some(("b", 1))),
         (("b", "two"), Some(("a", 1))),
         (("gone", "three"), Some(("b", 1))),
         (("a", "gone"), None),
     ] {
-        assert_eq!(script.find_step(asked.0, asked.1), found, "{asked:?}");
+        assert_eq!(script.find_step(link.0, link.1), expected, "{link:?}");
     }
 }

@@ -1,107 +1,108 @@
-//! One line, taken apart into words, with errors that know their line.
+//! Splits a script line into tokens.
 //!
-//! Invariant: nothing is ignored. A word that no command asked for is an error, so a
-//! misspelt option cannot silently change what a script does.
+//! Invariant: no token is ignored. A leftover token is an error, so a misspelled option cannot
+//! silently change what a script does.
 
 use std::collections::VecDeque;
 
 use super::ScriptError;
 
-/// The words of one line that have not been used yet.
-pub(super) struct Words<'a> {
+/// The unconsumed tokens of one line.
+pub(super) struct Tokens<'a> {
+    /// The line number, for errors.
     pub(super) number: usize,
     text: &'a str,
-    words: VecDeque<String>,
+    tokens: VecDeque<String>,
 }
 
-impl<'a> Words<'a> {
-    /// Splits at blanks; text in double quotes is one word.
+impl<'a> Tokens<'a> {
+    /// Splits `text` at whitespace, up to any comment. Text in double quotes is one token.
     pub(super) fn new(number: usize, text: &'a str) -> Result<Self, ScriptError> {
-        let mut words = VecDeque::new();
-        let mut word: Option<String> = None;
+        let mut tokens = VecDeque::new();
+        let mut token: Option<String> = None;
         let mut quoted = false;
         for c in text.chars() {
             match c {
                 '"' => {
                     quoted = !quoted;
-                    word.get_or_insert_default();
+                    token.get_or_insert_default();
                 }
-                '#' if !quoted && word.is_none() => break,
-                c if c.is_whitespace() && !quoted => words.extend(word.take()),
-                c => word.get_or_insert_default().push(c),
+                '#' if !quoted && token.is_none() => break,
+                c if c.is_whitespace() && !quoted => tokens.extend(token.take()),
+                c => token.get_or_insert_default().push(c),
             }
         }
-        words.extend(word);
-        let words = Self { number, text, words };
-        if quoted { Err(words.error("close the quotation mark")) } else { Ok(words) }
+        tokens.extend(token);
+        let tokens = Self { number, text, tokens };
+        if quoted { Err(tokens.error("close the quotation mark")) } else { Ok(tokens) }
     }
 
-    /// Whether all words are used.
+    /// Whether all tokens have been consumed.
     pub(super) fn is_empty(&self) -> bool {
-        self.words.is_empty()
+        self.tokens.is_empty()
     }
 
-    /// The next word, left in place.
+    /// Returns the next token without consuming it.
     pub(super) fn peek(&self) -> Option<&str> {
-        self.words.front().map(String::as_str)
+        self.tokens.front().map(String::as_str)
     }
 
-    /// The next word. `what` completes the sentence "add …".
-    pub(super) fn next(&mut self, what: &str) -> Result<String, ScriptError> {
-        self.words.pop_front().ok_or_else(|| self.error(format!("add {what}")))
+    /// Consumes the next token. If there is none, the error reads "add {expected}".
+    pub(super) fn next(&mut self, expected: &str) -> Result<String, ScriptError> {
+        self.tokens.pop_front().ok_or_else(|| self.error(format!("add {expected}")))
     }
 
-    /// Takes the next word if it is this one.
-    pub(super) fn take(&mut self, word: &str) -> bool {
-        let found = self.peek() == Some(word);
+    /// Consumes the next token if it equals `token`.
+    pub(super) fn take(&mut self, token: &str) -> bool {
+        let found = self.peek() == Some(token);
         if found {
-            self.words.pop_front();
+            self.tokens.pop_front();
         }
         found
     }
 
-    /// Takes the next words if they are these.
-    pub(super) fn take_all(&mut self, words: &[&str]) -> bool {
+    /// Consumes the next tokens if they equal `tokens`.
+    pub(super) fn take_all(&mut self, tokens: &[&str]) -> bool {
         let found =
-            self.words.iter().map(String::as_str).take(words.len()).eq(words.iter().copied());
+            self.tokens.iter().map(String::as_str).take(tokens.len()).eq(tokens.iter().copied());
         if found {
-            self.words.drain(..words.len());
+            self.tokens.drain(..tokens.len());
         }
         found
     }
 
-    /// Takes this word, wherever it stands.
-    pub(super) fn flag(&mut self, word: &str) -> bool {
-        let index = self.words.iter().position(|one| one == word);
-        index.and_then(|index| self.words.remove(index)).is_some()
+    /// Consumes `token` from any position. Returns whether it was present.
+    pub(super) fn flag(&mut self, token: &str) -> bool {
+        let index = self.tokens.iter().position(|candidate| candidate == token);
+        index.and_then(|index| self.tokens.remove(index)).is_some()
     }
 
-    /// Takes `name=value`, wherever it stands; the value.
+    /// Consumes `name=value` from any position, and returns the value.
     pub(super) fn named(&mut self, name: &str) -> Option<String> {
-        let value = |word: &String| word.strip_prefix(name)?.strip_prefix('=').map(str::to_owned);
-        let index = self.words.iter().position(|word| value(word).is_some())?;
-        value(&self.words.remove(index)?)
+        let value = |token: &String| token.strip_prefix(name)?.strip_prefix('=').map(str::to_owned);
+        let index = self.tokens.iter().position(|token| value(token).is_some())?;
+        value(&self.tokens.remove(index)?)
     }
 
-    /// All words that are left, as `name=value`.
+    /// Consumes all remaining tokens as `name=value` pairs.
     pub(super) fn pairs(&mut self, example: &str) -> Result<Vec<(String, String)>, ScriptError> {
-        let words = std::mem::take(&mut self.words);
-        let pair = |word: String| match word.split_once('=') {
+        let tokens = std::mem::take(&mut self.tokens);
+        let pair = |token: String| match token.split_once('=') {
             Some((name, value)) => Ok((name.to_owned(), value.to_owned())),
-            None => Err(self.error(format!("{word:?} should look like {example}"))),
+            None => Err(self.error(format!("{token:?} should look like {example}"))),
         };
-        words.into_iter().map(pair).collect()
+        tokens.into_iter().map(pair).collect()
     }
 
-    /// Refuses what nobody asked for.
+    /// Fails if any token is left over.
     pub(super) fn finish(&self) -> Result<(), ScriptError> {
         match self.peek() {
             None => Ok(()),
-            Some(word) => Err(self.error(format!("{word:?} is not expected here: remove it"))),
+            Some(token) => Err(self.error(format!("{token:?} is not expected here: remove it"))),
         }
     }
 
-    /// An error about this line.
+    /// Creates an error for this line.
     pub(super) fn error(&self, problem: impl Into<String>) -> ScriptError {
         ScriptError {
             line: self.number,

@@ -1,7 +1,7 @@
-//! Numbers and times in scripts: `A.balance+20`, `A.token`, `1500ms`, `2s`, `1h`.
+//! Numeric expressions and durations in scripts: `A.balance+20`, `A.token`, `1500ms`, `2s`, `1h`.
 //!
-//! A number may refer to what a client has been told so far. It is worked out by the
-//! client when it sends, so a stale client computes with stale numbers, as it should.
+//! An expression can refer to a client's reads and tokens. It is evaluated when the request is
+//! sent, so a stale client deliberately computes with stale values.
 
 use core::fmt;
 
@@ -10,7 +10,7 @@ use protocol::ids::Label;
 /// A sum of terms: `A.balance+20-1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Value {
-    /// The terms with their signs; never empty.
+    /// The terms, each with a flag that is `true` if it is subtracted. Never empty.
     pub terms: Vec<(bool, Term)>,
 }
 
@@ -32,9 +32,9 @@ impl From<i64> for Value {
 }
 
 impl Value {
-    /// Reads a sum. The error says what a number may look like.
+    /// Parses a sum. The error shows the accepted syntax.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let bad = || {
+        let invalid = || {
             format!("{text:?} is not a number: use 20, A.token, or A.balance+20 (what A last read)")
         };
         let mut terms = Vec::new();
@@ -45,7 +45,7 @@ impl Value {
         }
         loop {
             let end = rest.find(['+', '-']).unwrap_or(rest.len());
-            terms.push((negative, Term::parse(&rest[..end]).ok_or_else(bad)?));
+            terms.push((negative, Term::parse(&rest[..end]).ok_or_else(invalid)?));
             let Some(sign) = rest[end..].chars().next() else { break };
             negative = sign == '-';
             rest = &rest[end + 1..];
@@ -53,7 +53,7 @@ impl Value {
         Ok(Self { terms })
     }
 
-    /// The clients that it refers to.
+    /// The clients that the expression refers to.
     pub fn clients(&self) -> impl Iterator<Item = &Label> {
         self.terms.iter().filter_map(|(_, term)| match term {
             Term::Number(_) => None,
@@ -61,13 +61,14 @@ impl Value {
         })
     }
 
-    /// The number, given what each term stands for. The error is the term that has none.
-    pub fn evaluate(&self, known: impl Fn(&Term) -> Option<i64>) -> Result<i64, String> {
+    /// Evaluates the sum, resolving terms with `lookup`. The error is the term that has no value or
+    /// that overflows.
+    pub fn evaluate(&self, lookup: impl Fn(&Term) -> Option<i64>) -> Result<i64, String> {
         let mut sum: i64 = 0;
         for (negative, term) in &self.terms {
             let number = match term {
                 Term::Number(number) => *number,
-                _ => known(term).ok_or_else(|| term.to_string())?,
+                _ => lookup(term).ok_or_else(|| term.to_string())?,
             };
             sum = if *negative { sum.checked_sub(number) } else { sum.checked_add(number) }
                 .ok_or_else(|| term.to_string())?;
@@ -117,25 +118,25 @@ impl fmt::Display for Term {
 
 const UNITS: [(&str, u64); 4] = [("ms", 1), ("min", 60_000), ("h", 3_600_000), ("s", 1_000)];
 
-/// Reads a length of time, in ms: `800ms`, `2s`, `1.5s`, `10min`, `1h`.
+/// Parses a duration into milliseconds: `800ms`, `2s`, `1.5s`, `10min`, `1h`.
 pub fn parse_duration(text: &str) -> Result<u64, String> {
-    let bad = || format!("{text:?} is not a duration: use 800ms, 2s, 10min or 1h");
-    let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').ok_or_else(bad)?;
+    let invalid = || format!("{text:?} is not a duration: use 800ms, 2s, 10min or 1h");
+    let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').ok_or_else(invalid)?;
     let (number, unit) = text.split_at(digits);
-    let (_, unit_ms) = UNITS.into_iter().find(|(name, _)| *name == unit).ok_or_else(bad)?;
-    let (whole, part) = number.split_once('.').unwrap_or((number, ""));
-    let whole: u64 = whole.parse().map_err(|_| bad())?;
-    let mut ms = whole.checked_mul(unit_ms).ok_or_else(bad)?;
-    if !part.is_empty() {
+    let (_, unit_ms) = UNITS.into_iter().find(|(name, _)| *name == unit).ok_or_else(invalid)?;
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let whole: u64 = whole.parse().map_err(|_| invalid())?;
+    let mut ms = whole.checked_mul(unit_ms).ok_or_else(invalid)?;
+    if !fraction.is_empty() {
         let scale =
-            10_u64.checked_pow(part.len().try_into().map_err(|_| bad())?).ok_or_else(bad)?;
-        let part: u64 = part.parse().map_err(|_| bad())?;
-        ms += part.checked_mul(unit_ms).ok_or_else(bad)? / scale;
+            10_u64.checked_pow(fraction.len().try_into().map_err(|_| invalid())?).ok_or_else(invalid)?;
+        let fraction: u64 = fraction.parse().map_err(|_| invalid())?;
+        ms += fraction.checked_mul(unit_ms).ok_or_else(invalid)? / scale;
     }
     Ok(ms)
 }
 
-/// The shortest way to write a length of time.
+/// Formats a duration in the largest unit that divides it exactly.
 pub fn duration_text(ms: u64) -> String {
     let whole = UNITS.into_iter().filter(|(_, unit_ms)| ms != 0 && ms.is_multiple_of(*unit_ms));
     let (unit, unit_ms) = whole.max_by_key(|(_, unit_ms)| *unit_ms).unwrap_or(("ms", 1));
@@ -147,30 +148,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sums_are_read_worked_out_and_printed() {
+    fn sums_parse_evaluate_and_print() {
         let value = Value::parse("A.balance+20-A.token").unwrap();
         assert_eq!(value.to_string(), "A.balance+20-A.token");
-        let known = |term: &Term| match term {
+        let lookup = |term: &Term| match term {
             Term::Read(..) => Some(100),
             Term::Token(_) => Some(1),
             Term::Number(_) => None,
         };
-        assert_eq!(value.evaluate(known), Ok(119));
+        assert_eq!(value.evaluate(lookup), Ok(119));
         assert_eq!(value.evaluate(|_| None), Err("A.balance".to_owned()));
         assert_eq!(Value::parse("-5").unwrap().evaluate(|_| None), Ok(-5));
         assert_eq!(Value::from(-5).to_string(), "-5");
-        for bad in ["", "+", "A.", "1.5", "twenty", "A.balance++1"] {
-            assert!(Value::parse(bad).unwrap_err().contains("use 20"), "{bad}");
+        for invalid in ["", "+", "A.", "1.5", "twenty", "A.balance++1"] {
+            assert!(Value::parse(invalid).unwrap_err().contains("use 20"), "{invalid}");
         }
     }
 
     #[test]
-    fn durations_have_units() {
+    fn durations_parse_and_print_with_units() {
         for (text, ms) in [("800ms", 800), ("2s", 2_000), ("1.5s", 1_500), ("1h", 3_600_000)] {
             assert_eq!(parse_duration(text), Ok(ms));
         }
-        for bad in ["2", "s", "2 s", "-2s", "2d", "1.2.3s"] {
-            assert!(parse_duration(bad).unwrap_err().contains("use 800ms"), "{bad}");
+        for invalid in ["2", "s", "2 s", "-2s", "2d", "1.2.3s"] {
+            assert!(parse_duration(invalid).unwrap_err().contains("use 800ms"), "{invalid}");
         }
         for (ms, text) in [(0, "0ms"), (1_500, "1500ms"), (2_000, "2s"), (600_000, "10min")] {
             assert_eq!(duration_text(ms), text);

@@ -12,10 +12,10 @@ fn specialized(code: &str, value: &str) -> Result<String, String> {
 fn render(slug: &str, markdown: Option<&str>) -> (String, String) {
     let source = SOURCES.iter().find(|source| source.slug == slug).unwrap();
     let (page, script) = (Page::parse(source.markdown).unwrap(), parse(source.script).unwrap());
-    let mut links = Links::new(SOURCES.iter().map(|source| source.slug).collect());
-    let html = section_html(markdown.unwrap_or(&page.fix), &script, &mut links);
+    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let html = section_html(markdown.unwrap_or(&page.fix), &script, &mut renderer);
     let text: String = html.replace("<pre", "\n<pre").split(['<', '>']).step_by(2).collect();
-    (text.replace("&lt;", "<"), links.problems.join("\n"))
+    (text.replace("&lt;", "<"), renderer.problems.join("\n"))
 }
 
 fn changed_lines(slug: &str) -> Vec<String> {

@@ -1,4 +1,4 @@
-//! What a client does, read from its words.
+//! Parses client commands.
 
 use protocol::ids::{Name, NodeId, ObjectKind, VoteWithinMs, WaitMs};
 use protocol::object::Operation;
@@ -7,259 +7,259 @@ use serde::de::DeserializeSeed as _;
 use serde_json::Value as Json;
 
 use super::{
-    Parsed, assignment, declared, declared_lease, find_object, label, object, object_of,
+    Parsed, assignment, declared, declared_lease, find_object, label, object, object_of_kind,
     optional_label, optional_number, value,
 };
-use crate::script::tokens::Words;
+use crate::script::tokens::Tokens;
 use crate::script::{Act, Cast, Under, parse_duration};
 
-const ACTS: &str = "acquire, await, renew, release, force-release, check, elect, redlock, claim, read, \
+const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, redlock, claim, read, \
      write, apply, seal, open, run, recover, resolve, forget or through";
 
-pub(super) fn parse_act(cast: &Cast, words: &mut Words<'_>) -> Parsed<Act> {
-    let verb = words.next(&format!("a client action: {ACTS}"))?;
+pub(super) fn parse_client_command(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+    let verb = tokens.next(&format!("a client action: {VERBS}"))?;
     Ok(match verb.as_str() {
         "elect" => {
-            let lease = object_of(cast, ObjectKind::Apiserver, words)?;
-            Act::Elect { lease, ttl_ms: ttl(words)?, waits: words.flag("wait") }
+            let lease = object_of_kind(declarations, ObjectKind::Apiserver, tokens)?;
+            Act::Elect { lease, ttl_ms: ttl(tokens)?, waits: tokens.flag("wait") }
         }
         "check" => {
-            let lease = words.next("a lease")?;
-            let lease = declared_lease(cast, &lease, words)?;
-            Act::Check { lease, by_stopwatch: words.flag("by=stopwatch") }
+            let lease = tokens.next("a lease")?;
+            let lease = declared_lease(declarations, &lease, tokens)?;
+            Act::Check { lease, by_stopwatch: tokens.flag("by=stopwatch") }
         }
         "acquire" | "await" | "renew" | "release" | "force-release" => {
-            let lease = object_of(cast, ObjectKind::Lease, words)?;
-            parse_lease_act(cast, &verb, lease, words)?
+            let lease = object_of_kind(declarations, ObjectKind::Lease, tokens)?;
+            parse_lease_command(declarations, &verb, lease, tokens)?
         }
         "through" => {
-            let gateway = object_of(cast, ObjectKind::Resource, words)?;
-            Act::Through { gateway, act: Box::new(parse_act(cast, words)?) }
+            let gateway = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
+            Act::Through { gateway, act: Box::new(parse_client_command(declarations, tokens)?) }
         }
-        "redlock" if cast.of_kind(ObjectKind::Server).next().is_none() => {
-            return Err(words.error("declare the lock servers above: server one two three"));
+        "redlock" if declarations.of_kind(ObjectKind::Server).next().is_none() => {
+            return Err(tokens.error("declare the lock servers above: server one two three"));
         }
-        "redlock" => Act::Redlock { ttl_ms: ttl(words)? },
-        "claim" if is_kind(cast, ObjectKind::Account, words) => {
-            let object = object(cast, words)?;
-            let after_loss = optional_number(words, "after-loss")?;
-            Act::Claim { object, under: parse_under(cast, words)?, after_loss }
+        "redlock" => Act::Redlock { ttl_ms: ttl(tokens)? },
+        "claim" if is_kind(declarations, ObjectKind::Account, tokens) => {
+            let object = object(declarations, tokens)?;
+            let after_loss = optional_number(tokens, "after-loss")?;
+            Act::Claim { object, under: parse_grant(declarations, tokens)?, after_loss }
         }
         "claim" | "read" | "write" => {
-            let resource = object_of(cast, ObjectKind::Resource, words)?;
-            parse_resource_act(cast, &verb, resource, words)?
+            let resource = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
+            parse_resource_command(declarations, &verb, resource, tokens)?
         }
         "run" => {
-            let transaction = object_of(cast, ObjectKind::Transaction, words)?;
-            parse_run(cast, transaction, words)?
+            let transaction = object_of_kind(declarations, ObjectKind::Transaction, tokens)?;
+            parse_run(declarations, transaction, tokens)?
         }
-        "resolve" => parse_resolve(cast, words)?,
-        "apply" | "seal" | "open" if !is_kind(cast, ObjectKind::Account, words) => {
-            let shard = object_of(cast, ObjectKind::Shard, words)?;
-            parse_shard_act(cast, &verb, shard, words)?
+        "resolve" => parse_resolve(declarations, tokens)?,
+        "apply" | "seal" | "open" if !is_kind(declarations, ObjectKind::Account, tokens) => {
+            let shard = object_of_kind(declarations, ObjectKind::Shard, tokens)?;
+            parse_shard_command(declarations, &verb, shard, tokens)?
         }
-        _ => parse_ask(cast, &verb, words)?,
+        _ => parse_generic_request(declarations, &verb, tokens)?,
     })
 }
 
-fn parse_lease_act(cast: &Cast, verb: &str, lease: Name, words: &mut Words<'_>) -> Parsed<Act> {
-    let token = |words: &mut Words<'_>| {
-        words.named("token").map(|text| value(cast, words, &text)).transpose()
+fn parse_lease_command(declarations: &Cast, verb: &str, lease: Name, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+    let token = |tokens: &mut Tokens<'_>| {
+        tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()
     };
     Ok(match verb {
         "acquire" | "await" => {
-            let ttl_ms = ttl(words)?;
-            let request = optional_label(words, "request")?;
-            let wait_ms = optional_wait(words, "wait")?;
-            let lock_delay_ms = optional_wait(words, "delay")?;
-            let within_ms = optional_wait(words, "within")?;
+            let ttl_ms = ttl(tokens)?;
+            let request = optional_label(tokens, "request")?;
+            let wait_ms = optional_wait(tokens, "wait")?;
+            let lock_delay_ms = optional_wait(tokens, "delay")?;
+            let within_ms = optional_wait(tokens, "within")?;
             let poll = verb == "await";
             if poll && (request.is_none() || wait_ms.is_none()) {
-                return Err(words.error("to wait in the queue add request=r1 wait=2s"));
+                return Err(tokens.error("to wait in the queue add request=r1 wait=2s"));
             }
             Act::Acquire { lease, ttl_ms, request, wait_ms, poll, lock_delay_ms, within_ms }
         }
-        "renew" => Act::Renew { lease, ttl_ms: ttl(words)?, token: token(words)? },
-        "release" => Act::Release { lease, token: token(words)? },
+        "renew" => Act::Renew { lease, ttl_ms: ttl(tokens)?, token: token(tokens)? },
+        "release" => Act::Release { lease, token: token(tokens)? },
         _ => {
-            let token = token(words)?;
+            let token = token(tokens)?;
             let Some(token) = token else {
-                return Err(words.error("specify the grant to release: token=1"));
+                return Err(tokens.error("specify the grant to release: token=1"));
             };
-            let reason = words.named("reason");
+            let reason = tokens.named("reason");
             let Some(reason) = reason else {
-                return Err(words.error("give a reason for the log: reason=\"A does not answer\""));
+                return Err(tokens.error("give a reason for the log: reason=\"A does not answer\""));
             };
             Act::ForceRelease { lease, token, reason }
         }
     })
 }
 
-fn parse_resource_act(
-    cast: &Cast,
+fn parse_resource_command(
+    declarations: &Cast,
     verb: &str,
     resource: Name,
-    words: &mut Words<'_>,
+    tokens: &mut Tokens<'_>,
 ) -> Parsed<Act> {
-    let shows_nothing = words.flag("token=none");
-    let under = if shows_nothing { Under::default() } else { parse_under(cast, words)? };
+    let omits_token = tokens.flag("token=none");
+    let under = if omits_token { Under::default() } else { parse_grant(declarations, tokens)? };
     Ok(match verb {
         "claim" => {
             let object = NodeId::Object(ObjectKind::Resource, resource);
-            Act::Claim { object, under, after_loss: optional_number(words, "after-loss")? }
+            Act::Claim { object, under, after_loss: optional_number(tokens, "after-loss")? }
         }
         "read" => {
-            let key = words.next("the key: A read ledger balance")?;
-            let key = label(words, key)?;
-            Act::Read { resource, key, under: (!shows_nothing).then_some(under) }
+            let key = tokens.next("the key: A read ledger balance")?;
+            let key = label(tokens, key)?;
+            Act::Read { resource, key, under: (!omits_token).then_some(under) }
         }
         _ => {
-            let id = optional_label(words, "id")?;
-            let seq = optional_number(words, "seq")?;
-            let is_conditional = words.flag("if=read");
-            let (key, value) = assignment(cast, words, "A write ledger balance=100")?;
+            let id = optional_label(tokens, "id")?;
+            let seq = optional_number(tokens, "seq")?;
+            let is_conditional = tokens.flag("if=read");
+            let (key, value) = assignment(declarations, tokens, "A write ledger balance=100")?;
             Act::Write { resource, key, value, under, id, seq, is_conditional }
         }
     })
 }
 
-/// The lease under which a client acts, and which of its grants.
-fn parse_under(cast: &Cast, words: &mut Words<'_>) -> Parsed<Under> {
-    let lease = words.named("lease").map(|name| declared_lease(cast, &name, words));
+/// Parses the `lease=` and `token=` options.
+fn parse_grant(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Under> {
+    let lease = tokens.named("lease").map(|name| declared_lease(declarations, &name, tokens));
     let lease = lease.transpose()?;
-    let token = words.named("token").map(|text| value(cast, words, &text)).transpose()?;
-    if lease.is_none() && cast.only_lease().is_none() {
-        return Err(words.error("specify the lease: lease=orders"));
+    let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
+    if lease.is_none() && declarations.only_lease().is_none() {
+        return Err(tokens.error("specify the lease: lease=orders"));
     }
     Ok(Under { lease, token })
 }
 
-fn parse_shard_act(cast: &Cast, verb: &str, shard: Name, words: &mut Words<'_>) -> Parsed<Act> {
-    let map_epoch = optional_number(words, "epoch")?;
-    let needed = |words: &Words<'_>| {
-        map_epoch.ok_or_else(|| words.error("specify the shard map's epoch: epoch=2"))
+fn parse_shard_command(declarations: &Cast, verb: &str, shard: Name, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+    let map_epoch = optional_number(tokens, "epoch")?;
+    let require_epoch = |tokens: &Tokens<'_>| {
+        map_epoch.ok_or_else(|| tokens.error("specify the shard map's epoch: epoch=2"))
     };
     Ok(match verb {
         "apply" => {
-            let id = optional_label(words, "id")?;
-            let seq = optional_number(words, "seq")?;
-            let word = words.next("the operation: apples=3, or apples+=3 to add")?;
+            let id = optional_label(tokens, "id")?;
+            let seq = optional_number(tokens, "seq")?;
+            let word = tokens.next("the operation: apples=3, or apples+=3 to add")?;
             let Some((key, amount)) = word.split_once('=') else {
-                return Err(words.error("write the operation as apples=3, or apples+=3 to add"));
+                return Err(tokens.error("write the operation as apples=3, or apples+=3 to add"));
             };
             let add = key.ends_with('+');
-            let key = label(words, key.trim_end_matches('+').to_owned())?;
-            let value = value(cast, words, amount)?;
+            let key = label(tokens, key.trim_end_matches('+').to_owned())?;
+            let value = value(declarations, tokens, amount)?;
             Act::Apply { shard, key, add, value, id, map_epoch, seq }
         }
-        "seal" => Act::Seal { shard, map_epoch: needed(words)? },
-        _ => Act::Open { shard, map_epoch: needed(words)?, copy: words.flag("copy") },
+        "seal" => Act::Seal { shard, map_epoch: require_epoch(tokens)? },
+        _ => Act::Open { shard, map_epoch: require_epoch(tokens)?, copy: tokens.flag("copy") },
     })
 }
 
-/// Any other operation, by its word in the API.
-fn parse_ask(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<Act> {
-    let mut known = Operation::ALL.iter().filter(|one| one.as_str() == verb);
+/// Parses any other operation by its name in the HTTP API.
+fn parse_generic_request(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+    let mut known = Operation::ALL.iter().filter(|operation| operation.as_str() == verb);
     let Some(first) = known.next() else {
-        return Err(words.error(format!("{verb:?} is not a client action: use {ACTS}")));
+        return Err(tokens.error(format!("{verb:?} is not a client action: use {VERBS}")));
     };
-    let object = object(cast, words)?;
+    let object = object(declarations, tokens)?;
     let operation = object.object_kind().and_then(|kind| Operation::find(kind, verb));
     let Some(operation) = operation else {
         let (name, kind) = (object.name(), first.kind().as_str());
-        return Err(words.error(format!("{name} cannot {verb}: use an object of kind {kind}")));
+        return Err(tokens.error(format!("{name} cannot {verb}: use an object of kind {kind}")));
     };
-    let members = words.pairs("balance=100")?.into_iter();
-    let members = members.map(|(name, value)| {
+    let fields = tokens.pairs("balance=100")?.into_iter();
+    let fields = fields.map(|(name, value)| {
         let value = value.parse::<i64>().map_or(Json::String(value), Json::from);
         (name, value)
     });
-    let request = operation.deserialize(protocol::json::Reader(&Json::Object(members.collect())));
+    let request = operation.deserialize(protocol::json::Reader(&Json::Object(fields.collect())));
     let request =
-        request.map_err(|bad| words.error(format!("{bad} (write fields as name=value)")))?;
+        request.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?;
     Ok(Act::Ask { object, request })
 }
 
-fn is_kind(cast: &Cast, kind: ObjectKind, words: &Words<'_>) -> bool {
-    let found = words.peek().and_then(|name| find_object(cast, name));
+fn is_kind(declarations: &Cast, kind: ObjectKind, tokens: &Tokens<'_>) -> bool {
+    let found = tokens.peek().and_then(|name| find_object(declarations, name));
     found.and_then(NodeId::object_kind) == Some(kind)
 }
 
-fn parse_run(cast: &Cast, transaction: Name, words: &mut Words<'_>) -> Parsed<Act> {
-    let within = words.named("within").map(|text| parse_duration(&text)).transpose();
-    let within_ms = within.map_err(|problem| words.error(problem))?;
+fn parse_run(declarations: &Cast, transaction: Name, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+    let within = tokens.named("within").map(|text| parse_duration(&text)).transpose();
+    let within_ms = within.map_err(|problem| tokens.error(problem))?;
     let within_ms = within_ms.map(VoteWithinMs::try_from).transpose();
-    let within_ms = within_ms.map_err(|problem| words.error(format!("within: {problem}")))?;
-    let lease = words.named("lease").map(|name| declared_lease(cast, &name, words));
+    let within_ms = within_ms.map_err(|problem| tokens.error(format!("within: {problem}")))?;
+    let lease = tokens.named("lease").map(|name| declared_lease(declarations, &name, tokens));
     let lease = lease.transpose()?;
-    let token = words.named("token").map(|text| value(cast, words, &text)).transpose()?;
+    let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
     let under = lease.is_some().then_some(Under { lease, token });
-    let three_phase = words.flag("three-phase");
-    let acceptors = words.named("acceptors").map(|names| parse_acceptors(cast, &names, words));
+    let three_phase = tokens.flag("three-phase");
+    let acceptors = tokens.named("acceptors").map(|names| parse_acceptors(declarations, &names, tokens));
     let acceptors = acceptors.transpose()?;
     if three_phase && acceptors.is_some() {
-        return Err(words.error("three-phase commit has no acceptors: leave one of them out"));
+        return Err(tokens.error("three-phase commit has no acceptors: leave one of them out"));
     }
     let mut legs = Vec::new();
-    while words.peek().is_some() {
-        let word = words.next("a leg")?;
+    while tokens.peek().is_some() {
+        let word = tokens.next("a leg")?;
         let leg = word.find(['+', '-']).and_then(|_| {
-            // A name may have a hyphen in it: the delta is what follows the last sign.
+            // A name may contain hyphens, so the delta starts at the last sign.
             let (name, delta) = word.split_at(word.rfind(['+', '-'])?);
             Some((name.to_owned(), delta.parse::<i64>().ok()?))
         });
         let Some((name, delta)) = leg else {
-            return Err(words.error("write the legs as in: run t1 alice-30 bob+30"));
+            return Err(tokens.error("write the legs as in: run t1 alice-30 bob+30"));
         };
-        let account = declared(cast, ObjectKind::Account, &name, words)?;
-        let delta = delta.try_into().map_err(|bad| words.error(format!("{name}: {bad}")))?;
+        let account = declared(declarations, ObjectKind::Account, &name, tokens)?;
+        let delta = delta.try_into().map_err(|error| tokens.error(format!("{name}: {error}")))?;
         legs.push(Leg { account, delta });
     }
-    let legs = Legs::try_from(legs).map_err(|bad| words.error(bad.to_string()))?;
+    let legs = Legs::try_from(legs).map_err(|error| tokens.error(error.to_string()))?;
     Ok(Act::Run { transaction, legs, within_ms, under, three_phase, acceptors })
 }
 
-fn parse_acceptors(cast: &Cast, names: &str, words: &Words<'_>) -> Parsed<Acceptors> {
-    let names = names.split(',').map(|name| declared(cast, ObjectKind::Acceptor, name, words));
+fn parse_acceptors(declarations: &Cast, names: &str, tokens: &Tokens<'_>) -> Parsed<Acceptors> {
+    let names = names.split(',').map(|name| declared(declarations, ObjectKind::Acceptor, name, tokens));
     let names: Vec<Name> = names.collect::<Parsed<_>>()?;
-    Acceptors::try_from(names).map_err(|problem| words.error(problem))
+    Acceptors::try_from(names).map_err(|problem| tokens.error(problem))
 }
 
-fn parse_resolve(cast: &Cast, words: &mut Words<'_>) -> Parsed<Act> {
+fn parse_resolve(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Act> {
     let example = "resolve bob t1=abort reason=\"the bank called\"";
-    let reason = words.named("reason").unwrap_or_default();
+    let reason = tokens.named("reason").unwrap_or_default();
     let reason = Reason::try_from(reason);
-    let reason = reason.map_err(|bad| words.error(format!("reason: {bad}: {example}")))?;
-    let object = object(cast, words)?;
+    let reason = reason.map_err(|error| tokens.error(format!("reason: {error}: {example}")))?;
+    let object = object(declarations, tokens)?;
     let other = match object.object_kind() {
         Some(ObjectKind::Account) => ObjectKind::Transaction,
         Some(ObjectKind::Transaction) => ObjectKind::Account,
         _ => {
-            return Err(words.error(format!(
+            return Err(tokens.error(format!(
                 "only a participant's prepared transaction can be resolved: {example}"
             )));
         }
     };
-    let word = words.next(&format!("the decision: {example}"))?;
+    let word = tokens.next(&format!("the decision: {example}"))?;
     let Some((about, decision)) = word.split_once('=') else {
-        return Err(words.error(format!("write: {example}")));
+        return Err(tokens.error(format!("write: {example}")));
     };
-    let about = declared(cast, other, about, words)?;
+    let about = declared(declarations, other, about, tokens)?;
     let decision =
-        decision.parse().map_err(|_| words.error(format!("{decision:?}: use commit or abort")))?;
+        decision.parse().map_err(|_| tokens.error(format!("{decision:?}: use commit or abort")))?;
     Ok(Act::Resolve { object, about, decision, reason })
 }
 
-fn optional_wait(words: &mut Words<'_>, name: &str) -> Parsed<Option<WaitMs>> {
-    let wait_ms = words.named(name).map(|text| parse_duration(&text)).transpose();
-    let wait_ms = wait_ms.map_err(|problem| words.error(problem))?;
+fn optional_wait(tokens: &mut Tokens<'_>, name: &str) -> Parsed<Option<WaitMs>> {
+    let wait_ms = tokens.named(name).map(|text| parse_duration(&text)).transpose();
+    let wait_ms = wait_ms.map_err(|problem| tokens.error(problem))?;
     let wait_ms = wait_ms.map(TryInto::try_into).transpose();
-    wait_ms.map_err(|problem| words.error(format!("{name}: {problem}")))
+    wait_ms.map_err(|problem| tokens.error(format!("{name}: {problem}")))
 }
 
-fn ttl(words: &mut Words<'_>) -> Parsed<protocol::ids::TtlMs> {
-    let text = words.named("ttl");
-    let text = text.ok_or_else(|| words.error("specify the lease's TTL: ttl=2s"))?;
-    let ms = parse_duration(&text).map_err(|problem| words.error(problem))?;
-    ms.try_into().map_err(|problem| words.error(format!("ttl in ms: {problem}")))
+fn ttl(tokens: &mut Tokens<'_>) -> Parsed<protocol::ids::TtlMs> {
+    let text = tokens.named("ttl");
+    let text = text.ok_or_else(|| tokens.error("specify the lease's TTL: ttl=2s"))?;
+    let ms = parse_duration(&text).map_err(|problem| tokens.error(problem))?;
+    ms.try_into().map_err(|problem| tokens.error(format!("ttl in ms: {problem}")))
 }

@@ -1,4 +1,4 @@
-//! What a person does to an object, read from its words.
+//! Parses control commands for objects.
 
 use std::collections::BTreeMap;
 
@@ -10,72 +10,72 @@ use protocol::trace::{CrashPoint, Storage};
 use protocol::transaction::message::Message;
 
 use super::{Parsed, declared_client, duration, find_object, label, optional_number};
-use crate::script::tokens::Words;
+use crate::script::tokens::Tokens;
 use crate::script::{Cast, ObjectAct, parse_duration};
 
-pub(super) fn parse_object_act(
-    cast: &Cast,
+pub(super) fn parse_object_command(
+    declarations: &Cast,
     verb: &str,
     object: &NodeId,
-    words: &mut Words<'_>,
+    tokens: &mut Tokens<'_>,
 ) -> Parsed<ObjectAct> {
     Ok(match verb {
-        "rules" => ObjectAct::Rules(parse_rules(object, words)?),
+        "rules" => ObjectAct::Rules(parse_rules(object, tokens)?),
         "crash" => {
-            let stay_down = words.take_all(&["and", "stay", "down"]);
+            let stay_down = tokens.take_all(&["and", "stay", "down"]);
             let mut at = CrashPoint::Now;
-            if words.take("at") {
-                at = words.next("the crash point")?.parse().map_err(|_| {
+            if tokens.take("at") {
+                at = tokens.next("the crash point")?.parse().map_err(|_| {
                     let points: Vec<_> = CrashPoint::ALL.iter().map(|at| at.as_str()).collect();
-                    words.error(format!("use one of {}", points.join(", ")))
+                    tokens.error(format!("use one of {}", points.join(", ")))
                 })?;
             }
-            let (n, from) = (optional_number(words, "n")?, parse_from(cast, words)?);
+            let (n, from) = (optional_number(tokens, "n")?, parse_from(declarations, tokens)?);
             let mut message = None;
-            if words.take("on") {
+            if tokens.take("on") {
                 let operation =
-                    words.next("the operation: crash orders at after_persist on acquire")?;
-                message = Some(label(words, operation)?);
+                    tokens.next("the operation: crash orders at after_persist on acquire")?;
+                message = Some(label(tokens, operation)?);
             }
-            let is_lost = words.take_all(&["and", "lose", "storage"]);
+            let is_lost = tokens.take_all(&["and", "lose", "storage"]);
             let storage = is_lost.then_some(Storage::Lost);
-            let stay_down = stay_down || words.take_all(&["and", "stay", "down"]);
+            let stay_down = stay_down || tokens.take_all(&["and", "stay", "down"]);
             let crash = Crash { at, stay_down, n, storage, message, from };
             let kind = object.object_kind();
             if let Some(problem) = kind.and_then(|kind| crash.problem(kind)) {
-                return Err(words.error(problem));
+                return Err(tokens.error(problem));
             }
             ObjectAct::Crash(crash)
         }
         "restart" => ObjectAct::Restart,
-        "clock" => ObjectAct::Clock(parse_offset(words)?),
-        "unreachable" => parse_fault(cast, FaultAction::Unreachable, object, words)?,
-        "slow" => parse_fault(cast, FaultAction::SlowStore, object, words)?,
-        "hold" => parse_fault(cast, FaultAction::Hold, object, words)?,
-        "drop" => parse_fault(cast, FaultAction::Drop, object, words)?,
-        "delay" => parse_fault(cast, FaultAction::Delay, object, words)?,
-        "duplicate" => parse_fault(cast, FaultAction::Duplicate, object, words)?,
-        "deliver" | "drop waiting" | "duplicate waiting" => parse_waiting(cast, verb, words)?,
+        "clock" => ObjectAct::Clock(parse_offset(tokens)?),
+        "unreachable" => parse_fault(declarations, FaultAction::Unreachable, object, tokens)?,
+        "slow" => parse_fault(declarations, FaultAction::SlowStore, object, tokens)?,
+        "hold" => parse_fault(declarations, FaultAction::Hold, object, tokens)?,
+        "drop" => parse_fault(declarations, FaultAction::Drop, object, tokens)?,
+        "delay" => parse_fault(declarations, FaultAction::Delay, object, tokens)?,
+        "duplicate" => parse_fault(declarations, FaultAction::Duplicate, object, tokens)?,
+        "deliver" | "drop waiting" | "duplicate waiting" => parse_outbox_command(declarations, verb, tokens)?,
         "heal" => ObjectAct::Heal,
         _ => {
-            let word = words.next("an action: suppress, resume or fire")?;
-            let problem = |_| words.error(format!("{word:?}: use suppress, resume or fire"));
+            let word = tokens.next("an action: suppress, resume or fire")?;
+            let problem = |_| tokens.error(format!("{word:?}: use suppress, resume or fire"));
             ObjectAct::Alarm(word.parse().map_err(problem)?)
         }
     })
 }
 
-fn parse_rules(object: &NodeId, words: &mut Words<'_>) -> Parsed<RulesUpdate> {
-    let preset = if words.take("published") {
+fn parse_rules(object: &NodeId, tokens: &mut Tokens<'_>) -> Parsed<RulesUpdate> {
+    let preset = if tokens.take("published") {
         Some(Preset::Published)
-    } else if words.take("repaired") {
+    } else if tokens.take("repaired") {
         Some(Preset::Repaired)
     } else {
         None
     };
-    let pairs = words.pairs("guard=strict, or remember_write_ids=off")?;
+    let pairs = tokens.pairs("guard=strict, or remember_write_ids=off")?;
     if preset.is_none() && pairs.is_empty() {
-        return Err(words.error("add published, repaired, or a rule: guard=none"));
+        return Err(tokens.error("add published, repaired, or a rule: guard=none"));
     }
     let value = |text: String| match text.as_str() {
         "on" => RuleValue::Switch(true),
@@ -84,16 +84,16 @@ fn parse_rules(object: &NodeId, words: &mut Words<'_>) -> Parsed<RulesUpdate> {
     };
     let set: BTreeMap<_, _> = pairs.into_iter().map(|(name, text)| (name, value(text))).collect();
     let update = RulesUpdate { preset, set };
-    // A rule that the object does not have is found when the script is read, not when it runs.
+    // Reject an unknown rule at parse time instead of at run time.
     if let Some(kind) = object.object_kind() {
-        let on_or_off = |bad: BadRule| bad.to_string().replace("true or false", "on or off");
-        check_rules(kind, &update).map_err(|bad| words.error(on_or_off(bad)))?;
+        let on_or_off = |error: BadRule| error.to_string().replace("true or false", "on or off");
+        check_rules(kind, &update).map_err(|error| tokens.error(on_or_off(error)))?;
     }
     Ok(update)
 }
 
-pub(super) fn parse_offset(words: &mut Words<'_>) -> Parsed<i64> {
-    let text = words.next("an offset: +1h, -1h or 0")?;
+pub(super) fn parse_offset(tokens: &mut Tokens<'_>) -> Parsed<i64> {
+    let text = tokens.next("an offset: +1h, -1h or 0")?;
     if text == "0" {
         return Ok(0);
     }
@@ -103,53 +103,53 @@ pub(super) fn parse_offset(words: &mut Words<'_>) -> Parsed<i64> {
     };
     let offset = parse_duration(rest).ok().and_then(|ms| i64::try_from(ms).ok());
     let offset = offset.map(|ms| sign * ms).filter(|ms| OffsetMs::try_from(*ms).is_ok());
-    offset.ok_or_else(|| words.error("give the offset with a sign: +1h, -1h or 0"))
+    offset.ok_or_else(|| tokens.error("give the offset with a sign: +1h, -1h or 0"))
 }
 
-/// Who asks: a client, or an object that sends messages.
-fn parse_from(cast: &Cast, words: &mut Words<'_>) -> Parsed<Option<Label>> {
-    let Some(name) = words.named("from") else { return Ok(None) };
-    if find_object(cast, &name).is_some() {
-        return label(words, name).map(Some);
+/// Parses the `from=` option, which names the sending client or object.
+fn parse_from(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Option<Label>> {
+    let Some(name) = tokens.named("from") else { return Ok(None) };
+    if find_object(declarations, &name).is_some() {
+        return label(tokens, name).map(Some);
     }
-    declared_client(cast, &name, words).map(Some)
+    declared_client(declarations, &name, tokens).map(Some)
 }
 
-fn parse_times(words: &mut Words<'_>) -> Parsed<Option<u32>> {
-    let number = optional_number(words, "times")?;
+fn parse_times(tokens: &mut Tokens<'_>) -> Parsed<Option<u32>> {
+    let number = optional_number(tokens, "times")?;
     let times = number.map(|n| u32::try_from(n).ok().filter(|n| *n > 0));
     match times {
-        Some(None) => Err(words.error("use a number, 1 or greater: times=2")),
+        Some(None) => Err(tokens.error("use a number, 1 or greater: times=2")),
         times => Ok(times.flatten()),
     }
 }
 
-/// The messages that objects send each other, by the words of the log.
-fn messages() -> Vec<&'static str> {
+/// The types of the messages between objects, as the log names them.
+fn message_types() -> Vec<&'static str> {
     let senders = [ObjectKind::Transaction, ObjectKind::Account, ObjectKind::Acceptor];
     let sent = senders.into_iter().flat_map(Message::sent_by).copied();
-    sent.fold(Vec::new(), |mut words, word| {
-        if !words.contains(&word) {
-            words.push(word);
+    sent.fold(Vec::new(), |mut types, word| {
+        if !types.contains(&word) {
+            types.push(word);
         }
-        words
+        types
     })
 }
 
-fn parse_kind_of_message(words: &mut Words<'_>) -> Parsed<String> {
-    let messages = messages();
-    let known = messages.join(", ");
-    let word = words.next(&format!("the message type: {known}, or *"))?;
-    if word != "*" && !messages.contains(&word.as_str()) {
-        return Err(words.error(format!("{word:?} is not a message type: use {known}, or *")));
+fn parse_message_type(tokens: &mut Tokens<'_>) -> Parsed<String> {
+    let message_types = message_types();
+    let known = message_types.join(", ");
+    let word = tokens.next(&format!("the message type: {known}, or *"))?;
+    if word != "*" && !message_types.contains(&word.as_str()) {
+        return Err(tokens.error(format!("{word:?} is not a message type: use {known}, or *")));
     }
     Ok(word)
 }
 
-fn parse_to(cast: &Cast, words: &mut Words<'_>) -> Parsed<Option<Name>> {
-    let Some(text) = words.named("to") else { return Ok(None) };
-    let found = find_object(cast, &text);
-    let problem = || words.error(format!("to={text}: no such object is declared above"));
+fn parse_to(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Option<Name>> {
+    let Some(text) = tokens.named("to") else { return Ok(None) };
+    let found = find_object(declarations, &text);
+    let problem = || tokens.error(format!("to={text}: no such object is declared above"));
     match found.ok_or_else(problem)? {
         NodeId::Object(_, name) => Ok(Some(name.clone())),
         NodeId::Client(_) | NodeId::Lab => Err(problem()),
@@ -157,41 +157,41 @@ fn parse_to(cast: &Cast, words: &mut Words<'_>) -> Parsed<Option<Name>> {
 }
 
 fn parse_fault(
-    cast: &Cast,
+    declarations: &Cast,
     action: FaultAction,
     object: &NodeId,
-    words: &mut Words<'_>,
+    tokens: &mut Tokens<'_>,
 ) -> Parsed<ObjectAct> {
-    let (from, times) = (parse_from(cast, words)?, parse_times(words)?);
-    let to = parse_to(cast, words)?.map(|name| label(words, name.to_string())).transpose()?;
-    let then = words.named("then").map(|word| word.parse::<Then>()).transpose();
-    let then = then.map_err(|_| words.error("unknown value of `then`: use then=takeover"))?;
-    let reply = words.flag("reply");
+    let (from, times) = (parse_from(declarations, tokens)?, parse_times(tokens)?);
+    let to = parse_to(declarations, tokens)?.map(|name| label(tokens, name.to_string())).transpose()?;
+    let then = tokens.named("then").map(|word| word.parse::<Then>()).transpose();
+    let then = then.map_err(|_| tokens.error("unknown value of `then`: use then=takeover"))?;
+    let reply = tokens.flag("reply");
     let message = match action {
-        FaultAction::Unreachable if words.is_empty() => "*".to_owned(),
-        FaultAction::SlowStore => words.next("the operation: slow ledger write 600ms")?,
-        _ => words.next("the message type: drop t1 commit, drop ledger write, or * for all")?,
+        FaultAction::Unreachable if tokens.is_empty() => "*".to_owned(),
+        FaultAction::SlowStore => tokens.next("the operation: slow ledger write 600ms")?,
+        _ => tokens.next("the message type: drop t1 commit, drop ledger write, or * for all")?,
     };
     let delay_ms = match action {
-        FaultAction::SlowStore => Some(duration(words, "a duration: slow ledger write 600ms")?),
-        FaultAction::Delay => Some(duration(words, "a duration: delay t1 commit 300ms")?),
+        FaultAction::SlowStore => Some(duration(tokens, "a duration: slow ledger write 600ms")?),
+        FaultAction::Delay => Some(duration(tokens, "a duration: delay t1 commit 300ms")?),
         _ => None,
     };
     let fault = Fault { message, from, to, reply, action, delay_ms, times, then };
-    // What could never happen is found when the script is read, not when it runs.
+    // Reject a fault that can never trigger at parse time instead of at run time.
     match object.object_kind().and_then(|kind| fault.problem(kind)) {
-        Some(problem) => Err(words.error(problem)),
+        Some(problem) => Err(tokens.error(problem)),
         None => Ok(ObjectAct::Fault(fault)),
     }
 }
 
-fn parse_waiting(cast: &Cast, verb: &str, words: &mut Words<'_>) -> Parsed<ObjectAct> {
-    let to = parse_to(cast, words)?;
-    let nth = optional_number(words, "nth")?.unwrap_or(1);
+fn parse_outbox_command(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<ObjectAct> {
+    let to = parse_to(declarations, tokens)?;
+    let nth = optional_number(tokens, "nth")?.unwrap_or(1);
     if nth == 0 {
-        return Err(words.error("count from 1: nth=2 is the second oldest"));
+        return Err(tokens.error("count from 1: nth=2 is the second oldest"));
     }
-    let message = parse_kind_of_message(words)?;
+    let message = parse_message_type(tokens)?;
     let action = match verb {
         "deliver" => OutboxAction::Deliver,
         "drop waiting" => OutboxAction::Drop,
