@@ -231,7 +231,7 @@ mod tests {
     const LAB: &str = "/api/labs/abcdefghijklmnopqrstuvwxyz";
 
     #[test]
-    fn every_path_of_an_object_leads_to_the_same_one() {
+    fn all_routes_of_an_object_reach_the_same_durable_object() {
         for (method, path) in [
             ("POST", "/leases/orders/acquire"),
             ("GET", "/leases/orders"),

@@ -3,6 +3,8 @@
 //! The baseline is the paper's TypeScript. All targets use the same runtime and are interleaved in
 //! each round, because only ratios within a run are meaningful on a busy machine.
 //!
+//! A *turn* is one timed run of one target, and a *round* gives each target one turn.
+//!
 //! Prints a table and writes JSON. It asserts nothing, because timing assertions are flaky.
 
 mod labs;
@@ -34,10 +36,10 @@ const N_CLIENTS: usize = 8;
 
 /// Untimed load, so that the runtime compiles the hot code first.
 const WARM_UP: Duration = Duration::from_secs(2);
-/// The same for a target that warms up before every turn.
+/// The warm-up before each turn of a target that restarts the servers.
 const WARM_UP_AFTER_RESTART: Duration = Duration::from_secs(1);
 
-/// The table's groups.
+/// The table's groups. `floor` compares a read with the no-op object.
 const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-5"];
 
 /// The room benchmark, which runs separately.

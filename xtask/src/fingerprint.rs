@@ -24,10 +24,10 @@ const SKIPPED_FOLDERS: &[&str] = &["target", "node_modules", "build", "tests", "
 pub(crate) struct Fingerprint(DefaultHasher);
 
 impl Fingerprint {
-    /// `rules` identifies the step's recipe. Change it to force a rebuild.
-    pub(crate) fn new(rules: &str) -> Self {
+    /// `recipe` identifies how the step builds its output. Change it to force a rebuild.
+    pub(crate) fn new(recipe: &str) -> Self {
         let mut hasher = DefaultHasher::new();
-        rules.hash(&mut hasher);
+        recipe.hash(&mut hasher);
         Self(hasher)
     }
 
@@ -136,15 +136,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bytes_decide_and_nothing_else() {
+    fn a_content_hash_depends_only_on_the_bytes() {
         assert_eq!(of_bytes(b"fence"), of_bytes(b"fence"));
         assert_ne!(of_bytes(b"fence"), of_bytes(b"fences"));
         assert_eq!(of_bytes(b"").len(), 16);
     }
 
     #[test]
-    fn rules_and_texts_change_the_digest() {
-        let digest = |rules: &str, text: &str| Fingerprint::new(rules).text(text).finish();
+    fn the_recipe_and_text_change_the_digest() {
+        let digest = |recipe: &str, text: &str| Fingerprint::new(recipe).text(text).finish();
         assert_eq!(digest("a", "b"), digest("a", "b"));
         assert_ne!(digest("a", "b"), digest("a", "c"));
         assert_ne!(digest("a", "b"), digest("b", "b"));

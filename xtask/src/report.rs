@@ -52,15 +52,15 @@ impl Report {
         self
     }
 
-    /// Reruns each failed test with `alone`, which returns whether it passed. Skips the reruns if
+    /// Reruns each failed test with `rerun`, which returns whether it passed. Skips the reruns if
     /// many tests failed, since that indicates a real defect.
-    pub(crate) fn retried(self, mut alone: impl FnMut(&Failure) -> bool) -> Self {
+    pub(crate) fn retried(self, mut rerun: impl FnMut(&Failure) -> bool) -> Self {
         const RETRIED_MAX: usize = 5;
         if self.failures.len() > RETRIED_MAX {
             return self;
         }
         let (flaky, failures): (Vec<_>, Vec<_>) =
-            self.failures.into_iter().partition(|failure| alone(failure));
+            self.failures.into_iter().partition(|failure| rerun(failure));
         let passed = self.passed + u32::try_from(flaky.len()).unwrap_or(0);
         Self { passed, failures, flaky, skipped: self.skipped }
     }
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failed_run_has_a_failure() {
+    fn a_failed_run_reports_at_least_one_failure() {
         let report = Report { passed: 3, ..Report::default() }.or_failed("unit", false, "killed");
         assert_eq!(report.to_string(), "3 passed, 1 failed");
         assert_eq!(report.recap("unit"), "failed: unit: unit\n    killed\n");
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn what_passes_alone_is_flaky_and_what_does_not_has_failed() {
+    fn a_test_is_flaky_only_if_its_rerun_passes() {
         let mut report = Report { passed: 1, ..Report::default() };
         report += Report::failed("slow", "too late");
         report += Report::failed("wrong", "1 is not 2");
@@ -148,17 +148,17 @@ mod tests {
     }
 
     #[test]
-    fn many_failures_are_no_bad_luck() {
+    fn reruns_are_skipped_when_many_tests_fail() {
         let mut report = Report::default();
         for n in 0..20 {
             report += Report::failed(&format!("t{n}"), "broken");
         }
-        let report = report.retried(|_| panic!("nothing is run again"));
+        let report = report.retried(|_| panic!("no test should be rerun"));
         assert_eq!(report.failures.len(), 20);
     }
 
     #[test]
-    fn the_gist_is_the_error_or_the_end() {
+    fn an_excerpt_shows_the_first_error_or_the_last_lines() {
         assert_eq!(
             error_excerpt("Compiling a\nerror: no b\n\n --> c\nd", 2),
             "error: no b\n --> c"

@@ -131,7 +131,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
 }
 
 fn run_against(url: &str, options: &Options) -> Result<()> {
-    let mut jobs = options.script.as_deref().map_or_else(jobs, jobs_of_file)?;
+    let mut jobs = options.script.as_deref().map_or_else(jobs, jobs_from_file)?;
     if let Some(lesson) = &options.lesson {
         let names: Vec<String> = jobs.iter().map(Job::name).collect();
         jobs.retain(|job| job.matches(lesson));
@@ -202,7 +202,7 @@ fn jobs() -> Result<VecDeque<Job>> {
 }
 
 /// Decodes and parses a script file, and returns one job per variant.
-fn jobs_of_file(file: &str) -> Result<VecDeque<Job>> {
+fn jobs_from_file(file: &str) -> Result<VecDeque<Job>> {
     let bytes = fs::read(file).with_context(|| format!("cannot read {file}"))?;
     let text = decode(&bytes).map_err(|problem| anyhow!("{file}: {problem}"))?;
     let script = parse(&text).with_context(|| file.to_owned())?;
@@ -270,7 +270,7 @@ fn report(job: &Job, done: &Result<JobResult>) -> bool {
         }
         Ok(done) => {
             progress::line(&format!("{FAIL}{name}"));
-            done.failures.iter().for_each(|one| progress::line(&format!("      {one}")));
+            done.failures.iter().for_each(|text| progress::line(&format!("      {text}")));
             false
         }
         Err(error) => {
@@ -302,20 +302,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lesson_is_asked_for_by_any_of_its_names() {
-        let called = |query: &str| {
+    fn a_lesson_is_selected_by_number_slug_or_former_slug() {
+        let selected = |query: &str| {
             let jobs = jobs().expect("scripts that parse").into_iter();
             jobs.filter(|job| job.matches(query)).map(|job| job.name()).collect::<Vec<_>>()
         };
         let both = ["the-paused-holder [unguarded]", "the-paused-holder [strict]"];
         for query in ["the-paused-holder", "03-the-paused-holder", "03", "2"] {
-            assert_eq!(called(query), both, "{query}");
+            assert_eq!(selected(query), both, "{query}");
         }
-        assert_eq!(called("the-paused-holder [strict]"), both[1..]);
-        assert_eq!(called("03-the-paused-holder [strict]"), both[1..]);
+        assert_eq!(selected("the-paused-holder [strict]"), both[1..]);
+        assert_eq!(selected("03-the-paused-holder [strict]"), both[1..]);
         // Three slugs share this prefix.
-        assert!(called("the-fence").iter().all(|name| name.starts_with("the-fence [")));
-        assert!(called("the").is_empty());
+        assert!(selected("the-fence").iter().all(|name| name.starts_with("the-fence [")));
+        assert!(selected("the").is_empty());
     }
 
     #[test]
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_what_it_prints() {
+    fn printed_results_parse_into_a_report() {
         let output = "ok    a [published]   3 checks in 0.1 s\nFAIL  b [repaired]\n      line 3: \
                       expected `x`, found `y`\n1 passed, 1 failed\nerror: no\n";
         let report = read(output);

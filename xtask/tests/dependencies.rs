@@ -1,21 +1,20 @@
-//! The dependency gate: what the pure crates may depend on, as an allow-list.
+//! Checks the dependencies of the I/O-free crates, and the license and source of every crate.
 //!
-//! An allow-list and not `cargo tree --invert`: that passes for a misspelt name
-//! and for crates nobody thought of. `--target all` looks at every platform, so
-//! a dependency only for wasm is seen too.
+//! These tests use allowlists, because a denylist checked with `cargo tree --invert` would miss
+//! misspelled names and unexpected crates. `--target all` includes wasm-only dependencies.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
 
-/// `serde` and what its derive needs at compile time.
+/// `serde` and the compile-time dependencies of its derive macros.
 const SERDE: &[&str] =
     &["serde", "serde_core", "serde_derive", "proc-macro2", "quote", "syn", "unicode-ident"];
 
-/// `serde_json` and what it needs.
+/// `serde_json` and its dependencies.
 const SERDE_JSON: &[&str] = &["serde_json", "itoa", "memchr", "zmij"];
 
-/// `strum`, which gives the words of enums, and what its derive needs at compile time.
+/// `strum`, which converts enums to and from strings, and its compile-time dependencies.
 const STRUM: &[&str] = &["strum", "strum_macros", "heck"];
 
 /// Applies a `macro_rules!` macro as a derive. Compile time only.
@@ -29,7 +28,7 @@ fn tree(args: &[&str], format: &str) -> BTreeSet<String> {
         .args(["tree", "--target", "all", "--prefix", "none", "--no-dedupe", "--format", format])
         .args(args)
         .output()
-        .expect("cargo can be run");
+        .expect("cargo should start");
     assert!(
         output.status.success(),
         "cargo tree failed: {}",
@@ -46,25 +45,25 @@ fn dependencies(package: &str) -> BTreeSet<String> {
 
 fn check(package: &str, allowed: &[&[&str]]) {
     let found = dependencies(package);
-    assert!(found.contains(package), "cargo tree says nothing of {package}");
+    assert!(found.contains(package), "cargo tree does not list {package}");
     let allowed: BTreeSet<String> =
         allowed.iter().flat_map(|names| names.iter()).map(|name| (*name).to_owned()).collect();
     let extra: Vec<&String> = found.difference(&allowed).collect();
     assert!(
         extra.is_empty(),
-        "{package} now depends on {extra:?}. It is pure so that it can be model \
-         checked and run anywhere; if the dependency is needed, argue it in the \
+        "{package} now depends on {extra:?}. It does no I/O so that it can be model \
+         checked and run anywhere; if the dependency is needed, justify it in the \
          commit and add it to the list here."
     );
 }
 
 #[test]
-fn protocol_depends_on_serde_and_strum_alone() {
+fn protocol_depends_only_on_serde_and_strum() {
     check("protocol", &[&["protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 #[test]
-fn search_adds_nothing() {
+fn search_adds_no_dependencies_to_protocol() {
     check("search", &[&["search", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
@@ -74,11 +73,11 @@ fn checker_depends_only_on_serde() {
 }
 
 #[test]
-fn lessons_adds_the_distance_between_words_alone() {
+fn lessons_adds_only_strsim_to_protocol() {
     check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
-/// What anybody may use, change and give away with ours.
+/// Permissive licenses that allow use, modification and redistribution with this project.
 const LICENSES: &[&str] = &[
     "MIT",
     "Apache-2.0",
@@ -92,23 +91,23 @@ const LICENSES: &[&str] = &[
     "Apache-2.0 WITH LLVM-exception",
 ];
 
-/// Whether one of the choices, with all of its parts, is on the list.
-fn is_free(license: &str) -> bool {
+/// Whether every `AND` term of an SPDX expression has an allowed `OR` alternative.
+fn is_allowed(license: &str) -> bool {
     let license = license.replace('/', " OR ").replace(['(', ')'], "");
-    license.split(" AND ").all(|part| part.split(" OR ").any(|one| LICENSES.contains(&one.trim())))
+    license.split(" AND ").all(|part| part.split(" OR ").any(|id| LICENSES.contains(&id.trim())))
 }
 
 #[test]
-fn all_that_is_shipped_may_be() {
-    let refused: Vec<_> = tree(&["--workspace"], "{p} | {l}")
+fn every_dependency_has_an_allowed_license() {
+    let rejected: Vec<_> = tree(&["--workspace"], "{p} | {l}")
         .into_iter()
-        .filter(|package| package.split_once(" | ").is_none_or(|(_, license)| !is_free(license)))
+        .filter(|line| line.split_once(" | ").is_none_or(|(_, license)| !is_allowed(license)))
         .collect();
-    assert!(refused.is_empty(), "their licences are not on the list: {refused:?}");
+    assert!(rejected.is_empty(), "licenses not on the allowlist: {rejected:?}");
 }
 
 #[test]
-fn all_comes_from_crates_io() {
+fn every_dependency_comes_from_crates_io() {
     let lock = include_str!("../../Cargo.lock");
     let sources: BTreeSet<_> = lock.lines().filter(|line| line.starts_with("source = ")).collect();
     let crates_io = r#"source = "registry+https://github.com/rust-lang/crates.io-index""#;

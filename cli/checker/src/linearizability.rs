@@ -119,7 +119,7 @@ impl<M: Model> Search<'_, M> {
                 }
                 continue;
             }
-            // Trying every subset of the open calls that change nothing would take exponential time.
+            // Skip open calls that change nothing. Trying every subset takes exponential time.
             let is_redundant = self.operations[index].response.is_none() && next == model;
             let rest = remaining.iter().copied().filter(|&other| other != index).collect();
             if !is_redundant && self.finds_order(next, rest) {

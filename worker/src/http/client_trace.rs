@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_stay_safe() {
+    fn a_malformed_or_out_of_range_trace_header_is_rejected() {
         let header = format!(r#"{{"lamport":{}}}"#, u64::MAX);
         let request = body::parse_request(Operation::Read, r#"{"key":"a"}"#).unwrap();
         assert!(parse_envelope(Some(&header), None, &request).is_err());

@@ -301,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_is_named_by_its_number() {
+    fn outbox_routes_require_a_numeric_message_id() {
         let path = "/api/labs/LAB/objects/transaction/t1/outbox";
         assert!(check("GET", path).is_ok());
         for segment in ["deliver", "drop", "duplicate"] {
@@ -315,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn names_and_labs_are_checked_here() {
+    fn invalid_object_names_and_lab_ids_are_rejected() {
         for name in ["Orders", "%20", "a b", "ü", ""] {
             let path = format!("/api/labs/LAB/leases/{name}/acquire");
             assert!(matches!(check("POST", &path), Err(Problem::Malformed(_))), "{path}");
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_internal_is_a_route() {
+    fn internal_and_malformed_paths_have_no_route() {
         for path in
             ["/internal/forget", "/api", "/api/", "/api/labs/", "//api/labs", "/api/labs/LAB/"]
         {
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn a_query_holds_whole_numbers() {
+    fn query_numbers_must_be_integers_in_range() {
         assert_eq!(query_number("after=7&limit=2", "limit", 0, 0..=9), Ok(2));
         assert_eq!(query_number("", "limit", 5, 1..=9), Ok(5));
         for bad in [
@@ -382,7 +382,7 @@ mod tests {
         assert!(parse(ObjectKind::Shard, "acquire").is_err());
         assert!(parse(ObjectKind::Shard, "prepare").is_err());
         assert!(parse(ObjectKind::Account, "prepare").is_ok());
-        assert!(parse(ObjectKind::Transaction, "prepare").is_err(), "it sends that");
+        assert!(parse(ObjectKind::Transaction, "prepare").is_err(), "only outgoing");
         let Err(Problem::Malformed(detail)) = parse(ObjectKind::Lease, "claim") else { panic!() };
         let segments = "`acquire`, `renew`, `leave`, `release`, `force-release` or `*` for all";
         assert_eq!(detail, format!(r#"`[0].message` is "claim": use {segments}"#));

@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn a_string_comes_with_its_own_rules() {
+    fn a_string_error_states_the_field_constraints() {
         let rules = "use a string (give a reason of 1 to 200 characters)";
         check::<ResolveLeg>(&[
             (r#"{"account":"a","decision":"abort"}"#, &format!("`reason` is missing: {rules}")),

@@ -12,7 +12,7 @@ use crate::storage::usage::{self, Usage, is_batch_due};
 
 /// A lab adds its usage to the daily total after this many requests.
 const FLUSH_REQUESTS: u64 = 100;
-/// The same without a limit or a budget, where the total is only informational.
+/// The threshold when no limit or budget is set, and the total is only informational.
 const FLUSH_REQUESTS_UNMETERED: u64 = 500;
 /// A lab without WebSockets adds any remainder after this time. Others do when a socket closes.
 const FLUSH_DELAY_MS: u64 = 60_000;

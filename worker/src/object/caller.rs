@@ -189,7 +189,7 @@ mod tests {
         let holder = Holder { name: "A".try_into().expect("a name"), nonce: None };
         let record = LeaseRecord { holder: Some(holder), token: 3, ..LeaseRecord::default() };
         let look_up = |token: u64| grant_info(&record, token.try_into().expect("a token"));
-        assert_eq!(look_up(3).holder.expect("it holds it").as_str(), "A");
+        assert_eq!(look_up(3).holder.expect("token 3 has a holder").as_str(), "A");
         assert!(look_up(2).is_known && look_up(2).holder.is_none());
         assert!(!look_up(4).is_known && !look_up(0).is_known);
     }

@@ -75,9 +75,9 @@ impl<M: Machine> InFlight<M> {
     /// Waits until every in-flight message has been delivered or has failed.
     pub(super) async fn drain(&self) {
         while !self.sending.borrow().is_empty() {
-            let (all, arrived) = oneshot::channel();
-            *self.drained.borrow_mut() = Some(all);
-            _ = arrived.await;
+            let (sender, drained) = oneshot::channel();
+            *self.drained.borrow_mut() = Some(sender);
+            _ = drained.await;
         }
     }
 
@@ -91,9 +91,9 @@ impl<M: Machine> InFlight<M> {
         let mut sending = self.sending.borrow_mut();
         sending.remove(&id);
         if sending.is_empty()
-            && let Some(all) = self.drained.borrow_mut().take()
+            && let Some(sender) = self.drained.borrow_mut().take()
         {
-            _ = all.send(());
+            _ = sender.send(());
         }
         sending.is_empty()
     }

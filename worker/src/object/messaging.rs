@@ -71,7 +71,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             }
             return Ok(());
         }
-        let why = match result {
+        let reason = match result {
             Ok(ObjectReply::Delivered(receipt)) => {
                 if receipt.is_reported {
                     self.with_stored(|stored| {
@@ -98,7 +98,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         };
         self.in_flight.finish_sending(message.id);
         let (turn, ordinal) = self.with_running(|stored| {
-            let turn = stored.host.undelivered(now_ms(), message.id, why);
+            let turn = stored.host.undelivered(now_ms(), message.id, reason);
             let ordinal = self.persist(stored, &turn)?;
             Ok((turn, ordinal))
         })?;

@@ -99,7 +99,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         pending_report: &PendingReport,
         result: &RpcResult<LabReply>,
     ) -> Result<bool, Problem> {
-        let is_same = |one: &PendingReport| one.call.ptr_eq(&pending_report.call);
+        let is_same = |other: &PendingReport| other.call.ptr_eq(&pending_report.call);
         let is_current = self.pending_report.borrow().as_ref().is_some_and(is_same);
         if !is_current {
             return Ok(false);

@@ -9,7 +9,7 @@ use crate::runtime::clock::now_ms;
 
 impl StoredRoom {
     fn attendance(&self) -> Vec<(Seat, bool)> {
-        self.present.values().map(|one| (one.attachment.seat, one.attachment.leads)).collect()
+        self.present.values().map(|user| (user.attachment.seat, user.attachment.leads)).collect()
     }
 
     pub(super) fn snapshot(&self) -> Snapshot {

@@ -17,7 +17,7 @@ use crate::storage::sql::Writes;
 
 /// The maximum size of an incoming message.
 const MESSAGE_BYTES_MAX: usize = 2_048;
-/// The same for hosts and the presenter, whose messages can contain a plan.
+/// The size limit for hosts and the presenter, whose messages can contain a plan.
 const MODERATOR_MESSAGE_BYTES_MAX: usize = PLAN_BYTES_MAX + MESSAGE_BYTES_MAX;
 /// The rate limit per connection and window. A fast presenter sends about five messages a second.
 const RATE_LIMIT_MESSAGES: u32 = 150;
@@ -133,7 +133,7 @@ impl RoomObject {
             return Ok(());
         }
         let error = match serde_json::from_str(text) {
-            Ok(message) => return self.handle_said(stored, socket, (seat, leads), message),
+            Ok(message) => return self.handle_action(stored, socket, (seat, leads), message),
             Err(error) if !error.to_string().starts_with("unknown variant") => error,
             Err(_) => match serde_json::from_str(text) {
                 Ok(request) => return self.handle_request(stored, socket, (seat, leads), request),
@@ -162,7 +162,7 @@ impl RoomObject {
         notify.map_or(Ok(()), |audience| stored.notify(&audience, seat))
     }
 
-    fn handle_said(
+    fn handle_action(
         &self,
         stored: &mut StoredRoom,
         socket: &Connection,

@@ -153,11 +153,11 @@ impl StoredRoom {
         seat: Seat,
         place: Option<OwnPlace>,
     ) -> Result<(), Problem> {
-        let Some(Attendee { attachment: here, socket, .. }) = self.present.get_mut(&seat) else {
+        let Some(Attendee { attachment, socket }) = self.present.get_mut(&seat) else {
             return Ok(());
         };
-        here.apart = place.map(|place| (place, now_ms()));
-        socket.set_attachment(here)
+        attachment.apart = place.map(|place| (place, now_ms()));
+        socket.set_attachment(attachment)
     }
 
     pub(super) fn save_attendee(

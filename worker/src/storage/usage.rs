@@ -30,7 +30,7 @@ const FREE_AWAKE_MS: f64 = 13_000_000.0 / 0.128;
 
 /// The largest number of requests that are counted in one batch.
 const BATCH_REQUESTS_MAX: u64 = 25;
-/// The same for an object's report to its lab.
+/// The most requests that an object batches in one report to its lab.
 const REPORT_REQUESTS_MAX: u64 = 10;
 
 /// Whether to save `pending` requests, in an instance that has handled `total` since it started.

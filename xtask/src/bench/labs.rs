@@ -24,13 +24,13 @@ impl Labs {
 
     pub(super) fn clients(&self, plural: &str, operation: &str, body: &str) -> Clients {
         let url = |lab: &String| format!("{lab}/{plural}/bench/{operation}");
-        fixed(self.urls.iter().map(|lab| Client::of(url(lab), body)).collect())
+        fixed(self.urls.iter().map(|lab| Client::new(url(lab), body)).collect())
     }
 }
 
 fn create_lab(server: &str, tracing: bool, preset: &str) -> Result<String> {
-    let asked = json!({"tracing": tracing, "preset": preset});
-    let created = post(&format!("{server}/api/labs"), &asked)?;
+    let options = json!({"tracing": tracing, "preset": preset});
+    let created = post(&format!("{server}/api/labs"), &options)?;
     let Some(lab) = created["lab"].as_str() else { bail!("no lab: {created}") };
     let url = format!("{server}/api/labs/{lab}");
     post(&format!("{url}/leases/orders/acquire"), &json!({"holder": "A", "ttl_ms": 600_000}))?;
@@ -47,15 +47,18 @@ fn create_lab(server: &str, tracing: bool, preset: &str) -> Result<String> {
 
 pub(super) fn post(url: &str, body: &Value) -> Result<Value> {
     let request = ureq::post(url).header("content-type", "application/json");
-    answer(url, request.send(&body.to_string()))
+    read_json(url, request.send(&body.to_string()))
 }
 
 fn put(url: &str, body: &Value) -> Result<Value> {
     let request = ureq::put(url).header("content-type", "application/json");
-    answer(url, request.send(&body.to_string()))
+    read_json(url, request.send(&body.to_string()))
 }
 
-fn answer(url: &str, sent: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Result<Value> {
+fn read_json(
+    url: &str,
+    sent: Result<ureq::http::Response<ureq::Body>, ureq::Error>,
+) -> Result<Value> {
     let text = sent.with_context(|| url.to_owned())?.body_mut().read_to_string()?;
     serde_json::from_str(&text).with_context(|| format!("{url} answered {text}"))
 }

@@ -36,7 +36,7 @@ pub(crate) struct Client {
 
 impl Client {
     /// A client that repeats one request.
-    pub(crate) fn of(url: String, body: &str) -> Self {
+    pub(crate) fn new(url: String, body: &str) -> Self {
         Self { urls: vec![url], repeats: true, body: body.to_owned() }
     }
 }
@@ -68,7 +68,7 @@ pub(crate) fn drive(target: &Target, duration: Duration) -> Result<Measurement> 
         let clients: Vec<_> = clients
             .iter()
             .map(|client| {
-                scope.spawn(|| one_client(client, target.expected, started_at + duration))
+                scope.spawn(|| run_client(client, target.expected, started_at + duration))
             })
             .collect();
         let mut turns = Vec::new();
@@ -86,13 +86,13 @@ struct Turn {
     elapsed: Duration,
 }
 
-fn one_client(client: &Client, expected: &str, until: Instant) -> Result<Turn> {
+fn run_client(client: &Client, expected: &str, until: Instant) -> Result<Turn> {
     let agent: ureq::Agent =
         ureq::Agent::config_builder().timeout_global(Some(Duration::from_secs(30))).build().into();
     let mut latencies_ms = Vec::new();
     let started_at = Instant::now();
-    let n_laps = if client.repeats { usize::MAX } else { 1 };
-    let urls = std::iter::repeat_n(&client.urls, n_laps).flatten();
+    let n_cycles = if client.repeats { usize::MAX } else { 1 };
+    let urls = std::iter::repeat_n(&client.urls, n_cycles).flatten();
     for url in urls.take_while(|_| Instant::now() < until) {
         let body = client.body.replace("{n}", &next_number().to_string());
         let sent_at = Instant::now();
@@ -119,7 +119,7 @@ fn summarize(turns: Vec<Turn>) -> Result<Measurement> {
         bail!("no request was answered in time");
     }
     latencies_ms.sort_by(f64::total_cmp);
-    let at = |share: f64| latencies_ms[((latencies_ms.len() - 1) as f64 * share) as usize];
+    let at = |rank: f64| latencies_ms[((latencies_ms.len() - 1) as f64 * rank) as usize];
     Ok(Measurement { per_second, p50_ms: at(0.50), p99_ms: at(0.99) })
 }
 
@@ -128,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentiles_are_of_the_sorted_latencies() {
+    fn percentiles_cover_the_latencies_of_all_clients() {
         let turn = |latencies_ms| Turn { latencies_ms, elapsed: Duration::from_secs(2) };
         let (low, high) = ((1..=50).map(f64::from).collect(), (51..=100).map(f64::from).collect());
         let measured = summarize(vec![turn(high), turn(low)]).expect("not empty");

@@ -1,7 +1,7 @@
 //! Operations on one object: reads, acquires and fenced writes.
 //!
-//! An untraced lab is compared with the paper's TypeScript, and a traced lab with the same code plus
-//! an event log.
+//! An untraced lab is compared with the paper's TypeScript, and a traced lab with the same code
+//! plus an event log.
 
 use anyhow::Result;
 
@@ -32,7 +32,7 @@ pub(super) fn targets(ours: &str, baseline: &str, n_clients: usize) -> Result<Ve
         needs_restart: false,
     };
     let typescript = |name, group, operation: &str, body: &str, expected| {
-        let client = |n| Client::of(format!("{baseline}/bench-{n}/{operation}"), body);
+        let client = |n| Client::new(format!("{baseline}/bench-{n}/{operation}"), body);
         let clients = fixed((0..n_clients).map(client).collect());
         Target { is_baseline: true, ..target(name, group, clients, expected) }
     };

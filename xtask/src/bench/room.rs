@@ -1,5 +1,5 @@
-//! Broadcast latency from the presenter to attendees, compared with an object that only relays 1
-//! kB.
+//! Broadcast latency from the presenter to attendees, compared with an object that only relays
+//! 1 kB.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
@@ -53,7 +53,7 @@ pub(super) fn run(project: &Project, sizes: &[u32]) -> Result<()> {
     for line in BufReader::new(stdout).lines() {
         let Measurement { n_seats, joined_ms, relay, room, lab, loading } =
             serde_json::from_str(&line?)?;
-        let pair = |one: &Latency| format!("{:.0} / {:.0}", one.p50_ms, one.p95_ms);
+        let pair = |latency: &Latency| format!("{:.0} / {:.0}", latency.p50_ms, latency.p95_ms);
         println!(
             "{n_seats:<10} {:>10.1} {:>18} {:>18} {:>18} {:>18} {:>7.2}",
             joined_ms / 1000.0,

@@ -34,7 +34,7 @@ pub(super) fn report(project: &Project) -> Result<Value> {
     if native.n_states != browser.n_states {
         bail!("{} states native, {} in the browser", native.n_states, browser.n_states);
     }
-    let per_second = |searched: SearchStats| searched.n_states as f64 / searched.seconds.max(0.001);
+    let per_second = |stats: SearchStats| stats.n_states as f64 / stats.seconds.max(0.001);
     println!(
         "\nsearch: {} states, {:.0} a second native, {:.0} in the browser",
         native.n_states,

@@ -80,7 +80,7 @@ fn legs(n_legs: usize) -> Value {
 fn baseline_clients(baseline: &str, n_clients: usize, n_legs: usize) -> Clients {
     let body = json!({"txn": "t{n}", "legs": legs(n_legs)}).to_string();
     let url = |n: usize| format!("{baseline}/bench-{n}/transfer");
-    fixed((0..n_clients).map(|n| Client::of(url(n), &body)).collect())
+    fixed((0..n_clients).map(|n| Client::new(url(n), &body)).collect())
 }
 
 fn labs(
@@ -95,7 +95,7 @@ fn labs(
         let client = |_| {
             let mut urls = Vec::new();
             for _ in 0..LABS_PER_TURN {
-                let lab = bank(&server, tracing, preset)?;
+                let lab = funded_lab(&server, tracing, preset)?;
                 let run = |nth| format!("{lab}/transactions/t{nth}/run");
                 urls.extend((0..TRANSFERS_PER_LAB).map(run));
             }
@@ -107,7 +107,7 @@ fn labs(
 }
 
 /// Creates a lab with funded accounts and returns its URL.
-fn bank(server: &str, tracing: bool, preset: &str) -> Result<String> {
+fn funded_lab(server: &str, tracing: bool, preset: &str) -> Result<String> {
     let created =
         post(&format!("{server}/api/labs"), &json!({"tracing": tracing, "preset": preset}))?;
     let Some(lab) = created["lab"].as_str() else { bail!("no lab: {created}") };

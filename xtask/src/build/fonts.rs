@@ -71,14 +71,14 @@ fn subsets(project: &Project, names: &BTreeSet<String>) -> Result<PathBuf> {
         return Ok(folder);
     }
     fs::create_dir_all(&folder)?;
-    let order = json!({ "weights": WEIGHTS, "fonts": fonts });
+    let request = json!({ "weights": WEIGHTS, "fonts": fonts });
     let mut child = project
         .command("node")
         .arg(project.path("xtask/src/build/fonts.mjs"))
         .stdin(Stdio::piped())
         .spawn()
         .context("could not run node")?;
-    child.stdin.take().context("node has no input")?.write_all(order.to_string().as_bytes())?;
+    child.stdin.take().context("node has no input")?.write_all(request.to_string().as_bytes())?;
     if !child.wait()?.success() {
         bail!("font subsetting failed; see the output above");
     }

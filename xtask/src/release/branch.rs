@@ -20,16 +20,16 @@ pub(crate) fn commit(project: &Project, folder: &Path, branch: &str) -> Result<(
     let current = git(project, &["symbolic-ref", "--quiet", "HEAD"]).unwrap_or_default();
     ensure!(current != name, "{branch} is checked out here: choose another branch");
 
-    let place = project.scratch("release-index");
-    install::remove(&place)?;
-    fs::create_dir_all(&place)?;
-    let index = place.join("index");
+    let index_dir = project.scratch("release-index");
+    install::remove(&index_dir)?;
+    fs::create_dir_all(&index_dir)?;
+    let index = index_dir.join("index");
     let git_dir = git(project, &["rev-parse", "--absolute-git-dir"])?;
     let mut add = command(project, &["add", "--all", "--force", "."]);
     add.current_dir(folder).env("GIT_DIR", git_dir).env("GIT_WORK_TREE", folder);
     read(add.env("GIT_INDEX_FILE", &index))?;
     let tree = read(command(project, &["write-tree"]).env("GIT_INDEX_FILE", &index))?;
-    install::remove(&place)?;
+    install::remove(&index_dir)?;
 
     let parent = git(project, &["rev-parse", "--verify", "--quiet", &name]).ok();
     if let Some(parent) = &parent
@@ -110,8 +110,8 @@ mod tests {
 
         for (name, why) in [("main", "is checked out here"), ("a..b", "is not a valid branch name")]
         {
-            let refused = commit(&project, &folder, name).unwrap_err();
-            assert!(format!("{refused:#}").contains(why), "{refused:#}");
+            let error = commit(&project, &folder, name).unwrap_err();
+            assert!(format!("{error:#}").contains(why), "{error:#}");
         }
         install::remove(&root).unwrap();
     }

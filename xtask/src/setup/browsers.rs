@@ -1,6 +1,6 @@
 //! Installs the browsers for the `browser` stage, in the background while earlier stages run.
 //!
-//! Firefox and WebKit are optional. `frontend/e2e/engines.spec.mjs` skips an engine that is missing.
+//! Firefox and WebKit are optional. `frontend/e2e/engines.spec.mjs` skips a missing engine.
 
 use std::env;
 use std::path::PathBuf;

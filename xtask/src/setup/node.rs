@@ -21,7 +21,7 @@ pub(crate) fn ensure(project: &Project, system_version: &str) -> Result<()> {
     if parse(system_version) >= Some(VERSION_MIN) {
         return Ok(());
     }
-    let (name, file) = own()?;
+    let (name, file) = private_copy()?;
     let node = cache::ensure(&name, &file, |folder| install(project, folder, system_version))?;
     let folder = node.parent().context("the path of Node has no folder")?;
     project.prepend_to_path(folder);
@@ -31,11 +31,11 @@ pub(crate) fn ensure(project: &Project, system_version: &str) -> Result<()> {
 /// Whether [`ensure`] needs to download Node.
 pub(crate) fn needs_install(system_version: &str) -> bool {
     parse(system_version) < Some(VERSION_MIN)
-        && !own().is_ok_and(|(name, file)| cache::has(&name, &file))
+        && !private_copy().is_ok_and(|(name, file)| cache::has(&name, &file))
 }
 
 /// The private copy's cache entry, and the executable's path within it.
-fn own() -> Result<(String, PathBuf)> {
+fn private_copy() -> Result<(String, PathBuf)> {
     let file = Path::new("node_modules").join(package()?).join("bin/node");
     Ok((format!("node-{OWN_VERSION}"), file))
 }
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn asks_for_what_package_json_asks_for() {
+    fn the_minimum_version_matches_package_json() {
         let (major, minor) = VERSION_MIN;
         let wanted = format!("\"node\": \">={major}.{minor}.0\"");
         assert!(include_str!("../../../package.json").contains(&wanted), "{wanted}");

@@ -48,10 +48,10 @@ impl Costs {
     }
 
     /// Fills an hour greedily with the lessons that cost the most per minute.
-    fn hour(&self, of: fn(&Cost) -> u32) -> f64 {
-        let rate = |(minutes, cost): &(u32, Cost)| f64::from(of(cost)) / f64::from(*minutes);
+    fn hour(&self, metric: fn(&Cost) -> u32) -> f64 {
+        let rate = |(minutes, cost): &(u32, Cost)| f64::from(metric(cost)) / f64::from(*minutes);
         let mut lessons: Vec<_> = self.0.values().collect();
-        lessons.sort_by(|one, other| rate(other).total_cmp(&rate(one)));
+        lessons.sort_by(|a, b| rate(b).total_cmp(&rate(a)));
         let (mut left, mut sum) = (60.0, 0.0);
         for lesson in lessons {
             let minutes = f64::from(lesson.0).min(left);
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_hour_holds_the_costliest_lessons() {
+    fn the_summary_fills_an_hour_with_the_costliest_lessons() {
         let mut costs = Costs::default();
         let cost = |rows_written| Cost { requests: 5, rows_written, awake_ms: 100_000 };
         costs.add("cheap", 50, cost(50));

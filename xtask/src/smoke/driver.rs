@@ -38,12 +38,12 @@ impl HttpDriver {
         let lab = self.lab.clone();
         // The receiver is gone if the run has already failed.
         thread::spawn(move || drop(sender.send(call(&lab))));
-        let answer = poll_fn(|_| match receiver.try_recv() {
-            Ok(answer) => Poll::Ready(answer),
+        let result = poll_fn(|_| match receiver.try_recv() {
+            Ok(result) => Poll::Ready(result),
             Err(TryRecvError::Empty) => Poll::Pending,
             Err(TryRecvError::Disconnected) => Poll::Ready(Err(anyhow!("the call panicked"))),
         });
-        answer.await.map_err(|error| DriverError(format!("{error:#}")))
+        result.await.map_err(|error| DriverError(format!("{error:#}")))
     }
 }
 

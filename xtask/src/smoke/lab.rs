@@ -53,8 +53,8 @@ fn agent(server: &str) -> Agent {
 /// Whether the deployment has an R2 bucket. Older releases omit the field.
 pub(super) fn has_bucket(server: &str) -> Result<bool> {
     let url = format!("{server}/api/health");
-    let answer = agent(server).get(&url).call().with_context(|| format!("GET {url}"))?;
-    Ok(ParsedResponse::read(answer)?.expect(200)?["has_bucket"] == true)
+    let response = agent(server).get(&url).call().with_context(|| format!("GET {url}"))?;
+    Ok(ParsedResponse::read(response)?.expect(200)?["has_bucket"] == true)
 }
 
 /// Fails once, before any script runs, if the access code is missing or wrong.
@@ -74,10 +74,10 @@ impl Lab {
         let mut lab =
             Self { agent: agent(server), url: format!("{server}/api/labs"), created_at_ms: 0 };
         let header = access_code.map(|code| (ACCESS_HEADER, code));
-        let made = lab.post("", &json!({ "preset": preset }), header)?.expect(201)?;
-        let name = made["lab"].as_str().context("no `lab` in the response")?;
+        let created = lab.post("", &json!({ "preset": preset }), header)?.expect(201)?;
+        let name = created["lab"].as_str().context("no `lab` in the response")?;
         lab.url = format!("{}/{name}", lab.url);
-        lab.created_at_ms = made["now_ms"].as_u64().context("no `now_ms` in the response")?;
+        lab.created_at_ms = created["now_ms"].as_u64().context("no `now_ms` in the response")?;
         Ok(lab)
     }
 
@@ -87,15 +87,15 @@ impl Lab {
         serde_json::from_value(body["usage"].clone()).context("a lab without its usage")
     }
 
-    /// Evicts the lab and its idle objects, and returns their number. Only the harness has this route.
+    /// Evicts the lab and its idle objects, and returns their number. Needs the test harness.
     pub(super) fn evict(&self) -> Result<u64> {
         let body = self.fetch("POST", "/evict", String::new(), None)?.expect(200)?;
         body["evicted"].as_u64().context("the response has no `evicted`")
     }
 
     pub(super) fn delete(&self) -> Result<()> {
-        let answer = self.agent.delete(&self.url).call()?;
-        ParsedResponse::read(answer)?.expect(200).map(|_| ())
+        let response = self.agent.delete(&self.url).call()?;
+        ParsedResponse::read(response)?.expect(200).map(|_| ())
     }
 
     pub(super) fn send(
@@ -170,17 +170,17 @@ impl Lab {
         if let Some((name, value)) = header {
             request = request.header(name, value);
         }
-        let answer = request.send(body).with_context(|| format!("{method} {url}"))?;
-        ParsedResponse::read(answer)
+        let response = request.send(body).with_context(|| format!("{method} {url}"))?;
+        ParsedResponse::read(response)
     }
 }
 
 impl ParsedResponse {
-    fn read(mut answer: ureq::http::Response<ureq::Body>) -> Result<Self> {
-        let status = answer.status().as_u16();
-        let lamport = answer.headers().get("fencepost-lamport");
+    fn read(mut response: ureq::http::Response<ureq::Body>) -> Result<Self> {
+        let status = response.status().as_u16();
+        let lamport = response.headers().get("fencepost-lamport");
         let lamport = lamport.and_then(|text| text.to_str().ok()?.parse().ok()).unwrap_or(0);
-        let text = answer.body_mut().read_to_string()?;
+        let text = response.body_mut().read_to_string()?;
         let body = serde_json::from_str(&text)
             .with_context(|| format!("status {status}, and no JSON: {text}"))?;
         Ok(Self { status, lamport, body })

@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_what_the_reporter_writes() {
+    fn reporter_output_parses_into_a_report() {
         let lines = r#"{"name":"a","file":"/x/a.test.mjs","passed":true,"message":""}
 {"name":"x/none.test.mjs","file":"/x/none.test.mjs","passed":true,"message":""}
 {"name":"b","file":"/x/a.test.mjs","passed":false,"message":"1 is not 2"}"#;
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_matches_itself_only() {
+    fn regex_metacharacters_are_escaped() {
         assert_eq!(escape("a (b) c/d?"), r"a \(b\) c\/d\?");
         assert_eq!(escape("plain"), "plain");
     }

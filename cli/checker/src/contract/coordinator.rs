@@ -127,7 +127,7 @@ impl Monitor for AtomicCommit {
     fn unfinished(&self) -> Option<Violation> {
         let mut participants = self.participants.values();
         let Participant { leg, .. } =
-            participants.find(|one| one.has_voted_yes && !one.is_settled)?;
+            participants.find(|state| state.has_voted_yes && !state.is_settled)?;
         let detail =
             format!("Account `{}` voted yes and has not learned the outcome.", leg.account);
         Some(Violation { invariant: "No participant left in doubt", detail })
