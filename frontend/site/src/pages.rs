@@ -124,7 +124,7 @@ pub(crate) fn glossary_json(terms: &[GlossaryEntry]) -> String {
 }
 
 pub(crate) fn all(root: &Path, course: &Course, catalog: &[Entry]) -> Result<Vec<Page>> {
-    // A new lesson has no prerendered diagram until the test in `frontend/src/prerender.rs` writes it.
+    // A new lesson has no diagram until the test in `frontend/src/prerender.rs` writes it.
     let diagram = |name: &str| {
         fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
     };

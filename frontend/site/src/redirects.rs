@@ -7,9 +7,9 @@ const SUFFIXES: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json
 
 /// Pairs of former and current lesson URLs.
 pub(crate) fn lessons() -> Vec<(String, String)> {
-    let forms = former_names::all().flat_map(|(former, today)| {
-        SUFFIXES.map(|(end, end_today)| {
-            (format!("/lessons/{former}{end}"), format!("/lessons/{today}{end_today}"))
+    let forms = former_names::all().flat_map(|(former, current)| {
+        SUFFIXES.map(|(suffix, current_suffix)| {
+            (format!("/lessons/{former}{suffix}"), format!("/lessons/{current}{current_suffix}"))
         })
     });
     forms.collect()
@@ -39,7 +39,7 @@ mod tests {
             "/lessons/03-the-paused-holder.html /lessons/the-paused-holder 302",
             "/lessons/03-the-paused-holder.json /lessons/the-paused-holder.json 302",
         ] {
-            assert!(redirects.lines().any(|one| one == line), "{line}");
+            assert!(redirects.lines().any(|rule| rule == line), "{line}");
         }
         assert!(redirects.ends_with("\n/labs/* /labs 200\n/room/* /room 200\n"));
     }

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast as _;
 /// Focuses the element with this id without scrolling.
 pub(crate) fn focus_in_place(id: &str) {
     let element = document().get_element_by_id(id);
-    if let Some(element) = element.and_then(|one| one.dyn_into::<web_sys::HtmlElement>().ok()) {
+    if let Some(element) = element.and_then(|element| element.dyn_into::<web_sys::HtmlElement>().ok()) {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);
         let _ = element.focus_with_options(&options);
@@ -18,8 +18,8 @@ pub(crate) fn focus(id: &str) {
     let Some(element) = document().get_element_by_id(id) else { return };
     // SVG elements in the diagram are focusable too.
     let _ = match element.dyn_ref::<web_sys::SvgElement>() {
-        Some(drawn) => drawn.focus(),
-        None => element.dyn_ref::<web_sys::HtmlElement>().map_or(Ok(()), |one| one.focus()),
+        Some(svg) => svg.focus(),
+        None => element.dyn_ref::<web_sys::HtmlElement>().map_or(Ok(()), |element| element.focus()),
     };
 }
 

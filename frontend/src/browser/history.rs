@@ -42,15 +42,15 @@ pub(crate) fn reload_on_traversal() {
     on_cleanup(move || handle.remove());
 }
 
-/// Leaves for another page.
+/// Navigates to another page.
 pub(crate) fn go_to(path: &str) {
     if let Some(window) = web_sys::window() {
         let _ = window.location().set_href(path);
     }
 }
 
-/// Puts another address into the bar, with no step back to the one before.
-pub(crate) fn replace_address(address: &str) -> Option<()> {
+/// Replaces the current URL without adding a history entry. Clears the entry's state.
+pub(crate) fn replace_address/*=>replace_url*/(url: &str) -> Option<()> {
     let history = web_sys::window()?.history().ok()?;
-    history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(address)).ok()
+    history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(url)).ok()
 }

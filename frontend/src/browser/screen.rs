@@ -6,16 +6,16 @@ use wasm_bindgen::closure::Closure;
 
 pub(crate) fn prefers_reduced_motion() -> bool {
     let query = "(prefers-reduced-motion: reduce)";
-    let asked = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
-    asked.is_some_and(|query| query.matches())
+    let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
+    media.is_some_and(|query| query.matches())
 }
 
 /// Reports the element's size now and on every resize, until the reactive owner is disposed.
 pub(crate) fn watch_size(element: &web_sys::Element, on_size: impl Fn(f64, f64) + 'static) {
-    let watched = element.clone();
+    let observed = element.clone();
     let last_size = StoredValue::new(None);
     let on_resize = move |_entries: js_sys::Array, observer: web_sys::ResizeObserver| {
-        let size = (watched.client_width(), watched.client_height());
+        let size = (observed.client_width(), observed.client_height());
         if last_size.try_update_value(|last| last.replace(size) != Some(size)) != Some(true) {
             return;
         }
@@ -23,10 +23,10 @@ pub(crate) fn watch_size(element: &web_sys::Element, on_size: impl Fn(f64, f64) 
         // Redrawing can remove a scrollbar, which resizes the element again. Within one frame that
         // is a ResizeObserver loop error, so observation resumes in the next frame.
         observer.disconnect();
-        let watched = watched.clone();
+        let observed = observed.clone();
         request_animation_frame(move || {
             if last_size.try_get_value().is_some() {
-                observer.observe(&watched);
+                observer.observe(&observed);
             }
         });
     };
@@ -43,8 +43,8 @@ pub(crate) fn watch_size(element: &web_sys::Element, on_size: impl Fn(f64, f64) 
 struct SendWrapper<T: 'static>(StoredValue<T, LocalStorage>);
 
 impl<T: 'static> SendWrapper<T> {
-    fn with(&self, act: impl FnOnce(&T)) {
-        self.0.try_with_value(act);
+    fn with(&self, action: impl FnOnce(&T)) {
+        self.0.try_with_value(action);
     }
 }
 
@@ -56,8 +56,8 @@ fn send_wrapper<T: 'static>(value: T) -> SendWrapper<T> {
 pub(crate) fn narrow_screen() -> RwSignal<bool> {
     let is_narrow = || {
         let query = "(max-width: 60rem)";
-        let found = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
-        found.is_some_and(|query| query.matches())
+        let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
+        media.is_some_and(|query| query.matches())
     };
     let narrow = RwSignal::new(is_narrow());
     let handle = window_event_listener(leptos::ev::resize, move |_| {

@@ -30,7 +30,7 @@ pub(crate) fn to_middle(list: &Element, selector: &str) {
 fn scroll_to(list: &Element, selector: &str, distance: fn(&DomRect, &DomRect) -> f64) {
     let Ok(Some(target)) = list.query_selector(selector) else { return };
     // On a phone the container is the whole page, and scrolling it would interrupt the reader.
-    let Some(scroller) = scroller_of(list).filter(|one| one.id() != "main") else { return };
+    let Some(scroller) = scroller_of(list).filter(|scroller| scroller.id() != "main") else { return };
     let (container, line) =
         (scroller.get_bounding_client_rect(), target.get_bounding_client_rect());
     // A collapsed element has no position.
@@ -40,7 +40,7 @@ fn scroll_to(list: &Element, selector: &str, distance: fn(&DomRect, &DomRect) ->
 }
 
 /// Scrolls `element` to the top of its container, or of the page if it has none.
-pub(crate) fn begin_with(element: &Element) {
+pub(crate) fn begin_with/*=>align_top*/(element: &Element) {
     let Some(scroller) = scroller_of(element) else {
         element.scroll_into_view();
         return;
@@ -57,7 +57,7 @@ pub(crate) fn begin_with(element: &Element) {
 }
 
 /// Scrolls the container down, if needed, until the bottom of `element` is visible.
-pub(crate) fn end_with(element: &Element) {
+pub(crate) fn end_with/*=>align_bottom*/(element: &Element) {
     let Some(scroller) = scroller_of(element) else { return };
     let (container, target) =
         (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
@@ -67,11 +67,11 @@ pub(crate) fn end_with(element: &Element) {
 
 /// Whether the element's top and bottom edges are both visible.
 pub(crate) fn is_visible(element: &Element) -> bool {
-    let place = element.get_bounding_client_rect();
-    let (x, y) = (place.left() + place.width() / 2.0, place.bottom() - 2.0);
-    let is_below = |one: Element| element.contains(Some(&one));
-    let shows = |y: f64| document().element_from_point(x as f32, y as f32).is_some_and(is_below);
-    place.height() > 0.0 && shows(place.top() + 2.0) && shows(y)
+    let rect = element.get_bounding_client_rect();
+    let (x, y) = (rect.left() + rect.width() / 2.0, rect.bottom() - 2.0);
+    let is_inside = |hit: Element| element.contains(Some(&hit));
+    let is_topmost_at = |y: f64| document().element_from_point(x as f32, y as f32).is_some_and(is_inside);
+    rect.height() > 0.0 && is_topmost_at(rect.top() + 2.0) && is_topmost_at(y)
 }
 
 /// After the next paint, scrolls the page until the bottom of `element` is visible.
@@ -110,16 +110,16 @@ pub(crate) fn to_top(list: &Element) {
 /// The nearest scrollable ancestor, or `None` if that is the page.
 fn scroller_of(list: &Element) -> Option<Element> {
     let mut element = list.parent_element();
-    while let Some(one) = element {
-        if one.dyn_ref::<web_sys::HtmlElement>().is_some_and(|one| one.tag_name() == "BODY") {
+    while let Some(ancestor) = element {
+        if ancestor.dyn_ref::<web_sys::HtmlElement>().is_some_and(|ancestor| ancestor.tag_name() == "BODY") {
             return None;
         }
-        let style = window().get_computed_style(&one).ok().flatten()?;
+        let style = window().get_computed_style(&ancestor).ok().flatten()?;
         let overflow = style.get_property_value("overflow-y").unwrap_or_default();
         if overflow == "auto" || overflow == "scroll" {
-            return Some(one);
+            return Some(ancestor);
         }
-        element = one.parent_element();
+        element = ancestor.parent_element();
     }
     None
 }
@@ -128,6 +128,7 @@ pub(crate) fn by_id(id: &str) -> Option<Element> {
     web_sys::window()?.document()?.get_element_by_id(id)
 }
 
+/// Scrolls the `main` element to the top.
 pub(crate) fn scroll_up() {
     if let Some(main) = by_id("main") {
         main.set_scroll_top(0);

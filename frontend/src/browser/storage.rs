@@ -105,11 +105,11 @@ pub(crate) struct ExportedProgress {
 
 /// Exports all progress, for transfer to another browser.
 pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
-    let of = |(slug, progress): (String, Progress)| {
+    let export = |(slug, progress): (String, Progress)| {
         let finished = finished(&slug);
         (slug, ExportedProgress { progress, finished })
     };
-    all_progress().into_iter().map(of).collect()
+    all_progress().into_iter().map(export).collect()
 }
 
 /// Merges exported progress without losing local progress.
@@ -139,25 +139,25 @@ pub(crate) struct SavedScenario {
 }
 
 /// Bounds storage use.
-const SCENES_MAX: usize = 40;
+const SCENARIOS_MAX: usize = 40;
 
 /// The saved scenarios, most recent first.
-pub(crate) fn scenes() -> Vec<SavedScenario> {
+pub(crate) fn scenes/*=>saved_scenarios*/() -> Vec<SavedScenario> {
     get("scenes").unwrap_or_default()
 }
 
 /// Saves a scenario, replacing any with the same id.
 pub(crate) fn save_scenario(scenario: SavedScenario) {
     let mut all = scenes();
-    all.retain(|one| one.id != scenario.id);
+    all.retain(|saved| saved.id != scenario.id);
     all.insert(0, scenario);
-    all.truncate(SCENES_MAX);
+    all.truncate(SCENARIOS_MAX);
     set("scenes", &all);
 }
 
 pub(crate) fn delete_scenario(id: u64) {
     let mut all = scenes();
-    all.retain(|one| one.id != id);
+    all.retain(|saved| saved.id != id);
     set("scenes", &all);
 }
 
@@ -166,8 +166,8 @@ pub(crate) fn deployment_url() -> Option<String> {
     get("copy")
 }
 
-pub(crate) fn set_deployment_url(address: &str) {
-    set("copy", &address);
+pub(crate) fn set_deployment_url(url: &str) {
+    set("copy", &url);
 }
 
 pub(crate) fn set_last_room(room: &str) {
@@ -212,9 +212,9 @@ fn storage() -> Option<web_sys::Storage> {
 }
 
 /// Reads a per-lesson value, falling back to the lesson's former slug.
-fn get_for_lesson<T: DeserializeOwned>(what: &str, slug: &str) -> Option<T> {
-    let under = |name: &str| get(&format!("{what}.{name}"));
-    under(slug).or_else(|| under(former_names::before(slug)?))
+fn get_for_lesson<T: DeserializeOwned>(kind: &str, slug: &str) -> Option<T> {
+    let read = |name: &str| get(&format!("{kind}.{name}"));
+    read(slug).or_else(|| read(former_names::before(slug)?))
 }
 
 fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
@@ -233,7 +233,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn progress_from_elsewhere_never_lowers_what_is_there() {
+    fn import_never_lowers_local_progress() {
         let at = |step, of| Progress { step, of };
         assert_eq!(further(at(3, 8), at(5, 8)), at(5, 8));
         assert_eq!(further(at(8, 8), at(5, 8)), at(8, 8));
@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn progress_is_found_under_a_former_name() {
+    fn progress_migrates_from_former_slugs() {
         let at = |step| Progress { step, of: 8 };
         let stored = [
             ("03-the-paused-holder", at(5)),
@@ -252,7 +252,7 @@ mod tests {
         ];
         let stored = stored.map(|(name, progress)| (name.to_owned(), progress));
         let found = migrate_slugs(BTreeMap::from(stored));
-        let found: Vec<_> = found.iter().map(|(slug, one)| (slug.as_str(), one.step)).collect();
+        let found: Vec<_> = found.iter().map(|(slug, progress)| (slug.as_str(), progress.step)).collect();
         assert_eq!(found, [("the-fence", 3), ("the-lease", 1), ("the-paused-holder", 5)]);
     }
 }

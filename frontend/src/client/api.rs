@@ -40,7 +40,7 @@ pub(crate) struct LabCreated {
 
 /// The deployment's usage today. Fields are `None` if it has no usage table.
 #[derive(Clone, Debug, Deserialize)]
-pub(crate) struct Today {
+pub(crate) struct Today/*=>UsageResponse*/ {
     pub(crate) requests: Option<u64>,
     pub(crate) rows_written: Option<u64>,
     pub(crate) awake_ms: Option<u64>,
@@ -96,7 +96,7 @@ pub(crate) async fn lab_status(lab: &str) -> Result<LabStatus, ApiError> {
 }
 
 /// `GET /api/usage`
-pub(crate) async fn today() -> Result<Today, ApiError> {
+pub(crate) async fn today/*=>daily_usage*/() -> Result<Today, ApiError> {
     json(call("GET", "/api/usage", None, None).await?).await
 }
 
@@ -217,7 +217,7 @@ pub(crate) async fn operate(
     if !response.ok() {
         let error = response_error(&response, &body);
         let fault = match &error {
-            ApiError::Problem(Problem { status: 503, reason: Some(word), .. }) => word.parse().ok(),
+            ApiError::Problem(Problem { status: 503, reason: Some(reason), .. }) => reason.parse().ok(),
             _ => None,
         };
         return fault.map(|fault| (Answer::Unavailable(fault), None)).ok_or(error);
@@ -272,8 +272,8 @@ pub(crate) async fn file(path: &str) -> Result<String, ApiError> {
 
 /// `GET` of a static binary file.
 pub(crate) async fn bytes(path: &str) -> Result<Vec<u8>, ApiError> {
-    let answer = call("GET", path, None, None).await?;
-    let reading = answer.array_buffer().map_err(|_| ApiError::Unreachable)?;
+    let response = call("GET", path, None, None).await?;
+    let reading = response.array_buffer().map_err(|_| ApiError::Unreachable)?;
     let buffer = JsFuture::from(reading).await.map_err(|_| ApiError::Unreachable)?;
     Ok(js_sys::Uint8Array::new(&buffer).to_vec())
 }

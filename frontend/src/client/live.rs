@@ -29,7 +29,7 @@ pub(crate) enum LabDriver {
     /// Durable Objects on a server.
     Live(ServerLab),
     /// State machines simulated in the browser.
-    InPage(Rc<InPageLab>),
+    InPage/*=>Simulated*/(Rc<InPageLab>),
 }
 
 impl LabDriver {
@@ -39,7 +39,7 @@ impl LabDriver {
     }
 
     /// Connects to an existing lab and fetches its log.
-    pub(crate) async fn reach(lab: &str) -> Result<(Self, LabStatus), ApiError> {
+    pub(crate) async fn reach/*=>connect*/(lab: &str) -> Result<(Self, LabStatus), ApiError> {
         let status = api::lab_status(lab).await?;
         let server = ServerLab::new(lab.to_owned(), status.now_ms);
         match server.fetch_all(status.last_seq).await {
@@ -53,7 +53,7 @@ impl LabDriver {
     }
 
     /// Creates a simulated lab. New objects start with the preset's rules.
-    pub(crate) fn in_page(make_lab: MakeLab, preset: Preset) -> Self {
+    pub(crate) fn in_page/*=>simulated*/(make_lab: MakeLab, preset: Preset) -> Self {
         Self::InPage(InPageLab::new(make_lab, preset))
     }
 

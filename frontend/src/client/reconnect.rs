@@ -1,8 +1,8 @@
 //! A connection that reconnects with exponential backoff, and falls back to HTTP polling.
 //!
 //! Each attempt starts with a WebSocket. If that fails or hangs, polling takes over until a later
-//! WebSocket opens. The connection closes when the tab has been hidden for a while, and reopens when
-//! the tab becomes visible. An [`Endpoint`] supplies the path and handles messages.
+//! WebSocket opens. The connection closes when the tab has been hidden for a while, and reopens
+//! when the tab becomes visible. An [`Endpoint`] supplies the path and handles messages.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -73,7 +73,7 @@ pub(crate) trait Endpoint: 'static {
     fn on_message(&self, text: &str) -> bool;
 
     /// Called when the connection state changes.
-    fn on_state_change(&self, link: ConnectionState);
+    fn on_state_change(&self, status: ConnectionState);
 
     /// Called when a WebSocket starts to carry the traffic.
     fn on_socket_open(&self) {}
@@ -96,7 +96,7 @@ pub(crate) struct ReconnectingSocket<E: Endpoint>(Rc<Inner<E>>);
 struct Inner<E> {
     endpoint: E,
     /// The state last reported to the endpoint.
-    link: Cell<ConnectionState>,
+    status: Cell<ConnectionState>,
     state: RefCell<State>,
 }
 
@@ -124,7 +124,7 @@ impl State {
 
 impl<E: Endpoint> ReconnectingSocket<E> {
     pub(crate) fn open(endpoint: E) -> Self {
-        let inner = Rc::new(Inner { endpoint, link: Cell::default(), state: RefCell::default() });
+        let inner = Rc::new(Inner { endpoint, status: Cell::default(), state: RefCell::default() });
         Inner::add_listeners(&inner);
         Inner::connect(&inner);
         Self(inner)
@@ -137,7 +137,7 @@ impl<E: Endpoint> ReconnectingSocket<E> {
 
     /// Sends a message. Returns `false` if disconnected. `true` does not guarantee delivery.
     pub(crate) fn send(&self, text: &str) -> bool {
-        self.0.link.get() == ConnectionState::Open && self.0.send(text)
+        self.0.status.get() == ConnectionState::Open && self.0.send(text)
     }
 }
 
@@ -187,7 +187,7 @@ impl<E: Endpoint> Inner<E> {
 
     /// Chooses between the transports when a WebSocket opens or closes.
     fn on_socket_event(this: &Rc<Self>, event: TransportEvent<'_>) {
-        let is_open = this.link.get() == ConnectionState::Open;
+        let is_open = this.status.get() == ConnectionState::Open;
         let has_fallback = this.state.borrow().polling.is_some();
         match event {
             TransportEvent::Open => {
@@ -217,7 +217,7 @@ impl<E: Endpoint> Inner<E> {
 
     fn on_event(this: &Rc<Self>, event: TransportEvent<'_>) {
         match event {
-            TransportEvent::Open if this.link.get() == ConnectionState::Open => {}
+            TransportEvent::Open if this.status.get() == ConnectionState::Open => {}
             TransportEvent::Open => this.opened(),
             TransportEvent::Behind => this.report(ConnectionState::Connecting),
             TransportEvent::Message(text) => {
@@ -237,9 +237,9 @@ impl<E: Endpoint> Inner<E> {
         self.report(ConnectionState::Open);
     }
 
-    fn report(&self, link: ConnectionState) {
-        if self.link.replace(link) != link {
-            self.endpoint.on_state_change(link);
+    fn report(&self, status: ConnectionState) {
+        if self.status.replace(status) != status {
+            self.endpoint.on_state_change(status);
         }
     }
 
@@ -301,11 +301,11 @@ impl<E: Endpoint> Inner<E> {
 
     /// Listens for network and tab visibility changes.
     fn add_listeners(this: &Rc<Self>) {
-        let listen = |name, act: fn(&Rc<Self>)| {
+        let listen = |name, callback: fn(&Rc<Self>)| {
             let weak = Rc::downgrade(this);
             window_event_listener_untyped(name, move |_| {
                 if let Some(this) = weak.upgrade() {
-                    act(&this);
+                    callback(&this);
                 }
             })
         };
@@ -339,11 +339,11 @@ impl<E: Endpoint> Inner<E> {
         }
     }
 
-    fn after(this: &Rc<Self>, delay_ms: u32, act: fn(&Rc<Self>)) -> Timeout {
+    fn after(this: &Rc<Self>, delay_ms: u32, callback: fn(&Rc<Self>)) -> Timeout {
         let weak = Rc::downgrade(this);
         Timeout::new(delay_ms, move || {
             if let Some(this) = weak.upgrade() {
-                act(&this);
+                callback(&this);
             }
         })
     }

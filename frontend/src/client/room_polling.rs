@@ -1,6 +1,6 @@
 //! Exchanges a room's WebSocket messages over HTTP long polling.
 //!
-//! As with a socket, messages arrive in order and at most once, and any failure ends the connection.
+//! As with a socket, messages arrive in order and at most once. Any failure ends the connection.
 
 use std::pin::pin;
 
@@ -56,7 +56,7 @@ async fn send(path: &str, channel: &Channel) -> Closed {
     }
 }
 
-/// Leaves the room when dropped or when the tab closes, so that the room need not wait for a timeout.
+/// Leaves the room when dropped or when the tab closes, so the room need not wait for a timeout.
 struct Presence {
     path: String,
     on_page_hide: Option<WindowListenerHandle>,

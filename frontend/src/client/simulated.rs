@@ -36,7 +36,7 @@ impl Simulator for World {
     }
 
     fn control(&mut self, to: &NodeId, control: &Control) -> Result<ControlReply, String> {
-        self.control(to, control.clone()).map_err(|refused| refused.0)
+        self.control(to, control.clone()).map_err(|rejection| rejection.0)
     }
 
     fn report(&mut self, events: Vec<TraceEvent>) {

@@ -26,7 +26,7 @@ pub(crate) struct LabEndpoint {
     lab: String,
     log: Rc<EventLog>,
     /// Called when the connection state changes.
-    on_link: Box<dyn Fn(ConnectionState)>,
+    on_state: Box<dyn Fn(ConnectionState)>,
     /// Set once an event could not be parsed. The log then stays stale until a reload.
     is_outdated: Cell<bool>,
 }
@@ -35,9 +35,9 @@ impl LabEndpoint {
     pub(crate) fn new(
         lab: &str,
         log: Rc<EventLog>,
-        on_link: impl Fn(ConnectionState) + 'static,
+        on_state: impl Fn(ConnectionState) + 'static,
     ) -> Self {
-        Self { lab: lab.to_owned(), log, on_link: Box::new(on_link), is_outdated: Cell::new(false) }
+        Self { lab: lab.to_owned(), log, on_state: Box::new(on_state), is_outdated: Cell::new(false) }
     }
 }
 
@@ -64,12 +64,12 @@ impl Endpoint for LabEndpoint {
         }
     }
 
-    fn on_state_change(&self, link: ConnectionState) {
-        if link != ConnectionState::Open {
+    fn on_state_change(&self, state: ConnectionState) {
+        if state != ConnectionState::Open {
             self.log.set_streaming(false);
         }
         if !self.is_outdated.get() {
-            (self.on_link)(link);
+            (self.on_state)(state);
         }
     }
 

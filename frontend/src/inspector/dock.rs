@@ -47,7 +47,7 @@ fn screen_is(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|query| query.matches())
 }
 
-/// The open tab. It starts as the timeline, unless that would leave the diagram too little room.
+/// The open tab. It starts as the timeline, unless that would leave the diagram too little space.
 pub(crate) fn initial_pane() -> RwSignal<&'static str> {
     let default = || if screen_is(NARROW) || screen_is(TALL) { "lanes" } else { COLLAPSED };
     let (pane, last_default) = (RwSignal::new(default()), StoredValue::new(default()));
@@ -201,7 +201,7 @@ fn listen_to_arrows(on_open: Callback<String>) {
     on_cleanup(move || listener.remove());
 }
 
-/// Sets the requested height. The stylesheet clamps it, so that the diagram keeps its room.
+/// Sets the requested height. The stylesheet clamps it, so that the diagram keeps enough space.
 #[component]
 fn ResizeHandle(dock: NodeRef<Aside>, height: RwSignal<Option<f64>>) -> impl IntoView {
     let actual = RwSignal::new(0.0);

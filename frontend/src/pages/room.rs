@@ -1,7 +1,7 @@
 //! Workshop pages: `/room` creates a room and `/room/{code}` joins one.
 //!
-//! The room decides what every page shows. For a lesson or a scenario, the presenter's page runs the
-//! script, and attendees are attached read-only to its lab.
+//! The room decides what every page shows. For a lesson or a scenario, the presenter's page runs
+//! the script, and attendees are attached read-only to its lab.
 
 mod course;
 mod closed;
@@ -49,24 +49,24 @@ pub(crate) fn RoomPage(code: String) -> impl IntoView {
             credentials::reload_on_forget(code.clone());
         }
         let identity = if key.is_some() { Identity::Presenter } else { Identity::Attendee };
-        let seat = untrack(|| RoomConnection::join(&code, identity, key));
-        claim_presenter_role(seat, claims_role);
-        closed::unless_closed(seat, move || view! { <Joined seat /> }.into_any())
+        let connection = untrack(|| RoomConnection::join(&code, identity, key));
+        acquire_presenter_role(connection, claims_role);
+        closed::unless_closed(connection, move || view! { <Joined connection /> }.into_any())
     }
 }
 
 /// On joining, a host takes the presenter role if they asked for it or no screen is presenting.
-fn claim_presenter_role(seat: RoomConnection, is_requested: bool) {
+fn acquire_presenter_role(connection: RoomConnection, is_requested: bool) {
     Effect::new(move |is_done: Option<bool>| {
-        if is_done != Some(true) && seat.state.read().is_none() {
+        if is_done != Some(true) && connection.state.read().is_none() {
             return false;
         }
-        if is_done != Some(true) && seat.identity == Identity::Presenter {
-            if !seat.is_host() {
+        if is_done != Some(true) && connection.identity == Identity::Presenter {
+            if !connection.is_host() {
                 let problem = "The presenter link's key is wrong. Copy the whole link.";
-                seat.refusal.set(Some(problem.to_owned()));
-            } else if !seat.is_presenter() && (is_requested || seat.is_presenter_away()) {
-                seat.take_over();
+                connection.refusal.set(Some(problem.to_owned()));
+            } else if !connection.is_presenter() && (is_requested || connection.is_presenter_away()) {
+                connection.take_over();
             }
         }
         true
@@ -74,33 +74,34 @@ fn claim_presenter_role(seat: RoomConnection, is_requested: bool) {
 }
 
 #[component]
-fn Joined(seat: RoomConnection) -> impl IntoView {
+fn Joined(connection: RoomConnection) -> impl IntoView {
     let (solo, clients) = (RwSignal::new(None), RwSignal::new(Vec::new()));
+    // Solo mode ends when this page's role changes or the presenter calls everyone back.
     let recall = Memo::new(move |_| {
-        (seat.is_presenter(), seat.state.with(|state| state.as_ref().map(|state| state.n_calls)))
+        (connection.is_presenter(), connection.state.with(|state| state.as_ref().map(|state| state.n_calls)))
     });
     Effect::watch(move || recall.get(), move |_, _, _| solo.set(None), false);
     Effect::new(move |was_solo: Option<bool>| {
         let is_solo = solo.with(Option::is_some);
         if was_solo == Some(true) && !is_solo {
-            seat.send(&Said::StepOut(None));
+            connection.send(&Said::StepOut(None));
         }
         is_solo
     });
     // The screen is mounted again whenever this changes.
-    let screen_key = Memo::new(move |_| match (seat.is_presenter(), solo.with(Option::is_some)) {
-        (true, _) => (Role::Presenter, seat.workshop.read().visit),
-        (false, false) => (Role::Attendee, seat.workshop.read().visit),
+    let screen_key = Memo::new(move |_| match (connection.is_presenter(), solo.with(Option::is_some)) {
+        (true, _) => (Role::Presenter, connection.workshop.read().visit),
+        (false, false) => (Role::Attendee, connection.workshop.read().visit),
         (false, true) => (Role::Solo, 0),
     });
     let screen = move |(role, visit)| {
-        let workshop = seat.workshop.get_untracked();
+        let workshop = connection.workshop.get_untracked();
         let own = solo.get_untracked().filter(|_| role == Role::Solo);
         let current = own.map(|(stop, _)| stop).or(workshop.stop);
         let script_name =
             StoredValue::new(current.as_ref().and_then(|stop| stop.content.script_name()));
         let room = InRoom {
-            seat,
+            connection,
             role,
             hooks: &LESSON_HOOKS,
             solo,
@@ -119,6 +120,6 @@ fn Joined(seat: RoomConnection) -> impl IntoView {
     };
     view! {
         <For each=move || [screen_key.get()] key=|key| *key children=screen />
-        <Dialogs seat clients />
+        <Dialogs connection clients />
     }
 }

@@ -18,10 +18,10 @@ const OWN_LABS_MAX: u32 = 40;
 impl InRoom {
     /// Starts a lesson for this page's role. `on_next` handles Next on the presenter's remote.
     pub(crate) fn begin(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
-        let questions = lesson.steps.iter().flat_map(|step| &step.predictions).filter_map(|one| {
+        let questions = lesson.steps.iter().flat_map(|step| &step.predictions).filter_map(|prediction| {
             Some(Question {
-                id: one.id.as_str().try_into().ok()?,
-                n_answers: one.options.len() as u8,
+                id: prediction.id.as_str().try_into().ok()?,
+                n_answers: prediction.options.len() as u8,
             })
         });
         let on_next = Callback::new(move |()| {
@@ -49,7 +49,7 @@ impl InRoom {
 
     fn start_solo(self, session: Session) {
         let Some((_, shown)) = self.solo.get_untracked() else { return };
-        let code = self.seat.code.get_value();
+        let code = self.connection.code.get_value();
         self.report_place(session);
         spawn_local(async move {
             // Fetch the count, because attendees are not notified of every join.
@@ -66,16 +66,16 @@ impl InRoom {
 
     /// Reports the current step, so that the presenter can see who is stuck.
     fn report_place(self, session: Session) {
-        let Self { seat, script_name, .. } = self;
+        let Self { connection, script_name, .. } = self;
         let place = Memo::new(move |_| {
             let lesson = script_name.get_value()?;
             Some(OwnPlace { lesson, step: session.step.get() as u32 })
         });
         Effect::new(move |_| {
             // Resend after every reconnect.
-            seat.seated.track();
+            connection.seated.track();
             if let Some(place) = place.get() {
-                seat.send(&Said::StepOut(Some(place)));
+                connection.send(&Said::StepOut(Some(place)));
             }
         });
     }
@@ -83,9 +83,9 @@ impl InRoom {
     fn follow(self, session: Session) {
         session.be_led();
         let lesson_name = self.script_name.get_value();
-        let seat = self.seat;
+        let connection = self.connection;
         let shown = Memo::new(move |before: Option<&Option<Shown>>| {
-            let shown = seat.shown();
+            let shown = connection.shown();
             // Ignore other lessons: a lesson change mounts a new page.
             let is_here = |shown: &Shown| Some(&shown.lesson) == lesson_name.as_ref();
             shown.filter(is_here).or_else(|| before.cloned().flatten())
@@ -99,7 +99,7 @@ impl InRoom {
                 ))
             })
         });
-        let go_there = move || {
+        let sync_position = move || {
             shown.with_untracked(|shown| {
                 if let Some(Shown { step, until, variant, .. }) = shown {
                     let variant = variant_id(&session.script(), variant);
@@ -113,7 +113,7 @@ impl InRoom {
         Effect::new(move |_| {
             let Some((variant, view)) = lab.get() else { return };
             // If the lab was unreachable, retry after the next reconnect.
-            seat.seated.track();
+            connection.seated.track();
             if session.mode.get_untracked() == Mode::Live(view.clone()) {
                 return;
             }
@@ -123,13 +123,13 @@ impl InRoom {
                 let wanted = lab.try_get_untracked().flatten();
                 if wanted.is_some_and(|(_, wanted)| wanted == view) {
                     session.look_on(&variant, driver, view);
-                    go_there();
+                    sync_position();
                 }
             });
         });
         Effect::new(move |_| {
             shown.track();
-            go_there();
+            sync_position();
         });
     }
 }

@@ -12,27 +12,27 @@ use crate::session::Session;
 /// Replaces the Back and Next bar for attendees.
 #[component]
 pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
-    let seat = room.seat;
-    let status = move || match (room.verdict.get(), seat.presenter()) {
+    let connection = room.connection;
+    let status = move || match (room.verdict.get(), connection.presenter()) {
         (Some(verdict), _) => view! {
             <button class="link-button" type="button" on:click=|_| scroll::page_to("question")>
                 {format!("{verdict}: see results")}
             </button>
         }
         .into_any(),
-        _ if !seat.is_connected() => "Reconnecting…".into_any(),
-        (_, Some(presenter)) if !seat.is_presenter_away() => {
+        _ if !connection.is_connected() => "Reconnecting…".into_any(),
+        (_, Some(presenter)) if !connection.is_presenter_away() => {
             format!("{} is presenting", name_of(presenter)).into_any()
         }
         _ => "No presenter".into_any(),
     };
-    let part = Memo::new(move |_| {
+    let assigned_client = Memo::new(move |_| {
         let is_in_script = |client: &_| session.cast().clients.contains(client);
         // The ballot needs the whole screen.
-        seat.assigned_client().filter(is_in_script).filter(|_| !seat.is_voting_open())
+        connection.assigned_client().filter(is_in_script).filter(|_| !connection.is_voting_open())
     });
     view! {
-        {move || part.get().map(|client| view! { <ClientControls seat session client /> })}
+        {move || assigned_client.get().map(|client| view! { <ClientControls connection session client /> })}
         <footer class="transport follow-bar" aria-label="Room" data-testid="follow-bar">
             <p role="status">{status}</p>
             <div class="follow-acts">
@@ -40,11 +40,11 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
                     class="button"
                     type="button"
                     data-testid="step-out"
-                    on:click=move |_| room.solo.set(seat.workshop.get().stop.zip(seat.shown()))
+                    on:click=move |_| room.solo.set(connection.workshop.get().stop.zip(connection.shown()))
                 >
                     "Try it yourself"
                 </button>
-                <RaiseHandButton seat />
+                <RaiseHandButton connection />
             </div>
         </footer>
     }
@@ -52,16 +52,16 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
 
 /// Lets an attendee ask to present, to control a client, or for help.
 #[component]
-pub(crate) fn RaiseHandButton(seat: RoomConnection) -> impl IntoView {
+pub(crate) fn RaiseHandButton(connection: RoomConnection) -> impl IntoView {
     let has_raised = RwSignal::new(false);
     // The room lowers the hand when the presenter acts on it.
     Effect::new(move |_| {
-        has_raised.set(seat.number().is_some_and(|me| seat.hands().contains(&me)));
+        has_raised.set(connection.number().is_some_and(|me| connection.hands().contains(&me)));
     });
     let raise = move |_| {
         let up = !has_raised.get_untracked();
         has_raised.set(up);
-        seat.send(&Said::RaiseHand(up));
+        connection.send(&Said::RaiseHand(up));
     };
     view! {
         <button

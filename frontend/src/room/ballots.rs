@@ -27,6 +27,7 @@ impl RoomConnection {
         self.request_if_connected(&Request::MyVotes);
     }
 
+    /// Applies the room's acknowledgment or rejection of a vote.
     pub(super) fn settle(self, ballot: Ballot, is_counted: bool) {
         if self.ballots.with_untracked(|ballots| ballots.pending) == Some(ballot) {
             self.set_pending(None);
@@ -43,7 +44,7 @@ impl RoomConnection {
         if !rounds.is_empty() {
             Scope::Browser.save(&format!("rounds.{}", self.code.get_value()), &rounds);
         }
-        let counted = rounds.iter().filter_map(|one| Some((one.id, *one.votes.values().next()?)));
+        let counted = rounds.iter().filter_map(|round| Some((round.id, *round.votes.values().next()?)));
         let counted = counted.collect();
         self.ballots.update(|ballots| (ballots.counted, ballots.rounds) = (counted, rounds));
     }

@@ -29,8 +29,8 @@ pub(crate) fn scenario(text: &str) -> Option<Stop> {
     Some(Stop::new(title, Content::Scenario(text.trim_end().to_owned())))
 }
 
-/// Converts a plan from `plans.toml`. A title opens the article or starter scenario that has it, and
-/// is otherwise shown as a slide.
+/// Converts a plan from `plans.toml`. A stop's title selects the article or starter scenario with
+/// that title. Any other title becomes a slide.
 pub(crate) fn built_in(course: &[Entry], plan: &lessons::plan::Plan) -> Plan {
     let articles = ARTICLES.iter().filter_map(|(slug, _)| article(slug));
     let titled: Vec<_> = articles.chain(SCENES.into_iter().filter_map(scenario)).collect();
@@ -38,7 +38,7 @@ pub(crate) fn built_in(course: &[Entry], plan: &lessons::plan::Plan) -> Plan {
         let title = stop.title.as_deref().unwrap_or_default();
         let found = match &stop.lesson {
             Some(slug) => lesson(course, slug),
-            None => titled.iter().find(|one| one.title == title).cloned(),
+            None => titled.iter().find(|candidate| candidate.title == title).cloned(),
         };
         Stop {
             minutes: stop.minutes,

@@ -12,16 +12,16 @@ use crate::session::Session;
 /// The client's buttons. Hiding the page, for example by locking the phone, pauses the client.
 #[component]
 pub(super) fn ClientControls(
-    seat: RoomConnection,
+    connection: RoomConnection,
     session: Session,
     client: Label,
 ) -> impl IntoView {
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
-    let act = Callback::new(move |line: String| seat.send(&Said::Act(line)));
+    let act = Callback::new(move |line: String| connection.send(&Said::Act(line)));
     let name = client.clone();
     let handle = window_event_listener_untyped("visibilitychange", move |_| {
         let verb = if document().hidden() { "pause" } else { "resume" };
-        seat.send(&Said::Act(format!("{verb} {name}")));
+        connection.send(&Said::Act(format!("{verb} {name}")));
     });
     on_cleanup(move || handle.remove());
     let node = NodeId::Client(client.clone());

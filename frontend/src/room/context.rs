@@ -23,7 +23,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// The value of the `data-role` attribute.
-    pub(crate) fn word(self) -> &'static str {
+    pub(crate) fn word/*=>as_str*/(self) -> &'static str {
         match self {
             Self::Presenter => "drives",
             Self::Attendee => "follows",
@@ -35,12 +35,12 @@ impl Role {
 /// Provided to lesson pages that are shown in a room.
 #[derive(Clone, Copy)]
 pub(crate) struct InRoom {
-    pub(crate) seat: RoomConnection,
+    pub(crate) connection: RoomConnection,
     pub(crate) role: Role,
     pub(crate) hooks: &'static LessonHooks,
     /// Where the presenter was when this attendee went solo.
     pub(crate) solo: RwSignal<Option<(Stop, Shown)>>,
-    /// The room's visit when this page was mounted. The room ignores reports from an earlier one.
+    /// The room's stop visit counter at mount time. The room ignores reports from earlier visits.
     pub(crate) visit: u32,
     /// The room's name for the lesson or scenario on this page.
     pub(crate) script_name: StoredValue<Option<Name>>,

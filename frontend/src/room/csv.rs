@@ -28,10 +28,10 @@ pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
         let found = Question::of_round(round, lessons);
         let question = found.as_ref();
         let text =
-            cell(&question.map_or(poll.question.id.to_string(), |one| plain_text(&one.html)));
+            cell(&question.map_or(poll.question.id.to_string(), |question| plain_text(&question.html)));
         for (index, votes) in poll.split.iter().flatten().enumerate() {
             let answer = question.and_then(|question| question.answer(index));
-            let answer = cell(&answer.map_or((index + 1).to_string(), |one| plain_text(&one.html)));
+            let answer = cell(&answer.map_or((index + 1).to_string(), |answer| plain_text(&answer.html)));
             let correct = question.and_then(|question| question.correct);
             let correct = correct.map_or("", |correct| if correct == index { "yes" } else { "no" });
             csv +=
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_presenters_text_stays_text() {
+    fn custom_text_is_quoted_and_formulas_are_escaped() {
         let round: Round = serde_json::from_value(json!({
             "id": 1, "is_revealed": true, "votes": {},
             "topic": { "custom": {

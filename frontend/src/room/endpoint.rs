@@ -14,7 +14,7 @@ use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus, Reconn
 use crate::client::transport::Closed;
 use crate::client::{api, room_polling};
 
-/// The part of a snapshot that [`Told::Room`] leaves out.
+/// The part of the room's state message that [`protocol::room::RoomState`] leaves out.
 #[derive(Deserialize)]
 pub(crate) struct WorkshopField {
     pub(crate) workshop: Workshop,
@@ -28,10 +28,10 @@ struct SnapshotMessage {
 impl RoomConnection {
     /// Joins the room, and reconnects automatically.
     pub(crate) fn join(code: &str, identity: Identity, key: Option<String>) -> Self {
-        let seat = Self::new(code, identity, key);
-        seat.open_socket();
-        seat.fetch_on_change();
-        seat
+        let connection = Self::new(code, identity, key);
+        connection.open_socket();
+        connection.fetch_on_change();
+        connection
     }
 
     /// Reconnects, replacing the other tab's connection.
@@ -43,28 +43,28 @@ impl RoomConnection {
     }
 
     fn open_socket(self) {
-        let socket = ReconnectingSocket::open(RoomEndpoint { seat: self });
+        let socket = ReconnectingSocket::open(RoomEndpoint { connection: self });
         self.sender.set_value(Some(Box::new(move |text: &str| socket.send(text))));
     }
 }
 
 struct RoomEndpoint {
-    seat: RoomConnection,
+    connection: RoomConnection,
 }
 
 impl RoomEndpoint {
     fn secret_slot(&self) -> String {
-        self.seat.identity.slot(&self.seat.code.get_value())
+        self.connection.identity.slot(&self.connection.code.get_value())
     }
 
-    fn on_told(&self, told: Told, text: &str) {
-        let RoomConnection { state, workshop, seated, refusal, press, act, .. } = self.seat;
-        match told {
+    fn on_server_message(&self, message: Told, text: &str) {
+        let RoomConnection { state, workshop, seated, refusal, press, act, .. } = self.connection;
+        match message {
             Told::Seated(session) => {
                 Scope::Browser.set(&self.secret_slot(), &session.secret);
-                set_last_room(&self.seat.code.get_value());
+                set_last_room(&self.connection.code.get_value());
                 seated.set(Some(session));
-                self.seat.sync_ballots();
+                self.connection.sync_ballots();
             }
             Told::Room(now) => {
                 if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {
@@ -89,22 +89,22 @@ impl RoomEndpoint {
     }
 
     fn on_reply(&self, reply: Reply) {
-        let seat = self.seat;
+        let connection = self.connection;
         match reply {
-            Reply::Counted(ballot) => seat.settle(ballot, true),
-            Reply::NotCounted(ballot) => seat.settle(ballot, false),
-            Reply::MyVotes(rounds) => seat.restore_ballots(rounds),
-            Reply::Results(rounds) => seat.results.set(Some(rounds)),
+            Reply::Counted(ballot) => connection.settle(ballot, true),
+            Reply::NotCounted(ballot) => connection.settle(ballot, false),
+            Reply::MyVotes(rounds) => connection.restore_ballots(rounds),
+            Reply::Results(rounds) => connection.results.set(Some(rounds)),
             Reply::Plan { version, plan } => {
                 // Only hosts receive the plan, so the room has accepted the key.
-                if let Some(key) = seat.key.get_value() {
-                    let (code, title) = (seat.code.get_value(), plan.title.clone());
+                if let Some(key) = connection.key.get_value() {
+                    let (code, title) = (connection.code.get_value(), plan.title.clone());
                     storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
                     storage::set_tab_key(&code, &key);
                 }
-                if seat.plan_version.get_value() != version {
-                    seat.plan_version.set_value(version);
-                    seat.plan.set(plan);
+                if connection.plan_version.get_value() != version {
+                    connection.plan_version.set_value(version);
+                    connection.plan.set(plan);
                 }
             }
         }
@@ -113,23 +113,23 @@ impl RoomEndpoint {
 
 impl Endpoint for RoomEndpoint {
     fn path(&self) -> String {
-        self.seat.code.with_value(|code| format!("/api/rooms/{code}/socket"))
+        self.connection.code.with_value(|code| format!("/api/rooms/{code}/socket"))
     }
 
     fn poll(&self, channel: Channel) -> LocalBoxFuture<'static, Closed> {
-        room_polling::run(self.seat.code.get_value(), channel).boxed_local()
+        room_polling::run(self.connection.code.get_value(), channel).boxed_local()
     }
 
     fn greeting(&self) -> Option<String> {
-        let current = self.seat.seated.get_untracked().map(|session| session.secret);
+        let current = self.connection.seated.get_untracked().map(|session| session.secret);
         let secret = current.or_else(|| Scope::Browser.get(&self.secret_slot()));
-        serde_json::to_string(&Sit { secret, is_mine: true, key: self.seat.key.get_value() }).ok()
+        serde_json::to_string(&Sit { secret, is_mine: true, key: self.connection.key.get_value() }).ok()
     }
 
     fn on_message(&self, text: &str) -> bool {
         // Forward compatibility: message types from newer releases are ignored.
-        if let Ok(told) = protocol::json::from_str(text) {
-            self.on_told(told, text);
+        if let Ok(message) = protocol::json::from_str(text) {
+            self.on_server_message(message, text);
         } else if let Ok(reply) = protocol::json::from_str(text) {
             self.on_reply(reply);
         }
@@ -137,25 +137,25 @@ impl Endpoint for RoomEndpoint {
     }
 
     fn on_state_change(&self, link: ConnectionState) {
-        self.seat.link.try_set(link);
+        self.connection.link.try_set(link);
         if link == ConnectionState::Gone {
-            self.seat.closed.try_set(Some(CloseReason::Ended));
+            self.connection.closed.try_set(Some(CloseReason::Ended));
         }
     }
 
     fn is_final_close(&self, code: u16) -> bool {
-        let over = match code {
+        let reason = match code {
             4404 => CloseReason::Ended,
             4409 => CloseReason::Replaced,
             4429 => CloseReason::Full,
             _ => return false,
         };
-        self.seat.closed.try_set(Some(over));
+        self.connection.closed.try_set(Some(reason));
         true
     }
 
     fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus> {
-        let code = self.seat.code.get_value();
+        let code = self.connection.code.get_value();
         async move {
             api::room(&code)
                 .await

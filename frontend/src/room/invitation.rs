@@ -12,8 +12,8 @@ const QUIET: i32 = 4;
 
 /// Shows attendees how to join.
 #[component]
-pub(crate) fn Invitation(seat: RoomConnection) -> impl IntoView {
-    let code = seat.code.get_value();
+pub(crate) fn Invitation(connection: RoomConnection) -> impl IntoView {
+    let code = connection.code.get_value();
     let path = format!("/room/{code}");
     let address = public_url(path);
     view! {
@@ -50,8 +50,8 @@ pub(crate) fn public_url(path: String) -> Signal<Option<String>> {
     let health = arrival(api::health());
     Signal::derive(move || {
         let health = health.get()?;
-        let of_network = health.ok().and_then(|health| health.addresses.into_iter().next());
-        Some(format!("{}{path}", of_network.as_deref().unwrap_or(&origin)))
+        let lan_origin = health.ok().and_then(|health| health.addresses.into_iter().next());
+        Some(format!("{}{path}", lan_origin.as_deref().unwrap_or(&origin)))
     })
 }
 

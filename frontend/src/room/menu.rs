@@ -9,21 +9,21 @@ use super::widgets::count;
 
 /// Opens the Room menu. It shows counts only to moderators, who are told about every join.
 #[component]
-pub(crate) fn RoomMenu(seat: RoomConnection) -> impl IntoView {
-    let attendees = move || seat.can_moderate().then(|| format!(" · {}", seat.head_count()));
+pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
+    let attendees = move || connection.can_moderate().then(|| format!(" · {}", connection.head_count()));
     let hands = move || {
-        let n = seat.hands().len();
-        (n > 0 && seat.can_moderate()).then(|| view! { <mark>{count(n, "raised hand")}</mark> })
+        let n = connection.hands().len();
+        (n > 0 && connection.can_moderate()).then(|| view! { <mark>{count(n, "raised hand")}</mark> })
     };
     view! {
         <button
             class="pill room-pill"
             type="button"
             data-testid="room"
-            on:click=move |_| seat.panel.set(Some(Panel::Menu))
+            on:click=move |_| connection.panel.set(Some(Panel::Menu))
         >
             <span>"Room "</span>
-            <b class="mono">{seat.code.get_value().to_uppercase()}</b>
+            <b class="mono">{connection.code.get_value().to_uppercase()}</b>
             <span>{attendees}</span>
             {hands}
         </button>
@@ -32,7 +32,7 @@ pub(crate) fn RoomMenu(seat: RoomConnection) -> impl IntoView {
 
 /// Ends a lesson for the presenter, in place of the link to the next lesson.
 pub(crate) fn next_stop(room: InRoom, id: &'static str) -> AnyView {
-    let go = move |_| room.seat.go(Target::Next);
+    let go = move |_| room.connection.go(Target::Next);
     (room.role == Role::Presenter)
         .then(|| view! { <button id=id class="button primary large" type="button" on:click=go>"Next stop"</button> })
         .into_any()

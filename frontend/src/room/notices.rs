@@ -1,4 +1,4 @@
-//! Tells a page what is keeping the room from working, and that a vote is open elsewhere.
+//! Notices for connection problems, an absent presenter, and a vote that a solo attendee may miss.
 
 use leptos::prelude::*;
 
@@ -11,32 +11,32 @@ use crate::client::reconnect::ConnectionState;
 use crate::components::polling_notice::PollingNotice;
 
 #[component]
-pub(crate) fn RoomNotices(seat: RoomConnection) -> impl IntoView {
+pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     let solo = use_context::<InRoom>().filter(|room| room.role == Role::Solo);
-    let is_away = Memo::new(move |_| seat.is_presenter_away() && !seat.workshop.read().has_ended);
-    let is_voting = Memo::new(move |_| seat.is_voting_open());
+    let is_away = Memo::new(move |_| connection.is_presenter_away() && !connection.workshop.read().has_ended);
+    let is_voting = Memo::new(move |_| connection.is_voting_open());
     // After a handover to an attendee, the host stays the same, and the projector needs no notice.
     let is_displaced = Memo::new(move |_| {
-        seat.identity == Identity::Presenter
-            && seat.is_host()
-            && !seat.is_presenter()
-            && seat.backstage().host == seat.presenter()
+        connection.identity == Identity::Presenter
+            && connection.is_host()
+            && !connection.is_presenter()
+            && connection.backstage().host == connection.presenter()
     });
     move || {
-        let (text, action) = if !seat.is_connected() {
+        let (text, action) = if !connection.is_connected() {
             ("Not connected to the room. Reconnecting…".to_owned(), None)
-        } else if let Some(problem) = seat.refusal.get() {
-            (problem, Some(button("Dismiss", move || seat.refusal.set(None))))
+        } else if let Some(problem) = connection.refusal.get() {
+            (problem, Some(button("Dismiss", move || connection.refusal.set(None))))
         } else if is_away.get() {
-            let advice = match seat.identity {
+            let advice = match connection.identity {
                 Identity::Remote => "Open the presenter link on the projector to continue.",
                 _ => "Votes are saved.",
             };
-            (format!("The presenter is disconnected. {advice}"), Some(take_back(seat)))
+            (format!("The presenter is disconnected. {advice}"), Some(take_back(connection)))
         } else if is_displaced.get() {
             (
                 "Another device is presenting with the presenter link.".to_owned(),
-                Some(take_back(seat)),
+                Some(take_back(connection)),
             )
         } else {
             let room = solo.filter(|_| is_voting.get())?;

@@ -9,7 +9,7 @@ use protocol::room::plan::{Choices, Content, MINUTES_MAX, Plan, STOPS_MAX, Stop}
 
 use super::catalog;
 
-/// Leaves room for the largest plan in UTF-16, with comments.
+/// Fits the largest plan in UTF-16, with comments.
 const FILE_BYTES_MAX: usize = 256_000;
 
 pub(crate) fn write(plan: &Plan) -> String {

@@ -52,7 +52,7 @@ pub(super) async fn resume(session: Session, Bookmark { shown, lab, is_running }
     }
     start_at(session, &shown);
     // Don't ask a question whose answer the room has seen.
-    if let (None, Some(asked)) = (&shown.question, untrack(|| session.asked(step))) {
-        session.answers.set([(asked.id, NO_GUESS)].into());
+    if let (None, Some(prediction)) = (&shown.question, untrack(|| session.asked(step))) {
+        session.answers.set([(prediction.id, NO_GUESS)].into());
     }
 }

@@ -19,7 +19,7 @@ use crate::session::{Heading, Mode, Session};
 impl InRoom {
     /// Starts at the room's bookmark, so a reload and a handover work the same way.
     pub(super) fn present(self, session: Session, questions: Vec<Question>, on_next: Callback<()>) {
-        let bookmark = untrack(|| self.seat.backstage()).bookmark;
+        let bookmark = untrack(|| self.connection.backstage()).bookmark;
         self.report(session, questions, bookmark.as_ref());
         match bookmark {
             Some(bookmark) => spawn_local(resume(session, bookmark)),
@@ -30,7 +30,7 @@ impl InRoom {
                 _ = self.intercept_back(session)
             })));
         }
-        self.seat.on_remote_press(move |press| match press {
+        self.connection.on_remote_press(move |press| match press {
             Press::Back if self.intercept_back(session) => {}
             Press::Back => session.back(),
             Press::Next => on_next.run(()),
@@ -48,7 +48,7 @@ impl InRoom {
         Effect::new(move |_| {
             // If the request fails, retry at the next step or reconnect.
             session.step.track();
-            self.seat.seated.track();
+            self.connection.seated.track();
             let Mode::Live(lab) = session.mode.get() else { return };
             if ids.get().is_some_and(|(known, _)| known.as_str() == lab) {
                 return;
@@ -75,8 +75,8 @@ impl InRoom {
             }
             .unzip();
             let step = session.step.get();
-            let asked = session.waits_for_answer(step).then(|| session.question(step)).flatten();
-            let question = questions.iter().find(|one| Some(one.id.as_str()) == asked.as_deref());
+            let pending_id = session.waits_for_answer(step).then(|| session.question(step)).flatten();
+            let question = questions.iter().find(|question| Some(question.id.as_str()) == pending_id.as_deref());
             let shown = Shown {
                 lesson: self.script_name.get_value()?,
                 variant: variant_name(&session.script(), &session.variant.get())?,
@@ -92,36 +92,36 @@ impl InRoom {
         });
         Effect::new(move |_| {
             // Resend after every reconnect.
-            self.seat.seated.track();
+            self.connection.seated.track();
             if let Some(bookmark) = bookmark.get() {
-                self.seat.request_if_connected(&Request::Report { visit: self.visit, bookmark });
+                self.connection.request_if_connected(&Request::Report { visit: self.visit, bookmark });
             }
         });
     }
 
     /// Whether Back and Next lead out of this script, to a planned or interrupted stop.
     pub(crate) fn has_other_stops(self) -> bool {
-        self.seat.workshop.with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
+        self.connection.workshop.with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
     }
 
     /// Handles Back before the first step, which opens the previous stop. Returns false elsewhere.
     pub(crate) fn intercept_back(self, session: Session) -> bool {
         let is_at_start = session.step.get_untracked() == 0;
         if is_at_start {
-            self.seat.go(Target::Back);
+            self.connection.go(Target::Back);
         }
         is_at_start
     }
 
     /// Runs an attendee's commands, but only for the client that they control.
     fn handle_client_commands(self, session: Session) {
-        let act = self.seat.act;
+        let act = self.connection.act;
         Effect::new(move |before: Option<u32>| {
             let Some((n, client, line)) = act.get() else { return 0 };
             if before.is_some_and(|before| n > before)
                 && let Ok(command) = parse_command(&session.cast(), &line)
                 && acting_client(&command) == Some(&client)
-                && changes_something(session, &command)
+                && has_effect(session, &command)
             {
                 session.perform(command);
             }
@@ -131,23 +131,23 @@ impl InRoom {
 
     /// Whether voting is open.
     pub(crate) fn is_voting_open(self) -> bool {
-        self.seat.is_voting_open()
+        self.connection.is_voting_open()
     }
 
     /// Handles Next at a question, which the presenter does not answer: the first press closes
     /// voting and the second runs the step. Returns false if no question is open.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
-        let asks =
+        let is_at_question =
             matches!(untrack(|| session.next_press()), NextPress::Ask | NextPress::Answer(_));
-        if asks {
+        if is_at_question {
             if untrack(|| self.is_voting_open()) {
-                self.seat.request_for_round(Request::CloseRound);
-            } else if untrack(|| can_revote(self.seat) || !self.seat.is_connected()) {
+                self.connection.request_for_round(Request::CloseRound);
+            } else if untrack(|| can_revote(self.connection) || !self.connection.is_connected()) {
                 // Otherwise the room is about to open voting, which a double press must not skip.
                 session.answer(NO_GUESS);
             }
         }
-        asks
+        is_at_question
     }
 }
 
@@ -164,7 +164,7 @@ fn acting_client(command: &Command) -> Option<&Label> {
 }
 
 /// Filters out duplicate pauses and resumes, which a phone's lock screen can send.
-fn changes_something(session: Session, command: &Command) -> bool {
+fn has_effect(session: Session, command: &Command) -> bool {
     let is_paused = |client: &Label| {
         let node = NodeId::Client(client.clone());
         session.playback.with_untracked(|log| {

@@ -18,7 +18,7 @@ use super::storage::Identity;
 use super::widgets::count;
 use crate::client::reconnect::ConnectionState;
 
-/// Why the connection was closed for good.
+/// Why the connection was closed permanently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CloseReason {
     /// The room does not exist, or has expired.
@@ -71,17 +71,17 @@ pub(crate) struct RoomConnection {
     pub(crate) panel: RwSignal<Option<Panel>>,
     pub(crate) identity: Identity,
     /// This attendee's session. Set again on every reconnect.
-    pub(crate) seated: RwSignal<Option<Seated>>,
+    pub(crate) seated/*=>session*/: RwSignal<Option<Seated>>,
     /// The connection status.
     pub(crate) link: RwSignal<ConnectionState>,
     /// Set when reconnecting would not help.
     pub(crate) closed: RwSignal<Option<CloseReason>>,
     /// Why the last message was rejected or could not be sent.
-    pub(crate) refusal: RwSignal<Option<String>>,
+    pub(crate) refusal/*=>error*/: RwSignal<Option<String>>,
     /// The latest button press on the presenter's remote, with a sequence number.
     pub(crate) press: RwSignal<Option<(u32, Press)>>,
     /// The latest command from an attendee who controls a client, with a sequence number.
-    pub(crate) act: RwSignal<Option<(u32, Label, String)>>,
+    pub(crate) act/*=>client_command*/: RwSignal<Option<(u32, Label, String)>>,
     /// The room's code.
     pub(crate) code: StoredValue<String>,
     /// The host's key, if this page has it.
@@ -113,7 +113,7 @@ impl RoomConnection {
         }
     }
 
-    /// Fetches what snapshots leave out: the plan, and revealed answers for the notes.
+    /// Fetches what state messages leave out: the plan, and revealed answers for the notes.
     pub(super) fn fetch_on_change(self) {
         let version =
             Memo::new(move |_| Some(self.workshop.read().backstage.as_ref()?.plan_version));
@@ -131,7 +131,7 @@ impl RoomConnection {
         });
     }
 
-    /// Sends a [`Said`] or a [`Request`] for a user's action, and tells the user if that fails.
+    /// Sends a message for a user's action, and shows an error if that fails.
     pub(crate) fn send(self, message: &impl Serialize) {
         let problem = "Your last action did not reach the room. Try again.";
         self.refusal.set((!self.transmit(message)).then(|| problem.to_owned()));
@@ -203,11 +203,11 @@ impl RoomConnection {
     }
 
     /// The presenter's position in the current lesson or scenario.
-    pub(crate) fn shown(self) -> Option<Shown> {
+    pub(crate) fn shown/*=>presenter_position*/(self) -> Option<Shown> {
         self.state.with(|state| state.as_ref()?.shown.clone())
     }
 
-    /// Empty for regular attendees.
+    /// The state that only moderators receive. Empty for regular attendees.
     pub(crate) fn backstage(self) -> Backstage {
         self.workshop.read().backstage.clone().unwrap_or_default()
     }

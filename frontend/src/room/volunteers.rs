@@ -10,54 +10,54 @@ use super::widgets::button;
 
 #[component]
 pub(crate) fn Volunteers(
-    seat: RoomConnection,
+    connection: RoomConnection,
     /// The clients that an attendee can control.
     #[prop(into)]
     clients: Signal<Vec<Label>>,
 ) -> impl IntoView {
-    let hands = Memo::new(move |_| seat.hands());
-    let parts = Memo::new(move |_| seat.state.with(|state| Some(state.as_ref()?.parts.clone())));
+    let hands = Memo::new(move |_| connection.hands());
+    let parts = Memo::new(move |_| connection.state.with(|state| Some(state.as_ref()?.parts.clone())));
     let offers = move |hand: Seat| {
         let name = name_of(hand);
         let assign = |client: Label| {
             let label = format!("Let {name} control client {client}");
-            command(seat, &label, Said::GivePart { client, seat: Some(hand) })
+            command(connection, &label, Said::GivePart { client, seat: Some(hand) })
         };
-        let hand_over = command(seat, &format!("Hand over to {name}"), Said::Drive(hand));
+        let hand_over = command(connection, &format!("Hand over to {name}"), Said::Drive(hand));
         let assignments = clients.get().into_iter().map(assign).collect_view();
         view! { <div class="room-actions">{hand_over} {assignments}</div> }
     };
     let revoke = move |(client, holder): (Label, Seat)| {
         let label = format!("Take client {client} back from {}", name_of(holder));
-        command(seat, &label, Said::GivePart { client, seat: None })
+        command(connection, &label, Said::GivePart { client, seat: None })
     };
     view! {
         <h2 class="eyebrow room-heading">{move || format!("Raised hands: {}", hands.read().len())}</h2>
         {move || hands.get().into_iter().map(offers).collect_view()}
         <div class="room-actions">
             {move || parts.get().into_iter().flatten().map(revoke).collect_view()}
-            {take_back(seat)}
-            {command(seat, "Bring everyone back", Said::CallAll)}
+            {take_back(connection)}
+            {command(connection, "Bring everyone back", Said::CallAll)}
         </div>
     }
 }
 
 /// A button that returns the presenter role to the host's screen, while another screen has it.
-pub(super) fn take_back(seat: RoomConnection) -> AnyView {
+pub(super) fn take_back(connection: RoomConnection) -> AnyView {
     let host = Memo::new(move |_| {
-        let host = match seat.identity {
-            Identity::Remote => seat.backstage().host,
-            _ => seat.number(),
+        let host = match connection.identity {
+            Identity::Remote => connection.backstage().host,
+            _ => connection.number(),
         };
-        host.filter(|_| seat.is_host() && host != seat.presenter())
+        host.filter(|_| connection.is_host() && host != connection.presenter())
     });
-    (move || Some(command(seat, "Take back the presenter role", Said::Drive(host.get()?))))
+    (move || Some(command(connection, "Take back the presenter role", Said::Drive(host.get()?))))
         .into_any()
 }
 
-fn command(seat: RoomConnection, label: &str, message: Said) -> AnyView {
+fn command(connection: RoomConnection, label: &str, message: Said) -> AnyView {
     button(label, move || {
-        seat.send(&message);
-        seat.panel.set(None);
+        connection.send(&message);
+        connection.panel.set(None);
     })
 }

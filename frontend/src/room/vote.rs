@@ -11,7 +11,7 @@ use super::widgets::button;
 use crate::browser::scroll;
 use crate::components::prediction::Grading;
 
-/// What a card says about the correct answer.
+/// Whether a card shows the correct answer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Solution {
     Hidden,
@@ -27,27 +27,27 @@ pub(crate) fn lesson_vote(
     grading: Memo<Option<Grading>>,
     narrow: RwSignal<bool>,
 ) -> AnyView {
-    let (seat, question) = (room.seat, Question::from_prediction(prediction));
+    let (connection, question) = (room.connection, Question::from_prediction(prediction));
     let graded = question.correct.map_or(Solution::Hidden, Solution::Revealed);
-    let is_revealed = Memo::new(move |_| seat.workshop.read().is_revealed);
+    let is_revealed = Memo::new(move |_| connection.workshop.read().is_revealed);
     // Attendees can't watch a simulated lab, so they have no run to grade by.
     let has_no_lab =
-        move || !seat.is_presenter() && seat.shown().is_some_and(|at| at.view.is_none());
+        move || !connection.is_presenter() && connection.shown().is_some_and(|at| at.view.is_none());
     let solution = Memo::new(move |_| match grading.get() {
-        _ if seat.is_voting_open() => Solution::Hidden,
+        _ if connection.is_voting_open() => Solution::Hidden,
         Some(Grading::Graded) => graded,
         Some(Grading::Ungraded) => Solution::Ungraded,
         None if is_revealed.get() && has_no_lab() => graded,
         None => Solution::Hidden,
     });
-    // A phone has room for the question or the diagram. The bottom bar repeats the verdict.
+    // A phone fits either the question or the diagram. The bottom bar repeats the verdict.
     Effect::new(move |_| {
         let target = if is_revealed.get() && !untrack(has_no_lab) { "stage" } else { "question" };
         if narrow.get_untracked() {
             scroll::page_to(target);
         }
     });
-    let card = Card::new(seat, Some(prediction.id.clone()), solution);
+    let card = Card::new(connection, Some(prediction.id.clone()), solution);
     Effect::new(move |_| {
         room.verdict.set(matches!(solution.get(), Solution::Revealed(_)).then(|| card.heading()));
     });
@@ -60,16 +60,16 @@ pub(crate) fn lesson_vote(
 
 /// A question that the presenter wrote.
 pub(crate) fn custom_vote(
-    seat: RoomConnection,
+    connection: RoomConnection,
     question: Question,
     solution: Memo<Solution>,
 ) -> AnyView {
-    Card::new(seat, None, solution).view(question)
+    Card::new(connection, None, solution).view(question)
 }
 
 #[derive(Clone, Copy)]
 struct Card {
-    seat: RoomConnection,
+    connection: RoomConnection,
     poll: Memo<Option<Poll>>,
     is_open: Memo<bool>,
     solution: Memo<Solution>,
@@ -81,27 +81,27 @@ struct Card {
 
 impl Card {
     /// With an `id`, the card ignores a poll on another question.
-    fn new(seat: RoomConnection, id: Option<String>, solution: Memo<Solution>) -> Self {
+    fn new(connection: RoomConnection, id: Option<String>, solution: Memo<Solution>) -> Self {
         let poll = Memo::new(move |_| {
-            seat.poll()
+            connection.poll()
                 .filter(|poll| id.as_deref().is_none_or(|id| poll.question.id.as_str() == id))
         });
         let is_open = Memo::new(move |_| poll.get().is_some_and(|poll| poll.is_open));
-        let round = Memo::new(move |_| seat.workshop.read().round);
+        let round = Memo::new(move |_| connection.workshop.read().round);
         let picked = RwSignal::new(None);
         Effect::watch(move || round.get(), move |_, _, _| picked.set(None), false);
         let pending = Memo::new(move |_| {
-            let ballot = seat.ballots.read().pending?;
+            let ballot = connection.ballots.read().pending?;
             (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
         });
         let counted = Memo::new(move |_| {
-            seat.ballots.read().counted.get(&round.get()?).copied().map(usize::from)
+            connection.ballots.read().counted.get(&round.get()?).copied().map(usize::from)
         });
-        Self { seat, poll, is_open, solution, picked, pending, counted }
+        Self { connection, poll, is_open, solution, picked, pending, counted }
     }
 
     fn can_vote(self) -> bool {
-        self.is_open.get() && !self.seat.is_presenter()
+        self.is_open.get() && !self.connection.is_presenter()
     }
 
     /// The selected answer, if it differs from the submitted one.
@@ -129,9 +129,9 @@ impl Card {
     fn status(self) -> String {
         let status = match (self.unsent(), self.pending.get(), self.counted.get()) {
             _ if !self.is_open.get() => self.heading(),
-            _ if self.seat.is_presenter() => return turnout(self.seat),
+            _ if self.connection.is_presenter() => return turnout(self.connection),
             (Some(_), ..) => "Your choice is not submitted yet.",
-            (_, Some(_), _) if self.seat.is_connected() => "Sending your vote…",
+            (_, Some(_), _) if self.connection.is_connected() => "Sending your vote…",
             (_, Some(_), _) => "Your vote will be sent when you reconnect.",
             (_, _, Some(_)) => "You have voted. You can still change your vote.",
             _ => "Voting is open.",
@@ -140,12 +140,12 @@ impl Card {
     }
 
     fn view(self, Question { html, answers, correct }: Question) -> AnyView {
-        let seat = self.seat;
+        let connection = self.connection;
         let submit = move |event: web_sys::SubmitEvent| {
             event.prevent_default();
-            if let Some((round, answer)) = untrack(|| seat.workshop.get().round.zip(self.unsent()))
+            if let Some((round, answer)) = untrack(|| connection.workshop.get().round.zip(self.unsent()))
             {
-                seat.cast(Ballot { round, answer: answer as u8 });
+                connection.cast(Ballot { round, answer: answer as u8 });
             }
         };
         let state = move || match self.solution.get() {
@@ -153,11 +153,11 @@ impl Card {
             Solution::Hidden => "running",
             _ => "answered",
         };
-        let can_revote = Memo::new(move |_| seat.is_presenter() && can_revote(seat));
+        let can_revote = Memo::new(move |_| connection.is_presenter() && can_revote(connection));
         let explanations: Vec<_> = answers.iter().map(|answer| self.explanation(answer)).collect();
         // Collapsed, because on a projector the tip would give the answer away.
         let tip = move || {
-            let tip = tip(seat, correct.or(seat.backstage().correct.map(usize::from))?)?;
+            let tip = tip(connection, correct.or(connection.backstage().correct.map(usize::from))?)?;
             Some(view! { <details><summary>"Presenter tip"</summary><p>{tip}</p></details> })
         };
         view! {
@@ -178,7 +178,7 @@ impl Card {
                     </button>
                 </Show>
                 <Show when=move || can_revote.get()>
-                    <div class="room-actions">{vote_again(seat)} {tip}</div>
+                    <div class="room-actions">{vote_again(connection)} {tip}</div>
                 </Show>
                 {explanations}
             </form>
@@ -239,8 +239,8 @@ impl Card {
 }
 
 /// Counts the votes, and names the last few attendees who have not voted.
-pub(crate) fn turnout(seat: RoomConnection) -> String {
-    let (n_voted, backstage) = (seat.poll().map_or(0, |poll| poll.n_voted), seat.backstage());
+pub(crate) fn turnout(connection: RoomConnection) -> String {
+    let (n_voted, backstage) = (connection.poll().map_or(0, |poll| poll.n_voted), connection.backstage());
     let count = format!("{n_voted} of {} have voted", n_voted + backstage.n_waiting);
     let names: Vec<_> = backstage.waiting.into_iter().map(name_of).collect();
     if names.is_empty() || names.len() < backstage.n_waiting as usize {
@@ -250,17 +250,17 @@ pub(crate) fn turnout(seat: RoomConnection) -> String {
 }
 
 /// Whether voting has closed and the answer is still hidden.
-pub(crate) fn can_revote(seat: RoomConnection) -> bool {
-    seat.poll().is_some_and(|poll| !poll.is_open) && !seat.workshop.read().is_revealed
+pub(crate) fn can_revote(connection: RoomConnection) -> bool {
+    connection.poll().is_some_and(|poll| !poll.is_open) && !connection.workshop.read().is_revealed
 }
 
-pub(crate) fn vote_again(seat: RoomConnection) -> AnyView {
-    button("Vote again", move || seat.request_for_round(Request::RepeatRound))
+pub(crate) fn vote_again(connection: RoomConnection) -> AnyView {
+    button("Vote again", move || connection.request_for_round(Request::RepeatRound))
 }
 
 /// Suggests what to do after a round, following the peer instruction method.
-pub(crate) fn tip(seat: RoomConnection, correct: usize) -> Option<&'static str> {
-    let split = seat.poll()?.split?;
+pub(crate) fn tip(connection: RoomConnection, correct: usize) -> Option<&'static str> {
+    let split = connection.poll()?.split?;
     Some(match advice(*split.get(correct)?, split.iter().sum())? {
         Advice::ExplainAgain => "Under a third are correct. Explain, then vote again.",
         Advice::TalkAndVoteAgain => {

@@ -75,7 +75,7 @@ impl Examples {
         for project in &self.projects {
             let file = project.file(module)?;
             let found =
-                file.safeguards.iter().find(|one| one.label == label).with_context(|| {
+                file.safeguards.iter().find(|safeguard| safeguard.label == label).with_context(|| {
                     format!("{} has no comment that starts with `// {label}: `", file.path)
                 })?;
             let text = format!("{}:{}–{}", file.name(), found.first_line, found.last_line);

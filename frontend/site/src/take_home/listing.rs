@@ -42,7 +42,7 @@ impl<'a> Listing<'a> {
         let Some(prefix) = self.anchor_prefix else { return self.lines_html.join("\n") };
         let mut html = String::new();
         for (line, number) in self.lines_html.iter().zip(1..) {
-            if let Some(safeguard) = self.safeguards.iter().find(|one| one.first_line == number) {
+            if let Some(safeguard) = self.safeguards.iter().find(|safeguard| safeguard.first_line == number) {
                 html += &format!("<span class=\"safeguard\" id=\"{}\">", safeguard.id);
             }
             // Line links are left out of the tab order, which would otherwise have a stop per line.
@@ -50,7 +50,7 @@ impl<'a> Listing<'a> {
                 "<span class=\"code-line\" id=\"{prefix}{number}\"><a class=\"code-number\" \
                  href=\"#{prefix}{number}\" tabindex=\"-1\" aria-hidden=\"true\"></a>{line}\n</span>"
             );
-            if self.safeguards.iter().any(|one| one.last_line == number) {
+            if self.safeguards.iter().any(|safeguard| safeguard.last_line == number) {
                 html += "</span>";
             }
         }

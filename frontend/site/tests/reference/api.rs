@@ -45,10 +45,10 @@ impl<'a> Page<'a> {
         self.blocks
             .push(format!("### {title}\n\n`{route}`\n\n{}", text(&operation["description"])));
 
-        let query = items(&operation["parameters"]).iter().filter(|one| one["in"] == "query");
-        let rows = query.map(|one| {
-            let name = format!("`{}`", text(&one["name"]));
-            [name, self.schemas.type_name(&one["schema"]), text(&one["description"]).to_owned()]
+        let query = items(&operation["parameters"]).iter().filter(|parameter| parameter["in"] == "query");
+        let rows = query.map(|parameter| {
+            let name = format!("`{}`", text(&parameter["name"]));
+            [name, self.schemas.type_name(&parameter["schema"]), text(&parameter["description"]).to_owned()]
         });
         self.table(title, ["Query parameter", "Type", "Description"], rows.collect());
 
@@ -74,7 +74,7 @@ impl<'a> Page<'a> {
         let (status, response) = responses.min_by_key(|(status, _)| *status).unwrap();
         let reply = &response["content"]["application/json"]["schema"];
         let rows =
-            items(&operation["x-outcomes"]).iter().map(|one| self.schemas.outcome(reply, one));
+            items(&operation["x-outcomes"]).iter().map(|outcome| self.schemas.outcome(reply, outcome));
         self.table(title, ["Outcome", "Fields", "Meaning"], rows.collect());
         self.table(
             title,

@@ -1,4 +1,4 @@
-//! Classifies failed API calls, and words them for the user.
+//! Classifies failed API calls, and formats their messages for the user.
 
 use core::fmt;
 
@@ -62,8 +62,8 @@ impl fmt::Display for ApiError {
             ),
             Self::Problem(problem) if problem.detail.is_empty() => f.write_str(&problem.title),
             Self::Problem(problem) => f.write_str(&problem.detail),
-            Self::Malformed(what) => {
-                write!(f, "Could not read the server's response ({what}). Reload the page.")
+            Self::Malformed(cause) => {
+                write!(f, "Could not read the server's response ({cause}). Reload the page.")
             }
         }
     }
@@ -79,8 +79,8 @@ impl ApiError {
     /// rolling deploy, a Durable Object may run older code than the page.
     pub(crate) fn is_gone(&self) -> bool {
         let Self::Problem(Problem { kind, status: 404 | 410, .. }) = self else { return false };
-        let own = kind.strip_prefix("urn:fencepost:problem:");
-        matches!(own, None | Some("unknown-lab" | "unknown-room"))
+        let problem_type = kind.strip_prefix("urn:fencepost:problem:");
+        matches!(problem_type, None | Some("unknown-lab" | "unknown-room"))
     }
 }
 
@@ -100,8 +100,8 @@ pub(super) fn response_error(response: &Response, body: &str) -> ApiError {
 /// Classifies an error response. The daily quota's reset time defaults to `next_day_ms`.
 fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
     problem.status = status;
-    let own = problem.kind.strip_prefix("urn:fencepost:problem:");
-    match (status, own, problem.until_ms) {
+    let problem_type = problem.kind.strip_prefix("urn:fencepost:problem:");
+    match (status, problem_type, problem.until_ms) {
         // The platform lost its connection to the Durable Object.
         (_, Some("interrupted"), _) => return ApiError::Unreachable,
         (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
@@ -132,8 +132,8 @@ mod tests {
     /// Only the daily quota affects every lab and triggers the fallback to the simulator.
     #[test]
     fn lab_limits_are_distinct_from_the_daily_quota() {
-        let classify_error = |status, word: &str, until_ms| {
-            let kind = format!("urn:fencepost:problem:{word}");
+        let classify_error = |status, name: &str, until_ms| {
+            let kind = format!("urn:fencepost:problem:{name}");
             classify_error(status, Problem { kind, until_ms, ..Problem::default() }, 9)
         };
         assert_eq!(classify_error(429, "busy", Some(7)), ApiError::RateLimited(7));
@@ -144,9 +144,9 @@ mod tests {
             !classify_error(404, "unknown-route", None).is_gone(),
             "the object is older than the page"
         );
-        for (status, word) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
-            let error = classify_error(status, word, None);
-            assert!(matches!(&error, ApiError::Problem(one) if one.status == status), "{error:?}");
+        for (status, name) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
+            let error = classify_error(status, name, None);
+            assert!(matches!(&error, ApiError::Problem(problem) if problem.status == status), "{error:?}");
         }
         // The platform uses its own problem types, or sends an HTML page.
         for kind in ["", "https://example.com/error-1027"] {

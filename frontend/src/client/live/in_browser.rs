@@ -61,18 +61,18 @@ pub(crate) trait Simulator {
 pub(crate) type MakeLab = fn(u64, Preset) -> Box<dyn Simulator>;
 
 /// A simulator and the timer that drives it.
-pub(crate) struct InPageLab {
+pub(crate) struct InPageLab/*=>SimulatedLab*/ {
     simulator: RefCell<Box<dyn Simulator>>,
     pub(super) clock: Clock,
     pub(super) log: EventLog,
     pub(super) traffic: Traffic,
     alarm: RefCell<Option<Timeout>>,
-    moved: Notify,
+    advanced: Notify,
     /// While fast-forwarding: the deadline and the remaining ticks.
     fast_forward: Cell<Option<(u64, u32)>>,
     /// The wake-up times of tasks that sleep during fast-forward.
     wakes_ms: RefCell<BTreeSet<u64>>,
-    own: Weak<Self>,
+    weak_self: Weak<Self>,
 }
 
 impl InPageLab {
@@ -81,37 +81,37 @@ impl InPageLab {
         let simulator = RefCell::new(make_lab(clock.now_ms(), preset));
         let log = EventLog::default();
         log.set_streaming(true);
-        let lab = Rc::new_cyclic(|own| Self {
+        let lab = Rc::new_cyclic(|weak_self| Self {
             simulator,
             clock,
             log,
             traffic: Traffic::default(),
             alarm: RefCell::default(),
-            moved: Notify::default(),
+            advanced: Notify::default(),
             fast_forward: Cell::new(None),
             wakes_ms: RefCell::default(),
-            own: own.clone(),
+            weak_self: weak_self.clone(),
         });
         lab.catch_up();
         lab
     }
 
     /// Advances to the current time, runs `work`, and publishes the resulting events.
-    pub(super) fn work<T>(&self, work: impl FnOnce(&mut dyn Simulator) -> T) -> T {
+    pub(super) fn work/*=>with_simulator*/<T>(&self, work: impl FnOnce(&mut dyn Simulator) -> T) -> T {
         self.simulator.borrow_mut().advance_to(self.clock.now_ms());
-        let done = work(&mut **self.simulator.borrow_mut());
-        self.settle();
-        done
+        let result = work(&mut **self.simulator.borrow_mut());
+        self.publish_and_schedule();
+        result
     }
 
     /// Advances to the current time.
     pub(super) fn catch_up(&self) {
         self.simulator.borrow_mut().advance_to(self.clock.now_ms());
-        self.settle();
+        self.publish_and_schedule();
     }
 
     /// Publishes new events and sets the timer for the next scheduled one.
-    fn settle(&self) {
+    fn publish_and_schedule(&self) {
         let (new_events, next_ms) = {
             let simulator = self.simulator.borrow();
             let known = usize::try_from(self.log.last_seq()).unwrap_or(usize::MAX);
@@ -122,16 +122,16 @@ impl InPageLab {
             let pause_ms = at_ms.saturating_sub(self.clock.now_ms()).max(TIMER_MIN_MS);
             // `setTimeout` accepts at most `i32::MAX`. A timer that fires early is set again.
             let pause_ms = i32::try_from(pause_ms).unwrap_or(i32::MAX).unsigned_abs();
-            let own = self.own.clone();
+            let weak_self = self.weak_self.clone();
             Timeout::new(pause_ms, move || {
-                if let Some(lab) = own.upgrade() {
+                if let Some(lab) = weak_self.upgrade() {
                     lab.catch_up();
                 }
             })
         });
         self.alarm.replace(alarm);
         self.log.take(new_events);
-        self.moved.notify_waiters();
+        self.advanced.notify_waiters();
     }
 
     pub(super) fn set_fast_forward(&self, enabled: bool) {
@@ -208,7 +208,7 @@ impl InPageLab {
                 return answer;
             }
             // Resolves immediately if the notifier is dropped.
-            let _ = self.moved.notified().await;
+            let _ = self.advanced.notified().await;
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The local replica of a lab's event log.
 //!
-//! Events from the WebSocket, HTTP and the simulator all enter through [`EventLog::take`].
+//! Events from the WebSocket, HTTP and the simulator all enter through [`EventLog::append`].
 //!
 //! Invariant: the log is append-only, sequence numbers are contiguous from 1, and delta-encoded
 //! records have been expanded.
@@ -36,7 +36,7 @@ impl EventLog {
     }
 
     /// Appends new events and ignores duplicates. Returns `false` on a gap.
-    pub(crate) fn take(&self, events: Vec<TraceEvent>) -> bool {
+    pub(crate) fn take/*=>append*/(&self, events: Vec<TraceEvent>) -> bool {
         let mut new_events = Vec::new();
         let mut is_contiguous = true;
         for mut event in events {
@@ -114,7 +114,7 @@ impl EventLog {
 
     /// Waits up to `within_ms` for a condition. Rechecks it when events arrive, and when streaming
     /// starts or stops.
-    pub(crate) async fn until(&self, condition: impl Fn(&Self) -> bool, within_ms: u64) {
+    pub(crate) async fn until/*=>wait_until*/(&self, condition: impl Fn(&Self) -> bool, within_ms: u64) {
         if condition(self) {
             return;
         }
@@ -137,10 +137,10 @@ mod tests {
     use crate::test_logs::paused_holder;
 
     #[test]
-    fn events_come_in_once_in_order_and_whole() {
+    fn log_ignores_duplicates_detects_gaps_and_expands_deltas() {
         let events = paused_holder("at_least").world.log().to_vec();
-        let mut told = std::collections::BTreeMap::<_, Told>::new();
-        let write = |event: &TraceEvent| told.entry(event.node.clone()).or_default().write(event);
+        let mut encoders = std::collections::BTreeMap::<_, Told>::new();
+        let write = |event: &TraceEvent| encoders.entry(event.node.clone()).or_default().write(event);
         let changes: Vec<_> = events.iter().map(write).collect();
         assert!(changes.iter().any(|event| event.changes.is_some()));
 
@@ -151,8 +151,8 @@ mod tests {
         log.subscribe(move |new_events| {
             new_events.into_iter().for_each(|event| seen.borrow_mut().push(event));
         });
-        assert!(!log.take(changes[5..].to_vec()), "the fifth is missing");
-        assert!(log.take(changes[2..9].to_vec()), "some of them a second time");
+        assert!(!log.take(changes[5..].to_vec()), "event 5 is missing");
+        assert!(log.take(changes[2..9].to_vec()), "duplicates are ignored");
         log.set_server_seq(Some(events.len() as u64));
         log.set_server_seq(None);
         assert!(log.is_behind());

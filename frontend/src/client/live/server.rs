@@ -56,7 +56,7 @@ impl ServerLab {
         }
     }
 
-    fn failed(&self, error: ApiError) -> DriverError {
+    fn driver_error(&self, error: ApiError) -> DriverError {
         if error.is_over_quota() {
             self.is_over_quota.set(true);
         }
@@ -69,7 +69,7 @@ impl ServerLab {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.operate_once(to, envelope, request).await.map_err(|error| self.failed(error))
+        self.operate_once(to, envelope, request).await.map_err(|error| self.driver_error(error))
     }
 
     pub(super) async fn control(
@@ -77,8 +77,8 @@ impl ServerLab {
         to: &NodeId,
         control: &Control,
     ) -> Result<ControlReply, DriverError> {
-        let done = self.with_retry(|| api::control(&self.lab, to, control)).await;
-        let (reply, seq) = done.map_err(|error| self.failed(error))?;
+        let result = self.with_retry(|| api::control(&self.lab, to, control)).await;
+        let (reply, seq) = result.map_err(|error| self.driver_error(error))?;
         self.log.set_server_seq(seq);
         Ok(reply)
     }
@@ -88,16 +88,16 @@ impl ServerLab {
         to: &NodeId,
         update: &RulesUpdate,
     ) -> Result<(), DriverError> {
-        let done = self.with_retry(|| api::set_rules(&self.lab, to, update)).await;
-        done.map_err(|error| self.failed(error))
+        let result = self.with_retry(|| api::set_rules(&self.lab, to, update)).await;
+        result.map_err(|error| self.driver_error(error))
     }
 
     pub(super) async fn report(&self, events: &[TraceEvent]) -> Result<(), DriverError> {
         if events.is_empty() {
             return Ok(());
         }
-        let done = self.with_retry(|| api::report(&self.lab, events)).await;
-        self.log.set_server_seq(done.map_err(|error| self.failed(error))?);
+        let result = self.with_retry(|| api::report(&self.lab, events)).await;
+        self.log.set_server_seq(result.map_err(|error| self.driver_error(error))?);
         Ok(())
     }
 
@@ -109,7 +109,7 @@ impl ServerLab {
         if self.log.is_streaming() && !self.log.is_behind() {
             return Ok(());
         }
-        self.with_retry(|| self.fetch()).await.map_err(|error| self.failed(error))
+        self.with_retry(|| self.fetch()).await.map_err(|error| self.driver_error(error))
     }
 
     /// Fetches the events that the local log lacks.

@@ -1,4 +1,4 @@
-//! What a room page shows while it has no place in the room.
+//! What a room page shows before it has joined, and after its connection has closed.
 
 use leptos::prelude::*;
 
@@ -6,20 +6,20 @@ use crate::client::reconnect::ConnectionState;
 use crate::room::seat::{CloseReason, RoomConnection};
 use crate::room::widgets::button;
 
-/// Shows `page` from the first snapshot until the connection closes for good.
+/// Shows `page` from the first room state until the connection closes permanently.
 pub(super) fn unless_closed(
-    seat: RoomConnection,
+    connection: RoomConnection,
     page: impl Fn() -> AnyView + Send + 'static,
 ) -> AnyView {
-    let status = Memo::new(move |_| (seat.closed.get(), seat.state.read().is_some()));
-    let trouble = move || {
-        (seat.link.get() == ConnectionState::Lost).then_some(
+    let status = Memo::new(move |_| (connection.closed.get(), connection.state.read().is_some()));
+    let warning = move || {
+        (connection.link.get() == ConnectionState::Lost).then_some(
             "The room is not responding. Check your connection. This page keeps retrying.",
         )
     };
     (move || match status.get() {
-        (Some(reason), _) => explain(seat, reason),
-        (None, false) => message("Joining…", view! { <p role="status">{trouble}</p> }.into_any()),
+        (Some(reason), _) => explain(connection, reason),
+        (None, false) => message("Joining…", view! { <p role="status">{warning}</p> }.into_any()),
         (None, true) => untrack(&page),
     })
     .into_any()
@@ -35,7 +35,7 @@ pub(super) fn message(title: &'static str, body: AnyView) -> AnyView {
     .into_any()
 }
 
-fn explain(seat: RoomConnection, reason: CloseReason) -> AnyView {
+fn explain(connection: RoomConnection, reason: CloseReason) -> AnyView {
     let link = |href: &'static str, label: &'static str| {
         view! { <p><a href=href>{label}</a></p> }.into_any()
     };
@@ -53,7 +53,7 @@ fn explain(seat: RoomConnection, reason: CloseReason) -> AnyView {
         CloseReason::Replaced => (
             "You joined this room in another tab",
             "The room accepts only your newest connection, so this tab is disconnected.",
-            button("Continue in this tab", move || seat.reconnect()),
+            button("Continue in this tab", move || connection.reconnect()),
         ),
     };
     message(title, view! { <p class="serif">{text}</p> {action} }.into_any())

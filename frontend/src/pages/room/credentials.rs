@@ -16,7 +16,7 @@ const KEY_LENGTH_MIN: usize = 16;
 pub(super) struct Credentials {
     pub(super) key: Option<String>,
     /// Whether the user asked to present from this tab.
-    pub(super) claims_role: bool,
+    pub(super) claims_role/*=>wants_to_present*/: bool,
 }
 
 /// A second tab of the host's browser is an attendee's preview, unless no screen is presenting.

@@ -28,18 +28,18 @@ const KEY_VISIBLE_MS: u32 = 30_000;
 
 #[component]
 pub(super) fn Dialogs(
-    seat: RoomConnection,
+    connection: RoomConnection,
     #[prop(into)] clients: Signal<Vec<Label>>,
 ) -> impl IntoView {
-    download_on_arrival(seat);
+    download_on_arrival(connection);
     let body = move |panel| match panel {
-        Panel::Menu => menu(seat, clients),
-        Panel::Plan => with_course(move |course| plan_editor(Editor::new(seat, course))),
-        Panel::Lessons => with_course(move |course| lesson_list(seat, course)),
-        Panel::Question => aside(seat, Content::Question(Choices::default()), "Ask now"),
-        Panel::Sandbox => aside(seat, Content::Scenario(String::new()), "Show now"),
+        Panel::Menu => menu(connection, clients),
+        Panel::Plan => with_course(move |course| plan_editor(Editor::new(connection, course))),
+        Panel::Lessons => with_course(move |course| lesson_list(connection, course)),
+        Panel::Question => unplanned_stop_form(connection, Content::Question(Choices::default()), "Ask now"),
+        Panel::Sandbox => unplanned_stop_form(connection, Content::Scenario(String::new()), "Show now"),
         Panel::Notes => {
-            view! { <Notes rounds=Memo::new(move |_| seat.ballots.read().rounds.clone()) /> }
+            view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
                 .into_any()
         }
     };
@@ -52,69 +52,69 @@ pub(super) fn Dialogs(
         (Panel::Notes, "Your workshop notes"),
     ];
     dialogs.map(|(panel, title)| {
-        let is_current = Memo::new(move |_| seat.panel.get() == Some(panel));
+        let is_current = Memo::new(move |_| connection.panel.get() == Some(panel));
         let open = RwSignal::new(false);
         Effect::new(move |_| open.set(is_current.get()));
         Effect::new(move |_| {
             if !open.get() && is_current.get_untracked() {
-                seat.panel.set(None);
+                connection.panel.set(None);
             }
         });
         // A closed dialog has no content, so it forgets a revealed key.
         let content =
-            move || is_current.get().then(|| [alert(seat.refusal), untrack(|| body(panel))]);
+            move || is_current.get().then(|| [alert(connection.refusal), untrack(|| body(panel))]);
         view! { <Dialog title open>{content}</Dialog> }
     })
 }
 
 /// The form for an unplanned stop. It closes once the room has moved.
-fn aside(seat: RoomConnection, content: Content, submit_label: &'static str) -> AnyView {
+fn unplanned_stop_form(connection: RoomConnection, content: Content, submit_label: &'static str) -> AnyView {
     let close = Callback::new(move |()| {
         discard_draft();
-        seat.panel.set(None);
+        connection.panel.set(None);
     });
     let sent_during = RwSignal::new(None);
     Effect::new(move |_| {
-        if sent_during.get().is_some_and(|visit: u32| visit != seat.workshop.read().visit) {
+        if sent_during.get().is_some_and(|visit: u32| visit != connection.workshop.read().visit) {
             close.run(());
         }
     });
     let on_submit = Callback::new(move |stop| {
-        sent_during.set(Some(seat.workshop.read_untracked().visit));
-        seat.go(Target::Aside(stop));
+        sent_during.set(Some(connection.workshop.read_untracked().visit));
+        connection.go(Target::Aside(stop));
     });
     view! { <StopForm initial=Stop::new("", content) submit_label on_submit on_cancel=close /> }
         .into_any()
 }
 
-fn menu(seat: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
-    let name = seat.seated.get().map(|session| session.name);
-    let open = move |label, panel| button(label, move || seat.panel.set(Some(panel)));
+fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
+    let name = connection.seated.get().map(|session| session.name);
+    let open = move |label, panel| button(label, move || connection.panel.set(Some(panel)));
     let go = move |label, to: Target| {
         button(label, move || {
-            seat.go(to.clone());
-            seat.panel.set(None);
+            connection.go(to.clone());
+            connection.panel.set(None);
         })
     };
     let reset = move || {
         let warning = "Delete all votes and return to the start? The plan is kept.";
         if window().confirm_with_message(warning) == Ok(true) {
-            seat.go(Target::Reset);
-            seat.panel.set(None);
+            connection.go(Target::Reset);
+            connection.panel.set(None);
         }
     };
-    let has_saved_key = storage::saved_key(&seat.code.get_value()).is_some();
+    let has_saved_key = storage::saved_key(&connection.code.get_value()).is_some();
     view! {
-        <p>"You are " <b>{name}</b> {move || if seat.is_presenter() { ", the presenter." } else { "." }}</p>
-        <Invitation seat />
-        <Show when=move || !seat.is_host()>
+        <p>"You are " <b>{name}</b> {move || if connection.is_presenter() { ", the presenter." } else { "." }}</p>
+        <Invitation connection />
+        <Show when=move || !connection.is_host()>
             <div class="room-actions">
-                <RaiseHandButton seat />
+                <RaiseHandButton connection />
                 {open("Your workshop notes", Panel::Notes)}
                 {has_saved_key.then(|| view! { <a class="button" href=format!("#{PRESENT}")>"Present from this tab"</a> })}
             </div>
         </Show>
-        <Show when=move || seat.can_moderate()>
+        <Show when=move || connection.can_moderate()>
             <div class="room-actions">
                 {open("Ask a question", Panel::Question)}
                 {open("Show the sandbox", Panel::Sandbox)}
@@ -122,23 +122,23 @@ fn menu(seat: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
                 {go("Show the join screen", Target::Lobby)}
                 {go("End workshop", Target::End)}
             </div>
-            <Volunteers seat clients />
+            <Volunteers connection clients />
         </Show>
-        <Show when=move || seat.is_host()>
+        <Show when=move || connection.is_host()>
             <h2 class="eyebrow room-heading">"Plan and results"</h2>
-            {stop_list(seat)}
+            {stop_list(connection)}
             <div class="room-actions">
-                {open("Edit plan", Panel::Plan)} {export_button(seat)} {button("Reset room", reset)}
+                {open("Edit plan", Panel::Plan)} {export_button(connection)} {button("Reset room", reset)}
             </div>
-            {seat.key.get_value().map(|key| private_links(seat, &key))}
+            {connection.key.get_value().map(|key| private_links(connection, &key))}
         </Show>
     }
     .into_any()
 }
 
-/// Links that contain the key. They appear briefly and on request, because the screen may be projected.
-fn private_links(seat: RoomConnection, key: &str) -> AnyView {
-    let code = seat.code.get_value();
+/// Links that contain the key. They appear briefly and on request, as the screen may be projected.
+fn private_links(connection: RoomConnection, key: &str) -> AnyView {
+    let code = connection.code.get_value();
     let remote = public_url(format!("/room/{code}/lead#{key}"));
     let presenter = public_url(format!("/room/{code}#{key}"));
     let presenter = Signal::derive(move || presenter.get().unwrap_or_default());

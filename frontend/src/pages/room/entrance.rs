@@ -115,9 +115,9 @@ fn HostedRooms() -> impl IntoView {
     let rooms = RwSignal::new(storage::hosted_rooms());
     let row = move |HostedRoom { code, title, .. }| {
         let (name, href) = (code.to_uppercase(), format!("/room/{code}#{PRESENT}"));
-        let asked = code.clone();
+        let room_code = code.clone();
         let is_gone =
-            arrival(async move { api::room(&asked).await.is_err_and(|error| error.is_gone()) });
+            arrival(async move { api::room(&room_code).await.is_err_and(|error| error.is_gone()) });
         let forget = move || {
             let warning = "Remove this room's key from this browser? You will need the presenter link to get back in.";
             if is_gone.get_untracked() == Some(true)

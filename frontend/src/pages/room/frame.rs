@@ -25,11 +25,11 @@ pub(super) enum Advance {
 }
 
 impl Advance {
-    pub(super) fn of(seat: RoomConnection) -> Self {
-        let workshop = seat.workshop.get();
+    pub(super) fn of/*=>from_room*/(connection: RoomConnection) -> Self {
+        let workshop = connection.workshop.get();
         match workshop.stop {
-            Some(_) if seat.is_voting_open() => Self::CloseVoting,
-            Some(_) if can_revote(seat) && seat.backstage().correct.is_some() => Self::Reveal,
+            Some(_) if connection.is_voting_open() => Self::CloseVoting,
+            Some(_) if can_revote(connection) && connection.backstage().correct.is_some() => Self::Reveal,
             None if workshop.has_ended || workshop.n_stops == 0 => Self::Nothing,
             None if workshop.position.is_none() => Self::Start,
             _ => Self::Continue,
@@ -46,26 +46,26 @@ impl Advance {
     }
 }
 
-fn press(seat: RoomConnection, press: Press) {
-    match (press, untrack(|| Advance::of(seat))) {
-        (Press::Back, _) => seat.go(Target::Back),
-        (_, Advance::CloseVoting) => seat.request_for_round(Request::CloseRound),
-        (_, Advance::Reveal) => seat.request_for_round(Request::Reveal),
-        (_, Advance::Start | Advance::Continue) => seat.go(Target::Next),
+fn press(connection: RoomConnection, press: Press) {
+    match (press, untrack(|| Advance::of(connection))) {
+        (Press::Back, _) => connection.go(Target::Back),
+        (_, Advance::CloseVoting) => connection.request_for_round(Request::CloseRound),
+        (_, Advance::Reveal) => connection.request_for_round(Request::Reveal),
+        (_, Advance::Start | Advance::Continue) => connection.go(Target::Next),
         (_, Advance::Nothing) => {}
     }
 }
 
 /// `kind` selects the screen's styles.
 pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyView {
-    let (seat, is_presenter) = (room.seat, room.role == Role::Presenter);
-    set_title(&format!("Room {}", seat.code.get_value().to_uppercase()));
+    let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
+    set_title(&format!("Room {}", connection.code.get_value().to_uppercase()));
     let presents = present_mode();
     // Other keys keep their default action, such as scrolling an article.
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
         match keys::wish(&event) {
-            Some(KeyAction::Next) if is_presenter => press(seat, Press::Next),
-            Some(KeyAction::Back) if is_presenter => press(seat, Press::Back),
+            Some(KeyAction::Next) if is_presenter => press(connection, Press::Next),
+            Some(KeyAction::Back) if is_presenter => press(connection, Press::Back),
             Some(KeyAction::Present) => presents.update(|is_on| *is_on = !*is_on),
             Some(KeyAction::Close) => presents.set(false),
             _ => return,
@@ -73,32 +73,32 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
         event.prevent_default();
     });
     on_cleanup(move || handle.remove());
-    seat.on_remote_press(move |pressed| press(seat, pressed));
+    connection.on_remote_press(move |pressed| press(connection, pressed));
     view! {
         <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.word()>
             <Toolbar>
-                <RoomMenu seat />
+                <RoomMenu connection />
                 <PresentButton is_on=presents />
             </Toolbar>
             <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div></main>
-            <div class="lesson-notices"><RoomNotices seat /><PollingNotice /></div>
-            {is_presenter.then(|| bar(seat))}
+            <div class="lesson-notices"><RoomNotices connection /><PollingNotice /></div>
+            {is_presenter.then(|| bar(connection))}
         </div>
     }
     .into_any()
 }
 
-fn bar(seat: RoomConnection) -> impl IntoView {
-    let advance = Memo::new(move |_| Advance::of(seat));
-    let is_lobby = seat.workshop.with_untracked(|now| now.stop.is_none() && !now.has_ended);
+fn bar(connection: RoomConnection) -> impl IntoView {
+    let advance = Memo::new(move |_| Advance::of(connection));
+    let is_lobby = connection.workshop.with_untracked(|now| now.stop.is_none() && !now.has_ended);
     let progress = move || {
-        let workshop = seat.workshop.get();
+        let workshop = connection.workshop.get();
         let index = workshop.position.filter(|_| workshop.stop.is_some() && !workshop.is_aside)?;
         Some(format!("Stop {} of {}", index + 1, workshop.n_stops))
     };
     view! {
         <footer class="transport room-bar" aria-label="Presenter controls">
-            <button class="button" type="button" data-testid="back" disabled=is_lobby on:click=move |_| press(seat, Press::Back)>
+            <button class="button" type="button" data-testid="back" disabled=is_lobby on:click=move |_| press(connection, Press::Back)>
                 "Back"
             </button>
             <button
@@ -106,7 +106,7 @@ fn bar(seat: RoomConnection) -> impl IntoView {
                 type="button"
                 data-testid="next"
                 disabled=move || advance.get() == Advance::Nothing
-                on:click=move |_| press(seat, Press::Next)
+                on:click=move |_| press(connection, Press::Next)
             >
                 {move || advance.get().label()}
             </button>

@@ -30,17 +30,17 @@ use crate::room::volunteers::Volunteers;
 use crate::room::vote::{can_revote, tip, turnout, vote_again};
 
 #[component]
-pub(crate) fn LeadPage(code: String) -> impl IntoView {
+pub(crate) fn LeadPage/*=>RemotePage*/(code: String) -> impl IntoView {
     set_title("Presenter remote");
     reload_on_presenter_link();
     let key = tab_key(&code).or_else(|| storage::saved_key(&code));
     if key.is_some() {
         reload_on_forget(code.clone());
     }
-    let seat = RoomConnection::join(&code, Identity::Remote, key);
-    unless_closed(seat, move || {
-        match seat.is_host() {
-        true => Remote::new(seat).view(),
+    let connection = RoomConnection::join(&code, Identity::Remote, key);
+    unless_closed(connection, move || {
+        match connection.is_host() {
+        true => Remote::new(connection).view(),
         false => message(
             "The remote needs the room's key",
             view! { <p>"In the presenter's Room menu, select Show private QR code and scan it."</p> }.into_any(),
@@ -52,15 +52,15 @@ pub(crate) fn LeadPage(code: String) -> impl IntoView {
 /// The room's current stop, with its lesson and script if it has them.
 #[derive(Clone, Copy)]
 struct Remote {
-    seat: RoomConnection,
+    connection: RoomConnection,
     stop: Memo<Option<Stop>>,
     lesson: Memo<Option<Lesson>>,
     script: Memo<Option<Script>>,
 }
 
 impl Remote {
-    fn new(seat: RoomConnection) -> Self {
-        let stop = Memo::new(move |_| seat.workshop.get().stop);
+    fn new(connection: RoomConnection) -> Self {
+        let stop = Memo::new(move |_| connection.workshop.get().stop);
         let slug = Memo::new(move |_| match stop.get()?.content {
             Content::Lesson(slug) => Some(slug.to_string()),
             _ => None,
@@ -68,24 +68,24 @@ impl Remote {
         let loaded = RwSignal::new(None::<Result<Lesson, String>>);
         Effect::new(move |_| {
             // Retry after every reconnect.
-            seat.seated.track();
+            connection.seated.track();
             if let Some(slug) = slug.get() {
                 await_into(loaded, lesson::load(slug));
             }
         });
         let lesson = Memo::new(move |_| {
-            loaded.get()?.ok().filter(|one| slug.get().as_ref() == Some(&one.entry.slug))
+            loaded.get()?.ok().filter(|lesson| slug.get().as_ref() == Some(&lesson.entry.slug))
         });
         let script = Memo::new(move |_| match stop.get()?.content {
             Content::Scenario(text) => script::parse(&text).ok(),
             _ => script::parse(&lesson.get()?.script).ok(),
         });
-        Self { seat, stop, lesson, script }
+        Self { connection, stop, lesson, script }
     }
 
     fn step_title(self, number: u32) -> Option<String> {
         let script = self.script.get()?;
-        let variant = variant_id(&script, &self.seat.shown()?.variant);
+        let variant = variant_id(&script, &self.connection.shown()?.variant);
         let step = script.steps_of(&variant).nth(number.checked_sub(1)? as usize)?;
         let suffix = if step.prediction(&variant).is_some() { " (question)" } else { "" };
         Some(format!("{}{suffix}", step.title))
@@ -96,10 +96,10 @@ impl Remote {
             (Some(lesson), _) => lesson.entry.heading(),
             (_, Some(Stop { content: Content::Question(_), .. })) => "Question".to_owned(),
             (_, Some(stop)) => stop.title,
-            _ if self.seat.workshop.read().has_ended => "The workshop has ended".to_owned(),
+            _ if self.connection.workshop.read().has_ended => "The workshop has ended".to_owned(),
             _ => "Join screen".to_owned(),
         };
-        let steps = self.seat.shown().map(|shown| {
+        let steps = self.connection.shown().map(|shown| {
             let between = if shown.step == 0 { "Introduction" } else { "After the last step" };
             view! {
                 <p><b>{self.step_title(shown.step).unwrap_or_else(|| between.to_owned())}</b></p>
@@ -110,10 +110,10 @@ impl Remote {
     }
 
     fn question(self) -> Option<AnyView> {
-        let (seat, poll, stop) = (self.seat, self.seat.poll()?, self.stop.get()?);
+        let (connection, poll, stop) = (self.connection, self.connection.poll()?, self.stop.get()?);
         let Question { html, answers, correct } = match stop.content {
             Content::Question(mut choices) => {
-                choices.correct = seat.backstage().correct;
+                choices.correct = connection.backstage().correct;
                 Question::custom(&stop.title, &choices)
             }
             _ => Question::in_lesson(self.lesson.read().as_ref()?, poll.question.id.as_str())?,
@@ -125,10 +125,10 @@ impl Remote {
             </li>
         });
         let status = match poll.is_open {
-            true => Some(turnout(seat)),
+            true => Some(turnout(connection)),
             false => correct
-                .filter(|_| can_revote(seat))
-                .and_then(|correct| tip(seat, correct))
+                .filter(|_| can_revote(connection))
+                .and_then(|correct| tip(connection, correct))
                 .map(str::to_owned),
         };
         let card = view! {
@@ -136,14 +136,14 @@ impl Remote {
                 <p class="question" inner_html=html></p>
                 <p role="status">{status}</p>
                 <ul class="room-list">{answers.collect_view()}</ul>
-                {can_revote(seat).then(|| vote_again(seat))}
+                {can_revote(connection).then(|| vote_again(connection))}
             </section>
         };
         Some(card.into_any())
     }
 
     fn solo_attendees(self) -> Option<AnyView> {
-        let state = self.seat.state.get().filter(|state| !state.apart.is_empty())?;
+        let state = self.connection.state.get().filter(|state| !state.apart.is_empty())?;
         let rows = state.apart.iter().map(|Apart { seat, place, for_ms }| {
             let step = match state.shown.as_ref().is_some_and(|shown| shown.lesson == place.lesson) {
                 true => self.step_title(place.step).unwrap_or_else(|| "between steps".to_owned()),
@@ -159,38 +159,38 @@ impl Remote {
     }
 
     fn view(self) -> AnyView {
-        let seat = self.seat;
+        let connection = self.connection;
         let clients = Memo::new(move |_| {
             self.script.get().map(|script| script.cast.clients).unwrap_or_default()
         });
-        let press = move |press| move |_| seat.send(&Said::Press(press));
-        let is_unreachable = move || !seat.is_connected() || seat.is_presenter_away();
+        let press = move |press| move |_| connection.send(&Said::Press(press));
+        let is_unreachable = move || !connection.is_connected() || connection.is_presenter_away();
         // In a lesson, running the step reveals the answer.
-        let runs_step = move || can_revote(seat) && self.script.read().is_some();
+        let runs_step = move || can_revote(connection) && self.script.read().is_some();
         let advance =
-            Memo::new(move |_| if runs_step() { Advance::Reveal } else { Advance::of(seat) });
+            Memo::new(move |_| if runs_step() { Advance::Reveal } else { Advance::of(connection) });
         let cannot_advance = move || is_unreachable() || advance.get() == Advance::Nothing;
         let fenced = move || {
-            let n = seat.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
+            let n = connection.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
             (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
         };
-        let presenter = move || Some(format!("Presenter: {} · ", name_of(seat.presenter()?)));
+        let presenter = move || Some(format!("Presenter: {} · ", name_of(connection.presenter()?)));
         view! {
-            <Toolbar><RoomMenu seat /></Toolbar>
+            <Toolbar><RoomMenu connection /></Toolbar>
             <main id="main" class="lead-page" tabindex="-1">
                 {move || self.place()}
-                <p class="soft">{presenter} {move || seat.head_count()} {fenced}</p>
+                <p class="soft">{presenter} {move || connection.head_count()} {fenced}</p>
                 {move || self.question()}
-                <Schedule seat />
-                {move || seat.workshop.read().has_ended.then(|| export_button(seat))}
-                <Show when=move || seat.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
-                    {with_course(move |course| plan_choice(Editor::new(seat, course)))}
+                <Schedule connection />
+                {move || connection.workshop.read().has_ended.then(|| export_button(connection))}
+                <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
+                    {with_course(move |course| plan_choice(Editor::new(connection, course)))}
                 </Show>
-                <Volunteers seat clients />
+                <Volunteers connection clients />
                 {move || self.solo_attendees()}
-                {stop_list(seat)}
+                {stop_list(connection)}
                 <div class="lead-buttons">
-                    <RoomNotices seat />
+                    <RoomNotices connection />
                     <PollingNotice />
                     <button class="button" type="button" disabled=is_unreachable on:click=press(Press::Back)>"Back"</button>
                     <button class="button primary" type="button" disabled=cannot_advance on:click=press(Press::Next)>
@@ -198,7 +198,7 @@ impl Remote {
                     </button>
                 </div>
             </main>
-            <Dialogs seat clients />
+            <Dialogs connection clients />
         }
         .into_any()
     }

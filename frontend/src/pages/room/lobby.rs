@@ -13,53 +13,53 @@ use crate::room::seat::{Panel, RoomConnection};
 use crate::room::widgets::button;
 
 pub(super) fn screen(room: InRoom) -> AnyView {
-    let body = if room.role == Role::Presenter { choices(room.seat) } else { waiting(room.seat) };
+    let body = if room.role == Role::Presenter { choices(room.connection) } else { waiting(room.connection) };
     frame(room, "lobby", body)
 }
 
-fn waiting(seat: RoomConnection) -> AnyView {
-    let name = seat.seated.get_untracked().map(|session| session.name);
+fn waiting(connection: RoomConnection) -> AnyView {
+    let name = connection.seated.get_untracked().map(|session| session.name);
     view! {
         <h1 class="serif">"You have joined"</h1>
         <p class="slide-text" data-testid="waiting">"You are " <b>{name}</b> ". Waiting for the presenter to start."</p>
-        <Invitation seat />
+        <Invitation connection />
     }
     .into_any()
 }
 
-fn choices(seat: RoomConnection) -> AnyView {
-    let title = move || match seat.plan.read().title.as_str() {
+fn choices(connection: RoomConnection) -> AnyView {
+    let title = move || match connection.plan.read().title.as_str() {
         "" => "Join the workshop".to_owned(),
         title => title.to_owned(),
     };
-    let is_host = seat.is_host();
+    let is_host = connection.is_host();
     let setup = with_course(move |course| {
         view! {
-            {is_host.then(|| plan_choice(Editor::new(seat, course)))}
+            {is_host.then(|| plan_choice(Editor::new(connection, course)))}
             <h2 class="serif room-heading">"Choose a lesson"</h2>
-            {lesson_list(seat, course)}
+            {lesson_list(connection, course)}
         }
         .into_any()
     });
     view! {
-        <p class="eyebrow">{move || format!("{} here", seat.head_count())}</p>
+        <p class="eyebrow">{move || format!("{} here", connection.head_count())}</p>
         <h1 class="serif">{title}</h1>
-        <Invitation seat />
-        <div class="room-setup" data-ready=move || (seat.workshop.read().n_stops > 0).then_some("")>{setup}</div>
+        <Invitation connection />
+        <div class="room-setup" data-ready=move || (connection.workshop.read().n_stops > 0).then_some("")>{setup}</div>
     }
     .into_any()
 }
 
 /// Summarizes the room's plan, or offers the built-in ones.
 pub(super) fn plan_choice(editor: Editor) -> AnyView {
-    let seat = editor.seat;
-    let has_plan = move || !seat.plan.read().stops.is_empty();
+    let connection = editor.connection;
+    let has_plan = move || !connection.plan.read().stops.is_empty();
     let edit = move || {
         let label = if has_plan() { "Edit plan" } else { "Create or load a plan" };
-        button(label, move || seat.panel.set(Some(Panel::Plan)))
+        button(label, move || connection.panel.set(Some(Panel::Plan)))
     };
     let status = move || match has_plan() {
-        true => format!("{}. Each press of Next continues the plan.", summary(&seat.plan.read())),
+        true => format!("{}. Each press of Next continues the plan.", summary(&connection.plan.read())),
         false => {
             "Without a plan, this room expires after a day of inactivity. A plan adds 14 days."
                 .to_owned()
@@ -77,16 +77,16 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
 }
 
 /// A button for each lesson, grouped by part.
-pub(super) fn lesson_list(seat: RoomConnection, course: Course) -> AnyView {
-    course.with_value(|course| Part::ALL.map(|part| lesson_choice(seat, part, course))).into_any()
+pub(super) fn lesson_list(connection: RoomConnection, course: Course) -> AnyView {
+    course.with_value(|course| Part::ALL.map(|part| lesson_choice(connection, part, course))).into_any()
 }
 
-fn lesson_choice(seat: RoomConnection, part: Part, course: &[Entry]) -> AnyView {
+fn lesson_choice(connection: RoomConnection, part: Part, course: &[Entry]) -> AnyView {
     let lessons = part.lessons(course).map(|entry| {
         let slug = entry.slug.clone();
         let open = move |_| {
-            seat.open_lesson(&slug);
-            seat.panel.set(None);
+            connection.open_lesson(&slug);
+            connection.panel.set(None);
         };
         view! {
             <li>

@@ -21,7 +21,7 @@ use crate::sharing::file;
 
 #[derive(Clone, Copy)]
 pub(super) struct Editor {
-    pub(super) seat: RoomConnection,
+    pub(super) connection: RoomConnection,
     course: Course,
     problem: RwSignal<Option<String>>,
     /// Earlier versions, oldest first.
@@ -33,11 +33,11 @@ pub(super) struct Editor {
 }
 
 impl Editor {
-    pub(super) fn new(seat: RoomConnection, course: Course) -> Self {
+    pub(super) fn new(connection: RoomConnection, course: Course) -> Self {
         let (problem, undo, form, unconfirmed) = Default::default();
-        let editor = Self { seat, course, problem, undo, form, unconfirmed };
+        let editor = Self { connection, course, problem, undo, form, unconfirmed };
         Effect::new(move |_| {
-            if editor.unconfirmed.get() == Some(seat.plan.get()) {
+            if editor.unconfirmed.get() == Some(connection.plan.get()) {
                 editor.close_form();
             }
         });
@@ -45,7 +45,7 @@ impl Editor {
     }
 
     fn change(self, edit: &dyn Fn(&mut Plan)) -> Plan {
-        let before = self.seat.plan.get_untracked();
+        let before = self.connection.plan.get_untracked();
         let mut plan = before.clone();
         edit(&mut plan);
         self.problem.set(plan.validate().err());
@@ -61,7 +61,7 @@ impl Editor {
     }
 
     fn save(self, plan: Plan) {
-        self.seat.send(&Request::SetPlan { version: self.seat.plan_version.get_value(), plan });
+        self.connection.send(&Request::SetPlan { version: self.connection.plan_version.get_value(), plan });
     }
 
     fn undo(self) {
@@ -95,7 +95,7 @@ impl Editor {
     }
 
     fn download(self) {
-        let plan = self.seat.plan.get_untracked();
+        let plan = self.connection.plan.get_untracked();
         let name = file::name_of(&format!("plan {}", plan.title));
         file::save(&format!("{name}.txt"), "text/plain", plan_file::write(&plan).as_bytes());
     }
@@ -126,7 +126,7 @@ pub(super) fn plan_editor(editor: Editor) -> AnyView {
 }
 
 fn overview(editor: Editor) -> AnyView {
-    let plan = editor.seat.plan;
+    let plan = editor.connection.plan;
     let rename = move |event: web_sys::Event| {
         editor.change(&|plan| plan.title = event_target_value(&event).trim().to_owned());
     };
@@ -190,7 +190,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     let (number, title) = (index + 1, stop.title.clone());
     let optional = if stop.is_optional { ", optional" } else { "" };
     let details = format!("{}, {} min{optional}", catalog::kind(&stop.content), stop.minutes);
-    let n_stops = editor.seat.plan.read_untracked().stops.len();
+    let n_stops = editor.connection.plan.read_untracked().stops.len();
     let mover = |direction: &'static str, arrow: &'static str, to: Option<usize>| {
         let swap = move |_| {
             let Some(to) = to else { return };

@@ -11,22 +11,22 @@ use crate::room::seat::RoomConnection;
 use crate::room::widgets::button;
 use crate::sharing::file;
 
-pub(super) fn export_button(seat: RoomConnection) -> AnyView {
-    button("Export results as CSV", move || seat.send(&Request::GetResults))
+pub(super) fn export_button(connection: RoomConnection) -> AnyView {
+    button("Export results as CSV", move || connection.send(&Request::GetResults))
 }
 
 /// Saves a CSV file whenever the room sends its results.
-pub(super) fn download_on_arrival(seat: RoomConnection) {
+pub(super) fn download_on_arrival(connection: RoomConnection) {
     Effect::new(move |_| {
-        let Some(rounds) = seat.results.get() else { return };
-        seat.results.set(None);
-        let name = format!("results-{}.csv", seat.code.get_value());
+        let Some(rounds) = connection.results.get() else { return };
+        connection.results.set(None);
+        let name = format!("results-{}.csv", connection.code.get_value());
         spawn_local(async move {
             match lessons_of(&rounds).await {
                 Ok(lessons) => {
                     file::save(&name, "text/csv", csv::results(&rounds, &lessons).as_bytes())
                 }
-                Err(error) => seat.refusal.set(Some(error.to_string())),
+                Err(error) => connection.refusal.set(Some(error.to_string())),
             }
         });
     });

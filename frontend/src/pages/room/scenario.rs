@@ -42,18 +42,18 @@ fn next(room: InRoom, session: Session) {
     };
     match (is_over, room.role) {
         (false, _) => session.next(),
-        (true, Role::Presenter) => room.seat.go(Target::Next),
+        (true, Role::Presenter) => room.connection.go(Target::Next),
         (true, _) => room.solo.set(None),
     }
 }
 
 fn page(room: InRoom, title: String, session: Session) -> AnyView {
     set_title(&title);
-    let (seat, is_attendee) = (room.seat, room.role == Role::Attendee);
+    let (connection, is_attendee) = (room.connection, room.role == Role::Attendee);
     let on_next = Callback::new(move |()| untrack(|| next(room, session)));
     room.begin_script(session, Vec::new(), on_next);
     let (presents, tray, pane) = (present_mode(), RwSignal::new(false), initial_pane());
-    keys::listen(move |wish| match wish {
+    keys::listen(move |action| match action {
         KeyAction::Present => presents.update(|is_on| *is_on = !*is_on),
         KeyAction::Close if tray.get_untracked() => tray.set(false),
         KeyAction::Close => presents.set(false),
@@ -61,7 +61,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
         KeyAction::Next => on_next.run(()),
         KeyAction::Back if room.role == Role::Presenter && room.intercept_back(session) => {}
         KeyAction::Break => tray.update(|is_open| *is_open = !*is_open),
-        wish => move_about(session, wish),
+        action => move_about(session, action),
     });
     let on_again = Callback::new(move |up_to: Option<usize>| {
         session.run_again(up_to.unwrap_or(session.step.get_untracked().saturating_sub(1)));
@@ -79,7 +79,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
     view! {
         <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.role.word()>
             <Toolbar crumb>
-                <RoomMenu seat />
+                <RoomMenu connection />
                 {(room.role == Role::Solo).then(|| view! {
                     <button class="pill room-pill" type="button" on:click=move |_| room.solo.set(None)>"Back to the room"</button>
                 })}
@@ -98,7 +98,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                 <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">
-                <RoomNotices seat />
+                <RoomNotices connection />
                 {match is_attendee {
                     true => attendee_lab_notice(session.link),
                     false => view! { <Notices lab_view=session on_again /> }.into_any(),

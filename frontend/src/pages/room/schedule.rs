@@ -33,20 +33,20 @@ fn progress(plan: &Plan, index: usize, minute: u32) -> Progress {
 }
 
 /// The room keeps its position after the workshop ends, so that Back can return to it.
-fn current_stop(seat: RoomConnection) -> Option<usize> {
-    seat.workshop.with(|workshop| workshop.position.filter(|_| !workshop.has_ended))
+fn current_stop(connection: RoomConnection) -> Option<usize> {
+    connection.workshop.with(|workshop| workshop.position.filter(|_| !workshop.has_ended))
 }
 
 #[component]
-pub(super) fn Schedule(seat: RoomConnection) -> impl IntoView {
+pub(super) fn Schedule(connection: RoomConnection) -> impl IntoView {
     let tick = Trigger::new();
     // Disposing of this view cancels the timer.
     StoredValue::new_local(Interval::new(TICK_MS, move || tick.notify()));
     move || {
         tick.track();
-        let (plan, index) = (seat.plan.get(), current_stop(seat)?);
+        let (plan, index) = (connection.plan.get(), current_stop(connection)?);
         let (here, now_ms) = (plan.stops.get(index)?, Clock::local().now_ms());
-        let minute = (now_ms.saturating_sub(seat.backstage().started_at_ms.unwrap_or(now_ms))
+        let minute = (now_ms.saturating_sub(connection.backstage().started_at_ms.unwrap_or(now_ms))
             / 60_000) as u32;
         let Progress { until_minute, n_late, to_skip } = progress(&plan, index, minute);
         let advice = to_skip.map(|index| format!(": skip “{}”", plan.stops[index].title));
@@ -64,15 +64,15 @@ pub(super) fn Schedule(seat: RoomConnection) -> impl IntoView {
     }
 }
 
-pub(super) fn stop_list(seat: RoomConnection) -> AnyView {
+pub(super) fn stop_list(connection: RoomConnection) -> AnyView {
     let item = move |(index, stop): (usize, Stop)| {
         let go = move |_| {
-            seat.go(Target::Stop(index));
-            seat.panel.set(None);
+            connection.go(Target::Stop(index));
+            connection.panel.set(None);
         };
-        let current = move || (current_stop(seat) == Some(index)).then_some("step");
+        let current = move || (current_stop(connection) == Some(index)).then_some("step");
         view! { <li><button class="link-button" type="button" aria-current=current on:click=go>{stop.title}</button></li> }
     };
-    let items = move || seat.plan.get().stops.into_iter().enumerate().map(item).collect_view();
+    let items = move || connection.plan.get().stops.into_iter().enumerate().map(item).collect_view();
     view! { <ol class="stop-list" aria-label="Go to a stop">{items}</ol> }.into_any()
 }

@@ -47,13 +47,13 @@ fn lesson(room: InRoom, slug: Name) -> AnyView {
 
 fn question(room: InRoom, text: &str, choices: &Choices) -> AnyView {
     let solution =
-        Memo::new(move |_| match room.seat.workshop.get().stop.map(|stop| stop.content) {
+        Memo::new(move |_| match room.connection.workshop.get().stop.map(|stop| stop.content) {
             Some(Content::Question(Choices { correct: Some(index), .. })) => {
                 Solution::Revealed(index.into())
             }
             _ => Solution::Hidden,
         });
-    let card = custom_vote(room.seat, Question::custom(text, choices), solution);
+    let card = custom_vote(room.connection, Question::custom(text, choices), solution);
     view! { <h1 class="sr-only">"Question"</h1> {card} }.into_any()
 }
 
@@ -95,10 +95,10 @@ fn article(slug: Name) -> AnyView {
 }
 
 pub(super) fn closing(room: InRoom) -> AnyView {
-    let seat = room.seat;
+    let connection = room.connection;
     let takeaway = match room.role {
-        Role::Presenter => seat.is_host().then(|| export_button(seat)).into_any(),
-        _ => view! { <Notes rounds=Memo::new(move |_| seat.ballots.read().rounds.clone()) /> }
+        Role::Presenter => connection.is_host().then(|| export_button(connection)).into_any(),
+        _ => view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
             .into_any(),
     };
     let body = view! {

@@ -122,7 +122,7 @@ impl Layout {
         bars.push(PlacedBar { x0: from.x, x1, y: from.y, look, from_index });
     }
 
-    /// Labels the axis if the time has changed and there is room.
+    /// Labels the axis if the time has changed and the label fits.
     fn add_tick(&mut self, index: usize, elapsed_ms: u64) {
         let (x, text) = (self.picture.dots[index].x, span(elapsed_ms));
         if self.picture.ticks.last().is_none_or(|(last_x, last_text)| {

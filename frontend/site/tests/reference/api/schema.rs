@@ -14,7 +14,7 @@ impl Schemas<'_> {
     /// One row per field: name, type and description. Required fields come first.
     pub(super) fn fields(&self, schema: &Json, is_request: bool) -> Vec<[String; 3]> {
         let schema = self.resolve(schema);
-        let required = |name: &str| items(&schema["required"]).iter().position(|one| one == name);
+        let required = |name: &str| items(&schema["required"]).iter().position(|field| field == name);
         let mut fields: Vec<_> = entries(&schema["properties"]).collect();
         fields.sort_by_key(|(name, _)| (required(name).unwrap_or(usize::MAX), *name));
         let rows = fields.into_iter().map(|(name, field)| {
@@ -28,7 +28,7 @@ impl Schemas<'_> {
     pub(super) fn outcome(&self, reply: &Json, outcome: &Json) -> [String; 3] {
         let reply = self.resolve(reply);
         let mut variants = items(&reply["oneOf"]).iter();
-        let variant = variants.find(|one| one["properties"]["outcome"]["const"] == *outcome);
+        let variant = variants.find(|variant| variant["properties"]["outcome"]["const"] == *outcome);
         let variant = variant.unwrap_or_else(|| panic!("unknown outcome {outcome}"));
         let fields = entries(&variant["properties"]).map(|(name, _)| name.as_str());
         let fields = fields.filter(|name| !["outcome", "detail"].contains(name));
@@ -38,7 +38,7 @@ impl Schemas<'_> {
     pub(super) fn type_name(&self, schema: &Json) -> String {
         let schema = self.resolve(schema);
         let variants = items(&schema["oneOf"]);
-        let constants = variants.iter().chain([&schema]).map(|one| &one["const"]);
+        let constants = variants.iter().chain([&schema]).map(|variant| &variant["const"]);
         let values: Vec<_> =
             constants.chain(items(&schema["enum"])).filter_map(Json::as_str).collect();
         if (1..=LIST_MAX).contains(&values.len()) {
