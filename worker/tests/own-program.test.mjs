@@ -119,7 +119,7 @@ test("bodies are read as people's tools send them", async () => {
   assertProblem(await post('{"holder":"A","ttl_ms":"60000"}'), 400, /`ttl_ms` is "60000"/);
 });
 
-const PROGRAM = fileURLToPath(new URL("../../frontend/src/pages/labs/quickstart.mjs", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../../frontend/src/pages/labs/round.mjs", import.meta.url));
 const ROUNDS = 100;
 
 /** Numbers from a seed, so that a failure can be had again (a linear congruence). */

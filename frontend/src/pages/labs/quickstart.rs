@@ -6,7 +6,7 @@ use crate::components::copy_button::CopyButton;
 use crate::components::inline_code::with_code;
 
 /// A correct example client. The Worker's tests run it with injected faults.
-const EXAMPLE_CLIENT: &str = include_str!("quickstart.mjs");
+const EXAMPLE_CLIENT: &str = include_str!("round.mjs");
 
 /// One request in the round.
 struct Call {
@@ -77,7 +77,7 @@ pub(super) fn Quickstart(lab: String) -> impl IntoView {
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
     let lab = format!("{}/api/labs/{lab}", origin.unwrap_or_default());
     let calls = ROUND.iter().map(|call| call_item(&lab, call)).collect_view();
-    let start = format!("LAB={lab} NAME=host-1 node quickstart.mjs");
+    let start = format!("LAB={lab} NAME=host-1 node round.mjs");
     view! {
         <h1 class="serif">"Quickstart"</h1>
         <p>

@@ -6,7 +6,7 @@
 const INDENT: &str = "    ";
 
 /// Statements that only build or record a trace event begin with one of these.
-const LOGGING: [&str; 4] = ["let kind =", "happened", "out.happened", "out.record("];
+const LOGGING: [&str; 4] = ["let kind =", "events", "out.events", "out.record("];
 
 type Lines = Vec<String>;
 

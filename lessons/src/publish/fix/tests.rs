@@ -52,7 +52,7 @@ fn branches_are_resolved() {
     for (code, off, on) in [
         ("if RULE { a } else { b }", "b", "a"),
         ("if RULE {\n    a;\n} else {\n    b;\n}\nc", "b;\nc", "a;\nc"),
-        ("if !RULE {\n    return;\n}\na;\nhappened.push(b);", "return;", "a;"),
+        ("if !RULE {\n    return;\n}\na;\nevents.push(b);", "return;", "a;"),
         ("if RULE && a {\n    b;\n}", "", "if a {\n    b;\n}"),
         ("if let (true, Ok(a)) = (RULE, b) {\n    c;\n}", "", "if let Ok(a) = b {\n    c;\n}"),
         ("match RULE {\n    true => a,\n    false => b,\n}", "b", "a"),

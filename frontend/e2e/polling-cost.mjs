@@ -9,9 +9,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { PollingClient } from "../../worker/tests/polling-client.mjs";
 import { call, until } from "../../worker/tests/support.mjs";
-import { officeProxy } from "../../frontend/e2e/office-proxy.mjs";
-import { LessonPage, baseURL, browserForTests } from "../../frontend/e2e/pages.mjs";
-import { serverAt } from "../../frontend/e2e/scripted-room.mjs";
+import { officeProxy } from "./office-proxy.mjs";
+import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { serverAt } from "./scripted-room.mjs";
 
 const ATTENDEES = 40;
 const PAUSE_MS = 500;
