@@ -30,3 +30,26 @@ jobs:
           name: logs
           path: .fencepost/logs
           include-hidden-files: true
+
+  semver:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          # The baseline is an earlier commit.
+          fetch-depth: 0
+      - uses: ./.github/actions/setup
+      - run: cargo xtask semver
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: cargo check --workspace --all-targets
+      - run: cargo xtask build

@@ -69,6 +69,8 @@ pub(crate) enum Command {
         #[arg(long)]
         dev: bool,
     },
+    /// Check that the public libraries are compatible with the last release
+    Semver,
     /// Create an npm archive that needs only Node to run
     Package {
         /// Commit the package to this Git branch instead

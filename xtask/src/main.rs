@@ -16,6 +16,7 @@ mod project;
 mod release;
 mod report;
 mod runtime;
+mod semver;
 mod setup;
 mod smoke;
 mod test;
@@ -64,6 +65,7 @@ fn run(cli: Cli) -> Result<()> {
         Command::Test { only, test, dev } => {
             test::test(project, Profile::from_release_flag(!dev), only.as_deref(), test.as_deref())
         }
+        Command::Semver => semver::check(project),
         Command::Package { branch } => package::package(project, branch.as_deref()),
         Command::Deploy(rest) => deploy::deploy(project, &rest.args),
         Command::WranglerDeploy(rest) => deploy::with_wrangler(project, &rest.args),

@@ -62,7 +62,7 @@ const STAGES: &[Stage] = &[
     tests("unit", Last, "unit and integration tests", unit),
     tests("model", Background, "exhaustive model checks", model),
     tests("golden", Background, "every lesson's script in the simulator", golden),
-    tests("docs", Background, "the examples in the documentation", docs),
+    tests("docs", Background, "rustdoc without warnings, and its examples", docs),
     tests("gate", Last, "what each crate may depend on", gate),
     check("build", Foreground, "release build and size budgets", build_release),
     tests("deploy", Foreground, "the npm package, and deploys to a mock account", dry_run),
@@ -231,7 +231,11 @@ fn gate(context: &Context<'_>) -> Result<Report> {
 }
 
 fn docs(context: &Context<'_>) -> Result<Report> {
-    context.cargo_test("documentation tests", rust::docs(context)?)
+    let mut report = context.cargo_test("documentation tests", rust::docs(context)?)?;
+    if context.filter.is_none() {
+        report += context.check("rustdoc", &mut rust::rustdoc(context))?;
+    }
+    Ok(report)
 }
 
 fn build_release(context: &Context<'_>) -> Result<Report> {

@@ -21,10 +21,12 @@ pub(crate) fn is_available() -> bool {
 /// Installs a package. The error suggests the environment variable `variable` as an alternative.
 pub(crate) fn install(project: &Project, package: &str, variable: &str) -> Result<()> {
     if !is_available() {
-        bail!(
-            "no {package}: install it (Debian: `sudo apt-get install {package}`) \
-             or set {variable} to its path"
-        );
+        let example = if cfg!(target_os = "macos") {
+            format!("Homebrew: `brew install {package}`")
+        } else {
+            format!("Debian: `sudo apt-get install {package}`")
+        };
+        bail!("no {package}: install it ({example}) or set {variable} to its path");
     }
     let apt_get = |args: &[&str]| {
         let mut command = project.command("apt-get");

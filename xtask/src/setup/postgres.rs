@@ -1,11 +1,16 @@
 //! Finds or installs PostgreSQL, for the tests that run the lessons' SQL.
 
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::path::PathBuf;
 
 use anyhow::{Context as _, Result};
 
 use crate::project::Project;
 use crate::setup::apt;
+
+/// Debian and Homebrew (on Apple silicon and on Intel) install each version in a subfolder of
+/// these, and do not add it to `PATH`.
+const VERSION_FOLDERS: &[&str] = &["/usr/lib/postgresql", "/opt/homebrew/opt", "/usr/local/opt"];
 
 /// Returns the folder that contains `initdb`. The tests start their own server.
 pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
@@ -20,7 +25,7 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
 }
 
 fn find() -> Option<PathBuf> {
-    let versions = Path::new("/usr/lib/postgresql").read_dir().into_iter().flatten().flatten();
+    let versions = VERSION_FOLDERS.iter().flat_map(fs::read_dir).flatten().flatten();
     let path = std::env::var_os("PATH").unwrap_or_default();
     versions
         .map(|version| version.path().join("bin"))

@@ -70,6 +70,14 @@ pub(super) fn docs(context: &Context<'_>) -> Result<Command> {
     Ok(command)
 }
 
+/// Builds the documentation of all items, so that a broken link in any doc comment fails.
+pub(super) fn rustdoc(context: &Context<'_>) -> Command {
+    let mut command = context.cargo();
+    command.args(["doc", "--workspace", "--no-deps", "--document-private-items", "--keep-going"]);
+    command.env("RUSTDOCFLAGS", "--deny warnings");
+    command
+}
+
 /// The names of all integration tests.
 fn files(project: &Project) -> Result<Vec<String>> {
     let mut names = Vec::new();
