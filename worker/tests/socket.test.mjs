@@ -156,9 +156,9 @@ test("a socket survives the hibernation of its lab", { timeout: 60_000 }, async 
   const socket = await lab.socket();
   await spend(lab, 1);
   await socket.reaches(3);
-  // The local runtime hibernates an object after ten seconds without an event. There is
-  // nothing to observe from outside, so this is the one wait for time alone.
-  await new Promise((resolve) => setTimeout(resolve, 12_000));
+  await lab.server.sleep("Lab", lab.id);
+  // Only an object that is out of memory cannot be evicted again.
+  await assert.rejects(lab.server.sleep("Lab", lab.id), /not currently running/);
   await spend(lab, 2);
   await socket.reaches(4);
   assertNumbered(socket.events);
