@@ -1,7 +1,7 @@
 //! Publishes the manual in `docs/` at `/docs`, as static HTML.
 //!
-//! `docs/README.md` is the index, and its links set the order of the menu. A broken link fails the
-//! build.
+//! `docs/README.md` is the index, and its sections and links set the groups and order of the menu.
+//! A broken link fails the build.
 
 mod markdown;
 
@@ -20,7 +20,13 @@ use markdown::{Document, INDEX, Link};
 #[template(path = "docs.html")]
 struct DocsPage<'a> {
     document: &'a Document,
-    menu: &'a [&'a Document],
+    menu: &'a [MenuEntry<'a>],
+}
+
+struct MenuEntry<'a> {
+    page: &'a Document,
+    /// The title of the group that starts with this page.
+    group: Option<&'a str>,
 }
 
 /// Returns the manual's pages, and the repository files that they link to.
@@ -31,7 +37,7 @@ pub(crate) fn files(root: &Path, outline: &Outline) -> Result<Vec<(String, Strin
     let menu = menu(&documents)?;
     let mut files = Vec::new();
     let mut sources = BTreeSet::new();
-    for document in &menu {
+    for MenuEntry { page: document, .. } in &menu {
         let main = DocsPage { document, menu: &menu }.render()?;
         let page =
             Page::new(Kind::Static, &document.url[1..], &document.title, &document.summary, main);
@@ -62,14 +68,16 @@ fn read(root: &Path) -> Result<BTreeMap<String, Document>> {
     paths.into_iter().map(parse).collect()
 }
 
-fn menu(documents: &BTreeMap<String, Document>) -> Result<Vec<&Document>> {
+fn menu(documents: &BTreeMap<String, Document>) -> Result<Vec<MenuEntry<'_>>> {
     let index = documents.get(INDEX).with_context(|| format!("{INDEX} is missing"))?;
-    let mut menu = BTreeMap::from([(0, index)]);
-    for (path, document) in documents {
+    let mut menu = BTreeMap::from([(0, MenuEntry { page: index, group: None })]);
+    for (path, page) in documents {
         if path.starts_with("docs/") && path != INDEX {
             let position = index.links.iter().position(|link| link.path == *path);
             let position = position.with_context(|| format!("add a link to {path} in {INDEX}"))?;
-            menu.insert(position + 1, document);
+            let section = index.sections().find(|section| section.first_link == position);
+            let group = section.map(|section| section.text.as_str());
+            menu.insert(position + 1, MenuEntry { page, group });
         }
     }
     Ok(menu.into_values().collect())
@@ -105,6 +113,21 @@ mod tests {
     fn the_manual_has_no_broken_links() {
         let files = files(Path::new(ROOT), &Outline::default()).unwrap();
         assert!(files.iter().any(|(path, _)| path == "docs.html"));
+    }
+
+    #[test]
+    fn the_menu_has_the_groups_and_order_of_the_index() {
+        let documents = [
+            (INDEX, "# Docs\n## Learn\n[c](c.md) [a](a.md)\n## Host\n[b](b.md)"),
+            ("docs/a.md", "# A"),
+            ("docs/b.md", "# B"),
+            ("docs/c.md", "# C"),
+        ];
+        let documents =
+            documents.map(|(path, text)| (path.to_owned(), Document::parse(path, text))).into();
+        let menu = menu(&documents).unwrap();
+        let menu: Vec<_> = menu.iter().map(|entry| (entry.group, &*entry.page.title)).collect();
+        assert_eq!(menu, [(None, "Docs"), (Some("Learn"), "C"), (None, "A"), (Some("Host"), "B")]);
     }
 
     #[test]

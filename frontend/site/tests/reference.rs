@@ -70,6 +70,7 @@ fn the_limits_are_current() {
         ("requests", limits::requests()),
         ("objects", limits::objects()),
         ("rooms", limits::rooms()),
+        ("plans", limits::plans()),
         ("sandbox", limits::sandbox()),
     ];
     assert_current("limits.md", &sections);

@@ -18,6 +18,8 @@ pub(super) struct Heading {
     level: HeadingLevel,
     pub(super) id: String,
     pub(super) text: String,
+    /// The index in `Document::links` of the first link after this heading.
+    pub(super) first_link: usize,
 }
 
 /// A link to a file in the repository.
@@ -38,7 +40,8 @@ impl Document {
                     let text = block_text(&source[index..]);
                     let anchor = unique_anchor(&text, &headings);
                     *id = Some(anchor.clone().into());
-                    headings.push(Heading { level: *level, id: anchor, text });
+                    let first_link = links.len();
+                    headings.push(Heading { level: *level, id: anchor, text, first_link });
                 }
                 Event::Start(Tag::Paragraph) if summary.is_none() => {
                     summary = Some(block_text(&source[index..]))

@@ -56,7 +56,7 @@ pub(crate) fn requests() -> String {
 pub(crate) fn objects() -> String {
     let private = |file, name| count(constant(&format!("worker/protocol/src/{file}"), name));
     limits([
-        ("Idempotency keys per object", private("known.rs", "IDS_MAX")),
+        ("Idempotency keys per object", private("idempotency.rs", "IDS_MAX")),
         ("Queued requests per lease", count(lease::WAITERS_MAX)),
         ("Keys per resource or shard", count(fence::KEYS_MAX)),
         ("Fences per resource", count(fence::SCOPES_MAX)),
@@ -76,11 +76,24 @@ pub(crate) fn rooms() -> String {
         ("Attendees", count(room::SEATS_MAX)),
         ("Room size up to which **Try it yourself** uses Durable Objects", count(own_labs)),
         ("Raised hands", count(constant("worker/protocol/src/room/machine.rs", "HANDS_MAX"))),
-        ("Stops in a plan", count(room::plan::STOPS_MAX)),
-        ("Plan size as JSON, in bytes", count(room::plan::PLAN_BYTES_MAX)),
         ("Earlier rounds of voting kept", count(room::ROUNDS_MAX)),
         ("Attendee's message size, in bytes", count(socket("MESSAGE_BYTES_MAX"))),
         ("Messages per connection", format!("{} per {window}", socket("RATE_LIMIT_MESSAGES"))),
+    ])
+}
+
+pub(crate) fn plans() -> String {
+    use room::plan;
+    limits([
+        ("Plan file, in bytes", count(constant("frontend/src/room/plan_file.rs", "FILE_BYTES_MAX"))),
+        ("Plan as JSON, in bytes", count(plan::PLAN_BYTES_MAX)),
+        ("Stops", count(plan::STOPS_MAX)),
+        ("Minutes per stop", count(plan::MINUTES_MAX)),
+        ("Characters in a title or question", count(plan::TITLE_CHARS_MAX)),
+        ("Answers per question", format!("2 to {}", plan::CHOICES_MAX)),
+        ("Characters in an answer", count(plan::ANSWER_CHARS_MAX)),
+        ("Characters in notes or a slide's text", count(plan::TEXT_CHARS_MAX)),
+        ("Characters in a script", count(plan::SCRIPT_CHARS_MAX)),
     ])
 }
 
