@@ -16,7 +16,7 @@ use crate::pages::lesson::LessonPage;
 use crate::pages::model_checker::ModelCheckerPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::progress::ProgressPage;
-use crate::pages::room::{LeadPage, NotesPage, RoomPage, RoomsPage};
+use crate::pages::room::{NotesPage, RemotePage, RoomPage, RoomsPage};
 use crate::pages::sandbox::SandboxPage;
 use crate::pages::schedule::SchedulePage;
 
@@ -46,7 +46,7 @@ fn lesson_page(path: &str) -> AnyView {
 fn room_page(path: &str) -> AnyView {
     match segments(path)[..] {
         [_] => view! { <RoomsPage /> }.into_any(),
-        [_, code, "lead"] => view! { <LeadPage code=code.to_lowercase() /> }.into_any(),
+        [_, code, "lead"] => view! { <RemotePage code=code.to_lowercase() /> }.into_any(),
         [_, code, "notes"] => view! { <NotesPage code=code.to_lowercase() /> }.into_any(),
         [_, code] => view! { <RoomPage code=code.to_lowercase() /> }.into_any(),
         _ => view! { <NotFoundPage /> }.into_any(),

@@ -10,9 +10,9 @@ use protocol::trace::{DecidedBy, TraceEvent};
 
 use crate::kinds;
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::narration;
-use crate::playback::rejection::refusal;
+use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Object, Playback, Snapshot};
 use crate::wording::named;
 
@@ -30,13 +30,13 @@ pub struct Rejection {
     /// The label and value of what the request presented, such as `token` and `33`.
     pub presented: (String, String),
     /// The label and value of the state it was checked against, such as `high-water mark` and `34`.
-    pub known/*=>stored*/: (String, String),
+    pub stored: (String, String),
     /// The identifier of the deciding rule, such as `guard`.
     pub rule: String,
     /// The rule's display name and description.
-    pub meaning/*=>rule_info*/: Meaning,
+    pub rule_info: RuleInfo,
     /// What happens with the rule off; `None` if that cannot be computed.
-    pub without/*=>counterfactual*/: Option<Counterfactual>,
+    pub counterfactual: Option<Counterfactual>,
     /// The source line that decided.
     pub decided_by: Option<DecidedBy>,
 }
@@ -55,24 +55,24 @@ pub struct Counterfactual {
 /// Explains the event at `index`. Returns `None` if it is not a rejection.
 pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
     let event = log.shared_event(index)?;
-    let outcome = refusal(&event.kind)?;
+    let outcome = rejection_outcome(&event.kind)?;
     let before = log.snapshot_at(index);
     let object = before.object(&event.node)?;
     let (presented, stored) = kinds::facts(object, &event.kind)?;
     let rule = event.decided_by.as_ref().map_or(String::new(), |by| by.rule.clone());
     let title = title(&event.node, &outcome);
     let kind = event.node.object_kind()?;
-    let rule_info = kinds::meaning(kind, &rule, object.condition.rule(&rule));
+    let rule_info = kinds::rule_info(kind, &rule, object.host.rule(&rule));
     let counterfactual = counterfactual(&event, &before, object, &rule);
     Some(Rejection {
         index,
         title,
         node: event.node.clone(),
         presented,
-        known: stored,
+        stored,
         rule,
-        meaning: rule_info,
-        without: counterfactual,
+        rule_info,
+        counterfactual,
         decided_by: event.decided_by.clone(),
     })
 }
@@ -100,24 +100,29 @@ fn title(node: &NodeId, outcome: &str) -> String {
     }
 }
 
-fn counterfactual(event: &TraceEvent, before: &Snapshot, object: &Object, rule: &str) -> Option<Counterfactual> {
+fn counterfactual(
+    event: &TraceEvent,
+    before: &Snapshot,
+    object: &Object,
+    rule: &str,
+) -> Option<Counterfactual> {
     // An object's built-in checks have no setting, so they cannot be turned off.
-    let off = match object.condition.rule(rule)? {
+    let off = match object.host.rule(rule)? {
         RuleValue::Choice(_) => RuleValue::Choice("none".to_owned()),
         RuleValue::Switch(_) => RuleValue::Switch(false),
     };
     let setting = format!("{rule} = {off}");
-    let clock_ms = event.at_ms.saturating_add_signed(object.condition.clock_offset_ms);
+    let clock_ms = event.at_ms.saturating_add_signed(object.host.clock_offset_ms);
     let events = kinds::rerun(&Rerun { object, rule, off, clock_ms }, event, before)?;
     let last = events.last()?;
     let replayed = TraceEvent { kind: last.clone(), ..event.clone() };
-    let still_rejected = refusal(last).is_some();
+    let still_rejected = rejection_outcome(last).is_some();
     let sentence = match kinds::consequence(object, last) {
         Some(sentence) => sentence,
         None if still_rejected => {
-            format!("The request would still fail. {}", narration::marked(&replayed))
+            format!("The request would still fail. {}", narration::sentence_with_code(&replayed))
         }
-        None => narration::marked(&replayed),
+        None => narration::sentence_with_code(&replayed),
     };
     Some(Counterfactual { setting, sentence, still_rejected })
 }

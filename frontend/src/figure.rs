@@ -24,7 +24,7 @@ pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Snapshot;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
-pub(crate) use caption::point;
+pub(crate) use caption::step_caption;
 
 /// The interactive diagram, with the held messages, money line and invariants below it.
 #[component]
@@ -34,12 +34,16 @@ pub(crate) fn Figure(
     snapshot: Memo<Snapshot>,
     newest: Memo<Snapshot>,
 ) -> impl IntoView {
-    let waiting = Memo::new(move |_| session.playback.with(|log| delivery::waiting(log.events())));
+    let waiting =
+        Memo::new(move |_| session.playback.with(|log| delivery::held_messages(log.events())));
     // Workshop attendees get a read-only diagram.
     let is_attendee = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    let selection =
-        if is_attendee { Selection::nothing() } else { actions::hold(session, newest, waiting) };
-    let caption = Signal::derive(move || point(session));
+    let selection = if is_attendee {
+        Selection::disabled()
+    } else {
+        actions::selection(session, newest, waiting)
+    };
+    let caption = Signal::derive(move || step_caption(session));
     let on_command = Callback::new(move |text: String| session.perform_line(&text));
     let has_manual_delivery = session
         .script()
@@ -52,12 +56,13 @@ pub(crate) fn Figure(
         session.playback.with(|log| {
             let lost = |violation: &&Violation| violation.invariant == Invariant::MoneyConserved;
             let lost = log.violations().iter().find(lost);
-            lost.and_then(|violation| log.index_of_seq(violation.seq)).is_some_and(|index| index < cursor)
+            lost.and_then(|violation| log.index_of_seq(violation.seq))
+                .is_some_and(|index| index < cursor)
         })
     });
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
-            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) hold=selection point=caption draw_object=objects::draw />
+            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) selection=selection caption_override=caption draw_object=objects::draw />
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {
@@ -71,9 +76,9 @@ pub(crate) fn Figure(
                 data-testid="show-again"
                 hidden=move || {
                     let has_run = session.step.get() <= session.n_run.get();
-                    is_between_steps(session) || !has_run || session.is_walking()
+                    is_outside_steps(session) || !has_run || session.is_playing()
                 }
-                on:click=move |_| session.show_again()
+                on:click=move |_| session.replay_step()
             >
                 <Icon name="again" />
                 <span>"Replay step"</span>
@@ -113,7 +118,7 @@ pub(crate) fn Details(
 }
 
 /// Whether the page is at the introduction or the debrief, which have no events to show.
-pub(crate) fn is_between_steps/*=>is_outside_steps*/(session: Session) -> bool {
+pub(crate) fn is_outside_steps(session: Session) -> bool {
     let step = session.step.get();
     step == 0 || step > session.n_steps()
 }

@@ -14,9 +14,9 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::playback::{Object, Snapshot};
 
 use fact::Fact;
-use menu_action::ByHand;
+use menu_action::MenuAction;
 use rerun::Rerun;
-use rule_info::Meaning;
+use rule_info::RuleInfo;
 use scenario::Scenario;
 use verdict::Verdict;
 
@@ -78,17 +78,17 @@ pub(crate) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
 }
 
 /// Describes the object's state at `at_ms` for screen readers.
-pub(crate) fn state/*=>describe_state*/(object: &Object, at_ms: u64) -> String {
+pub(crate) fn describe_state(object: &Object, at_ms: u64) -> String {
     dispatch!(object.kind, describe_state(object, at_ms))
 }
 
 /// The requests that `client` can send to `object` from the action menu.
-pub(crate) fn by_hand/*=>menu_actions*/(
+pub(crate) fn menu_actions(
     kind: ObjectKind,
     client: &str,
     object: &str,
     scenario: &Scenario,
-) -> Vec<ByHand> {
+) -> Vec<MenuAction> {
     dispatch!(kind, menu_actions(client, object, scenario))
 }
 
@@ -101,7 +101,10 @@ fn times(n: u64) -> String {
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     if let TraceKind::LossNoticed { operation, n_losses, .. } = event {
         let request = operation.replace('_', " ");
-        return Some((fact::fact("request", request), fact::fact("storage lost", times(*n_losses))));
+        return Some((
+            fact::fact("request", request),
+            fact::fact("storage lost", times(*n_losses)),
+        ));
     }
     dispatch!(object.kind, rejection::facts(object, event))
 }
@@ -122,12 +125,12 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
 }
 
 /// Describes a rule as configured by `value`. Unknown rules get a generic description.
-pub(crate) fn meaning/*=>rule_info*/(kind: ObjectKind, rule: &str, value: Option<&RuleValue>) -> Meaning {
+pub(crate) fn rule_info(kind: ObjectKind, rule: &str, value: Option<&RuleValue>) -> RuleInfo {
     let setting = match value {
         Some(RuleValue::Choice(choice)) => choice.as_str(),
         Some(RuleValue::Switch(_)) | None => "",
     };
-    dispatch!(kind, rejection::rule_info(rule, setting)).unwrap_or(Meaning {
+    dispatch!(kind, rejection::rule_info(rule, setting)).unwrap_or(RuleInfo {
         name: "a fixed rule",
         sentence: "This check is always on.",
         paper: "Leader paper §5",

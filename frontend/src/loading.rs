@@ -9,20 +9,20 @@ use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 /// `None` until the value has loaded.
-pub(crate) type Arrival/*=>Loading*/<T> = RwSignal<Option<T>>;
+pub(crate) type Loading<T> = RwSignal<Option<T>>;
 
 /// Spawns `future`, and returns a signal for its result.
-pub(crate) fn arrival/*=>start_loading*/<T: Send + Sync + 'static>(
+pub(crate) fn start_loading<T: Send + Sync + 'static>(
     future: impl Future<Output = T> + 'static,
-) -> Arrival<T> {
+) -> Loading<T> {
     let signal = RwSignal::new(None);
-    await_into(signal, future);
+    load_into(signal, future);
     signal
 }
 
 /// Clears `signal`, then spawns `future` to fill it. Also used to retry.
-pub(crate) fn await_into/*=>load_into*/<T: Send + Sync + 'static>(
-    signal: Arrival<T>,
+pub(crate) fn load_into<T: Send + Sync + 'static>(
+    signal: Loading<T>,
     future: impl Future<Output = T> + 'static,
 ) {
     signal.set(None);

@@ -5,10 +5,10 @@
 //! describes the events that are specific to one kind of object.
 
 use protocol::ids::{Label, NodeId};
-use protocol::trace::{Remark, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds;
-use crate::wording::{capital, named, plain};
+use crate::wording::{capitalize, named, plain};
 
 mod call;
 mod client;
@@ -16,23 +16,23 @@ mod host_state;
 mod late_write;
 mod message;
 
-pub(crate) use host_state::new_rules;
-pub(crate) use late_write::late;
+pub(crate) use host_state::describe_rule_changes;
+pub(crate) use late_write::explain_late_write;
 
 /// The sentence for one event, as plain text.
 pub fn sentence(event: &TraceEvent) -> String {
-    plain(&marked(event))
+    plain(&sentence_with_code(event))
 }
 
 /// The sentence for one event, with names in backticks for rendering as code.
-pub fn marked/*=>sentence_with_code*/(event: &TraceEvent) -> String {
+pub fn sentence_with_code(event: &TraceEvent) -> String {
     specific_sentence(event).unwrap_or_else(|| {
         // Fall back to the event's tag.
         let tag = event.kind.tag().replace('_', " ");
         match &event.node {
             NodeId::Client(name) => format!("{name}: {tag}."),
-            NodeId::Object(..) => format!("{}: {tag}.", capital(&named(&event.node))),
-            NodeId::Lab => format!("{}.", capital(&tag)),
+            NodeId::Object(..) => format!("{}: {tag}.", capitalize(&named(&event.node))),
+            NodeId::Lab => format!("{}.", capitalize(&tag)),
         }
     })
 }
@@ -62,12 +62,12 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
             let article = if kind.starts_with(['a', 'e', 'i', 'o', 'u']) { "An" } else { "A" };
             format!("{article} {kind} is added: `{name}`.")
         }
-        _ => match kind.remark()? {
-            Remark::Step(step) => format!("Step: `{step}`."),
+        _ => match kind.annotation()? {
+            Annotation::Step(step) => format!("Step: `{step}`."),
             // The script has no variants.
-            Remark::Variant("") => "The scenario is set up.".to_owned(),
-            Remark::Variant(variant) => format!("Variant: `{variant}`."),
-            Remark::Text(text) => format!("Note: {text}"),
+            Annotation::Variant("") => "The scenario is set up.".to_owned(),
+            Annotation::Variant(variant) => format!("Variant: `{variant}`."),
+            Annotation::Text(text) => format!("Note: {text}"),
         },
     };
     Some(text)
@@ -135,7 +135,10 @@ mod tests {
         for (name, log) in crate::test_logs::all_lessons() {
             for event in log.events() {
                 assert!(specific_sentence(event).is_some(), "{name}: {event:?}");
-                assert!(marked(event).matches('`').count().is_multiple_of(2), "{name}: {event:?}");
+                assert!(
+                    sentence_with_code(event).matches('`').count().is_multiple_of(2),
+                    "{name}: {event:?}"
+                );
                 let unmarked = sentence(event) + &caption(event).unwrap_or_default();
                 assert!(!unmarked.contains('`'), "{name}: {unmarked}");
                 kinds.extend(event.node.object_kind());

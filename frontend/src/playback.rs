@@ -31,7 +31,7 @@ mod status;
 pub mod tracks;
 
 pub use client::{Activity, Client};
-pub use host_state::Condition;
+pub use host_state::HostState;
 pub use message::{Message, Phase};
 pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
@@ -39,7 +39,7 @@ pub use snapshot::Snapshot;
 pub use status::Status;
 
 use entry::Entry;
-use rejection::refusal;
+use rejection::rejection_outcome;
 use tracks::Tracks;
 
 /// The number of events between checkpoints.
@@ -58,7 +58,7 @@ pub struct Playback {
     /// show only the diagram do not load that code.
     observe: Option<Observe>,
     checkers: Checkers,
-    concerned/*=>relevant_invariants*/: Vec<(Invariant, usize)>,
+    relevant_invariants: Vec<(Invariant, usize)>,
 }
 
 impl Default for Playback {
@@ -70,11 +70,11 @@ impl Default for Playback {
 impl Playback {
     /// Creates an empty log for a lab whose objects start with `preset`'s rules.
     pub fn new(preset: Preset) -> Self {
-        Self { observe: Some(Self::observe), ..Self::of_the_stage(preset) }
+        Self { observe: Some(Self::observe), ..Self::diagram_only(preset) }
     }
 
     /// Like [`Self::new`], without the timeline or invariant checks.
-    pub fn of_the_stage/*=>diagram_only*/(preset: Preset) -> Self {
+    pub fn diagram_only(preset: Preset) -> Self {
         let empty = Snapshot::new(preset);
         Self {
             entries: Vec::new(),
@@ -83,7 +83,7 @@ impl Playback {
             tracks: Tracks::default(),
             observe: None,
             checkers: Checkers::new(),
-            concerned: Vec::new(),
+            relevant_invariants: Vec::new(),
         }
     }
 
@@ -109,7 +109,7 @@ impl Playback {
     ) -> Self {
         for (node, update) in rules {
             if let Some(object) = self.latest.object_mut(node) {
-                object.set_up(update);
+                object.reset_with_rules(update);
             }
         }
         self.checkpoints = vec![self.latest.clone()];
@@ -126,8 +126,8 @@ impl Playback {
     }
 
     /// Sets the groups of objects that share a host.
-    pub fn with_machines/*=>with_host_groups*/<'a>(mut self, groups: impl Iterator<Item = &'a [NodeId]>) -> Self {
-        self.latest.machines = groups.map(<[NodeId]>::to_vec).collect();
+    pub fn with_host_groups<'a>(mut self, groups: impl Iterator<Item = &'a [NodeId]>) -> Self {
+        self.latest.host_groups = groups.map(<[NodeId]>::to_vec).collect();
         self.checkpoints = vec![self.latest.clone()];
         self
     }
@@ -147,7 +147,7 @@ impl Playback {
 
     /// Builds a playback from a complete log.
     #[cfg(test)]
-    pub fn of/*=>from_events*/(preset: Preset, events: impl IntoIterator<Item = TraceEvent>) -> Self {
+    pub fn from_events(preset: Preset, events: impl IntoIterator<Item = TraceEvent>) -> Self {
         let mut playback = Self::new(preset);
         events.into_iter().for_each(|event| playback.push(event));
         playback
@@ -171,9 +171,9 @@ impl Playback {
         let position = self.entries.len();
         self.tracks.observe(position, event, &self.latest);
         self.checkers.observe(event);
-        for invariant in self.checkers.concerned() {
-            if !self.concerned.iter().any(|(known, _)| *known == invariant) {
-                self.concerned.push((invariant, position));
+        for invariant in self.checkers.relevant() {
+            if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
+                self.relevant_invariants.push((invariant, position));
             }
         }
     }
@@ -209,7 +209,7 @@ impl Playback {
         let mut snapshot = self.fold_to(cursor);
         let seq = snapshot.spotlight.as_ref().map(|event| event.seq);
         let violations = self.violations().iter().filter(|violation| Some(violation.seq) == seq);
-        snapshot.broken = violations.map(|violation| violation.sentence.clone()).collect();
+        snapshot.violations = violations.map(|violation| violation.sentence.clone()).collect();
         snapshot
     }
 
@@ -236,21 +236,22 @@ impl Playback {
     }
 
     /// Whether the event with sequence number `seq` violated an invariant.
-    pub fn is_broken_at/*=>has_violation_at*/(&self, seq: u64) -> bool {
+    pub fn has_violation_at(&self, seq: u64) -> bool {
         self.violations().binary_search_by_key(&seq, |violation| violation.seq).is_ok()
     }
 
     /// Whether the event is a rejection or violates an invariant. Lessons highlight these events.
     pub fn is_decisive(&self, index: usize) -> bool {
-        self.event(index)
-            .is_some_and(|event| refusal(&event.kind).is_some() || self.is_broken_at(event.seq))
+        self.event(index).is_some_and(|event| {
+            rejection_outcome(&event.kind).is_some() || self.has_violation_at(event.seq)
+        })
     }
 
     /// Where playback pauses after playing to `cursor`.
     ///
     /// Pauses on the last decisive event if only its reply and `BeliefLost` events follow it.
     /// Otherwise returns `cursor`.
-    pub fn rest/*=>pause_position*/(&self, cursor: usize) -> usize {
+    pub fn pause_position(&self, cursor: usize) -> usize {
         let mut replied_to = None;
         for n in (1..=cursor.min(self.len())).rev() {
             let Some(event) = self.event(n - 1) else { break };
@@ -272,8 +273,8 @@ impl Playback {
 
     /// The invariants that apply to this log, in [`Invariant::ALL`] order, each with the index of
     /// the first relevant event.
-    pub fn concerned/*=>relevant_invariants*/(&self) -> Vec<(Invariant, usize)> {
-        let mut relevant = self.concerned.clone();
+    pub fn relevant_invariants(&self) -> Vec<(Invariant, usize)> {
+        let mut relevant = self.relevant_invariants.clone();
         relevant.sort_by_key(|(invariant, _)| *invariant);
         relevant
     }

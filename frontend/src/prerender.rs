@@ -15,14 +15,14 @@ use protocol::trace::TraceEvent;
 use crate::client::lab_view::PRESET;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
-use crate::components::diagram::observe::FirstSize;
+use crate::components::diagram::observe::InitialSize;
 use crate::playback::Playback;
 use crate::session;
 use crate::test_logs::{label, play};
 
 /// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
-const SIZES: [(&str, FirstSize); 2] =
-    [("wide", FirstSize(760.0, 520.0)), ("narrow", FirstSize(356.0, 460.0))];
+const SIZES: [(&str, InitialSize); 2] =
+    [("wide", InitialSize(760.0, 520.0)), ("narrow", InitialSize(356.0, 460.0))];
 
 #[test]
 fn stills_match_the_rendered_diagram() {
@@ -53,7 +53,7 @@ fn home_page() -> String {
     let mut events: Vec<TraceEvent> = events.expect("a recording");
     // Drop the last event, which enables the fence.
     events.pop();
-    let mut log = Playback::of_the_stage(PRESET).with_clients(&["A", "B"].map(label));
+    let mut log = Playback::diagram_only(PRESET).with_clients(&["A", "B"].map(label));
     events.into_iter().for_each(|event| log.push(event));
     still(&log, log.len())
 }
@@ -63,19 +63,19 @@ fn lesson(text: &str) -> [String; 2] {
     let script = script::parse(text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
-    let beginning = still(&session::log(&script, &variant), 0);
+    let beginning = still(&session::empty_playback(&script, &variant), 0);
     let log = play(script, &variant);
     let first_question = steps.iter().position(|step| step.prediction(&variant).is_some());
     let next = first_question.and_then(|index| steps.get(index + 1));
     let end = next.and_then(|next| {
         log.events().position(|event| event.kind.step() == Some(next.id.as_str()))
     });
-    [beginning, still(&log, log.rest(end.unwrap_or(log.len())))]
+    [beginning, still(&log, log.pause_position(end.unwrap_or(log.len())))]
 }
 
 /// Renders the diagram at cursor `n_events`, once for each size.
 fn still(log: &Playback, n_events: usize) -> String {
-    let draw = |(class, size): (&str, FirstSize)| {
+    let draw = |(class, size): (&str, InitialSize)| {
         let figure = Owner::new().with(|| {
             provide_context(size);
             let snapshot = log.snapshot_at(n_events);

@@ -18,7 +18,7 @@ pub(crate) mod position;
 pub(crate) mod present_mode;
 mod presenter;
 pub(crate) mod question;
-pub(crate) mod seat;
+pub(crate) mod connection;
 pub(crate) mod storage;
 pub(crate) mod volunteers;
 pub(crate) mod vote;

@@ -17,12 +17,12 @@ use std::rc::Rc;
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use lessons::script::{Cast, Predict, Script};
+use lessons::script::{Declarations, Predict, Script};
 
 use crate::browser::storage::{self, Place};
 use crate::playback::Playback;
 
-pub(crate) use crate::client::lab_view::{Heading, LabError, LabView, Mode};
+pub(crate) use crate::client::lab_view::{CursorTarget, LabError, LabView, Mode};
 use divergence::{AnswerKey, Divergence};
 use run::Run;
 
@@ -33,17 +33,17 @@ pub(crate) struct Session {
     /// Whether a step is running.
     pub(crate) stepping: RwSignal<bool>,
     /// Whether the learner pressed Next before the lab was ready.
-    pub(crate) pressed/*=>next_queued*/: RwSignal<bool>,
+    pub(crate) next_queued: RwSignal<bool>,
     /// The open step: 0 is the introduction, and `n_steps + 1` is the debrief.
     pub(crate) step: RwSignal<usize>,
     /// Whether steps advance automatically.
-    pub(crate) playing/*=>autoplay*/: RwSignal<bool>,
+    pub(crate) autoplay: RwSignal<bool>,
     /// The index of the chosen option, by question id.
     pub(crate) answers: RwSignal<BTreeMap<String, usize>>,
     /// The option that is selected for the open question but not submitted yet.
     pub(crate) picked: RwSignal<Option<usize>>,
     /// Whether the open question has been scrolled into view, so that Next submits the answer.
-    offered/*=>question_shown*/: RwSignal<bool>,
+    question_shown: RwSignal<bool>,
     /// The variant of the script.
     pub(crate) variant: RwSignal<String>,
     /// The number of steps that have started, according to the log.
@@ -51,9 +51,9 @@ pub(crate) struct Session {
     /// Where the run first differed from the lesson's script, according to the log.
     pub(crate) divergence: Memo<Option<Divergence>>,
     /// The position in the previous run, kept so that starting over can be undone.
-    pub(crate) before/*=>previous_run*/: RwSignal<Option<Place>>,
+    pub(crate) previous_run: RwSignal<Option<Place>>,
     /// Notified when the script is replaced or extended.
-    pub(crate) rewritten/*=>script_changed*/: Trigger,
+    pub(crate) script_changed: Trigger,
     engine: StoredValue<Engine, LocalStorage>,
 }
 
@@ -79,11 +79,11 @@ struct Engine {
     /// The run loop of the current lab, which may still be starting.
     run: Option<Run>,
     /// The log's length when the last step ended.
-    told/*=>last_step_end*/: usize,
+    last_step_end: usize,
     /// Whether this page only follows a presenter's run.
-    is_led/*=>is_viewer*/: bool,
+    is_viewer: bool,
     /// Whether manual commands are appended to the script.
-    keeps_deeds/*=>is_recording*/: bool,
+    is_recording: bool,
     /// Set if the script belongs to a lesson.
     answer_key: Option<AnswerKey>,
     /// The variant that is the lesson's Part 2.
@@ -93,7 +93,7 @@ struct Engine {
 impl Session {
     /// Creates a session. Progress is saved under `slug`, unless it is empty.
     pub(crate) fn new(slug: &str, script: Script) -> Self {
-        let lab_view = LabView::new(log(&script, script.default_variant()));
+        let lab_view = LabView::new(empty_playback(&script, script.default_variant()));
         let variant = RwSignal::new(script.default_variant().to_owned());
         let script = Rc::new(script);
         let engine = Engine { slug: slug.to_owned(), script, ..Engine::default() };
@@ -111,20 +111,20 @@ impl Session {
         let session = Self {
             lab_view,
             stepping: RwSignal::new(false),
-            pressed: RwSignal::new(false),
+            next_queued: RwSignal::new(false),
             step: RwSignal::new(0),
-            playing: RwSignal::new(false),
+            autoplay: RwSignal::new(false),
             answers: RwSignal::new(BTreeMap::new()),
             picked: RwSignal::new(None),
-            offered: RwSignal::new(false),
+            question_shown: RwSignal::new(false),
             variant,
             n_run,
             divergence,
-            before: RwSignal::new(None),
-            rewritten: script_changed,
+            previous_run: RwSignal::new(None),
+            script_changed,
             engine,
         };
-        lab_view.on_arrival(move || session.arrived());
+        lab_view.on_arrival(move || session.schedule_autoplay());
         session
     }
 
@@ -156,7 +156,7 @@ impl Session {
 
     /// The ids of the steps of the variant, in order.
     pub(crate) fn step_ids(self) -> Vec<String> {
-        self.rewritten.track();
+        self.script_changed.track();
         let variant = self.variant.get();
         self.engine.with_value(|engine| step_ids(&engine.script, &variant))
     }
@@ -176,21 +176,21 @@ impl Session {
     }
 
     /// The cursor at which playback pauses at the end of `step`.
-    pub(crate) fn rest_of_step/*=>pause_position_of_step*/(self, step: usize) -> usize {
+    pub(crate) fn pause_position_of_step(self, step: usize) -> usize {
         let end = self.end_of_step(step);
-        self.playback.with(|log| log.rest(end))
+        self.playback.with(|log| log.pause_position(end))
     }
 
     /// The id of the question before a one-based step. Questions after a divergence are skipped.
     pub(crate) fn question(self, step: usize) -> Option<String> {
-        let question = self.asked(step)?.id;
+        let question = self.prediction(step)?.id;
         let is_open =
             !self.has_diverged_by(step - 1) || self.answers.read().contains_key(&question);
         is_open.then_some(question)
     }
 
     /// The script's `predict` directive for a one-based step.
-    pub(crate) fn asked/*=>prediction*/(self, step: usize) -> Option<Predict> {
+    pub(crate) fn prediction(self, step: usize) -> Option<Predict> {
         let id = self.step_ids().get(step.checked_sub(1)?)?.clone();
         let variant = self.variant.get();
         self.engine.with_value(|engine| {
@@ -217,20 +217,20 @@ impl Session {
     }
 
     /// The clients and objects that the script declares.
-    pub(crate) fn cast/*=>declarations*/(self) -> Cast {
+    pub(crate) fn declarations(self) -> Declarations {
         self.engine.try_with_value(|engine| engine.script.cast.clone()).unwrap_or_default()
     }
 
     /// Saves the position to local storage, so that a reload resumes here.
-    fn keep_place/*=>save_position*/(self) {
+    fn save_position(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
-        if let (false, Some(place)) = (slug.is_empty(), self.place()) {
+        if let (false, Some(place)) = (slug.is_empty(), self.position()) {
             storage::set_place(&slug, &place);
         }
     }
 
     /// The run's position, or `None` unless the lab is on a server.
-    fn place/*=>position*/(self) -> Option<Place> {
+    fn position(self) -> Option<Place> {
         let Mode::Live(lab) = self.mode.get_untracked() else { return None };
         Some(Place {
             lab,
@@ -243,12 +243,12 @@ impl Session {
 
     /// Reports an error if another tab advances the lesson. Both tabs share one lab, so continuing
     /// here would run the same steps twice.
-    pub(crate) fn heed_other_tabs/*=>detect_other_tabs*/(self) {
+    pub(crate) fn detect_other_tabs(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         let handle = window_event_listener(leptos::ev::storage, move |_| {
             let saved = storage::place(&slug);
-            if saved.is_some() && self.place().is_some() && saved != self.place() {
-                self.lab_error.set(Some(LabError::Elsewhere));
+            if saved.is_some() && self.position().is_some() && saved != self.position() {
+                self.lab_error.set(Some(LabError::OtherTab));
             }
         });
         on_cleanup(move || handle.remove());
@@ -256,12 +256,12 @@ impl Session {
 }
 
 /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
-pub(crate) fn log/*=>empty_playback*/(script: &Script, variant: &str) -> Playback {
+pub(crate) fn empty_playback(script: &Script, variant: &str) -> Playback {
     Playback::new(script.preset(variant))
         .with_clients(&script.cast.clients)
-        .with_objects(script.staged(variant))
-        .with_rules(script.set_up(variant))
-        .with_machines(script.machines_of(variant))
+        .with_objects(script.initial_objects(variant))
+        .with_rules(script.initial_rules(variant))
+        .with_host_groups(script.machines_of(variant))
 }
 
 fn step_ids(script: &Script, variant: &str) -> Vec<String> {

@@ -38,7 +38,7 @@ struct TestClient {
 }
 
 /// A simulated lab with test clients.
-pub(crate) struct Rehearsal/*=>TestLab*/ {
+pub(crate) struct TestLab {
     pub(crate) world: World,
     clients: BTreeMap<String, TestClient>,
 }
@@ -122,7 +122,7 @@ pub(crate) fn add(key: &str, amount: i64) -> Request {
     })
 }
 
-impl Rehearsal {
+impl TestLab {
     pub(crate) fn new(preset: Preset) -> Self {
         Self { world: World::new(START_MS, preset), clients: BTreeMap::new() }
     }
@@ -194,7 +194,7 @@ impl Rehearsal {
     }
 
     /// Delivers the reply to the client, if it is ready.
-    pub(crate) fn hear/*=>receive_reply*/(&mut self, sent: &Sent, ticket: Ticket) -> Option<Answer> {
+    pub(crate) fn receive_reply(&mut self, sent: &Sent, ticket: Ticket) -> Option<Answer> {
         let answer = self.world.answer(ticket)?;
         let from = sent.to.clone();
         let kind = match &answer {
@@ -222,12 +222,12 @@ impl Rehearsal {
     }
 
     /// Makes a full round trip, with simulated latency in each direction.
-    pub(crate) fn ask/*=>call*/(&mut self, client: &str, to: &str, request: Request) -> Option<Answer> {
+    pub(crate) fn call(&mut self, client: &str, to: &str, request: Request) -> Option<Answer> {
         let sent = self.send(client, to, request);
         self.world.advance(18);
         let ticket = self.deliver(&sent);
         self.world.advance(24);
-        self.hear(&sent, ticket)
+        self.receive_reply(&sent, ticket)
     }
 
     pub(crate) fn pause(&mut self, client: &str) {
@@ -246,44 +246,44 @@ impl Rehearsal {
 
 /// Client A pauses past its lease's expiry, client B writes, and A resumes and writes. `guard`
 /// determines whether the stale write is rejected.
-pub(crate) fn paused_holder(guard: &str) -> Rehearsal {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+pub(crate) fn paused_holder(guard: &str) -> TestLab {
+    let mut lab = TestLab::new(Preset::Repaired);
     lab.rule("resource/ledger", "guard", RuleValue::Choice(guard.to_owned()));
     lab.step("acquire");
-    lab.ask("A", "lease/orders", acquire("A", 2000));
-    lab.ask("A", "resource/ledger", write("balance", 100, 1));
+    lab.call("A", "lease/orders", acquire("A", 2000));
+    lab.call("A", "resource/ledger", write("balance", 100, 1));
     lab.world.advance(400);
-    lab.ask("A", "resource/ledger", read("balance", 1));
+    lab.call("A", "resource/ledger", read("balance", 1));
     lab.world.advance(300);
     lab.step("pause");
     lab.pause("A");
     lab.world.advance(700);
-    lab.ask("B", "lease/orders", acquire("B", 3000));
+    lab.call("B", "lease/orders", acquire("B", 3000));
     lab.world.advance(1200);
     lab.step("B writes");
-    lab.ask("B", "lease/orders", acquire("B", 4000));
+    lab.call("B", "lease/orders", acquire("B", 4000));
     lab.world.advance(200);
     if guard == "claimed" {
-        lab.ask("B", "resource/ledger", claim(2));
+        lab.call("B", "resource/ledger", claim(2));
     }
-    lab.ask("B", "resource/ledger", read("balance", 2));
+    lab.call("B", "resource/ledger", read("balance", 2));
     lab.world.advance(250);
-    lab.ask("B", "resource/ledger", write("balance", 120, 2));
+    lab.call("B", "resource/ledger", write("balance", 120, 2));
     lab.world.advance(900);
     lab.step("A wakes");
     lab.resume("A");
     lab.world.advance(150);
-    lab.ask("A", "resource/ledger", write("balance", 95, 1));
+    lab.call("A", "resource/ledger", write("balance", 95, 1));
     lab.world.advance(300);
     lab
 }
 
 /// Extends [`transfer_in_doubt`]: Alice rejects a second transfer because her funds are reserved,
 /// then the first coordinator restarts and finishes.
-pub(crate) fn transfer() -> Rehearsal {
+pub(crate) fn transfer() -> TestLab {
     let mut lab = transfer_in_doubt();
     lab.world.advance(600);
-    lab.ask("App", "transaction/car", run([("alice", -80), ("carol", 80)]));
+    lab.call("App", "transaction/car", run([("alice", -80), ("carol", 80)]));
     lab.world.advance(2_000);
     lab.step("back");
     lab.control("transaction/rent", Control::Restart);
@@ -293,32 +293,32 @@ pub(crate) fn transfer() -> Rehearsal {
 
 /// Three accounts, and a $30 transfer from Alice to Bob whose coordinator crashes after persisting
 /// its decision.
-pub(crate) fn transfer_in_doubt() -> Rehearsal {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+pub(crate) fn transfer_in_doubt() -> TestLab {
+    let mut lab = TestLab::new(Preset::Repaired);
     lab.step("open");
     for account in ["alice", "bob", "carol"] {
         let open = OpenAccount { balance: 100.try_into().expect("a safe integer") };
-        lab.ask("App", &format!("account/{account}"), Request::OpenAccount(open));
+        lab.call("App", &format!("account/{account}"), Request::OpenAccount(open));
     }
     lab.step("dies");
     let crash = Crash::new(CrashPoint::AfterDecision, true);
     lab.control("transaction/rent", Control::Crash(crash));
-    lab.ask("App", "transaction/rent", run([("alice", -30), ("bob", 30)]));
+    lab.call("App", "transaction/rent", run([("alice", -30), ("bob", 30)]));
     lab
 }
 
 /// The log of `n` consecutive transfers from Alice to Bob, named `t0`, `t1` and so on.
 pub(crate) fn transfers(n: usize) -> Playback {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+    let mut lab = TestLab::new(Preset::Repaired);
     for account in ["alice", "bob"] {
         let open = OpenAccount { balance: 100.try_into().expect("a safe integer") };
-        lab.ask("App", &format!("account/{account}"), Request::OpenAccount(open));
+        lab.call("App", &format!("account/{account}"), Request::OpenAccount(open));
     }
     for nth in 0..n {
-        lab.ask("App", &format!("transaction/t{nth}"), run([("alice", -1), ("bob", 1)]));
+        lab.call("App", &format!("transaction/t{nth}"), run([("alice", -1), ("bob", 1)]));
         lab.world.advance(100);
     }
-    Playback::of(Preset::Repaired, lab.world.log().to_vec())
+    Playback::from_events(Preset::Repaired, lab.world.log().to_vec())
 }
 
 fn run(legs: [(&str, i64); 2]) -> Request {
@@ -345,7 +345,8 @@ pub(crate) fn all_lessons() -> Vec<(String, Playback)> {
         let path = file.expect("a lesson").path();
         let text = fs::read_to_string(&path).expect("a lesson");
         let script = script::parse(&text).expect("a script");
-        let mut variants: Vec<_> = script.variants.iter().map(|variant| variant.id.clone()).collect();
+        let mut variants: Vec<_> =
+            script.variants.iter().map(|variant| variant.id.clone()).collect();
         if variants.is_empty() {
             variants.push(String::new());
         }
@@ -364,7 +365,7 @@ fn scripts() -> PathBuf {
 
 /// Runs a variant of a script to its end in the simulator.
 pub(crate) fn play(script: Script, variant: &str) -> Playback {
-    let mut playback = session::log(&script, variant);
+    let mut playback = session::empty_playback(&script, variant);
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
     let mut runner = Runner::with_variant(script, variant, Rc::clone(&driver));
     block_on(async { while runner.run_step().await.expect("it runs").is_some() {} });

@@ -17,13 +17,15 @@ pub(crate) fn named(node: &NodeId) -> String {
         NodeId::Lab => "the lab".to_owned(),
         NodeId::Client(name) => format!("client {name}"),
         NodeId::Object(ObjectKind::Apiserver, _) => "the API server".to_owned(),
-        NodeId::Object(kind, name) if names_itself(*kind, name.as_str()) => format!("`{name}`"),
+        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => {
+            format!("`{name}`")
+        }
         NodeId::Object(kind, name) => format!("{} `{name}`", role(*kind)),
     }
 }
 
 /// [`named`] as plain text.
-pub(crate) fn the/*=>plain_name*/(node: &NodeId) -> String {
+pub(crate) fn plain_name(node: &NodeId) -> String {
     plain(&named(node))
 }
 
@@ -59,24 +61,24 @@ pub(crate) fn title(node: &NodeId) -> String {
         NodeId::Lab => "lab".to_owned(),
         NodeId::Client(name) => name.to_string(),
         NodeId::Object(ObjectKind::Apiserver, _) => "API server".to_owned(),
-        NodeId::Object(kind, name) if names_itself(*kind, name.as_str()) => name.to_string(),
+        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => name.to_string(),
         NodeId::Object(kind, name) => format!("{} · {name}", role(*kind)),
     }
 }
 
 /// Whether the name already includes its kind, as `shard-1` does.
-pub(crate) fn names_itself/*=>name_includes_kind*/(kind: ObjectKind, name: &str) -> bool {
+pub(crate) fn name_includes_kind(kind: ObjectKind, name: &str) -> bool {
     name.starts_with(kind.as_str())
 }
 
 /// The sender at the start of a sentence: `Client A`, or `A client` if it is unknown.
-pub(crate) fn who/*=>sender_name*/(sender: Option<&str>) -> String {
+pub(crate) fn sender_name(sender: Option<&str>) -> String {
     sender.map_or("A client".to_owned(), |name| format!("Client {name}"))
 }
 
 /// The possessive form of [`sender_name`].
-pub(crate) fn whose/*=>possessive*/(sender: Option<&str>) -> String {
-    who(sender) + "'s"
+pub(crate) fn possessive(sender: Option<&str>) -> String {
+    sender_name(sender) + "'s"
 }
 
 /// A duration in a readable unit: `0.4 s`, `12 s`, `3 min`.
@@ -89,13 +91,13 @@ pub(crate) fn span(ms: u64) -> String {
 }
 
 /// A clock's offset: `clock +120 min`.
-pub(crate) fn clock_off/*=>clock_offset_label*/(offset_ms: i64) -> String {
+pub(crate) fn clock_offset_label(offset_ms: i64) -> String {
     let sign = if offset_ms > 0 { '+' } else { '−' };
     format!("clock {sign}{}", span(offset_ms.unsigned_abs()))
 }
 
 /// Uppercases the first character.
-pub(crate) fn capital/*=>capitalize*/(text: &str) -> String {
+pub(crate) fn capitalize(text: &str) -> String {
     let mut chars = text.chars();
     chars.next().map_or(String::new(), |first| first.to_uppercase().chain(chars).collect())
 }

@@ -32,7 +32,9 @@ fn observed_outcome(event: &TraceEvent) -> Option<String> {
     // A single lock server's reply is not the outcome. The client's majority count is.
     let is_relevant = |node: &NodeId| node.object_kind() != Some(ObjectKind::Server);
     match &event.kind {
-        TraceKind::ReplyReceived { from, outcome, .. } if is_relevant(from) => Some(outcome.clone()),
+        TraceKind::ReplyReceived { from, outcome, .. } if is_relevant(from) => {
+            Some(outcome.clone())
+        }
         TraceKind::ReplyFailed { from, reason } if is_relevant(from) => Some(reason.clone()),
         TraceKind::ReplyDropped { from: other } | TraceKind::RequestDropped { to: other }
             if is_relevant(other) =>

@@ -51,7 +51,7 @@ pub struct Place {
 
 impl Place {
     /// The URL that opens the lesson at this step.
-    pub fn address/*=>url*/(&self) -> String {
+    pub fn url(&self) -> String {
         format!("/lessons/{}?rules={}&step={}", self.lesson, self.variant, self.step)
     }
 }

@@ -214,14 +214,14 @@ impl Client {
 
     /// Like [`Self::loss_of`], but only if the client requested its grant of `lease` after that
     /// report. Such a grant is newer than any token that the object lost.
-    pub fn heard_of_loss/*=>known_loss*/(&self, object: &NodeId, lease: &Name) -> Option<u64> {
+    pub fn known_loss(&self, object: &NodeId, lease: &Name) -> Option<u64> {
         let (n_losses, reported_at_ms) = self.losses.get(object)?;
         let requested_at_ms = self.requested_at_ms.get(lease)?;
         (requested_at_ms >= reported_at_ms).then_some(*n_losses)
     }
 
     /// Evaluates a script term from this client's tokens and reads.
-    pub fn known/*=>term_value*/(&self, term: &Term) -> Option<i64> {
+    pub fn term_value(&self, term: &Term) -> Option<i64> {
         match term {
             Term::Number(number) => Some(*number),
             Term::Token(_) => {
@@ -272,8 +272,8 @@ impl Client {
     }
 
     /// Logs an outcome that the client determined locally.
-    pub fn find_out/*=>log_local_outcome*/(&mut self, now_ms: u64, text: String, outcome: &str) {
-        self.log_event(now_ms, None, TraceKind::found_out(text, outcome));
+    pub fn log_local_outcome(&mut self, now_ms: u64, text: String, outcome: &str) {
+        self.log_event(now_ms, None, TraceKind::noted_with_outcome(text, outcome));
     }
 
     /// Checks locally whether the lease is still valid, by the wall clock or, with `by_stopwatch`,
@@ -293,7 +293,7 @@ impl Client {
             };
             let text =
                 format!("by its {clock}, {} holds lease {lease} for another {left}", self.name);
-            self.find_out(now_ms, text, "valid");
+            self.log_local_outcome(now_ms, text, "valid");
             return Outcome::Checked("valid");
         }
         let summary = format!("lease {lease} has expired by its {clock}");

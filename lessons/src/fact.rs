@@ -38,19 +38,27 @@ pub(crate) fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             "token" => count(lease.token),
             "holder" => {
                 let holder = lease.holder.as_ref();
-                holder.map_or(FieldValue::Nothing, |holder| FieldValue::Word(holder.name.to_string()))
+                holder
+                    .map_or(FieldValue::Nothing, |holder| FieldValue::Word(holder.name.to_string()))
             }
             "waiting" => count(lease.waiters.len() as u64),
             _ => FieldValue::Nothing,
         },
         ObjectRecord::Resource(resource) => match field {
-            "mark" => count(resource.marks.values().map(|mark| mark.high_water_mark).max().unwrap_or(0)),
-            key => resource.values.get(key).map_or(FieldValue::Nothing, |entry| FieldValue::Number(entry.value)),
+            "mark" => {
+                count(resource.marks.values().map(|mark| mark.high_water_mark).max().unwrap_or(0))
+            }
+            key => resource
+                .values
+                .get(key)
+                .map_or(FieldValue::Nothing, |entry| FieldValue::Number(entry.value)),
         },
         ObjectRecord::Shard(shard) => match field {
             "number" => count(shard.number),
             "sealed" => FieldValue::Word(if shard.sealed { "yes" } else { "no" }.to_owned()),
-            key => shard.state.get(key).map_or(FieldValue::Nothing, |value| FieldValue::Number(*value)),
+            key => {
+                shard.state.get(key).map_or(FieldValue::Nothing, |value| FieldValue::Number(*value))
+            }
         },
         ObjectRecord::Account(account) => match field {
             "balance" => account.balance.map_or(FieldValue::Nothing, FieldValue::Number),
@@ -59,7 +67,9 @@ pub(crate) fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             // The state of the hold for this transaction.
             txn => {
                 let hold = account.holds.iter().find(|(name, _)| name.as_str() == txn);
-                hold.map_or(FieldValue::Nothing, |(_, hold)| FieldValue::Word(hold.state.as_str().to_owned()))
+                hold.map_or(FieldValue::Nothing, |(_, hold)| {
+                    FieldValue::Word(hold.state.as_str().to_owned())
+                })
             }
         },
         ObjectRecord::Server(server) => match field {

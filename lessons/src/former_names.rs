@@ -51,11 +51,11 @@ pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
 }
 
 /// Maps a former slug to the current one. Any other name is returned unchanged.
-pub fn today/*=>current_slug*/(name: &str) -> &str {
+pub fn current_slug(name: &str) -> &str {
     all().find(|(former, _)| *former == name).map_or(name, |(_, current)| current)
 }
 
 /// Returns the lesson's former slug, if it had one.
-pub fn before/*=>former_slug*/(slug: &str) -> Option<&'static str> {
+pub fn former_slug(slug: &str) -> Option<&'static str> {
     all().find(|(_, current)| *current == slug).map(|(former, _)| former)
 }

@@ -219,7 +219,9 @@ pub fn lessons() -> Result<Vec<Lesson>, Problems> {
         match lesson(source) {
             Ok(lesson) => lessons.push(lesson),
             Err(errors) => {
-                problems.extend(errors.into_iter().map(|problem| format!("{}: {problem}", source.slug)));
+                problems.extend(
+                    errors.into_iter().map(|problem| format!("{}: {problem}", source.slug)),
+                );
             }
         }
     }
@@ -261,7 +263,8 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
         steps: script.steps.iter().map(|step| step_prose(step, page, renderer)).collect(),
         variants,
         intro_html: renderer.text_html(&page.intro),
-        debrief_html: renderer.text_html(&page.debrief) + &fix::section_html(&page.fix, script, renderer),
+        debrief_html: renderer.text_html(&page.debrief)
+            + &fix::section_html(&page.fix, script, renderer),
         entry: Entry {
             number: source.number(),
             slug: source.slug.to_owned(),

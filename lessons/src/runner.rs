@@ -42,17 +42,17 @@ use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
-use protocol::trace::{Remark, TraceEvent, TraceKind};
+use protocol::trace::{Annotation, TraceEvent, TraceKind};
 
 use crate::answer::answer;
 use crate::client::{Client, Outcome};
 use crate::driver::{Answer, Driver, DriverError};
-use crate::script::{Act, Command, Line, ObjectAct, Script, Step};
+use crate::script::{ClientCommand, Command, Line, ObjectCommand, Script, Step};
 
 pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
 
-use delivery::Waiting;
+use delivery::HeldMessage;
 use flight::InFlightRequest;
 use recording::RecordingPosition;
 use request::RequestContext;
@@ -86,7 +86,7 @@ pub struct Runner<D> {
     /// `Some` while manual commands are being recorded into the script.
     recording: Option<RecordingPosition>,
     /// What the user did to held messages that the script may still refer to.
-    manual_actions: Vec<(OutboxAction, Waiting)>,
+    manual_actions: Vec<(OutboxAction, HeldMessage)>,
 }
 
 impl<D: Driver + 'static> Runner<D> {
@@ -124,9 +124,9 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Resumes a run from the end of `log`, in the variant that the log records.
     pub fn restore(script: Script, driver: Rc<D>, log: &[TraceEvent]) -> Self {
-        let remarks_newest_first = || log.iter().rev().filter_map(|event| event.kind.remark());
+        let remarks_newest_first = || log.iter().rev().filter_map(|event| event.kind.annotation());
         let chosen = remarks_newest_first().find_map(|remark| match remark {
-            Remark::Variant(id) => Some(id),
+            Annotation::Variant(id) => Some(id),
             _ => None,
         });
         let variant = chosen.unwrap_or(script.default_variant()).to_owned();
@@ -268,7 +268,9 @@ impl<D: Driver + 'static> Runner<D> {
         }
         match self.recording {
             // `wait 0ms` only triggers setup, so it is not recorded.
-            Some(position) if command != Command::Wait(0) => self.perform_and_record(command, position).await,
+            Some(position) if command != Command::Wait(0) => {
+                self.perform_and_record(command, position).await
+            }
             _ => self.perform_manual(command).await,
         }
     }
@@ -288,8 +290,10 @@ impl<D: Driver + 'static> Runner<D> {
         self.queue_lab_event(TraceKind::variant_chosen(&self.variant));
         let mut setup = self.script.setup.clone();
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
-        let preset_rules = ObjectAct::Rules(self.script.preset(&self.variant).into());
-        setup.retain(|line| !matches!(&line.command, Command::Object(_, act) if *act == preset_rules));
+        let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());
+        setup.retain(
+            |line| !matches!(&line.command, Command::Object(_, act) if *act == preset_rules),
+        );
         let (began_ms, n_round_trips) = (self.driver.now_ms(), setup.len() as u64 + 1);
         let performed = self.perform_all(&setup).await;
         if performed.is_err() {
@@ -316,7 +320,8 @@ impl<D: Driver + 'static> Runner<D> {
 
     async fn perform_line(&mut self, line: &Line) -> Result<CommandReport, RunError> {
         let result = self.perform_command(&line.command).await;
-        let (outcome, control, mut checks) = result.map_err(|problem| RunError::at(line, problem))?;
+        let (outcome, control, mut checks) =
+            result.map_err(|problem| RunError::at(line, problem))?;
         for check in &mut checks {
             check.line = line.number;
         }
@@ -350,7 +355,7 @@ impl<D: Driver + 'static> Runner<D> {
                 let outcome = self.finish(client).await?;
                 return Ok((Some(outcome), None, Vec::new()));
             }
-            Command::Object(object, ObjectAct::Waiting { action, message, to, nth }) => {
+            Command::Object(object, ObjectCommand::Waiting { action, message, to, nth }) => {
                 let selector = (message.as_str(), to.as_ref(), *nth);
                 let reply = self.act_on_held(object, *action, selector).await?;
                 return Ok((None, Some(reply), Vec::new()));
@@ -404,27 +409,27 @@ impl<D: Driver + 'static> Runner<D> {
     async fn run_client_command(
         &mut self,
         client: &Label,
-        act: &Act,
+        act: &ClientCommand,
         start: bool,
     ) -> Result<Option<Outcome>, String> {
         if self.client_mut(client)?.paused_since_ms().is_some() {
             return Err(format!("{client} is paused: resume it first"));
         }
         self.flush(Some(client)).await?;
-        if let Act::Check { lease, by_stopwatch } = act {
+        if let ClientCommand::Check { lease, by_stopwatch } = act {
             let now_ms = self.driver.now_ms();
             return Ok(Some(self.client_mut(client)?.check(now_ms, lease, *by_stopwatch)));
         }
-        if let Act::Through { gateway, act } = act {
+        if let ClientCommand::Through { gateway, act } = act {
             if !self.has_route(client, gateway).await? {
                 return Ok(Some(self.log_no_route(client, gateway)?));
             }
             return Box::pin(self.run_client_command(client, act, start)).await;
         }
-        if let Act::Redlock { ttl_ms } = act {
+        if let ClientCommand::Redlock { ttl_ms } = act {
             return self.redlock(client, *ttl_ms).await.map(Some);
         }
-        if let Act::Elect { lease, ttl_ms, waits } = act {
+        if let ClientCommand::Elect { lease, ttl_ms, waits } = act {
             return self.elect(client, lease, *ttl_ms, *waits).await.map(Some);
         }
         let id = self.send(client, act)?;
@@ -433,10 +438,10 @@ impl<D: Driver + 'static> Runner<D> {
         }
         let sent_at_ms = self.driver.now_ms();
         let mut outcome = self.await_response(id).await?;
-        if !matches!(act, Act::Run { .. }) {
+        if !matches!(act, ClientCommand::Run { .. }) {
             self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         }
-        let polls = matches!(act, Act::Acquire { poll: true, .. });
+        let polls = matches!(act, ClientCommand::Acquire { poll: true, .. });
         while polls && outcome.word() == "queued" {
             self.sleep(POLL_MS).await;
             let id = self.send(client, act)?;
@@ -445,7 +450,7 @@ impl<D: Driver + 'static> Runner<D> {
         Ok(Some(outcome))
     }
 
-    fn send(&mut self, client: &Label, act: &Act) -> Result<u64, String> {
+    fn send(&mut self, client: &Label, act: &ClientCommand) -> Result<u64, String> {
         let context = self.request_context(client)?;
         let (to, request) = context.request(act)?.ok_or("this command is not a request")?;
         self.send_request(client, to, request)

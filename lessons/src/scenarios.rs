@@ -1,7 +1,7 @@
 //! The sandbox's starter scenarios. Each is a script that sets up a situation to explore.
 
 /// The scenarios' scripts, in menu order. The first is the default.
-pub const SCENES/*=>SCENARIOS*/: [&str; 7] = [
+pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/two-clients.txt"),
     include_str!("../scenes/paused-holder.txt"),
     include_str!("../scenes/no-fence.txt"),
@@ -22,7 +22,7 @@ mod tests {
 
     #[test]
     fn scenarios_round_trip_and_pass_their_assertions() {
-        for text in SCENES {
+        for text in SCENARIOS {
             let script = parse(text).expect(text);
             assert_eq!(script.to_string(), text, "the scenario must be in canonical format");
             let driver = Rc::new(SimDriver::new(1_000_000, script.preset("")));

@@ -40,9 +40,9 @@ use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
-pub use client_command::{Act, Under};
+pub use client_command::{ClientCommand, GrantRef};
 pub use decode::decode;
-pub use object_command::ObjectAct;
+pub use object_command::ObjectCommand;
 pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;
 pub use value::{Term, Value, duration_text, parse_duration};
@@ -55,7 +55,7 @@ pub struct Script {
     /// The variants, with the default first. If empty, the script has one unnamed variant.
     pub variants: Vec<Variant>,
     /// The declared clients and objects.
-    pub cast: Cast,
+    pub cast: Declarations,
     /// Groups of objects that share a host, and so crash together.
     pub machines: Vec<Machine>,
     /// The commands that run before the first step.
@@ -81,24 +81,24 @@ impl Script {
     }
 
     /// The objects whose rules the setup sets, in order. The diagram shows them from the start.
-    pub fn staged/*=>initial_objects*/<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a NodeId> {
-        self.set_up(variant).map(|(object, _)| object)
+    pub fn initial_objects<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a NodeId> {
+        self.initial_rules(variant).map(|(object, _)| object)
     }
 
     /// The default rules for a variant's lab: the first preset in its setup, or else `Repaired`.
     pub fn preset(&self, variant: &str) -> Preset {
-        let named = self.set_up(variant).find_map(|(_, update)| update.preset);
+        let named = self.initial_rules(variant).find_map(|(_, update)| update.preset);
         named.unwrap_or(Preset::Repaired)
     }
 
     /// The `rules` commands in a variant's setup, in order.
-    pub fn set_up/*=>initial_rules*/<'a>(
+    pub fn initial_rules<'a>(
         &'a self,
         variant: &'a str,
     ) -> impl Iterator<Item = (&'a NodeId, &'a RulesUpdate)> {
         let lines = self.setup.iter().filter(move |line| line.only.includes(variant));
         lines.filter_map(|line| match &line.command {
-            Command::Object(object, ObjectAct::Rules(update)) => Some((object, update)),
+            Command::Object(object, ObjectCommand::Rules(update)) => Some((object, update)),
             _ => None,
         })
     }
@@ -129,21 +129,21 @@ pub struct Variant {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Machine {
     /// The variants that this applies to.
-    pub only: Only,
+    pub only: VariantFilter,
     /// The objects on the host.
     pub objects: Vec<NodeId>,
 }
 
 /// A script's clients and objects, in declaration order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cast/*=>Declarations*/ {
+pub struct Declarations {
     /// The clients.
     pub clients: Vec<Label>,
     /// The objects.
     pub objects: Vec<NodeId>,
 }
 
-impl Cast {
+impl Declarations {
     /// The names of the objects of one kind.
     pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &Name> {
         self.objects.iter().filter_map(move |node| match node {
@@ -166,9 +166,9 @@ impl Cast {
 
 /// The variants that a line applies to. An empty list means all of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Only/*=>VariantFilter*/(pub Vec<String>);
+pub struct VariantFilter(pub Vec<String>);
 
-impl Only {
+impl VariantFilter {
     /// Whether the line applies to `variant`.
     pub fn includes(&self, variant: &str) -> bool {
         self.0.is_empty() || self.0.iter().any(|id| id == variant)
@@ -185,7 +185,7 @@ pub struct Step {
     /// The title in the playback bar.
     pub title: String,
     /// The variants that include the step.
-    pub only: Only,
+    pub only: VariantFilter,
     /// The questions to ask before the step runs. At most one applies to each variant.
     pub predicts: Vec<Predict>,
     /// The step's commands.
@@ -203,7 +203,7 @@ impl Step {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Predict {
     /// The variants that ask the question.
-    pub only: Only,
+    pub only: VariantFilter,
     /// Identifies the question in the lesson text.
     pub id: String,
     /// The field of a durable record that holds the answer after the step, as in
@@ -217,7 +217,7 @@ pub struct Line {
     /// The line number, starting at 1.
     pub number: usize,
     /// The variants that run the command.
-    pub only: Only,
+    pub only: VariantFilter,
     /// The command.
     pub command: Command,
     /// The assertions on the reply: `-> fenced presented=1`.
@@ -230,7 +230,7 @@ pub struct ReplyExpected {
     /// The line number, starting at 1.
     pub number: usize,
     /// The variants that this applies to.
-    pub only: Only,
+    pub only: VariantFilter,
     /// The reply's tag, or `silence`, `crashed`, `down`, `unreachable`.
     pub outcome: String,
     /// Fields of the reply that must have these values.
@@ -259,7 +259,7 @@ pub enum Command {
         /// The client that runs the command.
         client: Label,
         /// The command.
-        act: Act,
+        act: ClientCommand,
         /// Whether the script continues without waiting for the reply.
         start: bool,
     },
@@ -274,7 +274,7 @@ pub enum Command {
     /// `drop request from A`: injects a fault into A's next request.
     Message(Label, MessageFault),
     /// A control command for an object.
-    Object(NodeId, ObjectAct),
+    Object(NodeId, ObjectCommand),
     /// `wait 500ms`.
     Wait(u64),
     /// `wait until orders expires`: waits for a lease, or a lock server's lock, to expire.

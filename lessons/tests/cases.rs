@@ -19,13 +19,16 @@ fn source_files(folder: &Path) -> Vec<PathBuf> {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         if path.is_dir() {
             // Skip build output and recorded transcripts.
-            let is_generated = ["target", "node_modules", "dist", "build", "golden"].contains(&&*name);
+            let is_generated =
+                ["target", "node_modules", "dist", "build", "golden"].contains(&&*name);
             if !is_generated && !name.starts_with('.') {
                 found.extend(source_files(&path));
             }
         // Skip the case list itself, and this file because of its example citations.
         } else if !["cases.toml", "cases.rs"].contains(&&*name)
-            && [".rs", ".md", ".toml", ".mjs", ".txt"].iter().any(|extension| name.ends_with(extension))
+            && [".rs", ".md", ".toml", ".mjs", ".txt"]
+                .iter()
+                .any(|extension| name.ends_with(extension))
         {
             found.push(path);
         }
@@ -70,8 +73,10 @@ fn cited(text: &str) -> BTreeSet<String> {
 #[test]
 fn listed_cases_match_cited_cases() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let cited: BTreeSet<String> =
-        source_files(root).iter().flat_map(|file| cited(&fs::read_to_string(file).unwrap())).collect();
+    let cited: BTreeSet<String> = source_files(root)
+        .iter()
+        .flat_map(|file| cited(&fs::read_to_string(file).unwrap()))
+        .collect();
     let cases = publish::cases().unwrap();
     let listed: BTreeSet<String> = cases.iter().map(|case| case.number.clone()).collect();
     assert_eq!(listed.len(), cases.len(), "duplicate case number");

@@ -15,7 +15,8 @@ use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
 
-const PREAMBLE: &str = "clients A B\nlease orders\nresource ledger\nshard stock\nstep one \"One\"\n";
+const PREAMBLE: &str =
+    "clients A B\nlease orders\nresource ledger\nshard stock\nstep one \"One\"\n";
 
 fn run(text: &str) -> Result<Rc<SimDriver>, RunError> {
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
@@ -156,7 +157,7 @@ fn a_client_is_rebuilt_from_the_log() {
     // The client counts the TTL from when it sent the request, at the start of the simulation.
     assert_eq!(client.belief(&lease).unwrap().until_ms, 1_000_000 + 3_600_000);
     assert_eq!(
-        client.known(&lessons::script::Value::parse("A.balance").unwrap().terms[0].1),
+        client.term_value(&lessons::script::Value::parse("A.balance").unwrap().terms[0].1),
         Some(7)
     );
     assert_eq!(client.sealed().state.get("apples"), Some(&3));
@@ -280,7 +281,7 @@ fn eviction_from_a_full_outbox_is_logged() {
     block_on(runner.run_to_end()).unwrap_or_else(|error| panic!("{error}"));
     let world = driver.world();
     let outbox = world.outbox(&NodeId::try_from("transaction/t".to_owned()).unwrap());
-    let waiting = lessons::runner::delivery::waiting(world.log());
+    let waiting = lessons::runner::delivery::held_messages(world.log());
     assert_eq!(outbox.len(), protocol::host::OUTBOX_MAX);
     assert_eq!(
         waiting.iter().map(|message| message.number).collect::<Vec<_>>(),
@@ -309,12 +310,15 @@ fn step_skips_a_manually_delivered_message_but_fails_on_a_dropped_one() {
     {
         let script = parse(text).expect("a script");
         let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-        let command = lessons::script::parse_command(&script.cast, manual_command).expect("a command");
+        let command =
+            lessons::script::parse_command(&script.cast, manual_command).expect("a command");
         let mut runner = Runner::new(script, driver);
         block_on(runner.run_step()).expect("the first step");
         block_on(runner.perform(command)).expect("the message is held");
         match block_on(runner.run_step()) {
-            Ok(report) => assert!(should_continue && report.is_some_and(|report| report.is_as_expected())),
+            Ok(report) => {
+                assert!(should_continue && report.is_some_and(|report| report.is_as_expected()))
+            }
             Err(error) => assert!(
                 !should_continue && error.problem.contains("already delivered or dropped"),
                 "{error}"

@@ -17,7 +17,7 @@ use lessons::runner::{Runner, StepReport};
 use lessons::script::{Command, Script, parse};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
-use protocol::trace::{Records, Told, TraceEvent};
+use protocol::trace::{DeltaEncoder, Records, TraceEvent};
 
 const START_MS: u64 = 1_700_000_000_000;
 
@@ -77,7 +77,8 @@ fn delta_encoded_records_round_trip() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let (_, driver) = play(&script, &variant, 0).unwrap();
-            let (mut encoders, mut records) = (BTreeMap::<_, Told>::new(), Records::default());
+            let (mut encoders, mut records) =
+                (BTreeMap::<_, DeltaEncoder>::new(), Records::default());
             for event in driver.world().log().to_vec() {
                 let encoded = encoders.entry(event.node.clone()).or_default().write(&event);
                 n_changes += usize::from(encoded.changes.is_some());

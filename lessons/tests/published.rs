@@ -51,7 +51,8 @@ fn every_published_file_deserializes() {
 #[test]
 fn one_hour_path_fits_in_an_hour() {
     let lessons = publish::lessons().unwrap();
-    let path: Vec<_> = lessons.iter().map(|lesson| &lesson.entry).filter(|entry| entry.in_an_hour).collect();
+    let path: Vec<_> =
+        lessons.iter().map(|lesson| &lesson.entry).filter(|entry| entry.in_an_hour).collect();
     let slugs: Vec<_> = path.iter().map(|entry| entry.slug.as_str()).collect();
     let expected = [
         "the-paused-holder",
@@ -75,9 +76,9 @@ fn every_script_has_its_lesson() {
 #[test]
 fn every_former_slug_resolves_to_a_lesson() {
     for (former, current) in former_names::all() {
-        assert_eq!(source(current).slug, former_names::today(former));
-        assert_eq!(former_names::today(current), current);
-        assert_eq!(former_names::before(current), Some(former));
+        assert_eq!(source(current).slug, former_names::current_slug(former));
+        assert_eq!(former_names::current_slug(current), current);
+        assert_eq!(former_names::former_slug(current), Some(former));
     }
     assert_eq!(former_names::all().count(), 24);
     // Steps that moved to another lesson.
@@ -88,7 +89,7 @@ fn every_former_slug_resolves_to_a_lesson() {
     let script = lessons::script::parse(source(current).script).unwrap();
     assert_eq!(script.find_step("adds", "far"), Some(("fenced", 5)));
     assert_eq!(former_names::lesson_with("the-fence", "file"), "the-fence");
-    assert_eq!(former_names::today("99-the-fence"), "99-the-fence");
+    assert_eq!(former_names::current_slug("99-the-fence"), "99-the-fence");
 }
 
 /// `SOURCES` defines the lesson order, so lesson numbers in the prose must match it.
@@ -205,5 +206,9 @@ fn correct_answers_are_spread_across_positions() {
         let is_correct = |index: &usize| question.options[*index].right;
         n_by_position[question.shown_order().iter().position(is_correct).unwrap()] += 1;
     }
-    assert!(n_by_position[..3].iter().all(|n| n * 4 > questions.len()), "{n_by_position:?} of {}", questions.len());
+    assert!(
+        n_by_position[..3].iter().all(|n| n * 4 > questions.len()),
+        "{n_by_position:?} of {}",
+        questions.len()
+    );
 }

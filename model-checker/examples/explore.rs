@@ -7,12 +7,13 @@ use std::time::Instant;
 
 use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
-use search::{Also, Bounds, Explorer, Transfer};
+use search::{Bounds, Explorer, ExtraRequest, Transfer};
 
 fn main() {
     let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
     let rules = TwoPhaseRules::repaired();
-    let model = Transfer { rules, n_accounts: 2, says_no: false, also: Also::Nothing, bounds };
+    let model =
+        Transfer { rules, n_accounts: 2, says_no: false, also: ExtraRequest::Nothing, bounds };
     let started_at = Instant::now();
     let (_, n_states) = Explorer::new(model).exhaust();
     let seconds = started_at.elapsed().as_secs_f64();

@@ -9,14 +9,14 @@ use std::collections::HashSet;
 use protocol::rules::Rules;
 
 use crate::explorer::fingerprint;
-use crate::lease::client::{Ask, Message};
-use crate::lease::model::Contest;
-use crate::model::{Claims as _, World};
-use crate::nonblocking::Silence;
-use crate::transfer::{Transfer, Wire};
+use crate::lease::client::{Message, Request};
+use crate::lease::model::LeaseModel;
+use crate::model::{Model, Property as _};
+use crate::nonblocking::NonblockingModel;
+use crate::transfer::{InFlight, Transfer};
 
 /// A model whose schedules can be rerun under different rules.
-pub(crate) trait Repairable: World + Copy {
+pub(crate) trait Repairable: Model + Copy {
     /// The rules that differ from the fixed preset.
     fn disabled_rules(&self) -> Vec<&'static str>;
 
@@ -95,8 +95,9 @@ impl Repairable for Transfer {
 
     fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
         use crate::Action::{Arrive, Duplicate, Fail, Lose};
-        let key = |in_flight: &Wire| {
-            let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = in_flight;
+        let key = |in_flight: &InFlight| {
+            let (InFlight::To(txn, account, message) | InFlight::From(txn, account, message)) =
+                in_flight;
             (*txn, *account, discriminant(message))
         };
         match (a, b) {
@@ -113,7 +114,7 @@ impl Repairable for Transfer {
     }
 }
 
-impl Repairable for Contest {
+impl Repairable for LeaseModel {
     fn disabled_rules(&self) -> Vec<&'static str> {
         let mut rules = disabled(self.lease);
         let resource = disabled(self.fence);
@@ -129,7 +130,7 @@ impl Repairable for Contest {
     fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
         use crate::lease::system::Action::{Arrive, Land, Resend};
         let key = |message: &Message| {
-            let nth_write = if let Ask::Write { n, .. } = message.ask { n } else { 0 };
+            let nth_write = if let Request::Write { n, .. } = message.ask { n } else { 0 };
             (message.client, message.round, discriminant(&message.ask), nth_write)
         };
         match (a, b) {
@@ -138,9 +139,13 @@ impl Repairable for Contest {
                 Arrive { message: a, is_heard: a_received },
                 Arrive { message: b, is_heard: b_received },
             )
-            | (Land { message: a, is_heard: a_received }, Land { message: b, is_heard: b_received }) => {
+            | (
+                Land { message: a, is_heard: a_received },
+                Land { message: b, is_heard: b_received },
+            ) => {
                 // `atomic_write` moves a write's response from one step to the other.
-                key(a) == key(b) && (a_received == b_received || matches!(a.ask, Ask::Write { .. }))
+                key(a) == key(b)
+                    && (a_received == b_received || matches!(a.ask, Request::Write { .. }))
             }
             _ => a == b,
         }
@@ -151,7 +156,7 @@ impl Repairable for Contest {
     }
 }
 
-impl Repairable for Silence {
+impl Repairable for NonblockingModel {
     fn disabled_rules(&self) -> Vec<&'static str> {
         disabled(self.acceptor_rules())
     }

@@ -8,7 +8,7 @@ use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{Claims as _, World, always, told};
+use crate::model::{Model, Property as _, always, properties_in};
 
 /// A search's progress so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,7 +37,7 @@ pub enum Verdict<P, A> {
 
 /// An incremental breadth-first search of a model.
 #[derive(Debug)]
-pub struct Explorer<M: World> {
+pub struct Explorer<M: Model> {
     model: M,
     /// The bits of the invariants to check.
     checked_bits: u32,
@@ -52,7 +52,7 @@ pub struct Explorer<M: World> {
     first_violation: Option<u64>,
 }
 
-impl<M: World> Explorer<M> {
+impl<M: Model> Explorer<M> {
     /// Creates a search that checks every invariant.
     pub fn new(model: M) -> Self {
         let start = model.start();
@@ -66,7 +66,7 @@ impl<M: World> Explorer<M> {
 
     /// Checks only `invariant`, and ignores violations of the others.
     #[must_use]
-    pub fn that_breaks/*=>for_invariant*/(self, invariant: M::Claim) -> Self {
+    pub fn for_invariant(self, invariant: M::Claim) -> Self {
         Self { checked_bits: invariant.bit(), ..self }
     }
 
@@ -93,7 +93,7 @@ impl<M: World> Explorer<M> {
     /// was violated or reached, and the number of states.
     pub fn exhaust(mut self) -> (Vec<M::Claim>, usize) {
         while self.expand() {}
-        (told(self.property_bits).collect(), self.seen.len())
+        (properties_in(self.property_bits).collect(), self.seen.len())
     }
 
     /// Expands the oldest queued state. Returns `false` if the queue is empty.
@@ -139,7 +139,7 @@ impl<M: World> Explorer<M> {
             schedule.push(action);
             state = next;
         }
-        let claims = told(M::told_bits(&state) & self.checked_bits).collect();
+        let claims = properties_in(M::told_bits(&state) & self.checked_bits).collect();
         Verdict::Broken { claims, schedule }
     }
 }

@@ -29,7 +29,7 @@ pub mod transfer;
 pub mod model;
 
 pub use explorer::{Explorer, Progress, Verdict};
-pub use model::{Claims, World};
-pub use property::Claim;
+pub use model::{Model, Property};
+pub use property::TransferProperty;
 pub use report::{Plan, Report};
-pub use transfer::{Action, Also, Ask, Bounds, Transfer};
+pub use transfer::{Action, Bounds, ClientRequest, ExtraRequest, Transfer};

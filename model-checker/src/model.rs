@@ -4,7 +4,7 @@ use core::fmt::Display;
 use core::hash::Hash;
 
 /// A checked property: an invariant, or a condition that must be reachable.
-pub trait Claims/*=>Property*/: Copy + PartialEq + 'static {
+pub trait Property: Copy + PartialEq + 'static {
     /// Every property of this type.
     const ALL: &'static [Self];
 
@@ -22,13 +22,13 @@ pub trait Claims/*=>Property*/: Copy + PartialEq + 'static {
 }
 
 /// A transition system that can be explored.
-pub trait World/*=>Model*/ {
+pub trait Model {
     /// A global state.
     type State: Hash;
     /// A transition between states.
     type Action: Display;
     /// The properties to check.
-    type Claim: Claims;
+    type Claim: Property;
 
     /// Returns the initial state.
     fn start(&self) -> Self::State;
@@ -45,11 +45,11 @@ pub trait World/*=>Model*/ {
 }
 
 /// Returns the properties whose bits are set in `bits`.
-pub fn told/*=>properties_in*/<P: Claims>(bits: u32) -> impl Iterator<Item = P> {
+pub fn properties_in<P: Property>(bits: u32) -> impl Iterator<Item = P> {
     P::ALL.iter().copied().filter(move |property| bits & property.bit() != 0)
 }
 
 /// Returns every invariant.
-pub fn always<P: Claims>() -> impl Iterator<Item = P> {
+pub fn always<P: Property>() -> impl Iterator<Item = P> {
     P::ALL.iter().copied().filter(|property| property.is_always())
 }

@@ -30,12 +30,13 @@ pub fn stable_name(label: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Claims as _, always};
+    use crate::model::{Property as _, always};
 
     #[test]
     fn every_entry_has_the_current_label_of_an_invariant() {
-        let lease = always::<crate::lease::property::Claim>().map(|property| property.words());
-        let labels: Vec<_> = always().map(crate::Claim::words).chain(lease).collect();
+        let lease =
+            always::<crate::lease::property::LeaseProperty>().map(|property| property.words());
+        let labels: Vec<_> = always().map(crate::TransferProperty::words).chain(lease).collect();
         for (label, _) in STABLE_NAMES {
             assert!(labels.contains(label), "{label}");
         }

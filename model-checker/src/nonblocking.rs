@@ -28,7 +28,7 @@ pub enum Protocol {
 /// The maximum number of each event in a schedule.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Times/*=>NonblockingBounds*/ {
+pub struct NonblockingBounds {
     /// Coordinator crashes. The coordinator may restart.
     pub crashes: u8,
     /// Coordinator alarms.
@@ -48,7 +48,7 @@ pub struct Times/*=>NonblockingBounds*/ {
 /// A model of one transfer under a nonblocking commit protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Silence/*=>NonblockingModel*/ {
+pub struct NonblockingModel {
     /// The protocol to check.
     pub protocol: Protocol,
     /// Whether acceptors keep their Paxos promises.
@@ -60,7 +60,7 @@ pub struct Silence/*=>NonblockingModel*/ {
     /// commit depends on this assumption.
     pub is_timely: bool,
     /// The fault bounds.
-    pub times: Times,
+    pub times: NonblockingBounds,
 }
 
 const fn yes() -> bool {
@@ -76,7 +76,7 @@ pub(crate) fn name(text: &str) -> Name {
     text.try_into().expect("a name")
 }
 
-impl Silence {
+impl NonblockingModel {
     pub(crate) const fn acceptor_rules(&self) -> AcceptorRules {
         let Self { keep_promise, notice_lost_storage, .. } = *self;
         AcceptorRules { keep_promise, notice_lost_storage }

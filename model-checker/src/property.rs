@@ -5,11 +5,11 @@
 
 use core::fmt;
 
-use crate::model::Claims;
+use crate::model::Property;
 
 /// An invariant or a reachability property of a transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Claim/*=>TransferProperty*/ {
+pub enum TransferProperty {
     /// AC1, agreement: no participant's outcome differs from another's or from the decision.
     Agreement,
     /// AC2, validity: the transaction commits only if every participant has prepared.
@@ -42,7 +42,7 @@ pub enum Claim/*=>TransferProperty*/ {
     TwoTold,
 }
 
-impl Claim {
+impl TransferProperty {
     /// Every property, in declaration order.
     pub const ALL: [Self; 15] = [
         Self::Agreement,
@@ -143,7 +143,7 @@ impl Claim {
     }
 }
 
-impl Claims for Claim {
+impl Property for TransferProperty {
     const ALL: &'static [Self] = &Self::ALL;
 
     fn words(self) -> &'static str {
@@ -163,7 +163,7 @@ impl Claims for Claim {
     }
 }
 
-impl fmt::Display for Claim {
+impl fmt::Display for TransferProperty {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.words())
     }

@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 use crate::cause;
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
-use crate::lease::model::Contest;
-use crate::model::{Claims as _, World, always};
+use crate::lease::model::LeaseModel;
+use crate::model::{Model, Property as _, always};
 use crate::names::stable_name;
-use crate::nonblocking::{self, Silence};
+use crate::nonblocking::{self, NonblockingModel};
 use crate::replay::{Replay, Unplayable, capitalized};
 use crate::transfer::{self, Transfer};
 
@@ -22,14 +22,14 @@ pub enum Plan {
     /// Two-phase commit.
     Transfer(Transfer),
     /// A lease and a fenced resource.
-    Lease(Contest),
+    Lease(LeaseModel),
     /// Nonblocking commit: three-phase commit or Paxos Commit.
-    Silence(Silence),
+    Silence(NonblockingModel),
 }
 
 /// A request from the page to the Web Worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Asked/*=>SearchRequest*/ {
+pub struct SearchRequest {
     /// The model to check.
     pub plan: Plan,
     /// The label or stable name of the only invariant to check. `None` checks all of them.
@@ -38,8 +38,8 @@ pub struct Asked/*=>SearchRequest*/ {
 
 impl Plan {
     /// Returns the labels of the model's invariants.
-    pub fn promises/*=>invariants*/(&self) -> Vec<&'static str> {
-        fn labels<M: World>(_: &M) -> Vec<&'static str> {
+    pub fn invariants(&self) -> Vec<&'static str> {
+        fn labels<M: Model>(_: &M) -> Vec<&'static str> {
             always::<M::Claim>().map(M::Claim::words).collect()
         }
         match self {
@@ -52,18 +52,18 @@ impl Plan {
 
 /// Creates a search for the named invariant, or for all of them if `invariant` is `None` or
 /// unknown.
-pub fn explorer<M: World>(model: M, invariant: Option<&str>) -> Explorer<M> {
+pub fn explorer<M: Model>(model: M, invariant: Option<&str>) -> Explorer<M> {
     let explorer = Explorer::new(model);
     match always::<M::Claim>()
         .find(|property| Some(stable_name(property.words())) == invariant.map(stable_name))
     {
-        Some(property) => explorer.that_breaks(property),
+        Some(property) => explorer.for_invariant(property),
         None => explorer,
     }
 }
 
 /// A model whose schedules can be replayed on Durable Objects.
-pub trait Replayed/*=>Replayable*/: World {
+pub trait Replayable: Model {
     /// A minimal set of disabled rules that this counterexample needs, if the model can compute it.
     fn relevant_rules(
         &self,
@@ -84,7 +84,7 @@ pub trait Replayed/*=>Replayable*/: World {
     ) -> Result<Replay, Unplayable>;
 }
 
-impl Replayed for Transfer {
+impl Replayable for Transfer {
     fn relevant_rules(
         &self,
         invariants: &[Self::Claim],
@@ -102,7 +102,7 @@ impl Replayed for Transfer {
     }
 }
 
-impl Replayed for Contest {
+impl Replayable for LeaseModel {
     fn relevant_rules(
         &self,
         invariants: &[Self::Claim],
@@ -120,7 +120,7 @@ impl Replayed for Contest {
     }
 }
 
-impl Replayed for Silence {
+impl Replayable for NonblockingModel {
     fn relevant_rules(
         &self,
         invariants: &[Self::Claim],
@@ -151,12 +151,12 @@ pub enum Report {
     /// The search reached [`STATES_MAX`] states without finding a violation.
     GaveUp(Progress),
     /// The search found a violation.
-    Broken(Found),
+    Broken(Counterexample),
 }
 
 /// A shortest schedule that violates an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Found/*=>Counterexample*/ {
+pub struct Counterexample {
     /// The search's progress when it found the violation.
     pub progress: Progress,
     /// The labels of the invariants that the last step violates.
@@ -188,13 +188,13 @@ impl From<Report> for ExplainedReport {
 }
 
 /// Explores up to `n_states` more states, and reports the progress or the verdict.
-pub fn advance<M: Replayed>(explorer: &mut Explorer<M>, model: &M, n_states: usize) -> Report {
+pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: usize) -> Report {
     let verdict = explorer.advance(n_states);
     to_report(model, verdict, explorer.progress())
 }
 
 /// Like [`advance`], but also identifies the disabled rules that cause a counterexample.
-pub fn advance_explained<M: Replayed>(
+pub fn advance_explained<M: Replayable>(
     explorer: &mut Explorer<M>,
     model: &M,
     n_states: usize,
@@ -210,7 +210,7 @@ pub fn advance_explained<M: Replayed>(
     }
 }
 
-fn to_report<M: Replayed>(
+fn to_report<M: Replayable>(
     model: &M,
     verdict: Option<Verdict<M::Claim, M::Action>>,
     progress: Progress,
@@ -228,7 +228,7 @@ fn to_report<M: Replayed>(
                 Some(replay) => replay.steps.iter().map(|step| step.title.clone()).collect(),
                 None => schedule.iter().map(|step| capitalized(&step.to_string())).collect(),
             };
-            Report::Broken(Found {
+            Report::Broken(Counterexample {
                 progress,
                 claims: claims.iter().map(|property| property.words().to_owned()).collect(),
                 meanings: claims.iter().map(|property| property.meaning().to_owned()).collect(),

@@ -48,7 +48,7 @@ pub struct Bounds {
 /// A concurrent or invalid request that is added to the workload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Also/*=>ExtraRequest*/ {
+pub enum ExtraRequest {
     /// No extra request.
     #[default]
     Nothing,
@@ -72,14 +72,14 @@ pub struct Transfer {
     pub says_no: bool,
     /// The extra request, if any.
     #[serde(default)]
-    pub also: Also,
+    pub also: ExtraRequest,
     /// The fault bounds.
     pub bounds: Bounds,
 }
 
 /// A message in flight, with the index of its transaction and then the index of its participant.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Wire/*=>InFlight*/ {
+pub enum InFlight {
     /// From the coordinator to the participant.
     To(u8, u8, Message),
     /// From the participant to the coordinator.
@@ -88,7 +88,7 @@ pub enum Wire/*=>InFlight*/ {
 
 /// A client's request to a coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ask/*=>ClientRequest*/ {
+pub enum ClientRequest {
     /// The transfer.
     Usual,
     /// The same transaction with other legs.
@@ -101,15 +101,15 @@ pub enum Ask/*=>ClientRequest*/ {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
     /// A client starts a transaction.
-    Run(Ask),
+    Run(ClientRequest),
     /// A message is delivered.
-    Arrive(Wire),
+    Arrive(InFlight),
     /// A call fails. The flag is whether it took effect first.
-    Fail(Wire, bool),
+    Fail(InFlight, bool),
     /// A message is dropped without an error.
-    Lose(Wire),
+    Lose(InFlight),
     /// The network duplicates a message.
-    Duplicate(Wire),
+    Duplicate(InFlight),
     /// The alarm of this transaction's coordinator fires.
     Ring(u8),
     /// An in-doubt participant asks for the outcome.
@@ -143,7 +143,7 @@ fn txn_suffix(index: u8) -> &'static str {
     if index == 0 { "" } else { " for transaction u" }
 }
 
-impl fmt::Display for Wire {
+impl fmt::Display for InFlight {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::To(txn, account, message) => {
@@ -170,11 +170,11 @@ fn epoch(message: &Message) -> u64 {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Run(Ask::Usual) => f.write_str("a client starts the transfer"),
-            Self::Run(Ask::OtherLegs) => {
+            Self::Run(ClientRequest::Usual) => f.write_str("a client starts the transfer"),
+            Self::Run(ClientRequest::OtherLegs) => {
                 f.write_str("a client starts the transfer with different amounts")
             }
-            Self::Run(Ask::Second) => {
+            Self::Run(ClientRequest::Second) => {
                 f.write_str("a client starts a second transfer, transaction u")
             }
             Self::Arrive(in_flight) => write!(f, "delivered: {in_flight}"),
@@ -196,11 +196,11 @@ impl Action {
     /// Explains the step to the user who replays it.
     pub const fn meaning(&self) -> &'static str {
         match self {
-            Self::Run(Ask::Usual) => "A client asks the coordinator to run the transfer.",
-            Self::Run(Ask::OtherLegs) => {
+            Self::Run(ClientRequest::Usual) => "A client asks the coordinator to run the transfer.",
+            Self::Run(ClientRequest::OtherLegs) => {
                 "A client reuses the transaction ID with double the amount."
             }
-            Self::Run(Ask::Second) => {
+            Self::Run(ClientRequest::Second) => {
                 "A client starts another transfer from the same account. The balance covers only \
                  one of the two."
             }
@@ -234,7 +234,7 @@ impl Action {
 impl Transfer {
     /// Returns the number of transactions.
     pub fn n_transactions(&self) -> u8 {
-        if self.also == Also::SecondTransfer { 2 } else { 1 }
+        if self.also == ExtraRequest::SecondTransfer { 2 } else { 1 }
     }
 
     /// Returns an account's opening balance.
@@ -243,7 +243,7 @@ impl Transfer {
         match self.also {
             _ if is_payer && self.says_no => 0,
             // Covers only one of the two transfers.
-            Also::SecondTransfer if is_payer => 10 * self.n_payees() + 5,
+            ExtraRequest::SecondTransfer if is_payer => 10 * self.n_payees() + 5,
             _ => 100,
         }
     }
@@ -253,15 +253,15 @@ impl Transfer {
     }
 
     /// Builds a client's request, in which the last account pays all the others.
-    pub fn run(&self, request: Ask) -> Run {
-        let amount = if request == Ask::OtherLegs { 20 } else { 10 };
+    pub fn run(&self, request: ClientRequest) -> Run {
+        let amount = if request == ClientRequest::OtherLegs { 20 } else { 10 };
         let leg = |account: u8, delta: i64| Leg {
             account: name(account),
             delta: Value::try_from(delta).expect("a small number"),
         };
         let payer = self.n_accounts - 1;
         let mut legs: Vec<Leg> = (0..payer).map(|index| leg(index, amount)).collect();
-        if self.also == Also::TwiceNamed {
+        if self.also == ExtraRequest::TwiceNamed {
             legs[0] = leg(0, amount / 2);
             legs.insert(0, leg(0, amount / 2));
         }

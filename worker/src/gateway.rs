@@ -5,7 +5,7 @@ mod status;
 
 use std::time::Duration;
 
-use protocol::control::{ControlReply, ControlWord};
+use protocol::control::{ControlKind, ControlReply};
 use serde_json::json;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
@@ -106,7 +106,7 @@ fn is_upgrade(request: &Request) -> worker::Result<bool> {
 
 /// Whether the action injects a crash, in which case the object may abort before it responds.
 fn is_crash(action: ObjectAction) -> bool {
-    action == ObjectAction::Control(ControlWord::Crash)
+    action == ObjectAction::Control(ControlKind::Crash)
 }
 
 /// Whether `lab` has the form of a read-only lab ID but is not a valid ID in this deployment.

@@ -100,7 +100,7 @@ impl Job {
     fn matches(&self, query: &str) -> bool {
         let Some(source) = self.source else { return false };
         let (lesson, variant) = query.split_once(' ').unwrap_or((query, ""));
-        let former = former_names::before(source.slug).unwrap_or_default();
+        let former = former_names::former_slug(source.slug).unwrap_or_default();
         let is_lesson = lesson == source.slug
             || (lesson == source.number().to_string()
                 && (lesson != "0" || source.slug == lessons::catalogue::FIRST_LESSON))

@@ -59,7 +59,11 @@ impl<'a> TakeHome<'a> {
         let slug = &lesson.entry.slug;
         let debrief = Debrief {
             references: self.links.get(slug).map_or(&[], Vec::as_slice),
-            exercises: self.exercises.iter().filter(|exercise| exercise.lesson.slug == *slug).collect(),
+            exercises: self
+                .exercises
+                .iter()
+                .filter(|exercise| exercise.lesson.slug == *slug)
+                .collect(),
         };
         Ok(debrief.render_into(&mut lesson.debrief_html)?)
     }

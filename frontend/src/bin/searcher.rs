@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use js_sys::Reflect;
 use search::Plan;
-use search::report::{Asked, ExplainedReport, Replayed, Report, advance_explained, explorer};
+use search::report::{
+    ExplainedReport, Replayable, Report, SearchRequest, advance_explained, explorer,
+};
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
@@ -22,9 +24,10 @@ fn main() {
         let scope = scope.clone();
         move |event: MessageEvent| {
             let text = event.data().as_string().unwrap_or_default();
-            let Asked { plan, promise } = serde_json::from_str(&text).unwrap_or_else(|error| {
-                wasm_bindgen::throw_str(&format!("invalid search request: {error}"))
-            });
+            let SearchRequest { plan, promise } =
+                serde_json::from_str(&text).unwrap_or_else(|error| {
+                    wasm_bindgen::throw_str(&format!("invalid search request: {error}"))
+                });
             let invariant = promise.as_deref();
             match plan {
                 Plan::Transfer(model) => search(&scope, model, invariant),
@@ -38,7 +41,11 @@ fn main() {
     post_report(&scope, &Report::Ready.into());
 }
 
-fn search<M: Replayed + Copy>(scope: &DedicatedWorkerGlobalScope, model: M, invariant: Option<&str>) {
+fn search<M: Replayable + Copy>(
+    scope: &DedicatedWorkerGlobalScope,
+    model: M,
+    invariant: Option<&str>,
+) {
     let mut explorer = explorer(model, invariant);
     let mut reported_at_ms = now_ms();
     loop {

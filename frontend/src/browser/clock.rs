@@ -17,7 +17,7 @@ impl Clock {
     }
 
     /// Starts from a timestamp just received from the server.
-    pub(crate) fn of_server/*=>from_server_time*/(now_ms: u64) -> Self {
+    pub(crate) fn from_server_time(now_ms: u64) -> Self {
         Self { base_ms: Cell::new(now_ms as f64 - uptime_ms()) }
     }
 

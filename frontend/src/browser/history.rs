@@ -50,7 +50,7 @@ pub(crate) fn go_to(path: &str) {
 }
 
 /// Replaces the current URL without adding a history entry. Clears the entry's state.
-pub(crate) fn replace_address/*=>replace_url*/(url: &str) -> Option<()> {
+pub(crate) fn replace_url(url: &str) -> Option<()> {
     let history = web_sys::window()?.history().ok()?;
     history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(url)).ok()
 }

@@ -30,7 +30,9 @@ pub(crate) fn to_middle(list: &Element, selector: &str) {
 fn scroll_to(list: &Element, selector: &str, distance: fn(&DomRect, &DomRect) -> f64) {
     let Ok(Some(target)) = list.query_selector(selector) else { return };
     // On a phone the container is the whole page, and scrolling it would interrupt the reader.
-    let Some(scroller) = scroller_of(list).filter(|scroller| scroller.id() != "main") else { return };
+    let Some(scroller) = scroller_of(list).filter(|scroller| scroller.id() != "main") else {
+        return;
+    };
     let (container, line) =
         (scroller.get_bounding_client_rect(), target.get_bounding_client_rect());
     // A collapsed element has no position.
@@ -40,7 +42,7 @@ fn scroll_to(list: &Element, selector: &str, distance: fn(&DomRect, &DomRect) ->
 }
 
 /// Scrolls `element` to the top of its container, or of the page if it has none.
-pub(crate) fn begin_with/*=>align_top*/(element: &Element) {
+pub(crate) fn align_top(element: &Element) {
     let Some(scroller) = scroller_of(element) else {
         element.scroll_into_view();
         return;
@@ -57,7 +59,7 @@ pub(crate) fn begin_with/*=>align_top*/(element: &Element) {
 }
 
 /// Scrolls the container down, if needed, until the bottom of `element` is visible.
-pub(crate) fn end_with/*=>align_bottom*/(element: &Element) {
+pub(crate) fn align_bottom(element: &Element) {
     let Some(scroller) = scroller_of(element) else { return };
     let (container, target) =
         (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
@@ -70,7 +72,8 @@ pub(crate) fn is_visible(element: &Element) -> bool {
     let rect = element.get_bounding_client_rect();
     let (x, y) = (rect.left() + rect.width() / 2.0, rect.bottom() - 2.0);
     let is_inside = |hit: Element| element.contains(Some(&hit));
-    let is_topmost_at = |y: f64| document().element_from_point(x as f32, y as f32).is_some_and(is_inside);
+    let is_topmost_at =
+        |y: f64| document().element_from_point(x as f32, y as f32).is_some_and(is_inside);
     rect.height() > 0.0 && is_topmost_at(rect.top() + 2.0) && is_topmost_at(y)
 }
 
@@ -111,7 +114,10 @@ pub(crate) fn to_top(list: &Element) {
 fn scroller_of(list: &Element) -> Option<Element> {
     let mut element = list.parent_element();
     while let Some(ancestor) = element {
-        if ancestor.dyn_ref::<web_sys::HtmlElement>().is_some_and(|ancestor| ancestor.tag_name() == "BODY") {
+        if ancestor
+            .dyn_ref::<web_sys::HtmlElement>()
+            .is_some_and(|ancestor| ancestor.tag_name() == "BODY")
+        {
             return None;
         }
         let style = window().get_computed_style(&ancestor).ok().flatten()?;

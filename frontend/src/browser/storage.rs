@@ -61,7 +61,7 @@ pub(crate) fn all_progress() -> BTreeMap<String, Progress> {
 fn migrate_slugs(stored: BTreeMap<String, Progress>) -> BTreeMap<String, Progress> {
     let mut all = BTreeMap::<String, Progress>::new();
     for (name, progress) in stored {
-        let known = all.entry(former_names::today(&name).to_owned()).or_default();
+        let known = all.entry(former_names::current_slug(&name).to_owned()).or_default();
         if progress.step >= known.step {
             *known = progress;
         }
@@ -116,7 +116,7 @@ pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
 pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
     let mut all = all_progress();
     for (slug, exported) in others {
-        let slug = former_names::today(&slug).to_owned();
+        let slug = former_names::current_slug(&slug).to_owned();
         exported.finished.iter().for_each(|variant| mark_finished(&slug, variant));
         let known = all.entry(slug).or_default();
         *known = further(*known, exported.progress);
@@ -142,13 +142,13 @@ pub(crate) struct SavedScenario {
 const SCENARIOS_MAX: usize = 40;
 
 /// The saved scenarios, most recent first.
-pub(crate) fn scenes/*=>saved_scenarios*/() -> Vec<SavedScenario> {
+pub(crate) fn saved_scenarios() -> Vec<SavedScenario> {
     get("scenes").unwrap_or_default()
 }
 
 /// Saves a scenario, replacing any with the same id.
 pub(crate) fn save_scenario(scenario: SavedScenario) {
-    let mut all = scenes();
+    let mut all = saved_scenarios();
     all.retain(|saved| saved.id != scenario.id);
     all.insert(0, scenario);
     all.truncate(SCENARIOS_MAX);
@@ -156,7 +156,7 @@ pub(crate) fn save_scenario(scenario: SavedScenario) {
 }
 
 pub(crate) fn delete_scenario(id: u64) {
-    let mut all = scenes();
+    let mut all = saved_scenarios();
     all.retain(|saved| saved.id != id);
     set("scenes", &all);
 }
@@ -214,7 +214,7 @@ fn storage() -> Option<web_sys::Storage> {
 /// Reads a per-lesson value, falling back to the lesson's former slug.
 fn get_for_lesson<T: DeserializeOwned>(kind: &str, slug: &str) -> Option<T> {
     let read = |name: &str| get(&format!("{kind}.{name}"));
-    read(slug).or_else(|| read(former_names::before(slug)?))
+    read(slug).or_else(|| read(former_names::former_slug(slug)?))
 }
 
 fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
@@ -252,7 +252,8 @@ mod tests {
         ];
         let stored = stored.map(|(name, progress)| (name.to_owned(), progress));
         let found = migrate_slugs(BTreeMap::from(stored));
-        let found: Vec<_> = found.iter().map(|(slug, progress)| (slug.as_str(), progress.step)).collect();
+        let found: Vec<_> =
+            found.iter().map(|(slug, progress)| (slug.as_str(), progress.step)).collect();
         assert_eq!(found, [("the-fence", 3), ("the-lease", 1), ("the-paused-holder", 5)]);
     }
 }

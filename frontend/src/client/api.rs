@@ -5,7 +5,7 @@
 mod error;
 
 use gloo_timers::callback::Timeout;
-use protocol::control::{Control, ControlCall, ControlReply, ControlWord};
+use protocol::control::{Control, ControlCall, ControlKind, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::{Reply, Request};
@@ -40,7 +40,7 @@ pub(crate) struct LabCreated {
 
 /// The deployment's usage today. Fields are `None` if it has no usage table.
 #[derive(Clone, Debug, Deserialize)]
-pub(crate) struct Today/*=>UsageResponse*/ {
+pub(crate) struct UsageResponse {
     pub(crate) requests: Option<u64>,
     pub(crate) rows_written: Option<u64>,
     pub(crate) awake_ms: Option<u64>,
@@ -96,7 +96,7 @@ pub(crate) async fn lab_status(lab: &str) -> Result<LabStatus, ApiError> {
 }
 
 /// `GET /api/usage`
-pub(crate) async fn today/*=>daily_usage*/() -> Result<Today, ApiError> {
+pub(crate) async fn daily_usage() -> Result<UsageResponse, ApiError> {
     json(call("GET", "/api/usage", None, None).await?).await
 }
 
@@ -203,7 +203,7 @@ pub(crate) async fn operate(
     let path = format!("{}/{}", object_path(lab, to), request.operation().as_str());
     let body = serde_json::to_string(request).map_err(malformed)?;
     // Leave a margin, so that the object's own deadline passes first.
-    let timeout_ms = TIMEOUT_MS.max(request.patience_ms() as u32 + TIMEOUT_MS / 4);
+    let timeout_ms = TIMEOUT_MS.max(request.response_timeout_ms() as u32 + TIMEOUT_MS / 4);
     let trace = Some(envelope.to_header());
 
     let (exchange, started_ms) = (traffic.start(to, envelope, request), clock::uptime_ms());
@@ -217,7 +217,9 @@ pub(crate) async fn operate(
     if !response.ok() {
         let error = response_error(&response, &body);
         let fault = match &error {
-            ApiError::Problem(Problem { status: 503, reason: Some(reason), .. }) => reason.parse().ok(),
+            ApiError::Problem(Problem { status: 503, reason: Some(reason), .. }) => {
+                reason.parse().ok()
+            }
             _ => None,
         };
         return fault.map(|fault| (Answer::Unavailable(fault), None)).ok_or(error);
@@ -245,7 +247,7 @@ pub(crate) async fn set_rules(
     to: &NodeId,
     update: &RulesUpdate,
 ) -> Result<(), ApiError> {
-    send_control(lab, ControlWord::Rules.call(to, update)).await.map(drop)
+    send_control(lab, ControlKind::Rules.call(to, update)).await.map(drop)
 }
 
 async fn send_control(

@@ -55,7 +55,7 @@ pub(super) async fn run(lab: String, log: Rc<EventLog>, channel: Channel) -> Clo
             return None;
         };
         let is_idle = events.is_empty() && !is_viewer;
-        if !log.take(events) {
+        if !log.append(events) {
             return None;
         }
         is_current = !more;

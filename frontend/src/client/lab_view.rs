@@ -41,7 +41,7 @@ pub(crate) enum Mode {
 
 /// The cursor's target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Heading/*=>CursorTarget*/ {
+pub(crate) enum CursorTarget {
     /// Follow new events as they arrive.
     Newest,
     /// Stop after this many events.
@@ -54,9 +54,9 @@ pub(crate) enum LabError {
     /// The lab no longer exists.
     Expired,
     /// Another tab has taken over the lesson.
-    Elsewhere/*=>OtherTab*/,
+    OtherTab,
     /// A reload interrupted this step.
-    CutOff/*=>Interrupted*/(usize),
+    Interrupted(usize),
     /// The run could not continue.
     Failed(String),
     /// An assertion in the script failed.
@@ -64,7 +64,7 @@ pub(crate) enum LabError {
     /// An external store did not respond, or the deployment has none.
     NoStore,
     /// A manual action was rejected.
-    Refused/*=>Rejected*/(String),
+    Rejected(String),
     /// A file or a link that cannot be opened.
     Unreadable(String),
     /// The deployment has reached its daily quota, so the page falls back to the simulator.
@@ -82,10 +82,10 @@ pub(crate) struct LabView {
     pub(crate) playback: RwSignal<Playback>,
     /// The number of events shown.
     pub(crate) cursor: RwSignal<usize>,
-    pub(crate) heading/*=>cursor_target*/: RwSignal<Heading>,
+    pub(crate) cursor_target: RwSignal<CursorTarget>,
     pub(crate) mode: RwSignal<Mode>,
     /// The socket's state.
-    pub(crate) link/*=>connection*/: RwSignal<ConnectionState>,
+    pub(crate) connection: RwSignal<ConnectionState>,
     /// The current error, if any.
     pub(crate) lab_error: RwSignal<Option<LabError>>,
     /// Scales how long each event is shown. Lessons use 1; lower is faster.
@@ -100,11 +100,11 @@ struct Engine {
     generation: u32,
     driver: Option<Rc<LabDriver>>,
     socket: Option<Socket>,
-    walk/*=>timer*/: Option<Timeout>,
+    timer: Option<Timeout>,
     on_arrival: Option<Rc<dyn Fn()>>,
     arrivals: Notify,
     /// Use the simulator even if a server is available.
-    stays_in_page/*=>forces_simulator*/: bool,
+    forces_simulator: bool,
 }
 
 impl Drop for Engine {
@@ -121,9 +121,9 @@ impl LabView {
         Self {
             playback: RwSignal::new(log),
             cursor: RwSignal::new(0),
-            heading: RwSignal::new(Heading::Newest),
+            cursor_target: RwSignal::new(CursorTarget::Newest),
             mode: RwSignal::new(Mode::Starting),
-            link: RwSignal::new(ConnectionState::Connecting),
+            connection: RwSignal::new(ConnectionState::Connecting),
             lab_error: RwSignal::new(None),
             pace: RwSignal::new(1.0),
             engine: StoredValue::new_local(Engine::default()),
@@ -131,13 +131,13 @@ impl LabView {
     }
 
     /// Sets whether the next lab is simulated even if a server is available.
-    pub(crate) fn stay_in_page/*=>set_forces_simulator*/(self, forced: bool) {
-        self.engine.update_value(|engine| engine.stays_in_page = forced);
+    pub(crate) fn set_forces_simulator(self, forced: bool) {
+        self.engine.update_value(|engine| engine.forces_simulator = forced);
     }
 
     /// Whether the simulator was explicitly chosen.
-    pub(crate) fn stays_in_page/*=>forces_simulator*/(self) -> bool {
-        self.engine.try_with_value(|engine| engine.stays_in_page).unwrap_or(false)
+    pub(crate) fn forces_simulator(self) -> bool {
+        self.engine.try_with_value(|engine| engine.forces_simulator).unwrap_or(false)
     }
 
     /// Sets the callback that runs whenever the cursor reaches its target.
@@ -146,9 +146,9 @@ impl LabView {
     }
 
     /// Waits until the cursor reaches its target or the lab is replaced.
-    pub(crate) async fn arrival/*=>wait_for_arrival*/(self) {
+    pub(crate) async fn wait_for_arrival(self) {
         let generation = self.generation();
-        while self.is_current(generation) && untrack(|| self.is_walking()) {
+        while self.is_current(generation) && untrack(|| self.is_playing()) {
             let arrival = self.engine.with_value(|engine| engine.arrivals.notified());
             let _ = arrival.await;
         }
@@ -156,7 +156,7 @@ impl LabView {
 
     /// Whether the cursor's target is before the latest event.
     pub(crate) fn is_replay(self) -> bool {
-        matches!(self.heading.get(), Heading::Until(n) if n < self.playback.with(Playback::len))
+        matches!(self.cursor_target.get(), CursorTarget::Until(n) if n < self.playback.with(Playback::len))
     }
 
     /// The lab's state at the cursor.
@@ -181,7 +181,7 @@ impl LabView {
         });
         // The page may have been unmounted.
         if appended.is_some() {
-            self.walk();
+            self.play();
         }
     }
 

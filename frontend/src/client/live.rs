@@ -20,7 +20,7 @@ use protocol::trace::TraceEvent;
 use crate::client::api::{self, ApiError, LabStatus};
 use crate::client::traffic::Traffic;
 
-pub(crate) use in_browser::{InPageLab, MakeLab, Simulator};
+pub(crate) use in_browser::{MakeLab, SimulatedLab, Simulator};
 use log::EventLog;
 pub(crate) use server::ServerLab;
 
@@ -29,7 +29,7 @@ pub(crate) enum LabDriver {
     /// Durable Objects on a server.
     Live(ServerLab),
     /// State machines simulated in the browser.
-    InPage/*=>Simulated*/(Rc<InPageLab>),
+    Simulated(Rc<SimulatedLab>),
 }
 
 impl LabDriver {
@@ -39,13 +39,13 @@ impl LabDriver {
     }
 
     /// Connects to an existing lab and fetches its log.
-    pub(crate) async fn reach/*=>connect*/(lab: &str) -> Result<(Self, LabStatus), ApiError> {
+    pub(crate) async fn connect(lab: &str) -> Result<(Self, LabStatus), ApiError> {
         let status = api::lab_status(lab).await?;
         let server = ServerLab::new(lab.to_owned(), status.now_ms);
         match server.fetch_all(status.last_seq).await {
             // Viewers have their own hourly limit, so the log of a stopped lab can still be read.
             Err(ApiError::RateLimited(_)) if lab != status.view => {
-                server.log.take(api::events_after(&status.view, 0).await?);
+                server.log.append(api::events_after(&status.view, 0).await?);
             }
             fetched => fetched?,
         }
@@ -53,15 +53,15 @@ impl LabDriver {
     }
 
     /// Creates a simulated lab. New objects start with the preset's rules.
-    pub(crate) fn in_page/*=>simulated*/(make_lab: MakeLab, preset: Preset) -> Self {
-        Self::InPage(InPageLab::new(make_lab, preset))
+    pub(crate) fn simulated(make_lab: MakeLab, preset: Preset) -> Self {
+        Self::Simulated(SimulatedLab::new(make_lab, preset))
     }
 
     /// The local replica of the lab's event log.
     pub(crate) fn log(&self) -> &EventLog {
         match self {
             Self::Live(server) => &server.log,
-            Self::InPage(lab) => &lab.log,
+            Self::Simulated(lab) => &lab.log,
         }
     }
 
@@ -69,7 +69,7 @@ impl LabDriver {
     pub(crate) fn traffic(&self) -> &Traffic {
         match self {
             Self::Live(server) => &server.traffic,
-            Self::InPage(lab) => &lab.traffic,
+            Self::Simulated(lab) => &lab.traffic,
         }
     }
 
@@ -77,7 +77,7 @@ impl LabDriver {
     pub(crate) async fn catch_up(&self) -> Result<(), DriverError> {
         match self {
             Self::Live(server) => server.catch_up().await,
-            Self::InPage(lab) => {
+            Self::Simulated(lab) => {
                 lab.catch_up();
                 Ok(())
             }
@@ -94,13 +94,13 @@ impl LabDriver {
 
     /// Turns fast-forward on or off. Has no effect on a server's lab.
     pub(crate) fn set_fast_forward(&self, enabled: bool) {
-        if let Self::InPage(lab) = self {
+        if let Self::Simulated(lab) = self {
             lab.set_fast_forward(enabled);
         }
     }
 
     fn is_fast_forwarding(&self) -> bool {
-        matches!(self, Self::InPage(lab) if lab.is_fast_forwarding())
+        matches!(self, Self::Simulated(lab) if lab.is_fast_forwarding())
     }
 
     /// Whether the server has reported that its daily quota is exhausted.
@@ -113,14 +113,14 @@ impl Driver for LabDriver {
     fn now_ms(&self) -> u64 {
         match self {
             Self::Live(server) => server.clock.now_ms(),
-            Self::InPage(lab) => lab.clock.now_ms(),
+            Self::Simulated(lab) => lab.clock.now_ms(),
         }
     }
 
     async fn sleep(&self, ms: u64) {
         match self {
             Self::Live(_) => TimeoutFuture::new(ms.min(u64::from(u32::MAX)) as u32).await,
-            Self::InPage(lab) => lab.sleep(ms).await,
+            Self::Simulated(lab) => lab.sleep(ms).await,
         }
     }
 
@@ -132,15 +132,15 @@ impl Driver for LabDriver {
     ) -> Result<Answer, DriverError> {
         match self {
             Self::Live(server) => server.send(to, envelope, request).await,
-            Self::InPage(lab) => Ok(lab.send(to, envelope, request).await),
+            Self::Simulated(lab) => Ok(lab.send(to, envelope, request).await),
         }
     }
 
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
         match self {
             Self::Live(server) => server.control(to, control).await,
-            Self::InPage(lab) => {
-                lab.work(|simulator| simulator.control(to, control)).map_err(DriverError)
+            Self::Simulated(lab) => {
+                lab.with_simulator(|simulator| simulator.control(to, control)).map_err(DriverError)
             }
         }
     }
@@ -149,8 +149,9 @@ impl Driver for LabDriver {
         match self {
             Self::Live(server) => server.set_rules(to, &update).await,
             // Bypasses `Self::control` to keep the other commands out of the main wasm file.
-            Self::InPage(lab) => {
-                let set = lab.work(|simulator| simulator.control(to, &Control::Rules(update)));
+            Self::Simulated(lab) => {
+                let set =
+                    lab.with_simulator(|simulator| simulator.control(to, &Control::Rules(update)));
                 set.map(drop).map_err(DriverError)
             }
         }
@@ -159,8 +160,8 @@ impl Driver for LabDriver {
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {
         match self {
             Self::Live(server) => server.report(&events).await,
-            Self::InPage(lab) => {
-                lab.work(|simulator| simulator.report(events));
+            Self::Simulated(lab) => {
+                lab.with_simulator(|simulator| simulator.report(events));
                 Ok(())
             }
         }
@@ -174,16 +175,16 @@ impl Driver for LabDriver {
     async fn news_after(&self, seq: u64, within_ms: u64) -> bool {
         let log = self.log();
         if log.is_streaming() && !self.is_fast_forwarding() {
-            log.until(|log| log.last_seq() > seq || !log.is_streaming(), within_ms).await;
+            log.wait_until(|log| log.last_seq() > seq || !log.is_streaming(), within_ms).await;
             return true;
         }
         match self {
             Self::Live(server) => server.long_poll(seq, within_ms).await,
-            Self::InPage(_) => false,
+            Self::Simulated(_) => false,
         }
     }
 
     fn idle(&self) -> bool {
-        matches!(self, Self::InPage(lab) if lab.idle())
+        matches!(self, Self::Simulated(lab) if lab.idle())
     }
 }

@@ -37,7 +37,12 @@ impl LabEndpoint {
         log: Rc<EventLog>,
         on_state: impl Fn(ConnectionState) + 'static,
     ) -> Self {
-        Self { lab: lab.to_owned(), log, on_state: Box::new(on_state), is_outdated: Cell::new(false) }
+        Self {
+            lab: lab.to_owned(),
+            log,
+            on_state: Box::new(on_state),
+            is_outdated: Cell::new(false),
+        }
     }
 }
 
@@ -55,7 +60,7 @@ impl Endpoint for LabEndpoint {
 
     fn on_message(&self, text: &str) -> bool {
         match serde_json::from_str::<Frame>(text) {
-            Ok(frame) => self.log.take(frame.events),
+            Ok(frame) => self.log.append(frame.events),
             Err(_) => {
                 self.on_state_change(ConnectionState::Outdated);
                 self.is_outdated.set(true);

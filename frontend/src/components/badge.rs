@@ -8,11 +8,9 @@ use crate::client::socket::ConnectionState;
 
 /// LIVE, RECORDED or SIMULATED.
 #[component]
-pub(crate) fn Badge(
-    #[prop(into)]
-    lab_view: LabView,
-) -> impl IntoView {
-    let state = move || match (lab_view.mode.get(), lab_view.is_replay(), lab_view.link.get()) {
+pub(crate) fn Badge(#[prop(into)] lab_view: LabView) -> impl IntoView {
+    let state = move || match (lab_view.mode.get(), lab_view.is_replay(), lab_view.connection.get())
+    {
         (Mode::Starting, ..) => ("starting", "…"),
         (Mode::Recorded, ..) | (_, true, _) => ("recorded", "RECORDED"),
         (Mode::Simulated, ..) => ("simulated", "SIMULATED"),
@@ -28,8 +26,7 @@ pub(crate) fn Badge(
         Mode::Simulated => view! { <span>"in your browser"</span> }.into_any(),
         Mode::Live(lab) => {
             let id = short_id(&lab);
-            view! { <span>{runtime()} " · lab " <span class="mono">{id}</span></span> }
-                .into_any()
+            view! { <span>{runtime()} " · lab " <span class="mono">{id}</span></span> }.into_any()
         }
     };
     let title = move || match state().0 {

@@ -29,7 +29,7 @@ mod messages;
 pub(crate) mod observe;
 mod verdict;
 
-use selection::{Picture, Selection, Target};
+use selection::{DiagramState, Selection, Target};
 
 /// Draws a snapshot as an SVG diagram with a caption.
 #[component]
@@ -42,10 +42,10 @@ pub fn Diagram(
     now_ms: Signal<f64>,
     /// Makes nodes and held messages selectable. Omit it for a read-only diagram.
     #[prop(optional)]
-    hold/*=>selection*/: Option<Selection>,
+    selection: Option<Selection>,
     /// Replaces the default caption, which describes the current event.
     #[prop(optional, into)]
-    point/*=>caption_override*/: Signal<Option<String>>,
+    caption_override: Signal<Option<String>>,
     /// Renders one object.
     draw_object: DrawObject,
 ) -> impl IntoView {
@@ -60,25 +60,28 @@ pub fn Diagram(
     let progress = observe::progress(snapshot, layout);
     let has_arrived = Memo::new(move |_| progress.get() >= ARRIVED);
     // Nodes show the previous snapshot until the animated message arrives.
-    let nodes_context =
-        Context { snapshot: observe::arrived(snapshot, has_arrived).into(), ..context };
+    let nodes_context = Context {
+        snapshot: observe::snapshot_after_arrival(snapshot, has_arrived).into(),
+        ..context
+    };
     let nodes = Memo::new(move |_| {
         layout.with(|layout| {
             layout.nodes.iter().map(|placed| placed.node.clone()).collect::<Vec<_>>()
         })
     });
-    let visible = messages::shown(context);
-    let diagram = Picture { snapshot, layout, visible };
-    let menus = hold.and_then(|selection| Some((selection, selection.menus?)));
+    let visible = messages::visible(context);
+    let diagram = DiagramState { snapshot, layout, visible };
+    let menus = selection.and_then(|selection| Some((selection, selection.menus?)));
     let caption = Memo::new(move |_| {
-        point.get().unwrap_or_else(|| {
+        caption_override.get().unwrap_or_else(|| {
             snapshot.with(|snapshot| {
                 let event = snapshot.spotlight.as_ref();
-                event.map_or(String::new(), |event| narration::marked(event))
+                event.map_or(String::new(), |event| narration::sentence_with_code(event))
             })
         })
     });
-    let violation = Memo::new(move |_| snapshot.with(|snapshot| snapshot.broken.last().cloned()));
+    let violation =
+        Memo::new(move |_| snapshot.with(|snapshot| snapshot.violations.last().cloned()));
     let view_box =
         move || layout.with(|layout| format!("0 0 {:.1} {:.1}", layout.width, layout.height));
     let pixels =
@@ -98,23 +101,23 @@ pub fn Diagram(
                 }
             >
                 <Patterns />
-                <shared_host::Machines context=nodes_context />
+                <shared_host::SharedHosts context=nodes_context />
                 <messages::PastMessages visible />
-                <messages::LiveWays visible progress />
+                <messages::ActivePaths visible progress />
                 <For each=move || nodes.get() key=|node| node.clone() let:node>
-                        <Node node context=nodes_context selection=hold draw_object />
+                        <Node node context=nodes_context selection=selection draw_object />
                 </For>
-                <messages::LiveEnds visible progress />
-                <messages::Words visible />
-                <verdict::VerdictWords context has_arrived />
-                {menus.map(|(selection, menus)| (menus.letters)(diagram, selection))}
+                <messages::ActiveTips visible progress />
+                <messages::MessageLabels visible />
+                <verdict::VerdictLabel context has_arrived />
+                {menus.map(|(selection, menus)| (menus.message_controls)(diagram, selection))}
             </svg>
             <Show when=move || nodes.with(Vec::is_empty)>
                 <p class="stage-empty">
                     "No events yet. Clients and Durable Objects appear here as they act."
                 </p>
             </Show>
-            {menus.map(|(selection, menus)| (menus.open)(diagram, selection, menus.acts))}
+            {menus.map(|(selection, menus)| (menus.open)(diagram, selection, menus.actions))}
             </div>
             <figcaption class="stage-caption">
                 <Show when=move || !caption.with(String::is_empty)>
@@ -180,11 +183,13 @@ fn Node(
     // A node without actions is an image, not a button.
     let is_selectable = {
         let target = target.clone();
-        Memo::new(move |_| selection.is_some_and(|selection| selection.offers.run(target.clone())))
+        Memo::new(move |_| {
+            selection.is_some_and(|selection| selection.is_selectable.run(target.clone()))
+        })
     };
     let is_selected = {
         let target = target.clone();
-        Memo::new(move |_| selection.is_some_and(|selection| selection.is_taken(&target)))
+        Memo::new(move |_| selection.is_some_and(|selection| selection.is_selected(&target)))
     };
     let has_menu = selection.is_some_and(|selection| selection.menus.is_some());
     let toggle = move || {
@@ -238,7 +243,7 @@ fn accessible_name(snapshot: &Snapshot, node: &NodeId) -> String {
     if let Some(client) = snapshot.client(node) {
         let mut parts = vec![format!("client {}", node.name())];
         for belief in &client.beliefs {
-            let is_true = snapshot.is_true(node, belief, snapshot.at_ms);
+            let is_true = snapshot.is_belief_true(node, belief, snapshot.at_ms);
             let is_elected = belief.lease.object_kind() == Some(ObjectKind::Apiserver);
             let verb = match (is_true, is_elected) {
                 (true, true) => "leads",
@@ -267,9 +272,9 @@ fn accessible_name(snapshot: &Snapshot, node: &NodeId) -> String {
     }
     let title = format!("{} {}", node.object_kind().map_or("", role), node.name());
     let Some(object) = snapshot.object(node) else { return title };
-    let state = match object.condition.is_down() {
+    let state = match object.host.is_down() {
         true => "down".to_owned(),
-        false => kinds::state(object, snapshot.at_ms),
+        false => kinds::describe_state(object, snapshot.at_ms),
     };
     format!("{title}: {state}")
 }

@@ -14,13 +14,13 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
 use super::inline_code::with_code;
-use super::measured_run::{Counted, by_step};
+use super::measured_run::{MeasuredRun, by_step};
 use crate::chunks::lazy_view;
 use crate::playback::Playback;
 use crate::session::{LabError, Mode, Session};
 
 /// Returns a `NodeRef` that mounts the experiments inside its element once the element loads.
-pub(crate) fn places/*=>container_ref*/() -> NodeRef<Div> {
+pub(crate) fn container_ref() -> NodeRef<Div> {
     let container = NodeRef::<Div>::new();
     container.on_load(|container| mount_in(&container));
     container
@@ -53,29 +53,31 @@ fn Experiment(spec: ExperimentSpec) -> impl IntoView {
     let titles: Vec<String> = script.steps.iter().map(|step| step.title.clone()).collect();
     let run_label = script.variants.first().map_or("Run", |variant| variant.title.as_str());
     let run_label = run_label.to_owned();
-    let run = Counted::new(script);
+    let run = MeasuredRun::new(script);
     let session = run.session;
-    let results = run.count(results);
-    let rows = titles.into_iter().zip(spec.postgres).enumerate().map(|(index, (title, expected))| {
-        let result = move || results.read().get(index).copied().flatten();
-        view! {
-            <tr>
-                <th scope="row">{title}</th>
-                <td data-said=move || result().is_some().then_some("")>
-                    {move || result().unwrap_or("…")}
-                </td>
-                <td><code>{expected}</code></td>
-            </tr>
-        }
-    });
+    let results = run.measure(results);
+    let rows =
+        titles.into_iter().zip(spec.postgres).enumerate().map(|(index, (title, expected))| {
+            let result = move || results.read().get(index).copied().flatten();
+            view! {
+                <tr>
+                    <th scope="row">{title}</th>
+                    <td data-said=move || result().is_some().then_some("")>
+                        {move || result().unwrap_or("…")}
+                    </td>
+                    <td><code>{expected}</code></td>
+                </tr>
+            }
+        });
     let rows = rows.collect_view();
-    let is_running = move || run.has_begun.get() && is_running(session);
-    let label = move || match run.has_begun.get() {
+    let is_running = move || run.has_started.get() && is_running(session);
+    let label = move || match run.has_started.get() {
         false => run_label.clone(),
         true if is_running() => "Running…".to_owned(),
         true => "Run again".to_owned(),
     };
-    let status_text = move || if run.has_begun.get() { status_text(session) } else { READY.to_owned() };
+    let status_text =
+        move || if run.has_started.get() { status_text(session) } else { READY.to_owned() };
     view! {
         <table>
             <thead>
@@ -95,7 +97,7 @@ fn Experiment(spec: ExperimentSpec) -> impl IntoView {
                 aria-disabled=move || is_running().to_string()
                 on:click=move |_| {
                     if !untrack(is_running) {
-                        run.begin();
+                        run.start();
                     }
                 }
             >

@@ -11,7 +11,7 @@ use protocol::transaction::message::Message;
 use super::icon::Icon;
 use crate::browser::scroll;
 use crate::kinds;
-use crate::kinds::menu_action::ByHand;
+use crate::kinds::menu_action::MenuAction;
 use crate::kinds::scenario::Scenario;
 use crate::playback::{Client, Object, Snapshot};
 use crate::session::{Mode, Session};
@@ -27,7 +27,7 @@ pub(crate) fn FaultTray(
     open: RwSignal<bool>,
 ) -> impl IntoView {
     let scenario = Memo::new(move |_| {
-        session.rewritten.track();
+        session.script_changed.track();
         scenario(session)
     });
     let on_command = Callback::new(move |text: String| session.perform_line(&text));
@@ -76,7 +76,7 @@ pub(crate) fn FaultTray(
                 </button>
             </header>
             <div class="tray-body">
-                {move || rows(&scenario.read(), session.stays_in_page(), snapshot, on_command)}
+                {move || rows(&scenario.read(), session.forces_simulator(), snapshot, on_command)}
             </div>
         </section>
     }
@@ -103,7 +103,8 @@ fn rows(
         .cloned()
         .map(NodeId::Client)
         .chain(scenario.cast.objects.clone());
-    let rows = nodes.map(|node| row(node, scenario, can_skip_time, snapshot, on_command)).collect_view();
+    let rows =
+        nodes.map(|node| row(node, scenario, can_skip_time, snapshot, on_command)).collect_view();
     (has_messages.then(|| delivery_row(on_command)), rows)
 }
 
@@ -202,7 +203,9 @@ pub(crate) fn row(
 ) -> AnyView {
     match node {
         NodeId::Client(_) => client_row(node, scenario, snapshot, on_command),
-        NodeId::Object(..) | NodeId::Lab => object_row(node, scenario, can_skip_time, snapshot, on_command),
+        NodeId::Object(..) | NodeId::Lab => {
+            object_row(node, scenario, can_skip_time, snapshot, on_command)
+        }
     }
 }
 
@@ -219,7 +222,8 @@ fn client_row(
         snapshot.with(|snapshot| snapshot.client(&node).is_some_and(Client::is_paused))
     });
     // Each client defaults to a different value, which shows whose write won.
-    let index = scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
+    let index =
+        scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
     let value = RwSignal::new((50 + 10 * index).to_string());
     let pause = {
         let name = name.clone();
@@ -240,7 +244,8 @@ fn client_row(
     ];
     let objects =
         scenario.cast.objects.iter().filter_map(|node| Some((node.object_kind()?, node.name())));
-    let actions = objects.flat_map(|(kind, object)| kinds::by_hand(kind, &name, object, scenario));
+    let actions =
+        objects.flat_map(|(kind, object)| kinds::menu_actions(kind, &name, object, scenario));
     let actions = actions.map(|action| action_control(action, value, on_command)).collect();
     view! {
         <fieldset class="tray-row">
@@ -266,10 +271,16 @@ fn client_row(
     .into_any()
 }
 
-fn action_control(action: ByHand, number: RwSignal<String>, on_command: Callback<String>) -> AnyView {
+fn action_control(
+    action: MenuAction,
+    number: RwSignal<String>,
+    on_command: Callback<String>,
+) -> AnyView {
     match action {
-        ByHand::Button { label, command } => named_button(on_command, label, command),
-        ByHand::Number { label, field, command } => number_form(label, field, command, number, on_command),
+        MenuAction::Button { label, command } => named_button(on_command, label, command),
+        MenuAction::Number { label, field, command } => {
+            number_form(label, field, command, number, on_command)
+        }
     }
 }
 
@@ -304,9 +315,7 @@ fn number_form(
 }
 
 fn uses_preset(object: &Object, preset: Preset) -> bool {
-    rules(object.kind, preset)
-        .iter()
-        .all(|(name, value)| object.condition.rule(name) == Some(value))
+    rules(object.kind, preset).iter().all(|(name, value)| object.host.rule(name) == Some(value))
 }
 
 fn object_row(
@@ -324,7 +333,7 @@ fn object_row(
     let condition = Memo::new(move |_| {
         snapshot
             .with(|snapshot| {
-                snapshot.object(&node).map(|object| &object.condition).map(|host| {
+                snapshot.object(&node).map(|object| &object.host).map(|host| {
                     (
                         host.is_down(),
                         host.will_crash,
@@ -357,16 +366,18 @@ fn object_row(
     ];
     let mut groups = Vec::new();
     if can_skip_time && kind == Some(ObjectKind::Lease) {
-        let skip_to_expiry = button(on_command, "Skip to expiry", for_object("wait until @ expires"));
+        let skip_to_expiry =
+            button(on_command, "Skip to expiry", for_object("wait until @ expires"));
         groups.push(group("time", vec![skip_to_expiry]));
     }
     // A transaction involves other objects too. Its requests are sent from the first client.
     let sender =
         kind.filter(|kind| *kind == ObjectKind::Transaction).zip(scenario.cast.clients.first());
     if let Some((kind, client)) = sender {
-        let actions = kinds::by_hand(kind, client.as_str(), &name, scenario);
+        let actions = kinds::menu_actions(kind, client.as_str(), &name, scenario);
         let value = RwSignal::new(String::new());
-        let actions = actions.into_iter().map(|action| action_control(action, value, on_command)).collect();
+        let actions =
+            actions.into_iter().map(|action| action_control(action, value, on_command)).collect();
         groups.push(group("send request", actions));
     }
     if kind.is_some_and(sends_messages) {
@@ -400,10 +411,13 @@ fn object_row(
         ];
         let guards = guards.map(|(guard, label)| {
             let node = target.clone();
-            let is_set = |object: &Object| object.condition.is_set_to("guard", guard);
-            toggle_button(on_command, label.to_owned(), for_object(&format!("rules @ guard={guard}")), move || {
-                Some(snapshot.with(|snapshot| snapshot.object(&node).is_some_and(is_set)))
-            })
+            let is_set = |object: &Object| object.host.is_set_to("guard", guard);
+            toggle_button(
+                on_command,
+                label.to_owned(),
+                for_object(&format!("rules @ guard={guard}")),
+                move || Some(snapshot.with(|snapshot| snapshot.object(&node).is_some_and(is_set))),
+            )
         });
         groups.push(group("fencing", guards.into()));
     }

@@ -32,7 +32,7 @@ pub fn InvariantStrip(
     let chips = Memo::new(move |_| {
         let cursor = cursor.get();
         playback.with(|log| {
-            let all = log.concerned().into_iter();
+            let all = log.relevant_invariants().into_iter();
             all.map(|(invariant, _)| Chip {
                 invariant,
                 status: log.status(invariant, cursor),

@@ -16,11 +16,11 @@ pub(crate) enum KeyAction {
     First,
     Last,
     Chapter(usize),
-    Picture/*=>FocusDiagram*/,
+    FocusDiagram,
     Compare,
-    Break/*=>InjectFaults*/,
+    InjectFaults,
     Present,
-    Keys/*=>ShowShortcuts*/,
+    ShowShortcuts,
     Close,
 }
 
@@ -45,7 +45,7 @@ const SCROLL_SLACK: i32 = 4;
 
 /// Maps a key press to an action. Returns `None` if the key is unbound or the focused control
 /// should handle it.
-pub(crate) fn wish/*=>action_for*/(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
+pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     if event.ctrl_key() || event.meta_key() || event.alt_key() || event.default_prevented() {
         return None;
     }
@@ -92,11 +92,11 @@ pub(crate) fn wish/*=>action_for*/(event: &web_sys::KeyboardEvent) -> Option<Key
         "." => KeyAction::Play,
         "Home" if !scrolls => KeyAction::First,
         "End" if !scrolls => KeyAction::Last,
-        "a" | "A" => KeyAction::Picture,
+        "a" | "A" => KeyAction::FocusDiagram,
         "c" | "C" => KeyAction::Compare,
-        "b" | "B" => KeyAction::Break,
+        "b" | "B" => KeyAction::InjectFaults,
         "p" | "P" => KeyAction::Present,
-        "?" => KeyAction::Keys,
+        "?" => KeyAction::ShowShortcuts,
         digit => KeyAction::Chapter(digit.parse().ok().filter(|n| (1..=9).contains(n))?),
     })
 }
@@ -104,7 +104,7 @@ pub(crate) fn wish/*=>action_for*/(event: &web_sys::KeyboardEvent) -> Option<Key
 /// Calls `on_action` for each shortcut until the calling component is unmounted.
 pub(crate) fn listen(on_action: impl Fn(KeyAction) + 'static) {
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
-        if let Some(action) = wish(&event) {
+        if let Some(action) = action_for(&event) {
             if action != KeyAction::Close {
                 event.prevent_default();
             }

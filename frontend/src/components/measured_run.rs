@@ -10,29 +10,29 @@ use crate::session::open::Start;
 
 /// A run that is independent of the lesson's run. This is a cheap, copyable handle.
 #[derive(Clone, Copy)]
-pub(crate) struct Counted/*=>MeasuredRun*/ {
+pub(crate) struct MeasuredRun {
     steps: StoredValue<Vec<Step>>,
     /// The session that runs the script.
     pub(crate) session: Session,
     /// Whether the run has been started.
-    pub(crate) has_begun/*=>has_started*/: RwSignal<bool>,
+    pub(crate) has_started: RwSignal<bool>,
 }
 
-impl Counted {
+impl MeasuredRun {
     pub(crate) fn new(script: Script) -> Self {
         let steps = StoredValue::new(script.steps.clone());
-        Self { steps, session: Session::new("", script), has_begun: RwSignal::new(false) }
+        Self { steps, session: Session::new("", script), has_started: RwSignal::new(false) }
     }
 
     /// Runs all steps of the script.
-    pub(crate) fn begin/*=>start*/(self) {
-        self.has_begun.set(true);
+    pub(crate) fn start(self) {
+        self.has_started.set(true);
         let up_to = self.steps.with_value(Vec::len);
         self.session.start(Start { up_to, ..Start::default() });
     }
 
     /// Applies `compute` to the log so far, and again after each new event.
-    pub(crate) fn count/*=>measure*/<T: PartialEq + Send + Sync + 'static>(
+    pub(crate) fn measure<T: PartialEq + Send + Sync + 'static>(
         self,
         compute: fn(&[Step], &Playback) -> Vec<T>,
     ) -> Memo<Vec<T>> {

@@ -4,7 +4,7 @@
 //! act on that state.
 
 use leptos::prelude::*;
-use lessons::runner::delivery::Waiting;
+use lessons::runner::delivery::HeldMessage;
 
 /// A longer list is collapsed to leave space for the diagram, which also shows held messages.
 const LISTED_MAX: usize = 4;
@@ -13,7 +13,7 @@ const LISTED_MAX: usize = 4;
 #[component]
 pub(crate) fn MessageTray(
     /// The messages that are currently held.
-    held: Memo<Vec<Waiting>>,
+    held: Memo<Vec<HeldMessage>>,
     /// Keeps the tray visible when it is empty, so that the diagram above it does not shift.
     always_visible: bool,
     /// Runs a script command.
@@ -62,25 +62,34 @@ pub(crate) fn MessageTray(
     }
 }
 
-fn row(message: &Waiting, held: Memo<Vec<Waiting>>, on_command: Callback<String>) -> AnyView {
+fn row(
+    message: &HeldMessage,
+    held: Memo<Vec<HeldMessage>>,
+    on_command: Callback<String>,
+) -> AnyView {
     view! {
         <li>
             <span class="message-way">{message.from.name().to_owned()} " → " {message.to.name().to_owned()}</span>
             <b class="mono">{message.summary.clone()}</b>
-            {acts(message, held, on_command)}
+            {action_buttons(message, held, on_command)}
         </li>
     }
     .into_any()
 }
 
 /// The Deliver, Drop and Duplicate buttons for a held message.
-pub(crate) fn acts/*=>action_buttons*/(message: &Waiting, held: Memo<Vec<Waiting>>, on_command: Callback<String>) -> AnyView {
+pub(crate) fn action_buttons(
+    message: &HeldMessage,
+    held: Memo<Vec<HeldMessage>>,
+    on_command: Callback<String>,
+) -> AnyView {
     let (from, to) = (message.from.name().to_owned(), message.to.name().to_owned());
     let button = |label: &'static str, verb: &'static str| {
         let accessible_name = format!("{label}: {} from {from} to {to}", message.summary);
         let message = message.clone();
         // The command's `nth` depends on the other held messages, so compute it lazily.
-        let command = move || held.with(|held| format!("{verb} {}", message_selector(held, &message)));
+        let command =
+            move || held.with(|held| format!("{verb} {}", message_selector(held, &message)));
         let title = command.clone();
         view! {
             <button
@@ -104,12 +113,14 @@ pub(crate) fn acts/*=>action_buttons*/(message: &Waiting, held: Memo<Vec<Waiting
 }
 
 /// The script syntax that identifies `message`, such as `t commit to=bob nth=2`.
-fn message_selector(held: &[Waiting], message: &Waiting) -> String {
+fn message_selector(held: &[HeldMessage], message: &HeldMessage) -> String {
     let before = held.iter().take_while(|other| *other != message);
-    let is_alike = |other: &&Waiting| {
-        (&other.from, &other.to, &other.operation) == (&message.from, &message.to, &message.operation)
+    let is_alike = |other: &&HeldMessage| {
+        (&other.from, &other.to, &other.operation)
+            == (&message.from, &message.to, &message.operation)
     };
     let n_before = before.filter(is_alike).count();
-    let selector = format!("{} {} to={}", message.from.name(), message.operation, message.to.name());
+    let selector =
+        format!("{} {} to={}", message.from.name(), message.operation, message.to.name());
     if n_before == 0 { selector } else { format!("{selector} nth={}", n_before + 1) }
 }

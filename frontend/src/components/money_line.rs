@@ -39,8 +39,8 @@ fn draw(money: &Money) -> impl IntoView + use<> {
 
 /// Returns the line's `data-state` value and its status text.
 fn verdict(money: &Money) -> (&'static str, String) {
-    let opened_with = dollars(money.opened_with);
-    match (money.surplus(), money.under_way) {
+    let opened_with = dollars(money.opening_total);
+    match (money.surplus(), money.unapplied) {
         (0, 0) => ("kept", format!("✓ Total unchanged: {opened_with}")),
         (0, in_flight) => (
             "under-way",
@@ -75,7 +75,7 @@ mod tests {
     fn money(balances: [i64; 2], under_way: i64) -> Money {
         let [alice, bob] = balances;
         let accounts = vec![("alice".to_owned(), alice), ("bob".to_owned(), bob)];
-        Money { accounts, opened_with: 200, under_way, is_in_doubt: false }
+        Money { accounts, opening_total: 200, unapplied: under_way, is_in_doubt: false }
     }
 
     #[test]

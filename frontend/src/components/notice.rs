@@ -13,21 +13,22 @@ use crate::client::socket::ConnectionState;
 /// Shows a lab's connection banner and its current error, if any.
 #[component]
 pub(crate) fn Notices(
-    #[prop(into)]
-    lab_view: LabView,
+    #[prop(into)] lab_view: LabView,
     /// Restarts in a new lab and reruns this many steps. `None` reruns up to where the run stopped.
     #[prop(into)]
-    on_again/*=>on_restart*/: Callback<Option<usize>>,
+    on_restart: Callback<Option<usize>>,
 ) -> impl IntoView {
     let is_lost = move || {
-        matches!(lab_view.mode.get(), Mode::Live(_)) && lab_view.link.get() == ConnectionState::Lost
+        matches!(lab_view.mode.get(), Mode::Live(_))
+            && lab_view.connection.get() == ConnectionState::Lost
     };
     // Delay the banner so that it does not flash during a quick reconnect.
     let show_lost_banner = RwSignal::new(false);
     Effect::new(move |_| {
         if is_lost() {
             let show_if_still_lost = move || {
-                let is_still_lost = lab_view.link.try_get_untracked() == Some(ConnectionState::Lost);
+                let is_still_lost =
+                    lab_view.connection.try_get_untracked() == Some(ConnectionState::Lost);
                 show_lost_banner.try_set(is_still_lost);
             };
             gloo_timers::callback::Timeout::new(900, show_if_still_lost).forget();
@@ -38,7 +39,7 @@ pub(crate) fn Notices(
     view! {
         <div class="notices">
             {move || if show_lost_banner.get() { connection_lost(lab_view) } else { PollingNotice().into_any() }}
-            {move || lab_view.lab_error.get().map(|lab_error| error_notice(lab_view, on_again, lab_error))}
+            {move || lab_view.lab_error.get().map(|lab_error| error_notice(lab_view, on_restart, lab_error))}
         </div>
     }
 }
@@ -64,7 +65,7 @@ fn error_notice(
     lab_error: LabError,
 ) -> AnyView {
     // The user must choose which tab continues.
-    let needs_decision = lab_error == LabError::Elsewhere;
+    let needs_decision = lab_error == LabError::OtherTab;
     let needs_code = lab_error == LabError::AccessRequired;
     let dismiss = move |_| {
         if needs_code {
@@ -79,13 +80,13 @@ fn error_notice(
             "Labs are deleted after a day of inactivity. Your progress is saved.".to_owned(),
             Some(("Start in a new lab", Some(0))),
         ),
-        LabError::Elsewhere => (
+        LabError::OtherTab => (
             "amber",
             "This lesson is running in another tab.",
             "Both tabs share one lab, so only one of them can continue.".to_owned(),
             Some(("Continue here", None)),
         ),
-        LabError::CutOff(step) => (
+        LabError::Interrupted(step) => (
             "amber",
             "The reload interrupted this step.",
             "Rerun the lesson through this step in a new lab.".to_owned(),
@@ -108,7 +109,7 @@ fn error_notice(
                 .to_owned(),
             None,
         ),
-        LabError::Refused(message) => ("amber", "That action failed.", message, None),
+        LabError::Rejected(message) => ("amber", "That action failed.", message, None),
         LabError::Unreadable(message) => {
             ("amber", "Could not open this file or link.", message, None)
         }

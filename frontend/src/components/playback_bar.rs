@@ -46,13 +46,15 @@ pub(crate) fn PlaybackBar(
     let press = Memo::new(move |_| session.next_press());
     let back_from_start = use_context::<BackFromStart>();
     let back = move |_| match back_from_start {
-        Some(BackFromStart(back_from_start)) if session.step.get_untracked() == 0 => back_from_start.run(()),
+        Some(BackFromStart(back_from_start)) if session.step.get_untracked() == 0 => {
+            back_from_start.run(())
+        }
         _ => session.back(),
     };
     let is_running = move || press.get() == Press::Wait;
     let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer(_));
     let next_label = move || match press.get() {
-        Press::GoOn => "Continue",
+        Press::Continue => "Continue",
         Press::Wait => "Running…",
         Press::Ask | Press::Answer(_) => ask_label.get(),
         Press::Show(step) if step > session.n_steps() => end_label,
@@ -78,9 +80,9 @@ pub(crate) fn PlaybackBar(
                     id=NEXT_BUTTON
                     data-testid="next"
                     data-running=move || is_running().then_some("")
-                    data-walking=move || session.is_walking().then_some("")
+                    data-walking=move || session.is_playing().then_some("")
                     data-waits=move || awaits_answer().then_some("")
-                    data-by-hand=move || session.waits_for_hand(session.step.get()).then_some("")
+                    data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
                     aria-disabled=move || is_running().to_string()
                     on:click=move |_| on_next.run(())
                 >
@@ -91,30 +93,30 @@ pub(crate) fn PlaybackBar(
                     class="button"
                     type="button"
                     data-testid="play"
-                    aria-pressed=move || session.playing.get().to_string()
-                    on:click=move |_| session.toggle_playing()
+                    aria-pressed=move || session.autoplay.get().to_string()
+                    on:click=move |_| session.toggle_autoplay()
                 >
                     {move || {
-                        if session.playing.get() {
+                        if session.autoplay.get() {
                             view! { <Icon name="pause" /> }
                         } else {
                             view! { <Icon name="play" /> }
                         }
                     }}
-                    <span>{move || if session.playing.get() { "Pause" } else { "Play" }}</span>
+                    <span>{move || if session.autoplay.get() { "Pause" } else { "Play" }}</span>
                 </button>
             </div>
             <Scrubber session=session chapters=chapters />
             <div class="transport-more">
                 {move || {
-                    let has_previous_run = session.step.get() == 0 && session.before.read().is_some();
+                    let has_previous_run = session.step.get() == 0 && session.previous_run.read().is_some();
                     if has_previous_run {
                         view! {
                             <button
                                 class="button"
                                 type="button"
                                 data-testid="take-back"
-                                on:click=move |_| session.take_back()
+                                on:click=move |_| session.undo_start_over()
                             >
                                 <Icon name="back" />
                                 <span>"Back to previous run"</span>
@@ -155,17 +157,17 @@ pub(crate) fn PlaybackBar(
 }
 
 /// Handles the playback and diagram-focus shortcuts, and ignores other actions.
-pub(crate) fn move_about/*=>handle_playback_key*/(session: Session, action: KeyAction) {
+pub(crate) fn handle_playback_key(session: Session, action: KeyAction) {
     let cursor = session.cursor.get_untracked();
     match action {
         KeyAction::Back => session.back(),
         KeyAction::NextEvent => session.show_event(cursor + 1),
         KeyAction::PreviousEvent => session.show_event(cursor.saturating_sub(1)),
-        KeyAction::Play => session.toggle_playing(),
+        KeyAction::Play => session.toggle_autoplay(),
         KeyAction::First => session.show_step(0),
         KeyAction::Last => session.show_newest(),
         KeyAction::Chapter(step) => session.show_step(step),
-        KeyAction::Picture => selection::focus_first(),
+        KeyAction::FocusDiagram => selection::focus_first(),
         _ => {}
     }
 }
@@ -276,7 +278,7 @@ fn position(session: Session) -> f64 {
     if step > n_run {
         return step as f64 - 1.0;
     }
-    let (start, end) = (session.end_of_step(step - 1), session.rest_of_step(step));
+    let (start, end) = (session.end_of_step(step - 1), session.pause_position_of_step(step));
     let done = session.cursor.get().saturating_sub(start) as f64;
     let fraction = if end > start { (done / (end - start) as f64).min(1.0) } else { 1.0 };
     step as f64 - 1.0 + fraction

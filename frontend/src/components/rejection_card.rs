@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::components::case_link::CaseLink;
 use crate::components::inline_code::with_code;
 use crate::explain::Rejection;
-use crate::wording::capital;
+use crate::wording::capitalize;
 
 /// Shows why a request was rejected, and what would have happened without the rule.
 #[component]
@@ -16,7 +16,15 @@ pub fn RejectionCard(
     #[prop(into, optional)]
     on_source: Option<Callback<()>>,
 ) -> impl IntoView {
-    let Rejection { title, presented, known, meaning, without, decided_by, .. } = rejection;
+    let Rejection {
+        title,
+        presented,
+        stored: known,
+        rule_info: meaning,
+        counterfactual: without,
+        decided_by,
+        ..
+    } = rejection;
     let location = decided_by.map(|decided_by| {
         let file = decided_by.file.rsplit('/').next().unwrap_or(&decided_by.file).to_owned();
         format!("{file}:{}", decided_by.line)
@@ -29,7 +37,7 @@ pub fn RejectionCard(
                 <span class="fact-against" aria-hidden="true">"vs."</span>
                 <span class="fact">{known.0}<b class="tok mono">{known.1}</b></span>
             </p>
-            <p><b>{capital(meaning.name)}</b>". "{meaning.sentence}</p>
+            <p><b>{capitalize(meaning.name)}</b>". "{meaning.sentence}</p>
             <dl>
                 {without.map(|without| view! {
                     <dt>"Without it"</dt>

@@ -19,7 +19,7 @@ use crate::sharing::{file, image, link, mermaid, recording};
 
 /// A scenario and the position at which a shared link opens it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Shown/*=>SharedScenario*/ {
+pub(crate) struct SharedScenario {
     pub(crate) script: Script,
     /// The name of the selected variant.
     pub(crate) variant: String,
@@ -30,14 +30,13 @@ pub(crate) struct Shown/*=>SharedScenario*/ {
 /// A Share button that opens [`SharePanel`] in a dialog.
 #[component]
 pub(crate) fn Share(
-    #[prop(into)]
-    lab_view: LabView,
+    #[prop(into)] lab_view: LabView,
     /// A short title for the exports and their file names.
     #[prop(into)]
     title: Signal<String>,
     /// See [`SharePanel`].
     #[prop(optional_no_strip)]
-    scenario: Option<Signal<Shown>>,
+    scenario: Option<Signal<SharedScenario>>,
 ) -> impl IntoView {
     let open = RwSignal::new(false);
     view! {
@@ -47,8 +46,8 @@ pub(crate) fn Share(
         </button>
         <Dialog title="Share and export" open=open>
             <Show when=move || open.get()>
-                {lazy_view!(panels, |lab_view: LabView, title: Signal<String>, scenario: Option<Signal<Shown>>| {
-                    view! { <TakeAlong lab_view title scenario /> }
+                {lazy_view!(panels, |lab_view: LabView, title: Signal<String>, scenario: Option<Signal<SharedScenario>>| {
+                    view! { <SharePanel lab_view title scenario /> }
                 })}
             </Show>
         </Dialog>
@@ -57,20 +56,21 @@ pub(crate) fn Share(
 
 /// The share link, embed code and export buttons.
 #[component]
-pub(crate) fn TakeAlong/*=>SharePanel*/(
-    #[prop(into)]
-    lab_view: LabView,
+pub(crate) fn SharePanel(
+    #[prop(into)] lab_view: LabView,
     /// A short title for the exports and their file names.
     #[prop(into)]
     title: Signal<String>,
     /// The scenario to link to. `None` if the user's own program, not a script, drives the lab.
     #[prop(optional_no_strip)]
-    scenario: Option<Signal<Shown>>,
+    scenario: Option<Signal<SharedScenario>>,
 ) -> impl IntoView {
     let fragment = RwSignal::new(None::<String>);
     let has_failed = RwSignal::new(false);
     Effect::new(move |_| {
-        let Some(Shown { script, variant, step }) = scenario.map(|scenario| scenario.get()) else {
+        let Some(SharedScenario { script, variant, step }) =
+            scenario.map(|scenario| scenario.get())
+        else {
             return;
         };
         spawn_local(async move {
@@ -81,7 +81,7 @@ pub(crate) fn TakeAlong/*=>SharePanel*/(
     });
     let status = RwSignal::new("");
     let save = move |extension: &'static str, mime_type: &'static str, bytes: &[u8]| {
-        let name = file::name_of(&title.get_untracked());
+        let name = file::slugify(&title.get_untracked());
         file::save(&format!("{name}.{extension}"), mime_type, bytes);
         status.set("");
     };
@@ -103,7 +103,9 @@ pub(crate) fn TakeAlong/*=>SharePanel*/(
             }
         });
     });
-    let export_log = move |extension: &'static str, mime_type, write: fn(&str, &Playback) -> String| {
+    let export_log = move |extension: &'static str,
+                           mime_type,
+                           write: fn(&str, &Playback) -> String| {
         Callback::new(move |()| {
             let text = lab_view.playback.with_untracked(|log| write(&title.get_untracked(), log));
             save(extension, mime_type, text.as_bytes());
@@ -118,7 +120,10 @@ pub(crate) fn TakeAlong/*=>SharePanel*/(
             save("txt", "text/plain;charset=utf-8", text.as_bytes());
         }
     });
-    let file = |name: &'static str, label: &'static str, description: &'static str, save: Callback<()>| {
+    let file = |name: &'static str,
+                label: &'static str,
+                description: &'static str,
+                save: Callback<()>| {
         view! {
             <li>
                 <button class="chip" type="button" data-testid=format!("save-{name}") on:click=move |_| save.run(())>

@@ -15,7 +15,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::browser::scroll;
 use crate::explain::excerpt::{Excerpt, excerpt};
-use crate::loading::await_into;
+use crate::loading::load_into;
 
 thread_local! {
     /// Fetched files by URL. They do not change during the page's lifetime.
@@ -33,7 +33,7 @@ pub fn Source(
     let file = RwSignal::new(None);
     let load = move |url: Option<String>| {
         if let Some(url) = url {
-            await_into(file, async move {
+            load_into(file, async move {
                 let text = fetch(&url).await;
                 (url, text)
             });
@@ -88,7 +88,8 @@ async fn fetch(url: &str) -> Result<String, String> {
     if !response.ok() {
         return Err(format!("HTTP {}", response.status()));
     }
-    let text = JsFuture::from(response.text().map_err(network_error)?).await.map_err(network_error)?;
+    let text =
+        JsFuture::from(response.text().map_err(network_error)?).await.map_err(network_error)?;
     let text = text.as_string().unwrap_or_default();
     FILES.with_borrow_mut(|files| files.insert(url.to_owned(), text.clone()));
     Ok(text)

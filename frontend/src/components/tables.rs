@@ -39,7 +39,7 @@ pub fn Tables(snapshot: Memo<Snapshot>, node: NodeId) -> impl IntoView {
 }
 
 fn tables_of(snapshot: &Snapshot, object: &Object) -> Vec<DisplayTable> {
-    let condition = &object.condition;
+    let condition = &object.host;
     let is_new = condition.record.is_some() && condition.record_at + 1 == snapshot.cursor;
     let before = condition.previous_record.as_deref().map(ObjectRecord::tables);
     let tables = condition.record.as_deref().map(ObjectRecord::tables).unwrap_or_default();
@@ -55,7 +55,12 @@ fn tables_of(snapshot: &Snapshot, object: &Object) -> Vec<DisplayTable> {
     visible.collect()
 }
 
-fn format_table(schema: &'static TableSchema, rows: Rows, old: Option<&Rows>, is_new: bool) -> DisplayTable {
+fn format_table(
+    schema: &'static TableSchema,
+    rows: Rows,
+    old: Option<&Rows>,
+    is_new: bool,
+) -> DisplayTable {
     let columns: Vec<&'static str> = schema.columns.iter().map(|(name, _)| *name).collect();
     let rows = rows.into_iter().map(|row| {
         let before = old.and_then(|old| old.iter().find(|other| other[0] == row[0]));
@@ -129,7 +134,7 @@ fn draw_rows(table: &DisplayTable) -> AnyView {
 }
 
 fn heading(column: &'static str, scope: &'static str) -> AnyView {
-    view! { <th scope=scope title=columns::meaning(column)>{column}</th> }.into_any()
+    view! { <th scope=scope title=columns::description(column)>{column}</th> }.into_any()
 }
 
 /// Draws each column as a row. Columns that are NULL in every row are listed on one line.

@@ -10,10 +10,10 @@ use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 
 use crate::browser::screen::watch_size;
-use crate::layout::timeline::{self as geometry, Axis, Picture, Scale, View};
+use crate::layout::timeline::{self as geometry, Axis, Scale, TimelineLayout, View};
 use crate::narration;
 use crate::playback::Playback;
-use crate::wording::{names_itself, role, title};
+use crate::wording::{name_includes_kind, role, title};
 
 pub(crate) mod drawing;
 
@@ -58,7 +58,7 @@ pub fn Timeline(
         let (width, height) = size.get();
         let view = View { from_x: from_x.get(), width, height: height - 2.0 };
         let cursor = cursor.get();
-        playback.with(|log| scale.with(|scale| geometry::picture(log, scale, view, cursor)))
+        playback.with(|log| scale.with(|scale| geometry::layout_view(log, scale, view, cursor)))
     });
     follow_cursor(scroller, layout, size, from_x);
     let total_width = move || format!("width:{:.0}px", scale.with(|scale| scale.width));
@@ -194,7 +194,7 @@ pub fn Timeline(
 /// Scrolls so that the cursor stays in view.
 fn follow_cursor(
     scroller: NodeRef<Div>,
-    layout: Memo<Picture>,
+    layout: Memo<TimelineLayout>,
     size: RwSignal<(f64, f64)>,
     from_x: RwSignal<f64>,
 ) {
@@ -215,7 +215,7 @@ fn follow_cursor(
 
 /// The node names on the left, each aligned with its lane.
 #[component]
-fn Names(playback: Signal<Playback>, layout: Memo<Picture>) -> impl IntoView {
+fn Names(playback: Signal<Playback>, layout: Memo<TimelineLayout>) -> impl IntoView {
     let names = Memo::new(move |_| {
         let rows = layout.with(|layout| layout.rows.clone());
         playback.with(|log| {
@@ -224,7 +224,7 @@ fn Names(playback: Signal<Playback>, layout: Memo<Picture>) -> impl IntoView {
                 if kind == Some(ObjectKind::Apiserver) {
                     return (None, title(node));
                 }
-                let kind = kind.filter(|kind| !names_itself(*kind, node.name()));
+                let kind = kind.filter(|kind| !name_includes_kind(*kind, node.name()));
                 let kind = kind.map(role);
                 (kind, node.name().to_owned())
             });

@@ -121,18 +121,18 @@ fn line(log: &Playback, index: usize) -> Option<Line> {
     let at_ms = log.tracks().times_ms.get(index).copied().unwrap_or(event.at_ms);
     let elapsed_ms = at_ms.saturating_sub(log.start_ms());
     let class = match dot(event) {
-        Dot::Refused | Dot::Crashed => "bad",
+        Dot::Rejected | Dot::Crashed => "bad",
         Dot::Applied => "good",
         Dot::Granted => "holds",
         Dot::Fault => "fault",
         _ => "plain",
     };
-    let is_broken = log.is_broken_at(event.seq);
+    let is_broken = log.has_violation_at(event.seq);
     Some(Line {
         index,
         time: format!("{:.3} s", elapsed_ms as f64 / 1000.0),
         node: title(&event.node),
-        sentence: narration::marked(event),
+        sentence: narration::sentence_with_code(event),
         class: if is_broken { "broken" } else { class },
     })
 }

@@ -5,11 +5,11 @@ use protocol::rules::Preset;
 
 use super::*;
 use crate::test_logs::{
-    Rehearsal, acquire, all_lessons, claim, label, lesson, paused_holder, play, token, write,
+    TestLab, acquire, all_lessons, claim, label, lesson, paused_holder, play, token, write,
 };
 
-fn last_rejection(lab: &Rehearsal) -> Rejection {
-    let log = Playback::of(Preset::Repaired, lab.world.log().to_vec());
+fn last_rejection(lab: &TestLab) -> Rejection {
+    let log = Playback::from_events(Preset::Repaired, lab.world.log().to_vec());
     let found = (0..log.len()).rev().find_map(|index| rejection(&log, index));
     found.expect("a rejection")
 }
@@ -19,9 +19,9 @@ fn stale_write_would_lose_an_update_without_the_guard() {
     let explained = last_rejection(&paused_holder("strict"));
     assert_eq!(explained.title, "Fenced by resource `ledger`");
     assert_eq!(explained.presented, ("token".to_owned(), "1".to_owned()));
-    assert_eq!(explained.known, ("high-water mark".to_owned(), "2".to_owned()));
-    assert_eq!(explained.meaning.name, "strict guard");
-    let counterfactual = explained.without.expect("a counterfactual");
+    assert_eq!(explained.stored, ("high-water mark".to_owned(), "2".to_owned()));
+    assert_eq!(explained.rule_info.name, "strict guard");
+    let counterfactual = explained.counterfactual.expect("a counterfactual");
     assert_eq!(
         counterfactual.sentence,
         "`balance = 120` would be overwritten with 95, losing the update made with token 2."
@@ -33,10 +33,13 @@ fn stale_write_would_lose_an_update_without_the_guard() {
 #[test]
 fn stale_claim_is_rejected_with_or_without_the_guard() {
     let mut lab = paused_holder("claimed");
-    lab.ask("A", "resource/ledger", claim(1));
-    let counterfactual = last_rejection(&lab).without.expect("a counterfactual");
+    lab.call("A", "resource/ledger", claim(1));
+    let counterfactual = last_rejection(&lab).counterfactual.expect("a counterfactual");
     assert!(counterfactual.still_rejected, "{counterfactual:?}");
-    assert!(counterfactual.sentence.starts_with("The request would still fail. "), "{counterfactual:?}");
+    assert!(
+        counterfactual.sentence.starts_with("The request would still fail. "),
+        "{counterfactual:?}"
+    );
 }
 
 #[test]
@@ -50,29 +53,29 @@ fn stale_renewal_would_get_a_fresh_token_without_the_rule() {
         ttl_ms: 1000.try_into().expect("a ttl"),
         request_id: None,
     };
-    lab.ask("A", "lease/orders", protocol::object::Request::Renew(renew));
+    lab.call("A", "lease/orders", protocol::object::Request::Renew(renew));
     let explained = last_rejection(&lab);
-    assert_eq!((explained.rule.as_str(), explained.meaning.case), ("renew_proves_grant", "B1"));
-    let counterfactual = explained.without.expect("a counterfactual");
+    assert_eq!((explained.rule.as_str(), explained.rule_info.case), ("renew_proves_grant", "B1"));
+    let counterfactual = explained.counterfactual.expect("a counterfactual");
     assert!(counterfactual.sentence.contains("new token 3"), "{counterfactual:?}");
 }
 
 #[test]
 fn built_in_check_has_no_counterfactual() {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+    let mut lab = TestLab::new(Preset::Repaired);
     lab.rule("lease/orders", "fifo_queue", RuleValue::Switch(false));
-    lab.ask("A", "lease/orders", acquire("A", 2000));
-    lab.ask("B", "lease/orders", acquire("B", 2000));
+    lab.call("A", "lease/orders", acquire("A", 2000));
+    lab.call("B", "lease/orders", acquire("B", 2000));
     let explained = last_rejection(&lab);
-    assert_eq!(explained.meaning.name, "mutual exclusion");
-    assert_eq!(explained.without, None);
+    assert_eq!(explained.rule_info.name, "mutual exclusion");
+    assert_eq!(explained.counterfactual, None);
 }
 
 #[test]
 fn applied_write_is_not_a_rejection() {
-    let mut lab = Rehearsal::new(Preset::Published);
-    lab.ask("A", "resource/ledger", write("balance", 1, 1));
-    let log = Playback::of(Preset::Published, lab.world.log().to_vec());
+    let mut lab = TestLab::new(Preset::Published);
+    lab.call("A", "resource/ledger", write("balance", 1, 1));
+    let log = Playback::from_events(Preset::Published, lab.world.log().to_vec());
     assert!((0..log.len()).all(|index| rejection(&log, index).is_none()));
 }
 
@@ -84,12 +87,14 @@ fn rejections(log: &Playback) -> Vec<Rejection> {
 fn spending_reserved_funds_would_overdraw_without_the_rule() {
     let log = lesson("the-coordinator-dies", "decided");
     let all = rejections(&log);
-    let no_vote =
-        all.iter().find(|card| card.title == "Participant `alice` votes no").expect("alice votes no");
+    let no_vote = all
+        .iter()
+        .find(|card| card.title == "Participant `alice` votes no")
+        .expect("alice votes no");
     assert_eq!(no_vote.presented, ("PREPARE".to_owned(), "-$80 for car".to_owned()));
-    assert_eq!(no_vote.known, ("available".to_owned(), "$70".to_owned()));
-    assert_eq!((no_vote.rule.as_str(), no_vote.meaning.case), ("reserve_holds", "P1"));
-    let counterfactual = no_vote.without.as_ref().expect("a counterfactual");
+    assert_eq!(no_vote.stored, ("available".to_owned(), "$70".to_owned()));
+    assert_eq!((no_vote.rule.as_str(), no_vote.rule_info.case), ("reserve_holds", "P1"));
+    let counterfactual = no_vote.counterfactual.as_ref().expect("a counterfactual");
     assert_eq!(counterfactual.setting, "reserve_holds = off");
     assert_eq!(
         counterfactual.sentence,
@@ -103,10 +108,10 @@ fn every_rejection_in_the_lessons_is_explained() {
     for (name, log) in all_lessons() {
         for index in 0..log.len() {
             let Some(event) = log.event(index) else { continue };
-            if refusal(&event.kind).is_some() {
+            if rejection_outcome(&event.kind).is_some() {
                 let explained = rejection(&log, index);
                 let explained = explained.unwrap_or_else(|| panic!("{name}: {event:?}"));
-                assert_ne!(explained.meaning.name, "a fixed rule", "{name}: {event:?}");
+                assert_ne!(explained.rule_info.name, "a fixed rule", "{name}: {event:?}");
             }
         }
     }
@@ -116,7 +121,7 @@ fn every_rejection_in_the_lessons_is_explained() {
 fn a_lost_log_card_says_what_the_rule_prevents() {
     let all = rejections(&lesson("the-coordinator-dies", "decided"));
     let card = all.iter().find(|card| card.rule == "notice_lost_log").expect("a rejection");
-    let counterfactual = card.without.as_ref().expect("a rerun");
+    let counterfactual = card.counterfactual.as_ref().expect("a rerun");
     assert!(counterfactual.sentence.contains("as if it were new"), "{counterfactual:?}");
 }
 
@@ -136,7 +141,7 @@ step lost "Lost"
 "#;
     let all = rejections(&play(lessons::script::parse(script).expect("a script"), ""));
     let card = all.iter().find(|card| card.rule == "notice_lost_storage").expect("a rejection");
-    let counterfactual = card.without.as_ref().expect("a rerun");
+    let counterfactual = card.counterfactual.as_ref().expect("a rerun");
     assert!(counterfactual.sentence.contains("votes yes"), "{counterfactual:?}");
 }
 
@@ -146,8 +151,11 @@ fn turning_a_rule_off_never_repeats_its_own_rejection() {
     for (name, log) in all_lessons() {
         // Claims are checked under every guard setting.
         for card in rejections(&log).into_iter().filter(|card| card.rule != "guard") {
-            let original = narration::marked(log.event(card.index).expect("an event"));
-            if card.without.is_some_and(|counterfactual| counterfactual.sentence.ends_with(&original)) {
+            let original = narration::sentence_with_code(log.event(card.index).expect("an event"));
+            if card
+                .counterfactual
+                .is_some_and(|counterfactual| counterfactual.sentence.ends_with(&original))
+            {
                 repeated.push(format!("{name}, {}: {original}", card.rule));
             }
         }

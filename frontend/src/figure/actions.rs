@@ -2,7 +2,7 @@
 //! message's menu is its buttons from the message tray.
 
 use leptos::prelude::*;
-use lessons::runner::delivery::Waiting;
+use lessons::runner::delivery::HeldMessage;
 use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
@@ -13,18 +13,18 @@ use crate::playback::Snapshot;
 use crate::session::Session;
 
 /// Makes every node that the script declares, and every held message, selectable.
-pub(super) fn hold/*=>selection*/(
+pub(super) fn selection(
     session: Session,
     newest: Memo<Snapshot>,
-    waiting: Memo<Vec<Waiting>>,
+    waiting: Memo<Vec<HeldMessage>>,
 ) -> Selection {
     let selected = RwSignal::new(None::<Target>);
     let is_selectable = Callback::new(move |target: Target| {
-        session.rewritten.track();
+        session.script_changed.track();
         match target {
-            Target::Node(NodeId::Client(name)) => session.cast().clients.contains(&name),
-            Target::Node(node) => session.cast().objects.contains(&node),
-            Target::Letter(message_id) => {
+            Target::Node(NodeId::Client(name)) => session.declarations().clients.contains(&name),
+            Target::Node(node) => session.declarations().objects.contains(&node),
+            Target::Message(message_id) => {
                 waiting.with(|all| all.iter().any(|held| held.message == message_id))
             }
         }
@@ -41,14 +41,20 @@ pub(super) fn hold/*=>selection*/(
                                 on_command: Callback<String>| {
                 move || {
                     let scenario = fault_tray::scenario(session);
-                    fault_tray::row(node.clone(), &scenario, session.stays_in_page(), newest, on_command)
+                    fault_tray::row(
+                        node.clone(),
+                        &scenario,
+                        session.forces_simulator(),
+                        newest,
+                        on_command,
+                    )
                 }
             })
         }
-        Target::Letter(message_id) => {
-            let found =
-                waiting.with_untracked(|all| all.iter().find(|held| held.message == message_id).cloned());
-            found.map(|held| message_tray::acts(&held, waiting, on_command)).into_any()
+        Target::Message(message_id) => {
+            let found = waiting
+                .with_untracked(|all| all.iter().find(|held| held.message == message_id).cloned());
+            found.map(|held| message_tray::action_buttons(&held, waiting, on_command)).into_any()
         }
     });
     Effect::new(move |_| {
@@ -56,5 +62,5 @@ pub(super) fn hold/*=>selection*/(
         session.step.track();
         selected.set(None);
     });
-    Selection { taken: selected, offers: is_selectable, menus: Some(menus(actions)) }
+    Selection { selected, is_selectable, menus: Some(menus(actions)) }
 }

@@ -8,9 +8,9 @@ use crate::session::{Session, divergence};
 
 /// The step's outcome, or a prompt to deliver a held message. Returns `None` while events are
 /// playing, so that the diagram captions each one.
-pub(crate) fn point/*=>step_caption*/(session: Session) -> Option<String> {
+pub(crate) fn step_caption(session: Session) -> Option<String> {
     let step = session.step.get();
-    if session.waits_for_hand(step) {
+    if session.awaits_manual_delivery(step) {
         return Some(
             "Your turn: select the message in the diagram to deliver it, or press Next.".to_owned(),
         );
@@ -19,20 +19,20 @@ pub(crate) fn point/*=>step_caption*/(session: Session) -> Option<String> {
     let step = step.min(session.n_run.get());
     let has_finished = step > 0
         && !session.stepping.get()
-        && !session.is_walking()
-        && session.cursor.get() >= session.rest_of_step(step);
+        && !session.is_playing()
+        && session.cursor.get() >= session.pause_position_of_step(step);
     if !has_finished {
         return None;
     }
     let (from, to) = (session.end_of_step(step - 1), session.end_of_step(step));
     session.playback.with(|log| {
-        let mut index = log.point(from, to)?;
+        let mut index = log.key_event(from, to)?;
         // A divergence has its own notice.
         if log.event(index).and_then(divergence::reason).is_some() {
-            index = log.point(from, index)?;
+            index = log.key_event(from, index)?;
         }
-        let sentence = log.event(index).map(narration::marked)?;
-        Some(match narration::late(log, index) {
+        let sentence = log.event(index).map(narration::sentence_with_code)?;
+        Some(match narration::explain_late_write(log, index) {
             Some(reason) => format!("{sentence} {reason}"),
             None => sentence,
         })

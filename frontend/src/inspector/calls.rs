@@ -7,7 +7,7 @@ use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, sender_of};
 
 use super::logged;
 use crate::playback::Playback;
-use crate::playback::rejection::refusal;
+use crate::playback::rejection::rejection_outcome;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CallKind {
@@ -98,7 +98,7 @@ impl Call {
                 self.outcome.get_or_insert_with(|| reason.clone());
             }
             kind if at_receiver && self.outcome.is_none() => {
-                self.is_rejected = refusal(kind).is_some();
+                self.is_rejected = rejection_outcome(kind).is_some();
                 self.outcome = logged::outcome(kind);
                 if self.operation.is_none() {
                     self.operation = logged::request(kind).map(|(name, _)| name.to_owned());

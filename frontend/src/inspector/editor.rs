@@ -98,7 +98,7 @@ fn send(inspector: Inspector, to: NodeId, request: Request) {
     if untrack(|| lab_view.is_replay()) {
         inspector.on_seek.run(lab_view.playback.read_untracked().len());
     }
-    lab_view.leave_rest();
+    lab_view.leave_pause_position();
     lab_view.follow();
     inspector.selected.set(Some(id));
     inspector.draft.set(None);

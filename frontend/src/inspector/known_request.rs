@@ -20,7 +20,7 @@ pub(super) struct KnownRequest {
 }
 
 impl KnownRequest {
-    pub(super) fn of/*=>from_row*/(Row { call, attempts }: &Row, log: &Playback) -> Option<Self> {
+    pub(super) fn from_row(Row { call, attempts }: &Row, log: &Playback) -> Option<Self> {
         let kind = call.to.object_kind().filter(|_| call.kind == CallKind::Request)?;
         let operation = Operation::find(kind, call.operation.as_ref()?)?;
         let body = match attempts.first() {

@@ -3,7 +3,7 @@
 use protocol::trace::{GrantedBy, TraceKind};
 use serde_json::{Value, json};
 
-use crate::playback::rejection::refusal;
+use crate::playback::rejection::rejection_outcome;
 
 /// The operation that caused the event, and the request fields that the event records.
 pub(super) fn request(kind: &TraceKind) -> Option<(&str, Value)> {
@@ -102,7 +102,7 @@ pub(super) fn outcome(kind: &TraceKind) -> Option<String> {
         ElectionStored { .. } => "stored",
         ElectionDeleted { .. } => "deleted",
         OutcomeTold { outcome } => outcome,
-        _ => return refusal(kind),
+        _ => return rejection_outcome(kind),
     };
     Some(outcome.to_owned())
 }

@@ -15,7 +15,7 @@ use crate::browser::clock::time_of_day;
 use crate::client::api::{self, ObjectStatus};
 use crate::client::live::LabDriver;
 use crate::components::tables::Tables;
-use crate::playback::{Condition, Snapshot};
+use crate::playback::{HostState, Snapshot};
 use crate::wording::title;
 
 /// Each displayed object costs requests, so the rest must be selected by name.
@@ -40,7 +40,7 @@ pub(super) fn Objects(
         let mut objects: Vec<_> = snapshot.objects.iter().collect();
         // Coordinators come before their participants, and objects without rows come last.
         objects.sort_by_key(|object| {
-            (object.condition.record.is_none(), object.kind != ObjectKind::Transaction)
+            (object.host.record.is_none(), object.kind != ObjectKind::Transaction)
         });
         objects.into_iter().map(|object| object.node.clone()).collect::<Vec<_>>()
     });
@@ -86,7 +86,7 @@ fn object(
     let Some(kind) = node.object_kind() else { return ().into_any() };
     let condition_in = |snapshot: Memo<Snapshot>| {
         let node = node.clone();
-        Memo::new(move |_| Some(snapshot.read().object(&node)?.condition.clone()))
+        Memo::new(move |_| Some(snapshot.read().object(&node)?.host.clone()))
     };
     let (shown, latest) = (condition_in(snapshot), condition_in(latest));
     let last_event = Memo::new(move |_| latest.read().as_ref().map_or(0, |now| now.changed_at));
@@ -192,7 +192,7 @@ fn read_status(
             return;
         }
         is_stale.set(false);
-        if let Some(LabDriver::InPage(lab)) = lab_view.driver().as_deref() {
+        if let Some(LabDriver::Simulated(lab)) = lab_view.driver().as_deref() {
             status.set(Some(Ok(lab.object_status(&node))));
         } else if let Access::Owner(lab) = inspector.access.get_untracked() {
             is_throttled.set(true);
@@ -229,7 +229,7 @@ pub(super) fn class_name(kind: ObjectKind) -> &'static str {
     }
 }
 
-fn crash_label(condition: &Condition) -> Option<&'static str> {
+fn crash_label(condition: &HostState) -> Option<&'static str> {
     condition.crashed.map(|crash| if crash.stays_down { "down" } else { "crashed" })
 }
 

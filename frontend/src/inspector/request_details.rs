@@ -29,8 +29,9 @@ pub(super) fn RequestDetails(inspector: Inspector, call_key: String) -> impl Int
         let key = key.get_value();
         inspector.rows.with(|rows| rows.iter().find(|row| row.call.key == key).cloned())
     });
-    let request =
-        Memo::new(move |_| KnownRequest::of(row.read().as_ref()?, &playback.read_untracked()));
+    let request = Memo::new(move |_| {
+        KnownRequest::from_row(row.read().as_ref()?, &playback.read_untracked())
+    });
     let is_editing = Memo::new(move |_| {
         inspector.draft.read().as_ref().is_some_and(|(edited, _)| *edited == key.get_value())
     });
@@ -120,7 +121,7 @@ fn sections(inspector: Inspector, row: &Row, request: Option<&KnownRequest>) -> 
     let rules = rules.into_iter().map(rule).collect();
     let changes = changed_rows(&log, &row.call).into_iter().map(row_change).collect();
     let events = events().map(|(index, event)| {
-        let sentence = with_code(&narration::marked(event)).into_any();
+        let sentence = with_code(&narration::sentence_with_code(event)).into_any();
         let seek = move |_| inspector.on_seek.run(index + 1);
         view! { <button class="call-event" type="button" on:click=seek>{sentence}</button> }
             .into_any()

@@ -22,7 +22,10 @@ fn rows_of(log: &Playback) -> Vec<Row> {
 
 /// The log as it would be for clients that report no events, such as `curl`.
 fn without_clients(log: &Playback) -> Playback {
-    Playback::of(log.preset(), log.events().filter(|event| !event.node.is_client()).cloned())
+    Playback::from_events(
+        log.preset(),
+        log.events().filter(|event| !event.node.is_client()).cloned(),
+    )
 }
 
 fn transfer() -> Playback {
@@ -90,7 +93,7 @@ fn requests_to_different_objects_can_share_an_id() {
     let opened = log.events().filter(|event| matches!(event.kind, TraceKind::AccountOpened { .. }));
     let mut events: Vec<_> = opened.cloned().collect();
     events[1].request = events[0].request.clone();
-    let rows = rows_of(&Playback::of(log.preset(), events));
+    let rows = rows_of(&Playback::from_events(log.preset(), events));
     assert_eq!((rows[0].call.to.name(), rows[1].call.to.name()), ("alice", "bob"));
     assert_ne!(rows[0].call.key, rows[1].call.key);
 }

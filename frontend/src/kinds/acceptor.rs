@@ -4,27 +4,31 @@ use protocol::trace::TraceKind;
 use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::message::{Vote, Votes};
 
-use super::menu_action::ByHand;
+use super::menu_action::MenuAction;
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
-use crate::wording::capital;
+use crate::wording::capitalize;
 
 pub(super) mod rejection;
 
 /// Formats votes as `alice yes, bob no`.
 fn format_votes(votes: &Votes) -> String {
     let label = |vote: &Vote| if *vote == Vote::Yes { "yes" } else { "no" };
-    let entries: Vec<_> = votes.iter().map(|(name, vote)| format!("{name} {}", label(vote))).collect();
+    let entries: Vec<_> =
+        votes.iter().map(|(name, vote)| format!("{name} {}", label(vote))).collect();
     entries.join(", ")
 }
 
 /// Describes an event in a sentence.
 pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
-    let subject = capital(subject);
+    let subject = capitalize(subject);
     let text = match event {
         TraceKind::VotesAccepted { transaction, ballot: 0, votes } => {
-            format!("{subject} accepts a vote on transaction `{transaction}`: {}.", format_votes(votes))
+            format!(
+                "{subject} accepts a vote on transaction `{transaction}`: {}.",
+                format_votes(votes)
+            )
         }
         TraceKind::VotesAccepted { transaction, ballot, votes } => format!(
             "{subject} accepts the votes on transaction `{transaction}` in ballot {ballot}: {}.",
@@ -85,12 +89,13 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 fn accepted_votes(object: &Object) -> impl Iterator<Item = (String, String)> + '_ {
     let record = object.record_of::<Acceptor>().into_iter();
     record.flat_map(|record| &record.transactions).map(|(txn, entry)| {
-        let votes = entry.votes.iter().map(|(name, accepted)| (name.clone(), accepted.vote)).collect();
+        let votes =
+            entry.votes.iter().map(|(name, accepted)| (name.clone(), accepted.vote)).collect();
         (txn.to_string(), format_votes(&votes))
     })
 }
 
 /// No actions: only participants and coordinators send requests to an acceptor.
-pub(super) fn menu_actions(_: &str, _: &str, _: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(_: &str, _: &str, _: &Scenario) -> Vec<MenuAction> {
     Vec::new()
 }

@@ -1,22 +1,22 @@
 //! UI text and menu actions for an account (a two-phase commit participant).
 
-use lessons::script::Act;
+use lessons::script::ClientCommand;
 use protocol::object::Request;
 use protocol::trace::TraceKind;
 use protocol::transaction::account::Account;
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
 use super::verdict::Verdict;
 use crate::playback::Object;
-use crate::wording::{capital, dollars, signed_dollars, span};
+use crate::wording::{capitalize, dollars, signed_dollars, span};
 
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
 pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
-    let subject = capital(subject);
+    let subject = capitalize(subject);
     let text = match event {
         TraceKind::Claimed { token, lease, .. } => {
             format!(
@@ -187,9 +187,11 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 }
 
 /// Opens the account with the script's balance, or with $100.
-pub(super) fn menu_actions(client: &str, account: &str, scenario: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, account: &str, scenario: &Scenario) -> Vec<MenuAction> {
     let scripted = scenario.acts.iter().find_map(|act| match act {
-        Act::Ask { object, request: Request::OpenAccount(open) } if object.name() == account => {
+        ClientCommand::Ask { object, request: Request::OpenAccount(open) }
+            if object.name() == account =>
+        {
             Some(open.balance.to_string())
         }
         _ => None,

@@ -3,11 +3,11 @@
 use protocol::apiserver::ApiServer;
 use protocol::trace::TraceKind;
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
-use crate::wording::{span, who, whose};
+use crate::wording::{possessive, sender_name, span};
 
 pub(super) mod rejection;
 
@@ -41,13 +41,13 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
             format!(
                 "{} update of Lease `{lease}` is rejected. The request {made_from}, but the \
                  Lease is at version {current}{leader}.",
-                whose(sender)
+                possessive(sender)
             )
         }
         TraceKind::ElectionDeleted { lease } => {
             format!(
                 "{} deletes Lease `{lease}`. The next candidate to ask becomes the leader.",
-                who(sender)
+                sender_name(sender)
             )
         }
         _ => return None,
@@ -103,7 +103,7 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<MenuAction> {
     vec![
         button("Run for leader", format!("{client} elect {server} ttl=1min")),
         button("Delete Lease", format!("{client} delete {server} name={server}")),

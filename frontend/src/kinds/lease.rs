@@ -2,11 +2,11 @@
 
 use protocol::trace::{GrantedBy, TraceKind};
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::{capital, span, whose};
+use crate::wording::{capitalize, possessive, span};
 
 pub(super) mod rejection;
 
@@ -22,7 +22,7 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             };
             format!(
                 "{} is granted to client {holder} for {} with token {token}{cause}.",
-                capital(subject),
+                capitalize(subject),
                 span(*ttl_ms)
             )
         }
@@ -46,11 +46,14 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             format!("Client {holder} releases {subject} (token {token}).")
         }
         TraceKind::LeaseReleased { holder, token, forced: Some(reason) } => {
-            format!("{} is revoked from client {holder} (token {token}): {reason}.", capital(subject))
+            format!(
+                "{} is revoked from client {holder} (token {token}): {reason}.",
+                capitalize(subject)
+            )
         }
         TraceKind::ReleaseRefused { presented, current } => format!(
             "{} release with token {presented} has no effect: the latest token is {current}.",
-            whose(sender)
+            possessive(sender)
         ),
         TraceKind::RenewalRefused { presented, current } => {
             let reason = if presented < current {
@@ -58,19 +61,21 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             } else {
                 "that grant has ended or belongs to another client".to_owned()
             };
-            format!("{} renewal with token {presented} is rejected: {reason}.", whose(sender))
+            format!("{} renewal with token {presented} is rejected: {reason}.", possessive(sender))
         }
         TraceKind::ReleaseRepeated { token } => {
             format!(
                 "{} release of token {token} is a duplicate: the first one succeeded.",
-                whose(sender)
+                possessive(sender)
             )
         }
         TraceKind::LockDelayBegun { holder, .. } => format!(
             "The lock delay that client {holder} requested begins. No client can acquire \
              {subject} until it ends."
         ),
-        TraceKind::WaiterLeft { holder } => format!("Client {holder} leaves the queue for {subject}."),
+        TraceKind::WaiterLeft { holder } => {
+            format!("Client {holder} leaves the queue for {subject}.")
+        }
         TraceKind::WaiterQueued { holder, position, .. } => {
             format!("Client {holder} is queued for {subject} at position {position}.")
         }
@@ -92,7 +97,7 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             )
         }
         TraceKind::TokensExhausted => {
-            format!("{} has exhausted its fencing tokens.", capital(subject))
+            format!("{} has exhausted its fencing tokens.", capitalize(subject))
         }
         _ => return None,
     };
@@ -162,7 +167,7 @@ pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, lease: &str, _: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, lease: &str, _: &Scenario) -> Vec<MenuAction> {
     vec![
         button("Acquire 1 min", format!("{client} acquire {lease} ttl=1min")),
         button("3 s", format!("{client} acquire {lease} ttl=3s")),

@@ -1,7 +1,7 @@
 //! Manual actions that the user can have a client perform, expressed as script commands.
 
 /// A control in an action menu.
-pub(crate) enum ByHand/*=>MenuAction*/ {
+pub(crate) enum MenuAction {
     /// A button that runs a fixed command.
     Button {
         /// The button's text.
@@ -21,6 +21,6 @@ pub(crate) enum ByHand/*=>MenuAction*/ {
 }
 
 /// Creates a [`MenuAction::Button`].
-pub(crate) fn button(label: impl Into<String>, command: String) -> ByHand {
-    ByHand::Button { label: label.into(), command }
+pub(crate) fn button(label: impl Into<String>, command: String) -> MenuAction {
+    MenuAction::Button { label: label.into(), command }
 }

@@ -36,7 +36,7 @@ impl Rerun<'_> {
     /// Runs `input` and any inputs that it defers, and returns the recorded events.
     pub(crate) fn events<M: Addressed>(&self, input: M::Input) -> Option<Vec<TraceKind>> {
         let mut rules = M::Rules::repaired();
-        for (rule, value) in self.object.condition.rules.iter() {
+        for (rule, value) in self.object.host.rules.iter() {
             rules.set(rule, value).ok()?;
         }
         rules.set(self.rule, &self.off).ok()?;

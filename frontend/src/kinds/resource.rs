@@ -4,11 +4,11 @@ use protocol::fence::Guard;
 use protocol::ids::FencingToken;
 use protocol::trace::TraceKind;
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::{who, whose};
+use crate::wording::{possessive, sender_name};
 
 pub(super) mod rejection;
 
@@ -17,8 +17,8 @@ pub(crate) const NOTHING_STORED: &str = "nothing stored yet";
 
 /// Describes an event in a sentence.
 pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
-    let whose = whose(sender);
-    let who = who(sender);
+    let whose = possessive(sender);
+    let who = sender_name(sender);
     let text = match event {
         TraceKind::Claimed { token, is_unknown: true, lease } => format!(
             "{who} claims {subject} with token {token}, which lease `{lease}` never issued. \
@@ -149,11 +149,11 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, resource: &str, _: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, resource: &str, _: &Scenario) -> Vec<MenuAction> {
     vec![
         button("Claim", format!("{client} claim {resource}")),
         button("Read", format!("{client} read {resource} balance")),
-        ByHand::Number {
+        MenuAction::Number {
             label: "Write".to_owned(),
             field: format!("Value for {client} to write"),
             command: format!("{client} write {resource} balance="),

@@ -2,7 +2,7 @@
 
 /// A rule's name, description and references.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Meaning/*=>RuleInfo*/ {
+pub struct RuleInfo {
     /// The display name, such as `strict guard`.
     pub name: &'static str,
     /// A short description.

@@ -1,14 +1,14 @@
 //! The actors and requests of one script variant, so that menus offer the script's own amounts.
 
-use lessons::script::{Act, Cast, Command, Script};
+use lessons::script::{ClientCommand, Command, Declarations, Script};
 
 /// What the action menus need from a script.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Scenario {
     /// The clients and objects.
-    pub(crate) cast: Cast,
+    pub(crate) cast: Declarations,
     /// The clients' requests, in script order.
-    pub(super) acts: Vec<Act>,
+    pub(super) acts: Vec<ClientCommand>,
 }
 
 impl Scenario {
@@ -32,7 +32,7 @@ mod tests {
     use protocol::ids::ObjectKind::{self, Account, Transaction};
 
     use super::*;
-    use crate::kinds::{self, menu_action::ByHand};
+    use crate::kinds::{self, menu_action::MenuAction};
 
     const SCRIPT: &str = r#"variant small "Small"
 variant large "Large"
@@ -47,8 +47,8 @@ step pay "Pay"
 
     fn last_button(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
         let scenario = Scenario::new(&parse(SCRIPT).expect("a script"), variant);
-        let Some(ByHand::Button { label, command }) =
-            kinds::by_hand(kind, "App", name, &scenario).pop()
+        let Some(MenuAction::Button { label, command }) =
+            kinds::menu_actions(kind, "App", name, &scenario).pop()
         else {
             panic!("no button for {name}")
         };

@@ -3,17 +3,17 @@
 use protocol::server::LockServer;
 use protocol::trace::TraceKind;
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::Object;
-use crate::wording::{capital, span, whose};
+use crate::wording::{capitalize, possessive, span};
 
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
 pub(super) fn sentence(server: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
-    let (subject, whose) = (capital(server), whose(sender));
+    let (subject, whose) = (capitalize(server), possessive(sender));
     let text = match event {
         TraceKind::Locked { value, ttl_ms, .. } => {
             format!("{subject} grants its lock to `{value}` for {}.", span(*ttl_ms))
@@ -61,7 +61,7 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
 
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
-    let clock_ms = at_ms.saturating_add_signed(object.condition.clock_offset_ms);
+    let clock_ms = at_ms.saturating_add_signed(object.host.clock_offset_ms);
     let record = object.record_of::<LockServer>();
     record.and_then(|record| record.held_at(clock_ms)).map_or("free".to_owned(), |held| {
         format!("locked by {}, {} left", held.value, span(held.expires_at_ms - clock_ms))
@@ -69,7 +69,7 @@ pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<MenuAction> {
     let value = format!("value={client}-1");
     vec![
         button(format!("Lock {server}"), format!("{client} lock {server} {value} ttl_ms=10000")),

@@ -2,27 +2,27 @@
 
 use protocol::trace::TraceKind;
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::{capital, whose};
+use crate::wording::{capitalize, possessive};
 
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
 pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
-    let whose = whose(sender);
+    let whose = possessive(sender);
     let text = match event {
         TraceKind::OperationNumbered { number, summary } => {
             format!(
                 "{} assigns sequence number {number} to `{summary}` but has not stored the \
                  result yet.",
-                capital(subject)
+                capitalize(subject)
             )
         }
         TraceKind::OperationApplied { number, summary, .. } => {
-            format!("{} applies `{summary}` as operation {number}.", capital(subject))
+            format!("{} applies `{summary}` as operation {number}.", capitalize(subject))
         }
         TraceKind::OperationRepeated { op_id, number } => {
             format!(
@@ -58,19 +58,19 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
         }
         TraceKind::WorkBegun { n, each_ms, .. } => format!(
             "{} starts {n} operations, one at a time. Each takes {each_ms} ms.",
-            capital(subject)
+            capitalize(subject)
         ),
         TraceKind::WorkDone { n, took_ms, .. } => {
-            format!("{} completes {n} operations in {}.", capital(subject), seconds(*took_ms))
+            format!("{} completes {n} operations in {}.", capitalize(subject), seconds(*took_ms))
         }
         TraceKind::ShardSealed { map_epoch, number } => {
             format!(
                 "{} is sealed for map epoch {map_epoch}, after operation {number}.",
-                capital(subject)
+                capitalize(subject)
             )
         }
         TraceKind::ShardOpened { map_epoch } => {
-            format!("{} opens for map epoch {map_epoch}.", capital(subject))
+            format!("{} opens for map epoch {map_epoch}.", capitalize(subject))
         }
         _ => return None,
     };
@@ -138,6 +138,6 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, shard: &str, _: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(client: &str, shard: &str, _: &Scenario) -> Vec<MenuAction> {
     vec![button(format!("+1 on {shard}"), format!("{client} apply {shard} apples+=1 epoch=1"))]
 }

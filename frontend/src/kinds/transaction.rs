@@ -1,23 +1,23 @@
 //! UI text and menu actions for a transaction coordinator.
 
-use lessons::script::Act;
+use lessons::script::ClientCommand;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::message::Vote;
 
-use super::menu_action::{ByHand, button};
+use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
 use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::{capital, signed_dollars};
+use crate::wording::{capitalize, signed_dollars};
 
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
 pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Option<String> {
-    let subject = capital(subject);
+    let subject = capitalize(subject);
     let text = match event {
         TraceKind::PreparingRecorded { legs, alarm_at_ms, .. } => {
             let n_legs = legs.len();
@@ -29,7 +29,9 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
         }
         TraceKind::VoteReceived { account, vote, n_votes, n_legs } => {
             let vote = format_vote(*vote);
-            format!("{subject} has {n_votes} of {n_legs} votes: participant `{account}` voted {vote}.")
+            format!(
+                "{subject} has {n_votes} of {n_legs} votes: participant `{account}` voted {vote}."
+            )
         }
         TraceKind::VoteIgnored { account, vote } => {
             format!(
@@ -56,7 +58,9 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
             let reason = reason.as_deref().unwrap_or("recovery").replace('_', " ");
             format!("{subject} logs ABORT ({reason}).")
         }
-        TraceKind::OutcomeTold { outcome } => format!("{subject} responds to the client: {outcome}."),
+        TraceKind::OutcomeTold { outcome } => {
+            format!("{subject} responds to the client: {outcome}.")
+        }
         TraceKind::AckReceived { account, decision, answer, n_acked, n_legs } => format!(
             "{subject} has {n_acked} of {n_legs} ACKs. Participant `{account}` responded to \
              the {decision}: {}.",
@@ -159,7 +163,11 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, transaction: &str, scenario: &Scenario) -> Vec<ByHand> {
+pub(super) fn menu_actions(
+    client: &str,
+    transaction: &str,
+    scenario: &Scenario,
+) -> Vec<MenuAction> {
     let recover =
         button(format!("Recover {transaction}"), format!("{client} recover {transaction}"));
     [recover].into_iter().chain(run_button(client, transaction, scenario)).collect()
@@ -167,9 +175,9 @@ pub(super) fn menu_actions(client: &str, transaction: &str, scenario: &Scenario)
 
 /// Starts the script's transfer, or $30 between the first two accounts if the script has none.
 /// The command does not wait for the response, because the transaction may block.
-fn run_button(client: &str, transaction: &str, scenario: &Scenario) -> Option<ByHand> {
+fn run_button(client: &str, transaction: &str, scenario: &Scenario) -> Option<MenuAction> {
     for act in &scenario.acts {
-        if let Act::Run { transaction: name, legs, .. } = act
+        if let ClientCommand::Run { transaction: name, legs, .. } = act
             && name.as_str() == transaction
         {
             let legs = legs.as_slice().iter();

@@ -2,7 +2,7 @@
 
 use protocol::transaction::message::Answer;
 
-use super::rule_info::Meaning;
+use super::rule_info::RuleInfo;
 
 /// Describes a participant's response to a decision.
 pub(super) fn answer_label(answer: Answer) -> &'static str {
@@ -18,7 +18,7 @@ pub(super) fn answer_label(answer: Answer) -> &'static str {
 
 /// Describes a participant or coordinator rule. They share one rule set, because each side relies
 /// on the other's rules.
-pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
     let (name, sentence, paper, case) = match rule {
         "write_once_decision" => (
             "write-once decision",
@@ -144,5 +144,5 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
         ),
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper, case })
+    Some(RuleInfo { name, sentence, paper, case })
 }

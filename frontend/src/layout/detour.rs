@@ -10,24 +10,25 @@ const N_POINTS: u32 = 28;
 
 /// A point where a path can attach to a card, and the outward direction there.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Door/*=>Anchor*/ {
+pub(super) struct Anchor {
     at: Point,
     out: Point,
 }
 
-impl Door {
+impl Anchor {
     /// The anchor at which a curve already ends.
-    pub(super) fn last/*=>from_curve_end*/(Curve([.., from, at]): Curve) -> Self {
+    pub(super) fn from_curve_end(Curve([.., from, at]): Curve) -> Self {
         let (dx, dy) = (from.x - at.x, from.y - at.y);
         let length = dx.hypot(dy).max(1.0);
         Self { at, out: Point::new(dx / length, dy / length) }
     }
 
     /// Three anchors on each edge of a card.
-    pub(super) fn of_card/*=>on_card*/(card: Frame) -> Vec<Self> {
+    pub(super) fn on_card(card: Frame) -> Vec<Self> {
         let anchor = |x, y, dx, dy| Self { at: Point::new(x, y), out: Point::new(dx, dy) };
         let anchors = [0.0, -0.3, 0.3].map(|offset| {
-            let (x, y) = (card.middle.x + offset * card.width, card.middle.y + offset * card.height);
+            let (x, y) =
+                (card.middle.x + offset * card.width, card.middle.y + offset * card.height);
             [
                 anchor(card.right() + 4.0, y, 1.0, 0.0),
                 anchor(card.left() - 4.0, y, -1.0, 0.0),
@@ -43,8 +44,8 @@ impl Door {
 /// returns `direct`, because a line over a card is better than no line.
 pub(super) fn around(
     direct: Curve,
-    starts: &[Door],
-    ends: &[Door],
+    starts: &[Anchor],
+    ends: &[Anchor],
     cards: &[Frame],
     bounds: Frame,
 ) -> Curve {
@@ -53,16 +54,15 @@ pub(super) fn around(
     }
     let candidates = starts.iter().flat_map(|start| ends.iter().map(move |end| (start, end)));
     let reaches = || REACHES.iter().flat_map(|a| REACHES.iter().map(move |b| (a, b)));
-    let candidates = candidates.flat_map(|(start, end)| {
-        reaches().map(move |(a, b)| between(start, end, *a, *b))
-    });
+    let candidates = candidates
+        .flat_map(|(start, end)| reaches().map(move |(a, b)| between(start, end, *a, *b)));
     let clear = candidates.filter(|curve| is_clear(curve, cards, bounds));
     clear.min_by(|a, b| length(a).total_cmp(&length(b))).unwrap_or(direct)
 }
 
-fn between(start: &Door, end: &Door, from_start: f64, from_end: f64) -> Curve {
+fn between(start: &Anchor, end: &Anchor, from_start: f64, from_end: f64) -> Curve {
     let distance = (end.at.x - start.at.x).hypot(end.at.y - start.at.y);
-    let pull = |anchor: &Door, reach: f64| {
+    let pull = |anchor: &Anchor, reach: f64| {
         let reach = distance * reach;
         Point::new(anchor.at.x + anchor.out.x * reach, anchor.at.y + anchor.out.y * reach)
     };

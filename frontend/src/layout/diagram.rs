@@ -32,7 +32,7 @@ const ROW: f64 = 100.0;
 
 /// Whether a kind is placed with the stores. Leases and quorum members are placed separately.
 fn is_store(kind: ObjectKind) -> bool {
-    !matches!(kind, ObjectKind::Lease) && !quorum::is_one(kind)
+    !matches!(kind, ObjectKind::Lease) && !quorum::is_quorum_member(kind)
 }
 
 /// The minimum width and height of the wide layout. Each additional lease widens it.
@@ -88,31 +88,42 @@ impl Lines {
 
 /// Lays out a snapshot to fit the given screen area without clipping.
 pub fn layout(snapshot: &Snapshot, screen_width: f64, screen_height: f64) -> Layout {
-    if let Some(columns) = transfer::Columns::of(snapshot) {
+    if let Some(columns) = transfer::Columns::from_snapshot(snapshot) {
         let quorum_height = quorum::height(snapshot, screen_width);
-        return quorum::above(snapshot, columns.layout(screen_width, screen_height - quorum_height));
+        return quorum::add_above(
+            snapshot,
+            columns.layout(screen_width, screen_height - quorum_height),
+        );
     }
     let (wide_w, wide_h) = wide_min(snapshot);
     let quorum_height = |width: f64| quorum::height(snapshot, width);
     let wide_h = wide_h + quorum_height(wide_w);
     let wide_zoom = (screen_width / wide_w).min(screen_height / wide_h);
-    let narrow_zoom = (screen_height / (narrow_min(snapshot) + quorum_height(screen_width))).min(1.0);
+    let narrow_zoom =
+        (screen_height / (narrow_min(snapshot) + quorum_height(screen_width))).min(1.0);
     if screen_width < wide_w && narrow_zoom >= wide_zoom.min(1.0) {
         let zoom = narrow_zoom.max(ZOOM_MIN);
         let (width, height) = (screen_width / zoom, screen_height / zoom);
-        return quorum::above(snapshot, narrow(snapshot, width, height - quorum_height(width), zoom));
+        return quorum::add_above(
+            snapshot,
+            narrow(snapshot, width, height - quorum_height(width), zoom),
+        );
     }
-    let preferred_zoom = (screen_width / 760.0).min(screen_height / wide_h.max(430.0)).clamp(1.0, 1.6);
+    let preferred_zoom =
+        (screen_width / 760.0).min(screen_height / wide_h.max(430.0)).clamp(1.0, 1.6);
     let zoom = preferred_zoom.min(wide_zoom).max(ZOOM_MIN);
     let (width, height) = (screen_width / zoom, screen_height / zoom);
-    quorum::above(snapshot, wide(snapshot, width, height - quorum_height(width), zoom))
+    quorum::add_above(snapshot, wide(snapshot, width, height - quorum_height(width), zoom))
 }
 
 /// The height of a client's card. It includes a third line if the client may read a value or
 /// receive an outcome. The line is reserved from the start, so that cards do not grow mid-run.
 fn client_height(snapshot: &Snapshot) -> f64 {
     let has_memory = !nodes_of(snapshot, is_store).is_empty()
-        || snapshot.clients.iter().any(|client| !client.reads.is_empty() || client.told.is_some());
+        || snapshot
+            .clients
+            .iter()
+            .any(|client| !client.reads.is_empty() || client.last_outcome.is_some());
     if has_memory { 82.0 } else { 66.0 }
 }
 

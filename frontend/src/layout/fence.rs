@@ -31,21 +31,27 @@ pub struct FencePost {
     /// Whether the resource has no guard, so that the fence stops nothing.
     pub is_open: bool,
     /// Whether the fence runs along the top of the card instead of standing on its left.
-    pub is_across/*=>is_horizontal*/: bool,
+    pub is_horizontal: bool,
 }
 
 impl FencePost {
     /// The fence's x coordinate if it is vertical, or its y coordinate if it is horizontal.
     pub fn line(&self) -> f64 {
-        if self.is_across { self.frame.top() - 26.0 } else { self.frame.left() - FENCE_GAP }
+        if self.is_horizontal { self.frame.top() - 26.0 } else { self.frame.left() - FENCE_GAP }
     }
 
     /// The end point of a request from `from`: in front of the fence if it is rejected, otherwise
     /// past it. `fence` indexes the plates. `is_at_mark` is true if the request's token equals the
     /// high-water mark, in which case a rejected request points at the plate.
-    pub fn gate/*=>end_point*/(&self, from: Point, is_rejected: bool, fence: usize, is_at_mark: bool) -> Point {
+    pub fn end_point(
+        &self,
+        from: Point,
+        is_rejected: bool,
+        fence: usize,
+        is_at_mark: bool,
+    ) -> Point {
         let plate = self.plates.get(fence).or(self.plates.first());
-        if self.is_across {
+        if self.is_horizontal {
             let x = from.x.clamp(self.frame.left() + 24.0, self.frame.right() - 24.0);
             let near = plate.map_or(0.0, |plate| plate.middle.x);
             // End beside the plate, so that it stays legible.
@@ -81,8 +87,12 @@ pub fn fence_post(resource: &Resource, frame: Frame, is_across: bool) -> FencePo
         Guard::Strict => "> ",
         Guard::Claimed => "= ",
     };
-    let mut post =
-        FencePost { frame, plates: Vec::new(), is_open: guard == Guard::None, is_across };
+    let mut post = FencePost {
+        frame,
+        plates: Vec::new(),
+        is_open: guard == Guard::None,
+        is_horizontal: is_across,
+    };
     let n = resource.fences.len().clamp(1, 3);
     for index in 0..n {
         let fence = resource.fences.get(index);

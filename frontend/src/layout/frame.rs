@@ -39,7 +39,7 @@ impl Frame {
         Self { middle: self.middle, width: self.width + 2.0 * by, height: self.height + 2.0 * by }
     }
     /// Whether the rectangle contains `point`. The right and bottom edges are exclusive.
-    pub fn has/*=>contains*/(&self, point: Point) -> bool {
+    pub fn contains(&self, point: Point) -> bool {
         (self.left()..self.right()).contains(&point.x)
             && (self.top()..self.bottom()).contains(&point.y)
     }

@@ -4,7 +4,7 @@ use protocol::ids::ObjectKind;
 
 use super::frame::{Frame, Point};
 use super::measure;
-use super::motion::Drawn;
+use super::motion::MessagePath;
 use super::placement::{Layout, Placed};
 
 /// The font size of a label.
@@ -26,8 +26,13 @@ pub struct PlacedText {
 
 /// Places one label per path, avoiding the nodes and the `occupied` frames. An entry is `None` if
 /// no label fits.
-pub fn place(paths: &[Drawn], layout: &Layout, occupied: &[Frame]) -> Vec<Option<PlacedText>> {
-    let mut occupied: Vec<Frame> = layout.nodes.iter().map(node_bounds).chain(occupied.to_vec()).collect();
+pub fn place(
+    paths: &[MessagePath],
+    layout: &Layout,
+    occupied: &[Frame],
+) -> Vec<Option<PlacedText>> {
+    let mut occupied: Vec<Frame> =
+        layout.nodes.iter().map(node_bounds).chain(occupied.to_vec()).collect();
     // Never cover the cross that marks a lost message.
     occupied.extend(paths.iter().filter(|path| path.is_lost).map(|path| Frame {
         middle: path.curve.at(path.to_t),
@@ -52,7 +57,7 @@ pub fn place(paths: &[Drawn], layout: &Layout, occupied: &[Frame]) -> Vec<Option
 }
 
 /// Samples the drawn part of a path.
-fn line(path: &Drawn) -> Vec<Point> {
+fn line(path: &MessagePath) -> Vec<Point> {
     (0..=LINE_POINTS)
         .map(|index| path.curve.at(path.to_t * f64::from(index) / f64::from(LINE_POINTS)))
         .collect()
@@ -74,7 +79,12 @@ fn node_bounds(node: &Placed) -> Frame {
 }
 
 /// Finds the first free position for the longest label that fits.
-fn find(path: &Drawn, layout: &Layout, occupied: &[Frame], lines: &[&[Point]]) -> Option<PlacedText> {
+fn find(
+    path: &MessagePath,
+    layout: &Layout,
+    occupied: &[Frame],
+    lines: &[&[Point]],
+) -> Option<PlacedText> {
     const FRACTIONS: [f64; 7] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.28, 0.74];
     let texts = [&path.text].into_iter().chain(&path.fallbacks);
     for text in texts.filter(|text| !layout.is_narrow || text.chars().count() <= NARROW_CHARS_MAX) {
@@ -87,13 +97,15 @@ fn find(path: &Drawn, layout: &Layout, occupied: &[Frame], lines: &[&[Point]]) -
             for (dx, dy) in offsets(layout.is_narrow, width) {
                 let point = path.curve.at(t);
                 // Between adjacent cards, a label fits only in the middle.
-                let point = if is_short { Point::new((start.x + end.x) / 2.0, point.y) } else { point };
+                let point =
+                    if is_short { Point::new((start.x + end.x) / 2.0, point.y) } else { point };
                 let half = width / 2.0 + 4.0;
                 let x = (point.x + dx).clamp(half, (layout.width - half).max(half));
                 let frame = Frame { middle: Point::new(x, point.y + dy), width, height: HEIGHT };
                 let is_inside = frame.top() > 2.0 && frame.bottom() < layout.height - 2.0;
                 let is_free = || !occupied.iter().any(|other| other.overlaps(&frame));
-                let is_crossed = || lines.iter().any(|line| line.iter().any(|at| frame.has(*at)));
+                let is_crossed =
+                    || lines.iter().any(|line| line.iter().any(|at| frame.contains(*at)));
                 if is_inside && is_free() && !is_crossed() {
                     return Some(PlacedText { frame, text: text.clone() });
                 }

@@ -12,15 +12,15 @@ pub(super) fn fallbacks(message: &Message, is_reply: bool) -> Vec<String> {
         let Phase::Answered(outcome) = &message.phase else { return vec!["reply".to_owned()] };
         return vec![outcome_label(outcome)];
     }
-    if message.is_letter() {
+    if message.is_rpc() {
         return vec![protocol_label(&message.operation, &message.request)];
     }
     let operation = message.operation.replace('-', " ");
     let mut labels = Vec::new();
-    if let ("write", Some(key)) = (operation.as_str(), &message.asked.key) {
+    if let ("write", Some(key)) = (operation.as_str(), &message.params.key) {
         labels.push(message.request.replace(&format!("{key} = "), ""));
     }
-    labels.extend(message.asked.token.map(|token| format!("{operation} · token {token}")));
+    labels.extend(message.params.token.map(|token| format!("{operation} · token {token}")));
     labels.push(operation);
     labels
 }
@@ -80,7 +80,7 @@ mod tests {
             for cursor in (0..=log.len()).rev().step_by(5) {
                 let mut snapshot = log.snapshot_at(cursor);
                 for message in &mut snapshot.messages {
-                    if message.is_letter() {
+                    if message.is_rpc() {
                         let label = &fallbacks(message, false)[0];
                         assert!(message.request.starts_with(label), "{name}: {label}, {message:?}");
                     }

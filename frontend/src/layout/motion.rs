@@ -7,7 +7,7 @@ use protocol::ids::{Label, ObjectKind};
 use protocol::trace::MessageId;
 
 use super::curve::Curve;
-use super::detour::{self, Door};
+use super::detour::{self, Anchor};
 use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
 use super::message_label;
@@ -16,7 +16,7 @@ use crate::playback::{Fence, Message, Phase, Resource, Snapshot, State};
 use crate::wording::span;
 
 /// The `t` at which an in-flight request is drawn.
-pub const UNDER_WAY/*=>IN_FLIGHT_AT*/: f64 = 0.56;
+pub const IN_FLIGHT_AT: f64 = 0.56;
 /// The `t` at which a lost message stops.
 pub const LOST_AT: f64 = 0.72;
 /// The animation progress at which the message arrives. The remainder shows its effect.
@@ -28,7 +28,7 @@ const PAST_SHOWN: usize = 3;
 
 /// The path, state and label of a message in the diagram.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Drawn/*=>MessagePath*/ {
+pub struct MessagePath {
     pub id: MessageId,
     /// The curve of the request or the response, whichever is shown.
     pub curve: Curve,
@@ -54,7 +54,7 @@ pub struct Drawn/*=>MessagePath*/ {
     pub fallbacks: Vec<String>,
 }
 
-impl Drawn {
+impl MessagePath {
     /// The duration of the animation, or 0 for a static message.
     pub fn duration_ms(&self) -> f64 {
         let distance = (self.to_t - self.from_t).abs();
@@ -67,7 +67,7 @@ impl Drawn {
     }
 
     /// How far a rejected message has bounced back at the given progress, as an offset in `t`.
-    pub fn thrown_back/*=>bounce*/(&self, progress: f64) -> f64 {
+    pub fn bounce(&self, progress: f64) -> f64 {
         if !self.bounces || progress < ARRIVED {
             return 0.0;
         }
@@ -82,9 +82,9 @@ fn ease(t: f64) -> f64 {
 }
 
 /// The snapshot's visible messages in paint order: finished, then active, then spotlit.
-pub fn messages(snapshot: &Snapshot, layout: &Layout) -> Vec<Drawn> {
+pub fn messages(snapshot: &Snapshot, layout: &Layout) -> Vec<MessagePath> {
     let spotlit = snapshot.spotlight.as_ref().and_then(|event| event.request.as_ref());
-    let mut paths: Vec<Drawn> = Vec::new();
+    let mut paths: Vec<MessagePath> = Vec::new();
     let n_finished = snapshot.messages.iter().filter(|message| message.is_over()).count();
     let mut n_to_skip = n_finished.saturating_sub(PAST_SHOWN);
     for message in &snapshot.messages {
@@ -94,7 +94,7 @@ pub fn messages(snapshot: &Snapshot, layout: &Layout) -> Vec<Drawn> {
             continue;
         }
         let Some(path) = draw(snapshot, layout, message, is_spotlit) else { continue };
-        let rank = |path: &Drawn| (path.is_spotlit, !path.is_past);
+        let rank = |path: &MessagePath| (path.is_spotlit, !path.is_past);
         let previous = paths.iter().rposition(|other| rank(other) <= rank(&path));
         paths.insert(previous.map_or(0, |index| index + 1), path);
     }
@@ -106,32 +106,33 @@ fn draw(
     layout: &Layout,
     message: &Message,
     is_spotlit: bool,
-) -> Option<Drawn> {
+) -> Option<MessagePath> {
     let is_now = is_spotlit && message.changed_at + 1 == snapshot.cursor;
     let is_first = message.sent_at + 1 == snapshot.cursor;
     let is_held = message.phase == Phase::Held;
     let sender = snapshot.object(&message.from);
-    if message.phase == Phase::Requesting && sender.is_some_and(|sender| !sender.unsent.is_empty()) {
+    if message.phase == Phase::Requesting && sender.is_some_and(|sender| !sender.unsent.is_empty())
+    {
         // The sender crashed before sending it. The sender's card shows that instead.
         return None;
     }
     let (is_reply, from_t, to_t, is_lost) = match &message.phase {
         Phase::Held => (false, 1.0, 1.0, false),
         Phase::Requesting | Phase::Delayed(_) => {
-            (false, if is_first { 0.0 } else { UNDER_WAY }, UNDER_WAY, false)
+            (false, if is_first { 0.0 } else { IN_FLIGHT_AT }, IN_FLIGHT_AT, false)
         }
-        Phase::Handled | Phase::Refused(_) => {
+        Phase::Handled | Phase::Rejected(_) => {
             let arrives = is_now && is_arrival(snapshot, message);
             // Playback skips a message's send event between objects, so animate the whole path.
-            let from_t = if message.is_letter() { 0.0 } else { UNDER_WAY };
+            let from_t = if message.is_rpc() { 0.0 } else { IN_FLIGHT_AT };
             (false, if arrives { from_t } else { 1.0 }, 1.0, false)
         }
-        Phase::RequestLost => (false, if is_now { UNDER_WAY } else { LOST_AT }, LOST_AT, true),
+        Phase::RequestLost => (false, if is_now { IN_FLIGHT_AT } else { LOST_AT }, LOST_AT, true),
         Phase::ReplyLost => (true, if is_now { 0.0 } else { LOST_AT }, LOST_AT, true),
-        Phase::Failed(_) => (false, if is_now { UNDER_WAY } else { 1.0 }, 1.0, true),
+        Phase::Failed(_) => (false, if is_now { IN_FLIGHT_AT } else { 1.0 }, 1.0, true),
         Phase::Answered(_) => (true, if is_now { 0.0 } else { 1.0 }, 1.0, false),
     };
-    let is_rejected = matches!(message.phase, Phase::Refused(_));
+    let is_rejected = matches!(message.phase, Phase::Rejected(_));
     let is_past = message.is_over() && !is_spotlit;
     let text = match (is_reply, &message.reply) {
         (true, Some(reply)) => reply.clone(),
@@ -144,10 +145,10 @@ fn draw(
         Phase::Failed(reason) => format!("{text} · {reason}"),
         _ => text,
     };
-    Some(Drawn {
+    Some(MessagePath {
         id: message.id.clone(),
         curve: route(snapshot, layout, message, is_reply)?,
-        is_reply: is_reply || message.is_answer,
+        is_reply: is_reply || message.is_response,
         from_t,
         to_t,
         bounces: is_rejected,
@@ -195,9 +196,9 @@ fn between(from: Frame, to: Frame) -> Curve {
 fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool) -> Option<Curve> {
     let client = layout.frame(&message.from)?;
     let frame = layout.frame(&message.to)?;
-    if message.is_letter() {
+    if message.is_rpc() {
         let direct = between(client, frame);
-        return Some(avoid_cards(layout, direct, client, frame, &Door::of_card(frame)));
+        return Some(avoid_cards(layout, direct, client, frame, &Anchor::on_card(frame)));
     }
     let object = snapshot.object(&message.to)?;
     let side = if is_reply { 9.0 } else { -9.0 };
@@ -219,9 +220,12 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
         }
         (_, false) => {
             let end = match &object.state {
-                State::Resource(resource) if !is_reply => {
-                    fence_end_point(message, client.middle, resource, &fence_post(resource, frame, false))
-                }
+                State::Resource(resource) if !is_reply => fence_end_point(
+                    message,
+                    client.middle,
+                    resource,
+                    &fence_post(resource, frame, false),
+                ),
                 State::Resource(_) => Point::new(frame.left() - 3.0, frame.bottom() - 12.0),
                 _ => Point::new(frame.left() - 4.0, frame.middle.y + side),
             };
@@ -231,8 +235,8 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
     };
     // The end point on a fence or ring is meaningful, so a detour must keep it.
     let ends = match object.state {
-        State::Resource(_) | State::Lease(_) => vec![Door::last(curve)],
-        _ => Door::of_card(frame),
+        State::Resource(_) | State::Lease(_) => vec![Anchor::from_curve_end(curve)],
+        _ => Anchor::on_card(frame),
     };
     let curve = avoid_cards(layout, curve, client, frame, &ends);
     let Curve([a, b, c, d]) = curve;
@@ -240,14 +244,14 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
 }
 
 /// Reroutes `direct` around other cards if necessary. A detour ends at one of `ends`.
-fn avoid_cards(layout: &Layout, direct: Curve, from: Frame, to: Frame, ends: &[Door]) -> Curve {
+fn avoid_cards(layout: &Layout, direct: Curve, from: Frame, to: Frame, ends: &[Anchor]) -> Curve {
     let others = layout.nodes.iter().filter(|placed| placed.frame != from && placed.frame != to);
     let mut cards: Vec<Frame> = others.map(|placed| placed.frame.grown(CLEARANCE)).collect();
     // The path must not double back over its own two cards either.
     cards.extend([from, to].map(|own| own.grown(-CLEARANCE)));
     let middle = Point::new(layout.width / 2.0, layout.height / 2.0);
     let bounds = Frame { middle, width: layout.width, height: layout.height };
-    detour::around(direct, &Door::of_card(from), ends, &cards, bounds)
+    detour::around(direct, &Anchor::on_card(from), ends, &cards, bounds)
 }
 
 /// The x at which messages attach to a client in the narrow layout, to the left of its note.
@@ -257,12 +261,12 @@ fn attach_x(client: Frame) -> f64 {
 
 /// The end point of a request at a resource's fence. With per-key fences, it uses its key's fence.
 fn fence_end_point(message: &Message, from: Point, resource: &Resource, post: &FencePost) -> Point {
-    let key = message.asked.key.as_ref().map(Label::as_str);
+    let key = message.params.key.as_ref().map(Label::as_str);
     let matches_key = |fence: &Fence| key.is_some() && fence.scope.strip_prefix("key/") == key;
     let index = resource.fences.iter().position(matches_key).unwrap_or(0);
     let mark = resource.fences.get(index).map_or(0, |fence| fence.high_water_mark);
-    let is_at_mark = message.asked.token.is_some_and(|token| token.get() == mark);
-    post.gate(from, message.refused, index, is_at_mark)
+    let is_at_mark = message.params.token.is_some_and(|token| token.get() == mark);
+    post.end_point(from, message.rejected, index, is_at_mark)
 }
 
 fn horizontal_curve(start: Point, end: Point) -> Curve {

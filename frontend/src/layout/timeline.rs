@@ -12,12 +12,13 @@ mod visible;
 
 use super::measure;
 use crate::playback::Playback;
-use crate::playback::tracks::{At, Edge, Fate, Tracks};
+use crate::playback::tracks::{At, Edge, EdgeStatus, Tracks};
 
 pub use dots::dot;
-pub use scale::{Axis, Cut, Scale};
+pub use scale::{Axis, CollapsedSpan, Scale};
 pub use shapes::{
-    BAR, Dot, LABEL, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, Tone, View,
+    BAR, BarStyle, Dot, LABEL, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, TimelineLayout, Tone,
+    View,
 };
 
 use bars::place_bars;
@@ -31,7 +32,7 @@ const FOOT: f64 = 22.0;
 /// The font size of step titles and tick labels.
 pub const SMALL: f64 = 10.5;
 /// The maximum horizontal extent of a message that has not arrived.
-const UNDER_WAY_MAX/*=>IN_FLIGHT_WIDTH_MAX*/: f64 = 90.0;
+const IN_FLIGHT_WIDTH_MAX: f64 = 90.0;
 
 /// The y coordinate of a hidden lane.
 pub const HIDDEN: f64 = -100.0;
@@ -49,13 +50,13 @@ pub fn rows(n_lanes: usize, order: &[usize], height: f64) -> (Vec<f64>, f64) {
 }
 
 /// Lays out the part of the timeline that is in `view`.
-pub fn picture/*=>layout_view*/(log: &Playback, scale: &Scale, view: View, cursor: usize) -> Picture {
+pub fn layout_view(log: &Playback, scale: &Scale, view: View, cursor: usize) -> TimelineLayout {
     let tracks = log.tracks();
     let (rows, height) =
         rows(tracks.lanes.len(), &visible::lanes(tracks, scale, view), view.height);
     let (from_x, to_x) = (view.from_x - 40.0, view.from_x + view.width + 40.0);
     let (low, high) = scale.in_view(from_x, to_x);
-    let mut layout = Picture { height, ..Picture::default() };
+    let mut layout = TimelineLayout { height, ..TimelineLayout::default() };
     let mut labels = Labels::default();
     layout.cursor_x = match cursor {
         _ if cursor <= scale.first => MARGIN_LEFT - 9.0,
@@ -81,7 +82,7 @@ pub fn picture/*=>layout_view*/(log: &Playback, scale: &Scale, view: View, curso
         let half = measure::mono(text, SMALL) / 2.0;
         view.shows(x - half, x + half)
     });
-    layout.cuts = scale.cuts(from_x, to_x);
+    layout.collapsed = scale.collapsed_spans(from_x, to_x);
     layout.chapters = chapters(tracks, scale, from_x, to_x);
     for (x, text) in &mut layout.chapters {
         if !view.shows(*x, *x + 5.0 + measure::sans(text, SMALL)) {
@@ -109,7 +110,7 @@ fn chapters(tracks: &Tracks, scale: &Scale, from_x: f64, to_x: f64) -> Vec<(f64,
 }
 
 fn place_edges(
-    layout: &mut Picture,
+    layout: &mut TimelineLayout,
     tracks: &Tracks,
     scale: &Scale,
     rows: &[f64],
@@ -120,8 +121,8 @@ fn place_edges(
     let spotlit = cursor.checked_sub(1).and_then(|index| log.event(index)?.request.as_ref());
     let end = At::Event(tracks.times_ms.len().saturating_sub(1));
     let is_shown = |edge: &&Edge| {
-        let is_failed_retry = edge.fate == Fate::Failed && scale.is_retry(edge.known_at);
-        edge.fate != Fate::Held && (!is_failed_retry || spotlit == Some(&edge.request))
+        let is_failed_retry = edge.status == EdgeStatus::Failed && scale.is_retry(edge.known_at);
+        edge.status != EdgeStatus::Held && (!is_failed_retry || spotlit == Some(&edge.request))
     };
     for edge in tracks.edges.iter().filter(is_shown) {
         // Edges are not sorted by x, because a response is recorded only when it arrives.
@@ -131,7 +132,7 @@ fn place_edges(
         }
         let x1 = match edge.to.1 {
             Some(to) => scale.x(to),
-            None => scale.x(end).min(x0 + UNDER_WAY_MAX),
+            None => scale.x(end).min(x0 + IN_FLIGHT_WIDTH_MAX),
         };
         let x1 = x1.max(x0 + 10.0);
         if x1 < from_x {
@@ -139,16 +140,16 @@ fn place_edges(
         }
         let (y0, y1) = (rows[edge.from.0], rows[edge.to.0]);
         let pad = if y1 > y0 { 4.5 } else { -4.5 };
-        let fraction = match edge.fate {
-            Fate::Lost => 0.55,
-            Fate::Pending => 0.5,
+        let fraction = match edge.status {
+            EdgeStatus::Lost => 0.55,
+            EdgeStatus::Pending => 0.5,
             _ => 1.0,
         };
         let end = (x0 + (x1 - x0) * fraction, y0 + (y1 - y0) * fraction);
         layout.edges.push(PlacedEdge {
             ends: [(x0, y0 + pad), (end.0, end.1 - if fraction < 1.0 { 0.0 } else { pad })],
             request: edge.request.clone(),
-            fate: edge.fate,
+            fate: edge.status,
             is_reply: edge.is_reply,
             is_spotlit: spotlit == Some(&edge.request),
             from_index: edge.from.1.known_from(),

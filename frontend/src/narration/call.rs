@@ -2,12 +2,12 @@
 
 use protocol::trace::TraceKind;
 
-use crate::wording::whose;
+use crate::wording::possessive;
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
 pub(super) fn sentence(object: &str, sender: Option<&str>, kind: &TraceKind) -> Option<String> {
     let TraceKind::CallDisturbed { operation, is_reply, how } = kind else { return None };
-    let owner = whose(sender);
+    let owner = possessive(sender);
     Some(match (how.as_str(), is_reply) {
         ("down", _) => format!("{owner} `{operation}` request fails: {object} is down."),
         ("unreachable", _) => {

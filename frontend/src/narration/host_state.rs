@@ -3,11 +3,11 @@
 use protocol::rules::RuleValue;
 use protocol::trace::{CrashPoint, Storage, TraceKind};
 
-use crate::wording::{capital, span};
+use crate::wording::{capitalize, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
 pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
-    let subject = capital(object);
+    let subject = capitalize(object);
     let text = match kind {
         TraceKind::CrashArmed { at, stays_down } => {
             let after = if *stays_down { " and stay down" } else { "" };
@@ -39,7 +39,7 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
             format!("{subject} restarts from storage (incarnation {incarnation}).")
         }
         TraceKind::RulesChanged { rules, changed } => {
-            match &*new_rules(rules, changed.as_deref()) {
+            match &*describe_rule_changes(rules, changed.as_deref()) {
                 "" => format!("The rules for {object} are unchanged."),
                 changes => format!("The rules for {object} change: `{changes}`."),
             }
@@ -67,7 +67,10 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
 }
 
 /// Lists the changed rules and their values, or all rules if the log does not record which changed.
-pub(crate) fn new_rules/*=>describe_rule_changes*/(rules: &[(String, RuleValue)], changed: Option<&[String]>) -> String {
+pub(crate) fn describe_rule_changes(
+    rules: &[(String, RuleValue)],
+    changed: Option<&[String]>,
+) -> String {
     let is_changed = |rule: &String| changed.is_none_or(|names| names.contains(rule));
     let changes = rules.iter().filter(|(rule, _)| is_changed(rule));
     changes.map(|(rule, value)| format!("{rule} {value}")).collect::<Vec<_>>().join(", ")

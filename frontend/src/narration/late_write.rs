@@ -6,7 +6,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::playback::Playback;
 
 /// If the event at `index` is a write that was accepted after its lease ended, explains why.
-pub(crate) fn late/*=>explain_late_write*/(log: &Playback, index: usize) -> Option<String> {
+pub(crate) fn explain_late_write(log: &Playback, index: usize) -> Option<String> {
     let write = log.event(index)?;
     let TraceKind::WriteApplied { lease, token, .. } = &write.kind else { return None };
     let earlier = || (0..index).rev().filter_map(|index| log.event(index));
@@ -64,7 +64,7 @@ mod tests {
             log.event(*index)
                 .is_some_and(|event| matches!(event.kind, TraceKind::WriteApplied { .. }))
         };
-        late(&log, (0..log.len()).rev().find(is_write).expect("a write"))
+        explain_late_write(&log, (0..log.len()).rev().find(is_write).expect("a write"))
     }
 
     #[test]
@@ -75,7 +75,8 @@ mod tests {
         let takeover =
             "  pause A\n  wait until orders expires\n  B acquire orders ttl=1min\n  resume A\n";
         let token_unseen = last_write(&format!("{takeover}  A write ledger balance=1\n"));
-        let expected = "Client B took over with token 2, but the resource has not seen that token yet.";
+        let expected =
+            "Client B took over with token 2, but the resource has not seen that token yet.";
         assert_eq!(token_unseen.as_deref(), Some(expected));
         let token_seen =
             "  B write ledger balance=1\n  rules ledger guard=none\n  A write ledger balance=1\n";

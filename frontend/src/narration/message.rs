@@ -3,11 +3,11 @@
 use protocol::trace::{DeliveryMode, TraceKind};
 
 use super::client::failure_phrase;
-use crate::wording::{capital, message_name, named, span};
+use crate::wording::{capitalize, message_name, named, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
 pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
-    let subject = capital(object);
+    let subject = capitalize(object);
     let text = match kind {
         TraceKind::MessageSent { to, summary, .. } => {
             let end = if summary.ends_with('?') { "" } else { "." };

@@ -13,16 +13,16 @@ use crate::components::diagram::selection::Selection;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction};
 use crate::components::transcript::LiveSentence;
-use crate::figure::point;
-use crate::loading::arrival;
+use crate::figure::step_caption;
+use crate::loading::start_loading;
 use crate::session::Session;
 use crate::session::open::Start;
-use crate::sharing::opening::{self, Opening};
+use crate::sharing::opening::{self, InitialScenario};
 
 /// `/embed`
 #[component]
 pub(crate) fn EmbedPage() -> impl IntoView {
-    let loaded = arrival(opening::of_address());
+    let loaded = start_loading(opening::from_url());
     move || match loaded.get() {
         None => view! { <main id="main" class="embedded" aria-busy="true"></main> }.into_any(),
         Some(Err(problem)) => {
@@ -34,16 +34,16 @@ pub(crate) fn EmbedPage() -> impl IntoView {
 }
 
 #[component]
-fn Embedded(opening: Opening) -> impl IntoView {
-    let Opening { script, variant, step } = opening;
+fn Embedded(opening: InitialScenario) -> impl IntoView {
+    let InitialScenario { script, variant, step } = opening;
     let title =
         if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() };
     set_title(&title);
     let heading = title.clone();
     let steps: Vec<String> = script.steps_of(&variant).map(|step| step.title.clone()).collect();
     let session = Session::new("", script);
-    session.stay_in_page(true);
-    session.start(Start { variant: Some(variant), up_to: step, and_on: false });
+    session.set_forces_simulator(true);
+    session.start(Start { variant: Some(variant), up_to: step, open_next: false });
     let snapshot = session.snapshot();
     let n_steps = steps.len();
     let is_last = move || session.step.get() >= n_steps;
@@ -65,11 +65,11 @@ fn Embedded(opening: Opening) -> impl IntoView {
     };
     // The sandbox opens the same scenario with all its controls.
     let sandbox_url = format!("/lab{}", window().location().hash().unwrap_or_default());
-    let point = Signal::derive(move || point(session));
+    let point = Signal::derive(move || step_caption(session));
     view! {
         <main id="main" class="embedded" tabindex="-1">
             <h1 class="sr-only">{heading}</h1>
-            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) hold=Selection::nothing() point=point draw_object=objects::draw />
+            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) selection=Selection::disabled() caption_override=point draw_object=objects::draw />
             <footer>
                 <button
                     class="button small"

@@ -158,7 +158,7 @@ fn LabViewer(
     let pane = initial_pane();
     let selected = RwSignal::new(None::<Target>);
     let is_object = |target: Target| matches!(target, Target::Node(NodeId::Object(..)));
-    let selection = Selection { taken: selected, offers: Callback::new(is_object), menus: None };
+    let selection = Selection { selected, is_selectable: Callback::new(is_object), menus: None };
     // Clicking an object opens it in the Objects tab.
     let object = RwSignal::new(None);
     Effect::new(move |_| {
@@ -171,7 +171,7 @@ fn LabViewer(
     let tab = initial_tab(lab_view);
     let mistakes = track_mistakes(lab_view);
     let seek = move |n: usize| lab_view.jump(n);
-    let on_again = Callback::new(|_: Option<usize>| go_to("/labs"));
+    let on_restart = Callback::new(|_: Option<usize>| go_to("/labs"));
     keys::listen(move |action| {
         let cursor = lab_view.cursor.get_untracked();
         match action {
@@ -179,11 +179,11 @@ fn LabViewer(
             KeyAction::Back | KeyAction::PreviousEvent => lab_view.jump(cursor.saturating_sub(1)),
             KeyAction::First => lab_view.jump(0),
             KeyAction::Last => lab_view.follow(),
-            KeyAction::Picture => selection::focus_first(),
+            KeyAction::FocusDiagram => selection::focus_first(),
             _ => {}
         }
     });
-    let latest = Memo::new(move |_| snapshot.with(Snapshot::latest));
+    let latest = Memo::new(move |_| snapshot.with(Snapshot::without_old_transactions));
     let crumb = view! {
         <p class="crumb">
             <a href="/labs">"Connect your client"</a>
@@ -219,12 +219,12 @@ fn LabViewer(
                     }}
                 </section>
                 <section class="figure" id="stage" aria-label="Diagram">
-                    <Diagram snapshot=latest now_ms=diagram_clock(lab_view, latest) hold=selection draw_object=objects::draw />
+                    <Diagram snapshot=latest now_ms=diagram_clock(lab_view, latest) selection=selection draw_object=objects::draw />
                     <InvariantStrip playback=lab_view.playback cursor=lab_view.cursor on_seek=seek />
                 </section>
                 <Dock lab_view snapshot pane on_seek=seek object />
             </main>
-            <Notices lab_view=lab_view on_again=on_again />
+            <Notices lab_view=lab_view on_restart=on_restart />
             <Scrubber lab_view=lab_view />
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
@@ -287,7 +287,7 @@ fn owner_panels(
 
 /// Connects to the lab and follows its log, or jumps to the event in the URL fragment.
 async fn open(lab_view: LabView, lab: String, view_id: RwSignal<String>) {
-    match LabDriver::reach(&lab).await {
+    match LabDriver::connect(&lab).await {
         Ok((driver, status)) => {
             view_id.set(status.view);
             lab_view.attach(Rc::new(driver), Mode::Live(lab));

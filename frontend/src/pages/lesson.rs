@@ -16,7 +16,7 @@ use lessons::lesson::Lesson;
 use lessons::script;
 use web_sys::UrlSearchParams;
 
-use crate::browser::history::replace_address;
+use crate::browser::history::replace_url;
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 use crate::browser::scroll::{by_id, scroll_up};
@@ -26,12 +26,12 @@ use crate::components::badge::Badge;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::Notices;
-use crate::components::playback_bar::{PlaybackBar, move_about};
-use crate::components::share_dialog::{Share, Shown};
+use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
+use crate::components::share_dialog::{Share, SharedScenario};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
-use crate::figure::{self, Details, Figure, is_between_steps};
-use crate::loading::arrival;
+use crate::figure::{self, Details, Figure, is_outside_steps};
+use crate::loading::start_loading;
 use crate::room::context::{InRoom, Role};
 use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};
@@ -49,7 +49,7 @@ pub(crate) fn LessonPage(slug: String) -> impl IntoView {
     if current_slug != slug {
         redirect_to(current_slug);
     }
-    let lesson = arrival(load(slug.clone()));
+    let lesson = start_loading(load(slug.clone()));
     move || match lesson.get() {
         None => loading_view(),
         Some(Err(error)) => error_view(&error),
@@ -69,7 +69,7 @@ fn linked_step() -> Option<(String, String)> {
 fn take_linked_step() -> Option<(String, String)> {
     let linked = linked_step()?;
     let path = web_sys::window()?.location().pathname().ok()?;
-    replace_address(&path)?;
+    replace_url(&path)?;
     Some(linked)
 }
 
@@ -118,7 +118,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         (None, Some((rules, step))) => session.start_at(&rules, &step),
         (None, None) => session.resume_or_start(),
     }
-    session.heed_other_tabs();
+    session.detect_other_tabs();
     let presenter_room = room.filter(|room| room.role == Role::Presenter);
     let may_advance =
         move || !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session));
@@ -141,8 +141,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             next::press_button(session);
         }
     });
-    let on_again = Callback::new(move |up_to: Option<usize>| {
-        if session.lab_error.get_untracked() == Some(LabError::Elsewhere) {
+    let on_restart = Callback::new(move |up_to: Option<usize>| {
+        if session.lab_error.get_untracked() == Some(LabError::OtherTab) {
             return session.resume_or_start();
         }
         match (up_to, session.step.get_untracked()) {
@@ -154,20 +154,24 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let lesson_for_keys = Arc::clone(&lesson);
     keys::listen(move |action| match action {
         // The presenter controls playback for attendees.
-        action if is_attendee
-            && !matches!(action, KeyAction::Present | KeyAction::Keys | KeyAction::Close) => {}
+        action
+            if is_attendee
+                && !matches!(
+                    action,
+                    KeyAction::Present | KeyAction::ShowShortcuts | KeyAction::Close
+                ) => {}
         KeyAction::Back
             if presenter_room.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
         KeyAction::Next if !may_advance() => {}
         KeyAction::Next => next::press_key(session, narrow),
         KeyAction::Chapter(nth) if next::select_option(session, &lesson_for_keys, nth) => {}
         KeyAction::Compare if can_compare => compare_open.update(|open| *open = !*open),
-        KeyAction::Break => tray.update(|open| *open = !*open),
-        KeyAction::Keys => keys_open.set(true),
+        KeyAction::InjectFaults => tray.update(|open| *open = !*open),
+        KeyAction::ShowShortcuts => keys_open.set(true),
         KeyAction::Present => is_presenting.update(|on| *on = !*on),
         KeyAction::Close if tray.get_untracked() => tray.set(false),
         KeyAction::Close => is_presenting.set(false),
-        action => move_about(session, action),
+        action => handle_playback_key(session, action),
     });
 
     scroll_on_step_change(session, narrow);
@@ -194,13 +198,13 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         let mut script = (*session.script()).clone();
         script.title.clone_from(&title);
         let step = session.step.get().min(session.n_steps());
-        Shown { script, variant: session.variant.get(), step }
+        SharedScenario { script, variant: session.variant.get(), step }
     });
     view! {
         <div
             class="lesson-page"
             data-presents=move || is_presenting.get().then_some("")
-            data-role=room.map(|room| room.role.word())
+            data-role=room.map(|room| room.role.as_str())
         >
             <Toolbar crumb=crumb>
                 {room.map(|room| (room.hooks.menu)(room))}
@@ -241,7 +245,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 id="main"
                 class="lesson"
                 data-pane=move || pane.get()
-                data-words=move || is_between_steps(session).then_some("")
+                data-words=move || is_outside_steps(session).then_some("")
                 tabindex="-1"
             >
                 <Prose session=session lesson=lesson.clone() on_source=on_source pane=pane narrow=narrow />
@@ -251,8 +255,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             <div class="lesson-notices">
                 {room.map(|room| (room.hooks.notices)(room))}
                 <DivergenceNotice session is_attendee />
-                {(!is_attendee).then(|| view! { <Notices lab_view=session on_again=on_again /> })}
-                {is_attendee.then(|| attendee_lab_notice(session.link))}
+                {(!is_attendee).then(|| view! { <Notices lab_view=session on_restart=on_restart /> })}
+                {is_attendee.then(|| attendee_lab_notice(session.connection))}
             </div>
             {match room {
                 Some(room) if is_attendee => (room.hooks.attendee_bar)(room, session),
@@ -279,13 +283,13 @@ fn scroll_on_step_change(session: Session, narrow: RwSignal<bool>) {
         let step = session.step.get();
         if narrow.get_untracked() && previous.is_some_and(|previous| previous != step) {
             let starts_at_text =
-                untrack(|| is_between_steps(session) || session.waits_for_answer(step));
+                untrack(|| is_outside_steps(session) || session.waits_for_answer(step));
             scroll::after_paint(move || {
                 scroll_up();
                 // The diagram and its caption, without the controls below them.
                 let diagram = by_id("stage").and_then(|stage| stage.first_element_child());
                 if let (false, Some(diagram)) = (starts_at_text, diagram) {
-                    scroll::end_with(&diagram);
+                    scroll::align_bottom(&diagram);
                 }
             });
         }

@@ -14,9 +14,9 @@ mod nonblocking_form;
 
 use leptos::prelude::*;
 use search::explorer::Progress;
-use search::lease::model::Contest;
-use search::nonblocking::Silence;
-use search::report::{Asked, ExplainedReport, Found, STATES_MAX};
+use search::lease::model::LeaseModel;
+use search::nonblocking::NonblockingModel;
+use search::report::{Counterexample, ExplainedReport, STATES_MAX, SearchRequest};
 use search::{Plan, Report, Transfer};
 use serde::{Deserialize, Serialize};
 
@@ -38,7 +38,7 @@ enum State {
     GaveUp(Progress),
     Broken {
         #[serde(rename = "found")]
-        counterexample: Found,
+        counterexample: Counterexample,
         relevant_rules: Option<Vec<String>>,
     },
     Failed(String),
@@ -69,8 +69,8 @@ impl ModelKind {
 struct Search {
     model_kind: RwSignal<ModelKind>,
     transfer: RwSignal<Transfer>,
-    lease: RwSignal<Contest>,
-    nonblocking: RwSignal<Silence>,
+    lease: RwSignal<LeaseModel>,
+    nonblocking: RwSignal<NonblockingModel>,
     /// The label of the only invariant to check. `None` checks all of them.
     invariant: RwSignal<Option<&'static str>>,
     state: RwSignal<State>,
@@ -89,8 +89,11 @@ impl Search {
         }
     }
 
-    fn request(self) -> Asked {
-        untrack(|| Asked { plan: self.plan(), promise: self.invariant.get().map(str::to_owned) })
+    fn request(self) -> SearchRequest {
+        untrack(|| SearchRequest {
+            plan: self.plan(),
+            promise: self.invariant.get().map(str::to_owned),
+        })
     }
 
     fn start(self) {
@@ -98,7 +101,8 @@ impl Search {
         self.state.set(State::Searching(Progress::default()));
         self.started_at_ms.set(uptime_ms());
         self.elapsed_ms.set(0.0);
-        let started = SearchWorker::start(&self.request(), move |report| self.handle_report(report));
+        let started =
+            SearchWorker::start(&self.request(), move |report| self.handle_report(report));
         match started {
             Ok(worker) => self.worker.set_value(Some(worker)),
             Err(error) => self.state.set(State::Failed(error)),
@@ -160,14 +164,14 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
         elapsed_ms: RwSignal::new(0.0),
         worker: StoredValue::new_local(None),
     };
-    search.invariant.set(query::invariant(&untrack(|| search.plan()).promises()));
+    search.invariant.set(query::invariant(&untrack(|| search.plan()).invariants()));
     search.restore();
     history::reload_on_traversal();
     // A result is only valid for the settings that produced it.
     Effect::new(move |before: Option<(Plan, Option<&str>)>| {
         let now = (search.plan(), search.invariant.get());
         if before.is_some_and(|before| before != now) {
-            history::replace_address(&url(&now.0, now.1));
+            history::replace_url(&url(&now.0, now.1));
             search.cancel();
         }
         now
@@ -275,7 +279,7 @@ fn model_button(search: Search, model_kind: ModelKind, label: &'static str) -> i
             on:click=move |_| {
                 search.model_kind.set(model_kind);
                 // Clear the selected invariant if this model does not have it.
-                let invariants = untrack(|| search.plan()).promises();
+                let invariants = untrack(|| search.plan()).invariants();
                 search.invariant.update(|selected| *selected = selected.filter(|label| invariants.contains(label)));
             }
         >
@@ -289,7 +293,7 @@ fn invariant_field(search: Search) -> AnyView {
     const ANY: &str = "all invariants";
     // The invariants depend only on the kind of model, not on its settings.
     search.model_kind.track();
-    let invariants = untrack(|| search.plan()).promises();
+    let invariants = untrack(|| search.plan()).invariants();
     let option = |label: &'static str| {
         let is_selected = move || search.invariant.get().unwrap_or(ANY) == label;
         view! { <option value=label selected=is_selected>{label}</option> }
@@ -324,8 +328,10 @@ fn result(search: Search) -> AnyView {
         State::Broken { .. } => "broken",
         State::Failed(_) => "failed",
     };
-    let target =
-        search.invariant.get_untracked().map_or("an invariant".to_owned(), |label| format!("“{label}”"));
+    let target = search
+        .invariant
+        .get_untracked()
+        .map_or("an invariant".to_owned(), |label| format!("“{label}”"));
     let body = match state {
         State::Idle => view! {
             <p class="soft">

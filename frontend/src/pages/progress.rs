@@ -36,10 +36,14 @@ pub(crate) fn ProgressPage() -> impl IntoView {
         }
     };
     let export = move |_| {
-        file::save("fencepost-progress.json", "application/json", to_json(&progress.read()).as_bytes())
+        file::save(
+            "fencepost-progress.json",
+            "application/json",
+            to_json(&progress.read()).as_bytes(),
+        )
     };
     let import = move |event: leptos::ev::Event| {
-        let Some(file) = file::chosen(&event) else { return };
+        let Some(file) = file::take_selected(&event) else { return };
         spawn_local(async move {
             let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
             let parsed = from_json(&text.unwrap_or_default());
@@ -80,7 +84,8 @@ pub(crate) fn ProgressPage() -> impl IntoView {
 
 fn to_json(lessons: &BTreeMap<String, ExportedProgress>) -> String {
     let lessons = serde_json::to_value(lessons).unwrap_or_default();
-    serde_json::to_string_pretty(&ProgressFile { progress: FORMAT_VERSION, lessons }).unwrap_or_default()
+    serde_json::to_string_pretty(&ProgressFile { progress: FORMAT_VERSION, lessons })
+        .unwrap_or_default()
 }
 
 /// Parses and validates a progress file. The error is a message for the user.

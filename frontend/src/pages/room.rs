@@ -9,7 +9,7 @@ mod credentials;
 mod dialogs;
 mod entrance;
 mod frame;
-mod lead;
+mod remote;
 mod lobby;
 mod notes;
 mod plan_editor;
@@ -20,29 +20,29 @@ mod stop;
 mod stop_form;
 
 use leptos::prelude::*;
-use protocol::room::Said;
+use protocol::room::ClientMessage;
 
 use crate::browser::tab_title::set_title;
-use crate::loading::arrival;
+use crate::loading::start_loading;
+use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
 use crate::room::lesson_hooks::LESSON_HOOKS;
-use crate::room::seat::RoomConnection;
 use crate::room::storage::Identity;
 
 use credentials::Credentials;
 use dialogs::Dialogs;
 pub(crate) use entrance::RoomsPage;
-pub(crate) use lead::LeadPage;
 pub(crate) use notes::NotesPage;
+pub(crate) use remote::RemotePage;
 
 /// `/room/{code}`
 #[component]
 pub(crate) fn RoomPage(code: String) -> impl IntoView {
     set_title(&format!("Room {}", code.to_uppercase()));
     credentials::reload_on_presenter_link();
-    let credentials = arrival(credentials::for_screen(code.clone()));
+    let credentials = start_loading(credentials::for_screen(code.clone()));
     move || {
-        let Some(Credentials { key, claims_role }) = credentials.get() else {
+        let Some(Credentials { key, wants_to_present: claims_role }) = credentials.get() else {
             return closed::message("Joining…", ().into_any());
         };
         if key.is_some() {
@@ -64,8 +64,9 @@ fn acquire_presenter_role(connection: RoomConnection, is_requested: bool) {
         if is_done != Some(true) && connection.identity == Identity::Presenter {
             if !connection.is_host() {
                 let problem = "The presenter link's key is wrong. Copy the whole link.";
-                connection.refusal.set(Some(problem.to_owned()));
-            } else if !connection.is_presenter() && (is_requested || connection.is_presenter_away()) {
+                connection.error.set(Some(problem.to_owned()));
+            } else if !connection.is_presenter() && (is_requested || connection.is_presenter_away())
+            {
                 connection.take_over();
             }
         }
@@ -78,22 +79,26 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
     let (solo, clients) = (RwSignal::new(None), RwSignal::new(Vec::new()));
     // Solo mode ends when this page's role changes or the presenter calls everyone back.
     let recall = Memo::new(move |_| {
-        (connection.is_presenter(), connection.state.with(|state| state.as_ref().map(|state| state.n_calls)))
+        (
+            connection.is_presenter(),
+            connection.state.with(|state| state.as_ref().map(|state| state.n_calls)),
+        )
     });
     Effect::watch(move || recall.get(), move |_, _, _| solo.set(None), false);
     Effect::new(move |was_solo: Option<bool>| {
         let is_solo = solo.with(Option::is_some);
         if was_solo == Some(true) && !is_solo {
-            connection.send(&Said::StepOut(None));
+            connection.send(&ClientMessage::StepOut(None));
         }
         is_solo
     });
     // The screen is mounted again whenever this changes.
-    let screen_key = Memo::new(move |_| match (connection.is_presenter(), solo.with(Option::is_some)) {
-        (true, _) => (Role::Presenter, connection.workshop.read().visit),
-        (false, false) => (Role::Attendee, connection.workshop.read().visit),
-        (false, true) => (Role::Solo, 0),
-    });
+    let screen_key =
+        Memo::new(move |_| match (connection.is_presenter(), solo.with(Option::is_some)) {
+            (true, _) => (Role::Presenter, connection.workshop.read().visit),
+            (false, false) => (Role::Attendee, connection.workshop.read().visit),
+            (false, true) => (Role::Solo, 0),
+        });
     let screen = move |(role, visit)| {
         let workshop = connection.workshop.get_untracked();
         let own = solo.get_untracked().filter(|_| role == Role::Solo);

@@ -17,7 +17,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, File, MouseEvent};
 
 use crate::browser::focus::focus;
-use crate::browser::history::{self, replace_address};
+use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 use crate::browser::scroll::scroll_up;
@@ -26,29 +26,28 @@ use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::Notices;
-use crate::components::playback_bar::{PlaybackBar, move_about};
-use crate::components::share_dialog::{Share, Shown, TakeAlong};
+use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
+use crate::components::share_dialog::{Share, SharePanel, SharedScenario};
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, initial_pane};
-use crate::loading::arrival;
+use crate::loading::start_loading;
 use crate::pages::labs::RecordingPage;
 use crate::session::open::Start;
 use crate::session::steps::Press;
 use crate::session::{LabError, Session};
-use crate::sharing::file::{self, Opened as OpenedFile};
+use crate::sharing::file::{self, ImportedFile as OpenedFile};
 use crate::sharing::link;
 use crate::sharing::recording::Recording;
 
-use crate::sharing::opening::{self, Opening};
+use crate::sharing::opening::{self, InitialScenario};
 use builder::Builder;
 use editor::Editor;
 use suggestions::SUGGESTION_CARD;
 
 /// The tabs beside the diagram.
-const TABS: [Tab; 3] =
-    [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
+const TABS: [Tab; 3] = [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
 
 /// `/lab`
 #[component]
@@ -64,7 +63,7 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     on_cleanup(move || handle.remove());
     history::reload_on_traversal();
     let recording = RwSignal::new(None::<Recording>);
-    let loaded = arrival(opening::of_address());
+    let loaded = start_loading(opening::from_url());
     move || match (recording.get(), loaded.get()) {
         (Some(events), _) => view! { <RecordingPage recording=events /> }.into_any(),
         (None, None) => loading_view(),
@@ -124,13 +123,13 @@ struct SandboxState {
 
 impl SandboxState {
     /// Switches to another scenario. The previous one stays in storage if it was saved.
-    fn open(self, opening: Opening) {
-        let Opening { script, variant, step } = opening;
+    fn open(self, opening: InitialScenario) {
+        let InitialScenario { script, variant, step } = opening;
         self.saved_id.set(None);
         self.is_copy.set(false);
         self.original_text.set(script.to_string());
         self.step_ids.set_value(ids(&script));
-        let start = Start { variant: Some(variant), up_to: step, and_on: false };
+        let start = Start { variant: Some(variant), up_to: step, open_next: false };
         self.session.play_script(script, start);
         // On a phone the diagram is above the tabs.
         scroll_up();
@@ -139,7 +138,7 @@ impl SandboxState {
     /// Replaces this scenario's script and runs its first `up_to` steps.
     fn replace_script(self, script: Script, up_to: usize) {
         self.step_ids.set_value(ids(&script));
-        let start = Start { variant: None, up_to, and_on: false };
+        let start = Start { variant: None, up_to, open_next: false };
         self.session.play_script(script, start);
     }
 
@@ -162,16 +161,19 @@ impl SandboxState {
 }
 
 #[component]
-fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl IntoView {
-    let Opening { script, variant, step } = opening;
+fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> impl IntoView {
+    let InitialScenario { script, variant, step } = opening;
     let (text, steps) = (script.to_string(), ids(&script));
-    let saved_id = storage::scenes().into_iter().find(|saved| saved.script == text).map(|saved| saved.id);
+    let saved_id = storage::saved_scenarios()
+        .into_iter()
+        .find(|saved| saved.script == text)
+        .map(|saved| saved.id);
     let session = Session::new("", script);
-    session.stay_in_page(true);
-    session.keep_deeds();
-    session.start(Start { variant: Some(variant), up_to: step, and_on: false });
+    session.set_forces_simulator(true);
+    session.start_recording();
+    session.start(Start { variant: Some(variant), up_to: step, open_next: false });
     let script = Memo::new(move |_| {
-        session.rewritten.track();
+        session.script_changed.track();
         (*session.script()).clone()
     });
     let sandbox = SandboxState {
@@ -187,7 +189,7 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
     };
     let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
-        Shown { script: script.get(), variant: session.variant.get(), step }
+        SharedScenario { script: script.get(), variant: session.variant.get(), step }
     });
     Effect::new(move |_| sandbox.autosave(&script.read()));
     Effect::new(move |_| sync_url(shared.get()));
@@ -205,7 +207,7 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
                 tab.set("scene");
                 scroll::after_paint(|| focus(SUGGESTION_CARD));
             }
-            Press::GoOn => session.show_step(end),
+            Press::Continue => session.show_step(end),
             _ => session.next(),
         }
     });
@@ -215,16 +217,16 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
             tab.set("along");
         }
     });
-    let on_again = Callback::new(move |up_to: Option<usize>| {
+    let on_restart = Callback::new(move |up_to: Option<usize>| {
         let before = || session.step.get_untracked().saturating_sub(1);
         session.run_again(up_to.unwrap_or_else(before));
     });
     keys::listen(move |action| match action {
         KeyAction::Next => on_next.run(()),
-        KeyAction::Break => tray.update(|open| *open = !*open),
-        KeyAction::Keys => keys_open.set(true),
+        KeyAction::InjectFaults => tray.update(|open| *open = !*open),
+        KeyAction::ShowShortcuts => keys_open.set(true),
         KeyAction::Close => tray.set(false),
-        action => move_about(session, action),
+        action => handle_playback_key(session, action),
     });
     let on_file = Callback::new(move |file: File| open_file(sandbox, recording, file));
     let drop_listeners = [
@@ -272,14 +274,14 @@ fn Sandbox(opening: Opening, recording: RwSignal<Option<Recording>>) -> impl Int
                     <div role="tabpanel" id="panel-along" aria-labelledby="tab-along" hidden=move || hidden("along")>
                         // Mount only while visible: it rebuilds its links on every step.
                         <Show when=move || !hidden("along")>
-                            <TakeAlong lab_view=session title=title scenario=Some(shared.into()) />
+                            <SharePanel lab_view=session title=title scenario=Some(shared.into()) />
                         </Show>
                     </div>
                 </section>
                 <Figure session=session chapters=titles snapshot=snapshot newest=newest />
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
-            <Notices lab_view=session on_again=on_again />
+            <Notices lab_view=session on_restart=on_restart />
             <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Your turn" />
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["C", "P"] />
@@ -292,7 +294,7 @@ fn scroll_to_tabs(event: &MouseEvent) {
     let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let tabs = element.and_then(|element| element.closest("[role=tablist]").ok().flatten());
     if let Some(tabs) = tabs {
-        scroll::after_paint(move || scroll::begin_with(&tabs));
+        scroll::after_paint(move || scroll::align_top(&tabs));
     }
 }
 
@@ -305,11 +307,11 @@ fn title_of(script: &Script) -> String {
 }
 
 /// Stores the scenario in the URL fragment, so that a reload or a copied URL restores it.
-fn sync_url(shared: Shown) {
+fn sync_url(shared: SharedScenario) {
     spawn_local(async move {
-        let Shown { script, variant, step } = shared;
+        let SharedScenario { script, variant, step } = shared;
         let Some(fragment) = link::fragment(&script, &variant, step).await else { return };
-        replace_address(&format!("/lab#{fragment}"));
+        replace_url(&format!("/lab#{fragment}"));
     });
 }
 
@@ -319,14 +321,14 @@ fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file
         let result = match file::open(file).await {
             Ok(OpenedFile::Recording(events)) => return recording.set(Some(events)),
             Ok(OpenedFile::Script(text)) => {
-                let opening = Opening::of_text(&text);
+                let opening = InitialScenario::from_text(&text);
                 if opening.is_err() {
                     sandbox.tab.set("script");
                     return sandbox.draft.set(Some(text));
                 }
                 opening
             }
-            Ok(OpenedFile::Fragment(fragment)) => Opening::of_fragment(&fragment).await,
+            Ok(OpenedFile::Fragment(fragment)) => InitialScenario::from_fragment(&fragment).await,
             Err(problem) => Err(problem),
         };
         match result {

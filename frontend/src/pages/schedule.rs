@@ -79,7 +79,7 @@ pub(crate) fn SchedulePage() -> impl IntoView {
         viewer.show(Ok(text));
     }
     let on_change = move |event: leptos::ev::Event| {
-        if let Some(file) = file::chosen(&event) {
+        if let Some(file) = file::take_selected(&event) {
             spawn_local(async move { viewer.show(read(file).await) });
         }
     };

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use protocol::ids::{FencingToken, NodeId};
-use protocol::trace::{Asked, MessageId, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{MessageId, RequestParams, TraceEvent, TraceKind, sender_of};
 
 use super::client::Belief;
 use super::message::{Message, Phase};
@@ -14,23 +14,24 @@ use super::snapshot::Snapshot;
 
 impl Snapshot {
     /// The sender of `request`, if it is an untraced client.
-    pub(super) fn silent_sender/*=>untraced_sender*/(&self, request: &MessageId) -> Option<NodeId> {
+    pub(super) fn untraced_sender(&self, request: &MessageId) -> Option<NodeId> {
         let node = NodeId::Client(sender_of(request)?);
-        self.client(&node).is_some_and(|client| client.is_silent).then_some(node)
+        self.client(&node).is_some_and(|client| client.is_untraced).then_some(node)
     }
 
     /// Applies an object's event to the untraced call that caused it, adding the client if it is
     /// new. Returns `true` if the event needs no further handling.
-    pub(super) fn notice_call/*=>apply_untraced_call*/(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {
+    pub(super) fn apply_untraced_call(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {
         let Some(id) = &event.request else { return false };
         let Some(node) = sender_of(id).map(NodeId::Client) else { return false };
         if self.client(&node).is_none() && self.messages.iter().all(|message| message.id != *id) {
             self.add_client(node.clone());
             if let Some(client) = self.clients.last_mut() {
-                client.is_silent = true;
+                client.is_untraced = true;
             }
         }
-        let Some(client) = self.clients.iter_mut().find(|client| client.node == node && client.is_silent)
+        let Some(client) =
+            self.clients.iter_mut().find(|client| client.node == node && client.is_untraced)
         else {
             return false;
         };
@@ -42,7 +43,7 @@ impl Snapshot {
             let (operation, summary, asked) = infer_request(&event.kind);
             let route = (node, event.node.clone());
             let sent = Message::sent(id.clone(), route, (operation, &summary), index);
-            self.post(Message { is_silent: true, asked, ..sent });
+            self.add_message(Message { is_untraced: true, params: asked, ..sent });
         }
         if let TraceKind::CallDisturbed { is_reply, how, .. } = &event.kind
             && let Some(message) = self.messages.iter_mut().find(|message| message.id == *id)
@@ -84,9 +85,10 @@ fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
 }
 
 /// Infers a request's operation, arrow label and parameters from the event that it caused.
-fn infer_request(kind: &TraceKind) -> (&str, String, Asked) {
-    let no_params = Asked::default();
-    let with_token = |token: &FencingToken| Asked { token: Some(*token), ..Asked::default() };
+fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
+    let no_params = RequestParams::default();
+    let with_token =
+        |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };
     match kind {
         TraceKind::LeaseGranted { .. }
         | TraceKind::LeaseRefused { .. }
@@ -108,13 +110,13 @@ fn infer_request(kind: &TraceKind) -> (&str, String, Asked) {
         | TraceKind::WriteAdmitted { key, value, token, .. }
         | TraceKind::WriteRefused { key, value, presented: token, .. } => {
             let text = format!("write {key} = {value} · token {token}");
-            ("write", text, Asked { key: Some(key.clone()), ..with_token(token) })
+            ("write", text, RequestParams { key: Some(key.clone()), ..with_token(token) })
         }
         TraceKind::WriteRepeated { key, .. } => {
-            ("write", format!("write {key}"), Asked { key: Some(key.clone()), ..no_params })
+            ("write", format!("write {key}"), RequestParams { key: Some(key.clone()), ..no_params })
         }
         TraceKind::ValueRead { key, .. } | TraceKind::ReadRefused { key, .. } => {
-            ("read", format!("read {key}"), Asked { key: Some(key.clone()), ..no_params })
+            ("read", format!("read {key}"), RequestParams { key: Some(key.clone()), ..no_params })
         }
         TraceKind::OperationApplied { summary, .. }
         | TraceKind::OperationNumbered { summary, .. } => ("apply", summary.clone(), no_params),
@@ -125,7 +127,9 @@ fn infer_request(kind: &TraceKind) -> (&str, String, Asked) {
             ("put", format!("put {lease}"), no_params)
         }
         TraceKind::ElectionDeleted { lease } => ("delete", format!("delete {lease}"), no_params),
-        TraceKind::AccountOpened { balance } => ("open", format!("open with ${balance}"), no_params),
+        TraceKind::AccountOpened { balance } => {
+            ("open", format!("open with ${balance}"), no_params)
+        }
         TraceKind::CallDisturbed { operation, .. } => (operation, operation.clone(), no_params),
         _ => ("request", "request".to_owned(), no_params),
     }

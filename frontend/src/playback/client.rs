@@ -60,7 +60,7 @@ pub struct Client {
     pub node: NodeId,
     pub activity: Activity,
     /// The time of the last resume and the duration of that pause, in milliseconds.
-    pub woke/*=>last_resume*/: Option<(u64, u64)>,
+    pub last_resume: Option<(u64, u64)>,
     /// The skew of the client's clock.
     pub clock_offset_ms: i64,
     /// At most one per lease.
@@ -70,9 +70,9 @@ pub struct Client {
     /// The latest read of each key.
     pub reads: Vec<ReadValue>,
     /// The name of the client's latest transaction, and the outcome that the client received.
-    pub told/*=>last_outcome*/: Option<(String, String)>,
+    pub last_outcome: Option<(String, String)>,
     /// Whether the client emits no events, and is known only from its requests to objects.
-    pub is_silent/*=>is_untraced*/: bool,
+    pub is_untraced: bool,
 }
 
 impl Client {
@@ -85,13 +85,13 @@ impl Client {
         Self {
             node,
             activity: Activity::Idle,
-            woke: None,
+            last_resume: None,
             clock_offset_ms: 0,
             beliefs: Vec::new(),
             majority: None,
             reads: Vec::new(),
-            told: None,
-            is_silent: false,
+            last_outcome: None,
+            is_untraced: false,
         }
     }
 }

@@ -7,7 +7,7 @@ use super::client::{Activity, Belief, Client, Majority, ReadValue};
 use super::entry::Entry;
 use super::message::{Message, Phase};
 use super::object::Object;
-use super::rejection::refusal;
+use super::rejection::rejection_outcome;
 use super::snapshot::Snapshot;
 
 impl Snapshot {
@@ -25,18 +25,18 @@ impl Snapshot {
         }
         self.messages.retain(|message| !is_stale(message, index));
         if let TraceKind::AccountOpened { balance } = event.kind {
-            self.opened_with += balance;
+            self.opening_total += balance;
         }
         match &event.node {
             NodeId::Lab => self.apply_lab(event),
             NodeId::Client(_) => self.apply_client(index, event),
             NodeId::Object(..) => {
                 self.apply_object(index, entry);
-                let is_handled = self.notice_call(index, event);
-                if !is_handled && !self.apply_letter(index, event) {
+                let is_handled = self.apply_untraced_call(index, event);
+                if !is_handled && !self.apply_rpc(index, event) {
                     self.apply_arrival(index, event);
                 }
-                self.find_unsent();
+                self.update_unsent();
             }
         }
     }
@@ -83,13 +83,14 @@ impl Snapshot {
                 client.activity = Activity::Idle;
                 if from.object_kind() == Some(ObjectKind::Transaction) {
                     let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
-                    let outcome = if has_reply { outcome.replace('_', " ") } else { "no reply".into() };
-                    client.told = Some((from.name().to_owned(), outcome));
+                    let outcome =
+                        if has_reply { outcome.replace('_', " ") } else { "no reply".into() };
+                    client.last_outcome = Some((from.name().to_owned(), outcome));
                 }
             }
             TraceKind::ClientPaused => client.activity = Activity::Paused { since_ms: at_ms },
             TraceKind::ClientResumed { paused_ms } => {
-                client.woke = Some((at_ms, *paused_ms));
+                client.last_resume = Some((at_ms, *paused_ms));
                 client.activity = Activity::Idle;
             }
             TraceKind::ClockSet { offset_ms } => client.clock_offset_ms = *offset_ms,
@@ -133,10 +134,15 @@ impl Snapshot {
             self.add_object(to);
             let route = (event.node.clone(), to.clone());
             let sent = Message::sent(id.clone(), route, (operation, summary), index);
-            self.post(Message { asked: event.kind.asked().unwrap_or_default(), ..sent });
+            self.add_message(Message {
+                params: event.kind.request_params().unwrap_or_default(),
+                ..sent
+            });
             return;
         }
-        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else { return };
+        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else {
+            return;
+        };
         message.changed_at = index;
         match &event.kind {
             TraceKind::RequestDropped { .. } => message.phase = Phase::RequestLost,
@@ -153,10 +159,10 @@ impl Snapshot {
     }
 
     /// Adds a message, replacing finished ones with the same sender and recipient.
-    pub(super) fn post/*=>add_message*/(&mut self, message: Message) {
+    pub(super) fn add_message(&mut self, message: Message) {
         self.messages.retain(|existing| {
-        let is_same_route = existing.from == message.from && existing.to == message.to;
-        existing.id != message.id && !(existing.is_over() && is_same_route)
+            let is_same_route = existing.from == message.from && existing.to == message.to;
+            existing.id != message.id && !(existing.is_over() && is_same_route)
         });
         self.messages.push(message);
     }
@@ -164,16 +170,18 @@ impl Snapshot {
     /// Updates the request that caused an object's event.
     fn apply_arrival(&mut self, index: usize, event: &TraceEvent) {
         let Some(id) = &event.request else { return };
-        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else { return };
+        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else {
+            return;
+        };
         message.changed_at = index;
         message.arrived_at.get_or_insert(index);
-        match refusal(&event.kind) {
+        match rejection_outcome(&event.kind) {
             Some(outcome) => {
-                message.refused = true;
-                message.phase = Phase::Refused(outcome);
+                message.rejected = true;
+                message.phase = Phase::Rejected(outcome);
             }
             // An object may keep working after it has replied. The request stays finished.
-            None if matches!(message.phase, Phase::Refused(_) | Phase::Answered(_)) => {}
+            None if matches!(message.phase, Phase::Rejected(_) | Phase::Answered(_)) => {}
             None => message.phase = Phase::Handled,
         }
         if let TraceKind::ValueRead { key, value, version, .. } = &event.kind {
@@ -190,7 +198,7 @@ impl Snapshot {
         self.add_object(node);
         let Some(object) = self.object_mut(node) else { return };
         object.apply(index, entry);
-        if object.condition.crashed.is_none() {
+        if object.host.crashed.is_none() {
             object.unsent.clear();
             self.crashed.retain(|crashed| crashed != node);
         } else if !self.crashed.contains(node) {

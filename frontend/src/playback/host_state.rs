@@ -13,7 +13,7 @@ pub type RuleList = Vec<(String, RuleValue)>;
 
 /// An object's runtime state: crashes, clock, faults, rules and the durable record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Condition/*=>HostState*/ {
+pub struct HostState {
     /// Set from a crash until the restart.
     pub crashed: Option<Crash>,
     /// Whether a crash is armed at a crash point that the object has not reached yet.
@@ -47,7 +47,7 @@ pub struct Crash {
     pub stays_down: bool,
 }
 
-impl Condition {
+impl HostState {
     /// Creates the state of a new object.
     pub(super) fn new(rules: RuleList) -> Self {
         Self {
@@ -86,7 +86,7 @@ impl Condition {
     }
 
     /// Whether a network partition separates the object from at least one node.
-    pub fn is_cut_off/*=>is_partitioned*/(&self) -> bool {
+    pub fn is_partitioned(&self) -> bool {
         self.faults.iter().any(|fault| fault.action == FaultAction::Unreachable)
     }
 

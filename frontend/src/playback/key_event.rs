@@ -3,13 +3,13 @@
 //! The last event is often only bookkeeping, such as a reply that repeats the object's decision, a
 //! resumed alarm or a held message.
 
-use protocol::trace::{Remark, TraceKind};
+use protocol::trace::{Annotation, TraceKind};
 
 use super::Playback;
 
 impl Playback {
     /// The index of the last significant event in `from..to`, if any.
-    pub fn point/*=>key_event*/(&self, from: usize, to: usize) -> Option<usize> {
+    pub fn key_event(&self, from: usize, to: usize) -> Option<usize> {
         (from..to.min(self.len()))
             .rev()
             .find(|index| self.event(*index).is_some_and(|event| is_significant(&event.kind)))
@@ -39,7 +39,7 @@ fn is_significant(kind: &TraceKind) -> bool {
         | TraceKind::AlarmFired { .. }
         | TraceKind::LabCreated
         | TraceKind::ObjectAdded { .. } => false,
-        TraceKind::Noted { .. } => matches!(kind.remark(), None | Some(Remark::Text(_))),
+        TraceKind::Noted { .. } => matches!(kind.annotation(), None | Some(Annotation::Text(_))),
         _ => true,
     }
 }

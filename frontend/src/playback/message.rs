@@ -4,7 +4,7 @@
 //! separate message.
 
 use protocol::ids::NodeId;
-use protocol::trace::{Asked, MessageId};
+use protocol::trace::{MessageId, RequestParams};
 
 /// A message's delivery state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub enum Phase {
     /// The object has received the request, and may have replied.
     Handled,
     /// The object rejected the request with this outcome.
-    Refused/*=>Rejected*/(String),
+    Rejected(String),
     /// The request was dropped.
     RequestLost,
     /// The reply was dropped.
@@ -50,10 +50,10 @@ pub struct Message {
     /// The reply arrow's label, once the reply has arrived.
     pub reply: Option<String>,
     /// The request's parameters, such as its key and fencing token.
-    pub asked/*=>params*/: Asked,
+    pub params: RequestParams,
     pub phase: Phase,
     /// Whether the object rejected the request. Stays set after `phase` has changed.
-    pub refused/*=>rejected*/: bool,
+    pub rejected: bool,
     /// The index of the event that sent the message.
     pub sent_at: usize,
     /// The index of the receiver's first event for the message.
@@ -63,9 +63,9 @@ pub struct Message {
     /// The number of duplicates that the network created.
     pub n_duplicates: u32,
     /// Whether this is the response to another RPC message.
-    pub is_answer/*=>is_response*/: bool,
+    pub is_response: bool,
     /// Whether the sender emits no events, so the reply's arrival is never logged.
-    pub is_silent/*=>is_untraced*/: bool,
+    pub is_untraced: bool,
 }
 
 impl Message {
@@ -83,27 +83,27 @@ impl Message {
             operation: operation.to_owned(),
             request: summary.to_owned(),
             reply: None,
-            asked: Asked::default(),
+            params: RequestParams::default(),
             phase: Phase::Requesting,
-            refused: false,
+            rejected: false,
             sent_at: index,
             arrived_at: None,
             changed_at: index,
             n_duplicates: 0,
-            is_answer: false,
-            is_silent: false,
+            is_response: false,
+            is_untraced: false,
         }
     }
 
     /// Whether the sender is an object rather than a client.
-    pub fn is_letter/*=>is_rpc*/(&self) -> bool {
+    pub fn is_rpc(&self) -> bool {
         !self.from.is_client()
     }
 
     /// Whether the message has reached a final state.
     pub fn is_over(&self) -> bool {
         match &self.phase {
-            Phase::Handled | Phase::Refused(_) => self.is_letter() || self.is_silent,
+            Phase::Handled | Phase::Rejected(_) => self.is_rpc() || self.is_untraced,
             phase => phase.is_over(),
         }
     }

@@ -12,9 +12,9 @@ pub struct Money {
     /// Each account's name and balance, in diagram order.
     pub accounts: Vec<(String, i64)>,
     /// The sum of the opening balances.
-    pub opened_with/*=>opening_total*/: i64,
+    pub opening_total: i64,
     /// The net change that coordinators have committed but participants have not applied yet.
-    pub under_way/*=>unapplied*/: i64,
+    pub unapplied: i64,
     /// Whether any participant is in doubt, so that the totals are not final.
     pub is_in_doubt: bool,
 }
@@ -27,7 +27,7 @@ impl Money {
 
     /// The amount of money created, or lost if negative.
     pub fn surplus(&self) -> i64 {
-        self.total() + self.under_way - self.opened_with
+        self.total() + self.unapplied - self.opening_total
     }
 }
 
@@ -44,7 +44,7 @@ impl Snapshot {
             let decided = account.in_doubt().filter(|(txn, _)| self.is_committed(txn.as_str()));
             unapplied += decided.map(|(_, hold)| hold.delta).sum::<i64>();
         }
-        let money = Money { accounts, opened_with: self.opened_with, under_way: unapplied, is_in_doubt };
+        let money = Money { accounts, opening_total: self.opening_total, unapplied, is_in_doubt };
         (!money.accounts.is_empty()).then_some(money)
     }
 

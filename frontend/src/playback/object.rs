@@ -9,7 +9,7 @@ use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{ObjectRecord, TraceEvent};
 
 use super::entry::Entry;
-use super::host_state::{Condition, RuleList};
+use super::host_state::{HostState, RuleList};
 
 mod acceptor;
 mod lease;
@@ -30,7 +30,7 @@ pub struct Object {
     /// The kind in `node`.
     pub kind: ObjectKind,
     /// The state common to all kinds.
-    pub condition/*=>host*/: Condition,
+    pub host: HostState,
     /// The state specific to this kind.
     pub state: State,
     /// The recipients of outgoing messages that a crash has kept from being sent.
@@ -51,7 +51,7 @@ pub enum State {
     /// A Paxos Commit acceptor.
     Acceptor(Acceptor),
     /// A kind whose whole state is in its record.
-    Recorded/*=>RecordOnly*/,
+    RecordOnly,
 }
 
 impl Object {
@@ -67,15 +67,15 @@ impl Object {
             ObjectKind::Shard => State::Shard(Shard::default()),
             ObjectKind::Transaction => State::Transaction(Transaction::default()),
             ObjectKind::Acceptor => State::Acceptor(Acceptor::default()),
-            _ => State::Recorded,
+            _ => State::RecordOnly,
         };
-        Self { node, kind, condition: Condition::new(rules), state, unsent: Vec::new() }
+        Self { node, kind, host: HostState::new(rules), state, unsent: Vec::new() }
     }
 
     /// Resets the object to its initial state, with `update` applied to its rules.
-    pub(super) fn set_up/*=>reset_with_rules*/(&mut self, update: &RulesUpdate) {
+    pub(super) fn reset_with_rules(&mut self, update: &RulesUpdate) {
         let preset = update.preset.map(|preset| preset_rules(self.kind, preset));
-        let mut rules = preset.unwrap_or_else(|| self.condition.rules.to_vec());
+        let mut rules = preset.unwrap_or_else(|| self.host.rules.to_vec());
         for (rule, value) in &mut rules {
             if let Some(set) = update.set.get(rule) {
                 value.clone_from(set);
@@ -88,12 +88,12 @@ impl Object {
     pub fn is_on(&self, rule: &str) -> bool {
         let on =
             |(name, value): &(String, RuleValue)| name == rule && *value == RuleValue::Switch(true);
-        self.condition.rules.iter().any(on)
+        self.host.rules.iter().any(on)
     }
 
     /// The durable record, once there is one.
     pub fn record(&self) -> Option<&ObjectRecord> {
-        self.condition.record.as_deref()
+        self.host.record.as_deref()
     }
 
     /// The durable record, if the object runs state machine `M`.
@@ -103,11 +103,11 @@ impl Object {
 
     /// Applies an event that this object emitted.
     pub(super) fn apply(&mut self, index: usize, entry: &Entry) {
-        let offset_before_ms = self.condition.clock_offset_ms;
-        self.condition.apply(index, entry);
+        let offset_before_ms = self.host.clock_offset_ms;
+        self.host.apply(index, entry);
         self.state.apply(index, &entry.event, offset_before_ms);
         if let Some(record) = entry.record.as_deref() {
-            self.state.restore(record, self.condition.clock_offset_ms);
+            self.state.restore(record, self.host.clock_offset_ms);
         }
     }
 }
@@ -120,7 +120,7 @@ impl State {
             Self::Shard(shard) => shard.apply(event),
             Self::Transaction(transaction) => transaction.apply(&event.kind),
             Self::Acceptor(acceptor) => acceptor.apply(&event.kind),
-            Self::Recorded => {}
+            Self::RecordOnly => {}
         }
     }
 

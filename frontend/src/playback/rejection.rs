@@ -5,7 +5,7 @@
 use protocol::trace::TraceKind;
 
 /// The outcome, if the event is a rejection.
-pub fn refusal/*=>rejection_outcome*/(kind: &TraceKind) -> Option<String> {
+pub fn rejection_outcome(kind: &TraceKind) -> Option<String> {
     let rejected = |outcome: &str| Some(outcome.to_owned());
     match kind {
         TraceKind::LeaseRefused { .. } => rejected("refused"),

@@ -6,12 +6,12 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::message::{Message, Phase};
-use super::rejection::refusal;
+use super::rejection::rejection_outcome;
 use super::snapshot::Snapshot;
 
 impl Snapshot {
     /// Records the messages still in each crashed object's outbox. They are sent on restart.
-    pub(super) fn find_unsent/*=>update_unsent*/(&mut self) {
+    pub(super) fn update_unsent(&mut self) {
         for node in self.crashed.clone() {
             let outgoing = self.messages.iter().filter(|message| message.from == node);
             let waiting = outgoing.filter(|message| message.phase == Phase::Requesting);
@@ -23,16 +23,16 @@ impl Snapshot {
     }
 
     /// Applies an event to its RPC message. Returns `false` if the event belongs to none.
-    pub(super) fn apply_letter/*=>apply_rpc*/(&mut self, index: usize, event: &TraceEvent) -> bool {
+    pub(super) fn apply_rpc(&mut self, index: usize, event: &TraceEvent) -> bool {
         let Some(id) = &event.request else { return false };
         if let TraceKind::MessageSent { to, operation, summary, reply_to } = &event.kind {
             self.add_object(to);
             let route = (event.node.clone(), to.clone());
             let rpc = Message::sent(id.clone(), route, (operation, summary), index);
-            self.post(Message { is_answer: reply_to.is_some(), ..rpc });
+            self.add_message(Message { is_response: reply_to.is_some(), ..rpc });
             return true;
         }
-        let rpc = self.messages.iter_mut().find(|message| message.id == *id && message.is_letter());
+        let rpc = self.messages.iter_mut().find(|message| message.id == *id && message.is_rpc());
         let Some(rpc) = rpc else { return false };
         rpc.changed_at = index;
         match &event.kind {
@@ -47,9 +47,9 @@ impl Snapshot {
                 rpc.phase = Phase::Handled;
             }
             kind => {
-                if let Some(outcome) = refusal(kind) {
-                    rpc.refused = true;
-                    rpc.phase = Phase::Refused(outcome);
+                if let Some(outcome) = rejection_outcome(kind) {
+                    rpc.rejected = true;
+                    rpc.phase = Phase::Rejected(outcome);
                 }
             }
         }

@@ -31,18 +31,18 @@ pub struct Snapshot {
     /// share the objects that did not change.
     pub objects: Vec<Arc<Object>>,
     /// Groups of objects that share a host, as declared by the script.
-    pub machines/*=>host_groups*/: Vec<Vec<NodeId>>,
+    pub host_groups: Vec<Vec<NodeId>>,
     /// Messages in flight, and the last finished one between each pair of nodes.
     pub messages: Vec<Message>,
     /// One sentence for each invariant that the highlighted event violated.
-    pub broken/*=>violations*/: Vec<String>,
+    pub violations: Vec<String>,
     pub(super) preset: Preset,
     /// The objects that have crashed and not restarted.
     pub(super) crashed: Vec<NodeId>,
     /// Whether a step or request has started. Earlier events are setup, and are not highlighted.
     pub(super) has_begun: bool,
     /// The sum of all accounts' opening balances.
-    pub(super) opened_with/*=>opening_total*/: i64,
+    pub(super) opening_total: i64,
 }
 
 /// The number of finished transactions that the diagram shows.
@@ -50,7 +50,7 @@ const FINISHED_SHOWN: usize = 3;
 
 impl Snapshot {
     /// A copy without the older finished transactions and their messages.
-    pub fn latest/*=>without_old_transactions*/(&self) -> Self {
+    pub fn without_old_transactions(&self) -> Self {
         let is_finished = |object: &Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());
         let n_finished = self.objects.iter().filter(|object| is_finished(object)).count();
         let mut n_to_hide = n_finished.saturating_sub(FINISHED_SHOWN);
@@ -60,7 +60,9 @@ impl Snapshot {
                 return true;
             }
             n_to_hide -= 1;
-            trimmed.messages.retain(|message| message.from != object.node && message.to != object.node);
+            trimmed
+                .messages
+                .retain(|message| message.from != object.node && message.to != object.node);
             false
         });
         trimmed
@@ -74,13 +76,13 @@ impl Snapshot {
             spotlight: None,
             clients: Vec::new(),
             objects: Vec::new(),
-            machines: Vec::new(),
+            host_groups: Vec::new(),
             messages: Vec::new(),
-            broken: Vec::new(),
+            violations: Vec::new(),
             preset,
             crashed: Vec::new(),
             has_begun: false,
-            opened_with: 0,
+            opening_total: 0,
         }
     }
 
@@ -116,7 +118,7 @@ impl Snapshot {
     }
 
     /// Whether `client` really holds the lease at `now_ms`, as it believes.
-    pub fn is_true/*=>is_belief_true*/(&self, client: &NodeId, belief: &Belief, now_ms: u64) -> bool {
+    pub fn is_belief_true(&self, client: &NodeId, belief: &Belief, now_ms: u64) -> bool {
         if let Some(server) = self.object(&belief.lease).and_then(Object::record_of::<ApiServer>) {
             // An API server grants nothing. A candidate leads while the Lease object names it and
             // its last renewal has not expired.
@@ -132,7 +134,7 @@ impl Snapshot {
     /// Whether a majority of the lock servers still hold this value, each by its own clock.
     pub fn has_majority(&self, majority: &Majority, now_ms: u64) -> bool {
         let holds = |object: &&Arc<Object>| {
-            let clock_ms = now_ms.saturating_add_signed(object.condition.clock_offset_ms);
+            let clock_ms = now_ms.saturating_add_signed(object.host.clock_offset_ms);
             let record = object.record_of::<LockServer>();
             let held = record.and_then(|record| record.held_at(clock_ms));
             held.is_some_and(|held| held.value == majority.value)

@@ -6,18 +6,18 @@ use protocol::trace::ObjectRecord;
 
 use super::tracks::{Bar, BarKind};
 use super::*;
-use crate::test_logs::{Rehearsal, acquire, add, node, paused_holder, transfers, write};
+use crate::test_logs::{TestLab, acquire, add, node, paused_holder, transfers, write};
 
-fn playback(lab: &Rehearsal) -> Playback {
-    Playback::of(Preset::Repaired, lab.world.log().to_vec())
+fn playback(lab: &TestLab) -> Playback {
+    Playback::from_events(Preset::Repaired, lab.world.log().to_vec())
 }
 
 #[test]
 fn seeking_matches_a_replay_from_the_start() {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+    let mut lab = TestLab::new(Preset::Repaired);
     for n in 0..60 {
         let client = if n % 2 == 0 { "A" } else { "B" };
-        lab.ask(client, "lease/orders", acquire(client, 300));
+        lab.call(client, "lease/orders", acquire(client, 300));
         lab.world.advance(400);
     }
     let log = playback(&lab);
@@ -37,14 +37,14 @@ fn snapshots_share_unchanged_objects_and_event_records() {
     let (early, late) = (log.snapshot_at(2 * CHECKPOINT_EVERY), log.snapshot_at(log.len()));
     let object = late.object(&first).unwrap();
     assert!(std::ptr::eq(early.object(&first).unwrap(), object));
-    let logged = log.event(object.condition.record_at).unwrap().record.as_ref();
+    let logged = log.event(object.host.record_at).unwrap().record.as_ref();
     assert!(std::ptr::eq(object.record().unwrap(), logged.unwrap()));
 }
 
 #[test]
 fn the_diagram_keeps_the_last_three_finished_transactions() {
     let log = transfers(5);
-    let snapshot = log.snapshot_at(log.len()).latest();
+    let snapshot = log.snapshot_at(log.len()).without_old_transactions();
     let names: Vec<_> = snapshot.objects.iter().map(|object| object.node.name()).collect();
     assert_eq!(names, ["alice", "bob", "t2", "t3", "t4"]);
 }
@@ -55,7 +55,7 @@ fn initial_snapshot_has_the_scripts_guard() {
     let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
     let script = lessons::script::parse(text).expect("a script");
     for (variant, expected) in [("unguarded", Guard::None), ("strict", Guard::AtLeast)] {
-        let snapshot = crate::session::log(&script, variant).snapshot_at(0);
+        let snapshot = crate::session::empty_playback(&script, variant).snapshot_at(0);
         let ledger = snapshot.object(&node("resource/ledger")).expect("a ledger");
         let State::Resource(ledger) = &ledger.state else { panic!("a resource") };
         assert_eq!(ledger.guard, expected, "{variant}");
@@ -70,9 +70,9 @@ fn paused_holder_keeps_a_stale_belief() {
     let client = snapshot.client(&node("client/A")).expect("A is there");
     let belief = client.beliefs.first().expect("A believes");
     assert_eq!(belief.token.get(), 1);
-    assert!(!snapshot.is_true(&client.node, belief, snapshot.at_ms));
+    assert!(!snapshot.is_belief_true(&client.node, belief, snapshot.at_ms));
     let other = snapshot.client(&node("client/B")).expect("B is there");
-    assert!(snapshot.is_true(&other.node, &other.beliefs[0], snapshot.at_ms));
+    assert!(snapshot.is_belief_true(&other.node, &other.beliefs[0], snapshot.at_ms));
     let ledger = snapshot.object(&node("resource/ledger")).expect("a resource");
     let State::Resource(resource) = &ledger.state else { panic!("a resource") };
     assert_eq!((resource.values[0].value, resource.fences[0].high_water_mark), (120, 2));
@@ -81,27 +81,27 @@ fn paused_holder_keeps_a_stale_belief() {
 #[test]
 fn playback_pauses_on_the_decisive_event() {
     let mut lab = paused_holder("strict");
-    lab.ask("A", "resource/ledger", write("balance", 95, 1));
+    lab.call("A", "resource/ledger", write("balance", 95, 1));
     let log = playback(&lab);
     let rejected = (0..log.len()).rev().find(|index| log.is_decisive(*index)).expect("a rejection");
     let TraceKind::WriteRefused { .. } = &log.event(rejected).expect("an event").kind else {
         panic!("the last rejection should be the write")
     };
     assert!(rejected + 1 < log.len(), "its reply came after it");
-    assert_eq!(log.rest(log.len()), rejected + 1);
-    assert_eq!(log.rest(rejected + 1), rejected + 1);
-    assert_eq!(log.rest(rejected), rejected, "before the rejection");
+    assert_eq!(log.pause_position(log.len()), rejected + 1);
+    assert_eq!(log.pause_position(rejected + 1), rejected + 1);
+    assert_eq!(log.pause_position(rejected), rejected, "before the rejection");
     // An unrelated later event moves the pause position to the end.
     lab.world.advance(3_600_000);
     let log = playback(&lab);
     assert!(matches!(log.event(log.len() - 1).expect("one").kind, TraceKind::LeaseExpired { .. }));
-    assert_eq!(log.rest(log.len()), log.len());
+    assert_eq!(log.pause_position(log.len()), log.len());
 }
 
 #[test]
 fn lease_expires_before_the_expiry_is_logged() {
-    let mut lab = Rehearsal::new(Preset::Repaired);
-    lab.ask("A", "lease/orders", acquire("A", 2000));
+    let mut lab = TestLab::new(Preset::Repaired);
+    lab.call("A", "lease/orders", acquire("A", 2000));
     let log = playback(&lab);
     let snapshot = log.snapshot_at(log.len());
     let lease = snapshot.leases().next().expect("a lease");
@@ -118,23 +118,23 @@ fn rejected_message_keeps_its_token_and_outcome() {
     let snapshot = in_flight.snapshot_at(in_flight.len());
     let message = snapshot.spotlit_message().expect("a message");
     assert_eq!(
-        (message.phase.clone(), message.asked.token.map(|token| token.get())),
+        (message.phase.clone(), message.params.token.map(|token| token.get())),
         (Phase::Requesting, Some(1))
     );
     lab.deliver(&sent);
     let log = playback(&lab);
     let snapshot = log.snapshot_at(log.len());
     let message = snapshot.spotlit_message().expect("a message");
-    assert_eq!(message.phase, Phase::Refused("fenced".to_owned()));
+    assert_eq!(message.phase, Phase::Rejected("fenced".to_owned()));
     assert!(snapshot.is_arrival_of(message));
 }
 
 #[test]
 fn numbered_operation_is_not_listed_as_applied() {
-    let mut lab = Rehearsal::new(Preset::Published);
+    let mut lab = TestLab::new(Preset::Published);
     let sent = lab.send("A", "shard/7", add("stock", 1));
     lab.deliver(&sent);
-    let log = Playback::of(Preset::Published, lab.world.log().to_vec());
+    let log = Playback::from_events(Preset::Published, lab.world.log().to_vec());
     let snapshot = log.snapshot_at(log.len());
     let State::Shard(shard) = &snapshot.objects[0].state else { panic!("a shard") };
     assert_eq!((shard.numbered.len(), shard.operations.len(), shard.number), (1, 0, 1));

@@ -12,16 +12,16 @@ mod retries;
 use std::collections::{BTreeMap, VecDeque};
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{MessageId, ObjectRecord, Remark, TraceEvent, TraceKind};
+use protocol::trace::{Annotation, MessageId, ObjectRecord, TraceEvent, TraceKind};
 
-pub use mark::{At, Bar, BarKind, Chapter, Edge, Fate};
+pub use mark::{At, Bar, BarKind, Chapter, Edge, EdgeStatus};
 use retries::Retries;
 use rpcs::Rpcs;
 
 use super::client::Majority;
 use super::lookup::position;
 use super::object::State;
-use super::rejection::refusal;
+use super::rejection::rejection_outcome;
 use super::snapshot::Snapshot;
 
 fn is_majority(bar: &Bar) -> bool {
@@ -86,15 +86,15 @@ impl Tracks {
         }
         if event.node == NodeId::Lab {
             self.lane_of.push(None);
-            let text = match event.kind.remark() {
+            let text = match event.kind.annotation() {
                 // Label a step by its number, as the lesson and the playback bar do. Its id is
                 // internal to the script, and its title would not fit.
-                Some(Remark::Step(_)) => {
+                Some(Annotation::Step(_)) => {
                     self.n_steps += 1;
                     format!("step {}", self.n_steps)
                 }
-                Some(Remark::Text(text)) => text.to_owned(),
-                Some(Remark::Variant(_)) | None => return,
+                Some(Annotation::Text(text)) => text.to_owned(),
+                Some(Annotation::Variant(_)) | None => return,
             };
             self.chapters.push(Chapter { index, text });
             return;
@@ -125,7 +125,7 @@ impl Tracks {
 
     /// Where a belief bar becomes false: at the end of its grant, or at once if there is no grant.
     pub fn false_from(&self, bar: &Bar) -> Option<At> {
-        let BarKind::Believed { truth, .. } = &bar.kind else { return None };
+        let BarKind::Believed { grant_bar: truth, .. } = &bar.kind else { return None };
         match truth {
             Some(truth) => self.bars[*truth].to,
             None => Some(bar.from),
@@ -181,13 +181,18 @@ impl Tracks {
     fn observe_client(&mut self, index: usize, lane: usize, event: &TraceEvent) {
         let at = At::Event(index);
         let believed = |bar: &Bar, target: &NodeId| {
-            bar.lane == lane && matches!(&bar.kind, BarKind::Believed { lease, .. } if lease == target)
+            bar.lane == lane
+                && matches!(&bar.kind, BarKind::Believed { lease, .. } if lease == target)
         };
         match &event.kind {
             TraceKind::BeliefGained { lease, token, .. } => {
                 self.close(at, |bar| believed(bar, lease));
                 let truth = self.find_grant_bar(lease, event.node.name(), token.get());
-                let kind = BarKind::Believed { token: token.get(), lease: lease.clone(), truth };
+                let kind = BarKind::Believed {
+                    token: token.get(),
+                    lease: lease.clone(),
+                    grant_bar: truth,
+                };
                 self.open_bar(lane, kind, at, None);
             }
             TraceKind::BeliefLost { lease, .. } => self.close(at, |bar| believed(bar, lease)),
@@ -252,13 +257,13 @@ impl Tracks {
     ) {
         let Some(object) = snapshot.object(&event.node) else { return };
         let State::Lease(lease) = &object.state else { return };
-        let clock_offset_ms = object.condition.clock_offset_ms;
+        let clock_offset_ms = object.host.clock_offset_ms;
         let is_open = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Held { .. });
         match &event.kind {
             TraceKind::LeaseGranted { holder, token, .. } => {
                 self.close(At::Event(index), is_open);
                 let (holder, token) = (holder.to_string(), token.get());
-                let kind = BarKind::Held { holder, token, of: None };
+                let kind = BarKind::Held { holder, token, lease_name: None };
                 let expires = At::Time(expiry_of(event, clock_offset_ms));
                 self.open_bar(lane, kind, At::Event(index), Some(expires));
             }
@@ -312,7 +317,7 @@ impl Tracks {
     fn observe_transaction(&mut self, index: usize, lane: usize, event: &TraceEvent) {
         let next = match &event.kind {
             TraceKind::PreparingRecorded { .. } => Some(BarKind::Preparing),
-            TraceKind::DecisionRecorded { decision, .. } => Some(BarKind::Telling(*decision)),
+            TraceKind::DecisionRecorded { decision, .. } => Some(BarKind::Decided(*decision)),
             TraceKind::TransactionDone { .. } => None,
             // This event answers every waiting client, whenever its request was sent.
             TraceKind::OutcomeTold { .. } => {
@@ -322,7 +327,7 @@ impl Tracks {
             }
             _ => return,
         };
-        let is_phase = |kind: &BarKind| matches!(kind, BarKind::Preparing | BarKind::Telling(_));
+        let is_phase = |kind: &BarKind| matches!(kind, BarKind::Preparing | BarKind::Decided(_));
         self.close(At::Event(index), |bar| bar.lane == lane && is_phase(&bar.kind));
         if let Some(kind) = next {
             self.open_bar(lane, kind, At::Event(index), None);
@@ -344,7 +349,8 @@ impl Tracks {
             let to_lane = self.lane(to);
             self.enter(to_lane, index);
             let edge = self.push_edge((lane, At::Event(index)), to_lane, false, &id, index);
-            let call = InFlightCall { lanes: (lane, to_lane), sent: index, ..InFlightCall::default() };
+            let call =
+                InFlightCall { lanes: (lane, to_lane), sent: index, ..InFlightCall::default() };
             let call = self.calls.entry(id).insert_entry(call).into_mut();
             call.pending.push_back(edge);
             return;
@@ -363,9 +369,15 @@ impl Tracks {
     }
 
     /// Adds the edge of an untraced client's call, which first appears in the log on arrival.
-    fn observe_untraced_call(&mut self, index: usize, lane: usize, event: &TraceEvent, snapshot: &Snapshot) {
+    fn observe_untraced_call(
+        &mut self,
+        index: usize,
+        lane: usize,
+        event: &TraceEvent,
+        snapshot: &Snapshot,
+    ) {
         let Some(id) = &event.request else { return };
-        let Some(sender) = snapshot.silent_sender(id) else { return };
+        let Some(sender) = snapshot.untraced_sender(id) else { return };
         if self.edges.iter().rev().take(RECENT_EDGES).any(|edge| edge.request == *id) {
             return;
         }
@@ -373,10 +385,12 @@ impl Tracks {
         self.enter(sender, index);
         let edge = self.push_edge((sender, At::Event(index)), lane, false, id, index);
         let fate = match &event.kind {
-            TraceKind::CallDisturbed { how, is_reply: false, .. } if how == "lost" => Fate::Lost,
-            TraceKind::CallDisturbed { is_reply: false, .. } => Fate::Failed,
-            kind if refusal(kind).is_some() => Fate::Refused,
-            _ => Fate::Arrived,
+            TraceKind::CallDisturbed { how, is_reply: false, .. } if how == "lost" => {
+                EdgeStatus::Lost
+            }
+            TraceKind::CallDisturbed { is_reply: false, .. } => EdgeStatus::Failed,
+            kind if rejection_outcome(kind).is_some() => EdgeStatus::Rejected,
+            _ => EdgeStatus::Arrived,
         };
         self.end_edge(edge, At::Event(index), fate, index);
     }
@@ -412,7 +426,7 @@ impl Tracks {
                     copy.number = Some(*number);
                     copy.is_held = true;
                     let edge = copy.edge;
-                    self.edges[edge].fate = Fate::Held;
+                    self.edges[edge].status = EdgeStatus::Held;
                 }
             }
             TraceKind::MessageReleased { number, .. } => {
@@ -420,26 +434,26 @@ impl Tracks {
                     copy.is_held = false;
                     let edge = copy.edge;
                     self.edges[edge].from.1 = At::Event(index);
-                    self.edges[edge].fate = Fate::Pending;
+                    self.edges[edge].status = EdgeStatus::Pending;
                     self.edges[edge].known_at = index;
                 }
             }
             TraceKind::MessageDropped { number, .. } => {
                 let edge = self.rpcs.numbered(id, *number).map(|copy| copy.edge);
                 if let Some(edge) = edge {
-                    self.end_edge(edge, At::Event(index), Fate::Lost, index);
+                    self.end_edge(edge, At::Event(index), EdgeStatus::Lost, index);
                     self.rpcs.forget(id, edge);
                 }
             }
             TraceKind::MessageFailed { .. } => {
                 if let Some(edge) = self.rpcs.in_flight(id) {
-                    self.end_edge(edge, At::Event(index), Fate::Failed, index);
+                    self.end_edge(edge, At::Event(index), EdgeStatus::Failed, index);
                     self.rpcs.forget(id, edge);
                 }
             }
             TraceKind::MessageDelivered { .. } => {
                 if let Some(edge) = self.rpcs.in_flight(id) {
-                    self.end_edge(edge, At::Event(index), Fate::Arrived, index);
+                    self.end_edge(edge, At::Event(index), EdgeStatus::Arrived, index);
                     self.rpcs.forget(id, edge);
                     self.rpcs.arrived = Some((id.clone(), edge));
                 }
@@ -449,8 +463,8 @@ impl Tracks {
                 if arrived != id {
                     return false;
                 }
-                if refusal(kind).is_some() {
-                    self.edges[*edge].fate = Fate::Refused;
+                if rejection_outcome(kind).is_some() {
+                    self.edges[*edge].status = EdgeStatus::Rejected;
                 }
             }
         }
@@ -468,7 +482,7 @@ impl Tracks {
         self.edges.push(Edge {
             from,
             to: (to_lane, None),
-            fate: Fate::Pending,
+            status: EdgeStatus::Pending,
             is_reply,
             request: id.clone(),
             known_at: index,
@@ -476,10 +490,10 @@ impl Tracks {
         self.edges.len() - 1
     }
 
-    fn end_edge(&mut self, edge: usize, at: At, fate: Fate, index: usize) {
+    fn end_edge(&mut self, edge: usize, at: At, fate: EdgeStatus, index: usize) {
         let edge = &mut self.edges[edge];
         edge.to.1 = Some(at);
-        edge.fate = fate;
+        edge.status = fate;
         edge.known_at = index;
     }
 
@@ -489,10 +503,10 @@ impl Tracks {
         call.last = Some(index);
         if is_next_delivery && let Some(edge) = call.pending.pop_front() {
             call.current = Some(edge);
-            self.end_edge(edge, At::Event(index), Fate::Arrived, index);
+            self.end_edge(edge, At::Event(index), EdgeStatus::Arrived, index);
         }
-        if let (Some(edge), true) = (call.current, refusal(&event.kind).is_some()) {
-            self.edges[edge].fate = Fate::Refused;
+        if let (Some(edge), true) = (call.current, rejection_outcome(&event.kind).is_some()) {
+            self.edges[edge].status = EdgeStatus::Rejected;
         }
     }
 
@@ -509,7 +523,7 @@ impl Tracks {
         let fate = match &event.kind {
             TraceKind::RequestDropped { .. } => {
                 if let Some(edge) = call.pending.pop_front() {
-                    self.end_edge(edge, At::Event(index), Fate::Lost, index);
+                    self.end_edge(edge, At::Event(index), EdgeStatus::Lost, index);
                 }
                 return false;
             }
@@ -518,17 +532,18 @@ impl Tracks {
                 call.pending.push_back(self.push_edge(from, object, false, id, index));
                 return false;
             }
-            TraceKind::ReplyReceived { .. } => Fate::Arrived,
-            TraceKind::ReplyDropped { .. } => Fate::Lost,
-            TraceKind::ReplyFailed { .. } => Fate::Failed,
+            TraceKind::ReplyReceived { .. } => EdgeStatus::Arrived,
+            TraceKind::ReplyDropped { .. } => EdgeStatus::Lost,
+            TraceKind::ReplyFailed { .. } => EdgeStatus::Failed,
             _ => return false,
         };
         let Some(last) = call.last else {
             // The object logged nothing: the request either did not reach it or caused no event.
             let Some(edge) = call.pending.pop_front() else { return true };
-            let arrived = if fate == Fate::Failed { Fate::Failed } else { Fate::Arrived };
+            let arrived =
+                if fate == EdgeStatus::Failed { EdgeStatus::Failed } else { EdgeStatus::Arrived };
             self.end_edge(edge, between, arrived, index);
-            if fate != Fate::Failed {
+            if fate != EdgeStatus::Failed {
                 let reply = self.push_edge((object, between), client, true, id, index);
                 self.end_edge(reply, At::Event(index), fate, index);
             }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use protocol::room::{OwnPlace, Question, Said, Shown};
+use protocol::room::{ClientMessage, PresenterPosition, Question, SoloPosition};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::{InRoom, Role};
@@ -18,12 +18,13 @@ const OWN_LABS_MAX: u32 = 40;
 impl InRoom {
     /// Starts a lesson for this page's role. `on_next` handles Next on the presenter's remote.
     pub(crate) fn begin(self, session: Session, lesson: &Lesson, on_next: fn(Session)) {
-        let questions = lesson.steps.iter().flat_map(|step| &step.predictions).filter_map(|prediction| {
-            Some(Question {
-                id: prediction.id.as_str().try_into().ok()?,
-                n_answers: prediction.options.len() as u8,
-            })
-        });
+        let questions =
+            lesson.steps.iter().flat_map(|step| &step.predictions).filter_map(|prediction| {
+                Some(Question {
+                    id: prediction.id.as_str().try_into().ok()?,
+                    n_answers: prediction.options.len() as u8,
+                })
+            });
         let on_next = Callback::new(move |()| {
             if !self.intercept_next(session) {
                 on_next(session);
@@ -39,7 +40,7 @@ impl InRoom {
         questions: Vec<Question>,
         on_next: Callback<()>,
     ) {
-        self.clients.set(session.cast().clients);
+        self.clients.set(session.declarations().clients);
         match self.role {
             Role::Presenter => self.present(session, questions, on_next),
             Role::Attendee => self.follow(session),
@@ -58,7 +59,7 @@ impl InRoom {
                 return;
             }
             if n_present > OWN_LABS_MAX {
-                session.stay_in_page(true);
+                session.set_forces_simulator(true);
             }
             start_at(session, &shown);
         });
@@ -69,25 +70,25 @@ impl InRoom {
         let Self { connection, script_name, .. } = self;
         let place = Memo::new(move |_| {
             let lesson = script_name.get_value()?;
-            Some(OwnPlace { lesson, step: session.step.get() as u32 })
+            Some(SoloPosition { lesson, step: session.step.get() as u32 })
         });
         Effect::new(move |_| {
             // Resend after every reconnect.
-            connection.seated.track();
+            connection.session.track();
             if let Some(place) = place.get() {
-                connection.send(&Said::StepOut(Some(place)));
+                connection.send(&ClientMessage::StepOut(Some(place)));
             }
         });
     }
 
     fn follow(self, session: Session) {
-        session.be_led();
+        session.become_viewer();
         let lesson_name = self.script_name.get_value();
         let connection = self.connection;
-        let shown = Memo::new(move |before: Option<&Option<Shown>>| {
-            let shown = connection.shown();
+        let shown = Memo::new(move |before: Option<&Option<PresenterPosition>>| {
+            let shown = connection.presenter_position();
             // Ignore other lessons: a lesson change mounts a new page.
-            let is_here = |shown: &Shown| Some(&shown.lesson) == lesson_name.as_ref();
+            let is_here = |shown: &PresenterPosition| Some(&shown.lesson) == lesson_name.as_ref();
             shown.filter(is_here).or_else(|| before.cloned().flatten())
         });
         let lab = Memo::new(move |_| {
@@ -101,28 +102,28 @@ impl InRoom {
         });
         let sync_position = move || {
             shown.with_untracked(|shown| {
-                if let Some(Shown { step, until, variant, .. }) = shown {
+                if let Some(PresenterPosition { step, until, variant, .. }) = shown {
                     let variant = variant_id(&session.script(), variant);
                     if session.variant.get_untracked() != variant {
                         session.variant.set(variant);
                     }
-                    session.look_at(*step as usize, until.map(|n| n as usize));
+                    session.sync_to(*step as usize, until.map(|n| n as usize));
                 }
             });
         };
         Effect::new(move |_| {
             let Some((variant, view)) = lab.get() else { return };
             // If the lab was unreachable, retry after the next reconnect.
-            connection.seated.track();
+            connection.session.track();
             if session.mode.get_untracked() == Mode::Live(view.clone()) {
                 return;
             }
             spawn_local(async move {
-                let Ok((driver, _)) = LabDriver::reach(&view).await else { return };
+                let Ok((driver, _)) = LabDriver::connect(&view).await else { return };
                 // The presenter may have switched labs during the request.
                 let wanted = lab.try_get_untracked().flatten();
                 if wanted.is_some_and(|(_, wanted)| wanted == view) {
-                    session.look_on(&variant, driver, view);
+                    session.attach_read_only(&variant, driver, view);
                     sync_position();
                 }
             });

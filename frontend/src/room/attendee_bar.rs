@@ -1,11 +1,11 @@
 //! An attendee's controls at the bottom of a lesson.
 
 use leptos::prelude::*;
-use protocol::room::{Said, name_of};
+use protocol::room::{ClientMessage, name_of};
 
 use super::client_controls::ClientControls;
+use super::connection::RoomConnection;
 use super::context::InRoom;
-use super::seat::RoomConnection;
 use crate::browser::scroll;
 use crate::session::Session;
 
@@ -27,7 +27,7 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
         _ => "No presenter".into_any(),
     };
     let assigned_client = Memo::new(move |_| {
-        let is_in_script = |client: &_| session.cast().clients.contains(client);
+        let is_in_script = |client: &_| session.declarations().clients.contains(client);
         // The ballot needs the whole screen.
         connection.assigned_client().filter(is_in_script).filter(|_| !connection.is_voting_open())
     });
@@ -40,7 +40,7 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
                     class="button"
                     type="button"
                     data-testid="step-out"
-                    on:click=move |_| room.solo.set(connection.workshop.get().stop.zip(connection.shown()))
+                    on:click=move |_| room.solo.set(connection.workshop.get().stop.zip(connection.presenter_position()))
                 >
                     "Try it yourself"
                 </button>
@@ -61,7 +61,7 @@ pub(crate) fn RaiseHandButton(connection: RoomConnection) -> impl IntoView {
     let raise = move |_| {
         let up = !has_raised.get_untracked();
         has_raised.set(up);
-        connection.send(&Said::RaiseHand(up));
+        connection.send(&ClientMessage::RaiseHand(up));
     };
     view! {
         <button

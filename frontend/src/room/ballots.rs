@@ -3,17 +3,17 @@
 use leptos::prelude::*;
 use protocol::room::{Ballot, Request, Round};
 
-use super::seat::RoomConnection;
+use super::connection::RoomConnection;
 use super::storage::Scope;
 
-/// The last copy of [`super::seat::Ballots::rounds`], which outlives the room.
+/// The last copy of [`super::connection::Ballots::rounds`], which outlives the room.
 pub(crate) fn saved_rounds(code: &str) -> Vec<Round> {
     Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default()
 }
 
 impl RoomConnection {
     pub(super) fn cast(self, ballot: Ballot) {
-        self.refusal.set(None);
+        self.error.set(None);
         self.set_pending(Some(ballot));
         self.request_if_connected(&Request::Cast(ballot));
     }
@@ -35,8 +35,7 @@ impl RoomConnection {
         if is_counted {
             self.ballots.update(|ballots| _ = ballots.counted.insert(ballot.round, ballot.answer));
         } else {
-            self.refusal
-                .set(Some("Your last vote arrived too late and was not counted.".to_owned()));
+            self.error.set(Some("Your last vote arrived too late and was not counted.".to_owned()));
         }
     }
 
@@ -44,7 +43,8 @@ impl RoomConnection {
         if !rounds.is_empty() {
             Scope::Browser.save(&format!("rounds.{}", self.code.get_value()), &rounds);
         }
-        let counted = rounds.iter().filter_map(|round| Some((round.id, *round.votes.values().next()?)));
+        let counted =
+            rounds.iter().filter_map(|round| Some((round.id, *round.votes.values().next()?)));
         let counted = counted.collect();
         self.ballots.update(|ballots| (ballots.counted, ballots.rounds) = (counted, rounds));
     }

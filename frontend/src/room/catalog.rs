@@ -1,7 +1,7 @@
 //! The course material that a plan can refer to.
 
 use lessons::catalogue::Entry;
-use lessons::scenarios::SCENES;
+use lessons::scenarios::SCENARIOS;
 use lessons::{former_names, script};
 use protocol::room::plan::{Content, Plan, Stop};
 
@@ -13,7 +13,7 @@ pub(crate) const ARTICLES: [(&str, &str); 3] = [
 ];
 
 pub(crate) fn lesson(course: &[Entry], slug: &str) -> Option<Stop> {
-    let entry = course.iter().find(|entry| entry.slug == former_names::today(slug))?;
+    let entry = course.iter().find(|entry| entry.slug == former_names::current_slug(slug))?;
     let content = Content::Lesson(entry.slug.as_str().try_into().ok()?);
     Some(Stop { minutes: entry.minutes, ..Stop::new(&entry.title, content) })
 }
@@ -33,7 +33,7 @@ pub(crate) fn scenario(text: &str) -> Option<Stop> {
 /// that title. Any other title becomes a slide.
 pub(crate) fn built_in(course: &[Entry], plan: &lessons::plan::Plan) -> Plan {
     let articles = ARTICLES.iter().filter_map(|(slug, _)| article(slug));
-    let titled: Vec<_> = articles.chain(SCENES.into_iter().filter_map(scenario)).collect();
+    let titled: Vec<_> = articles.chain(SCENARIOS.into_iter().filter_map(scenario)).collect();
     let stops = plan.stops.iter().map(|stop| {
         let title = stop.title.as_deref().unwrap_or_default();
         let found = match &stop.lesson {

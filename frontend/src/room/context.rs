@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
 use protocol::ids::{Label, Name};
-use protocol::room::Shown;
+use protocol::room::PresenterPosition;
 use protocol::room::plan::Stop;
 
-use super::seat::RoomConnection;
+use super::connection::RoomConnection;
 use crate::components::prediction::Grading;
 use crate::session::Session;
 
@@ -23,7 +23,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// The value of the `data-role` attribute.
-    pub(crate) fn word/*=>as_str*/(self) -> &'static str {
+    pub(crate) fn as_str(self) -> &'static str {
         match self {
             Self::Presenter => "drives",
             Self::Attendee => "follows",
@@ -39,7 +39,7 @@ pub(crate) struct InRoom {
     pub(crate) role: Role,
     pub(crate) hooks: &'static LessonHooks,
     /// Where the presenter was when this attendee went solo.
-    pub(crate) solo: RwSignal<Option<(Stop, Shown)>>,
+    pub(crate) solo: RwSignal<Option<(Stop, PresenterPosition)>>,
     /// The room's stop visit counter at mount time. The room ignores reports from earlier visits.
     pub(crate) visit: u32,
     /// The room's name for the lesson or scenario on this page.

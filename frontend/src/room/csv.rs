@@ -25,13 +25,15 @@ pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
         let source = source.map(cell).join(",");
         let status = if poll.is_open { "open" } else { "closed" };
         // If a release has removed the question, its votes are exported under its ID.
-        let found = Question::of_round(round, lessons);
+        let found = Question::from_round(round, lessons);
         let question = found.as_ref();
-        let text =
-            cell(&question.map_or(poll.question.id.to_string(), |question| plain_text(&question.html)));
+        let text = cell(
+            &question.map_or(poll.question.id.to_string(), |question| plain_text(&question.html)),
+        );
         for (index, votes) in poll.split.iter().flatten().enumerate() {
             let answer = question.and_then(|question| question.answer(index));
-            let answer = cell(&answer.map_or((index + 1).to_string(), |answer| plain_text(&answer.html)));
+            let answer =
+                cell(&answer.map_or((index + 1).to_string(), |answer| plain_text(&answer.html)));
             let correct = question.and_then(|question| question.correct);
             let correct = correct.map_or("", |correct| if correct == index { "yes" } else { "no" });
             csv +=

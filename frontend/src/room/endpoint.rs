@@ -3,10 +3,10 @@
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
-use protocol::room::{Reply, Sit, Told, Workshop};
+use protocol::room::{JoinRequest, Reply, ServerMessage, Workshop};
 use serde::Deserialize;
 
-use super::seat::{CloseReason, RoomConnection};
+use super::connection::{CloseReason, RoomConnection};
 use super::storage::{self, HostedRoom, Identity, Scope};
 use crate::browser::storage::set_last_room;
 use crate::client::polling::Channel;
@@ -57,16 +57,24 @@ impl RoomEndpoint {
         self.connection.identity.slot(&self.connection.code.get_value())
     }
 
-    fn on_server_message(&self, message: Told, text: &str) {
-        let RoomConnection { state, workshop, seated, refusal, press, act, .. } = self.connection;
+    fn on_server_message(&self, message: ServerMessage, text: &str) {
+        let RoomConnection {
+            state,
+            workshop,
+            session: seated,
+            error: refusal,
+            press,
+            client_command: act,
+            ..
+        } = self.connection;
         match message {
-            Told::Seated(session) => {
+            ServerMessage::Seated(session) => {
                 Scope::Browser.set(&self.secret_slot(), &session.secret);
                 set_last_room(&self.connection.code.get_value());
                 seated.set(Some(session));
                 self.connection.sync_ballots();
             }
-            Told::Room(now) => {
+            ServerMessage::Room(now) => {
                 if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {
                     // A rejection, such as a late vote, is about the stop that the room has left.
                     if room.workshop.visit != workshop.read_untracked().visit {
@@ -76,15 +84,15 @@ impl RoomEndpoint {
                 }
                 state.set(Some(*now));
             }
-            Told::Press(pressed) => {
+            ServerMessage::Press(pressed) => {
                 let n = press.get_untracked().map_or(0, |(n, _)| n);
                 press.set(Some((n + 1, pressed)));
             }
-            Told::Act { client, line } => {
+            ServerMessage::Act { client, line } => {
                 let n = act.with_untracked(|act| act.as_ref().map_or(0, |(n, ..)| *n));
                 act.set(Some((n + 1, client, line)));
             }
-            Told::Refused(problem) => refusal.set(Some(problem)),
+            ServerMessage::Refused(problem) => refusal.set(Some(problem)),
         }
     }
 
@@ -121,9 +129,14 @@ impl Endpoint for RoomEndpoint {
     }
 
     fn greeting(&self) -> Option<String> {
-        let current = self.connection.seated.get_untracked().map(|session| session.secret);
+        let current = self.connection.session.get_untracked().map(|session| session.secret);
         let secret = current.or_else(|| Scope::Browser.get(&self.secret_slot()));
-        serde_json::to_string(&Sit { secret, is_mine: true, key: self.connection.key.get_value() }).ok()
+        serde_json::to_string(&JoinRequest {
+            secret,
+            is_mine: true,
+            key: self.connection.key.get_value(),
+        })
+        .ok()
     }
 
     fn on_message(&self, text: &str) -> bool {

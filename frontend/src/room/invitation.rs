@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
 
-use super::seat::RoomConnection;
+use super::connection::RoomConnection;
 use crate::client::api;
-use crate::loading::arrival;
+use crate::loading::start_loading;
 
 /// The quiet zone that QR scanners need, in modules.
 const QUIET: i32 = 4;
@@ -47,7 +47,7 @@ pub(crate) fn public_url(path: String) -> Signal<Option<String>> {
     if !is_loopback(&origin) {
         return Signal::stored(Some(format!("{origin}{path}")));
     }
-    let health = arrival(api::health());
+    let health = start_loading(api::health());
     Signal::derive(move || {
         let health = health.get()?;
         let lan_origin = health.ok().and_then(|health| health.addresses.into_iter().next());

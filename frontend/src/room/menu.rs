@@ -3,17 +3,19 @@
 use leptos::prelude::*;
 use protocol::room::Target;
 
+use super::connection::{Panel, RoomConnection};
 use super::context::{InRoom, Role};
-use super::seat::{Panel, RoomConnection};
 use super::widgets::count;
 
 /// Opens the Room menu. It shows counts only to moderators, who are told about every join.
 #[component]
 pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
-    let attendees = move || connection.can_moderate().then(|| format!(" · {}", connection.head_count()));
+    let attendees =
+        move || connection.can_moderate().then(|| format!(" · {}", connection.head_count()));
     let hands = move || {
         let n = connection.hands().len();
-        (n > 0 && connection.can_moderate()).then(|| view! { <mark>{count(n, "raised hand")}</mark> })
+        (n > 0 && connection.can_moderate())
+            .then(|| view! { <mark>{count(n, "raised hand")}</mark> })
     };
     view! {
         <button

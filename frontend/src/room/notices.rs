@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use super::connection::RoomConnection;
 use super::context::{InRoom, Role};
-use super::seat::RoomConnection;
 use super::storage::Identity;
 use super::volunteers::take_back;
 use super::widgets::button;
@@ -13,7 +13,8 @@ use crate::components::polling_notice::PollingNotice;
 #[component]
 pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     let solo = use_context::<InRoom>().filter(|room| room.role == Role::Solo);
-    let is_away = Memo::new(move |_| connection.is_presenter_away() && !connection.workshop.read().has_ended);
+    let is_away =
+        Memo::new(move |_| connection.is_presenter_away() && !connection.workshop.read().has_ended);
     let is_voting = Memo::new(move |_| connection.is_voting_open());
     // After a handover to an attendee, the host stays the same, and the projector needs no notice.
     let is_displaced = Memo::new(move |_| {
@@ -25,8 +26,8 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     move || {
         let (text, action) = if !connection.is_connected() {
             ("Not connected to the room. Reconnecting…".to_owned(), None)
-        } else if let Some(problem) = connection.refusal.get() {
-            (problem, Some(button("Dismiss", move || connection.refusal.set(None))))
+        } else if let Some(problem) = connection.error.get() {
+            (problem, Some(button("Dismiss", move || connection.error.set(None))))
         } else if is_away.get() {
             let advice = match connection.identity {
                 Identity::Remote => "Open the presenter link on the projector to continue.",

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use lessons::script::Script;
 use protocol::ids::Name;
-use protocol::room::{Bookmark, Shown};
+use protocol::room::{Bookmark, PresenterPosition};
 
 use crate::browser::storage::Place;
 use crate::client::api;
@@ -25,12 +25,12 @@ pub(crate) fn variant_id(script: &Script, name: &Name) -> String {
 }
 
 /// Starts a new lab and opens the room's step in it.
-pub(super) fn start_at(session: Session, shown: &Shown) {
+pub(super) fn start_at(session: Session, shown: &PresenterPosition) {
     let (step, variant) = (shown.step as usize, variant_id(&session.script(), &shown.variant));
     session.start(Start {
         variant: Some(variant),
         up_to: step.saturating_sub(1),
-        and_on: step > 0,
+        open_next: step > 0,
     });
 }
 
@@ -44,15 +44,15 @@ pub(super) async fn resume(session: Session, Bookmark { shown, lab, is_running }
     if session.step.is_disposed() {
         return;
     }
-    let (step, was_pressed) = (shown.step as usize, session.pressed.get_untracked());
+    let (step, was_pressed) = (shown.step as usize, session.next_queued.get_untracked());
     if let Some(lab) = lab {
         let variant = variant_id(&session.script(), &shown.variant);
-        session.resume_place(Place { lab, variant, step, ..Place::default() });
-        return session.pressed.set(was_pressed);
+        session.resume_from(Place { lab, variant, step, ..Place::default() });
+        return session.next_queued.set(was_pressed);
     }
     start_at(session, &shown);
     // Don't ask a question whose answer the room has seen.
-    if let (None, Some(prediction)) = (&shown.question, untrack(|| session.asked(step))) {
+    if let (None, Some(prediction)) = (&shown.question, untrack(|| session.prediction(step))) {
         session.answers.set([(prediction.id, NO_GUESS)].into());
     }
 }

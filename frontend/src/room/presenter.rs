@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use lessons::script::{Command, parse_command};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::room::{Bookmark, Press, Question, Request, Shown, Target};
+use protocol::room::{Bookmark, PresenterPosition, Press, Question, Request, Target};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
@@ -14,7 +14,7 @@ use crate::components::playback_bar::BackFromStart;
 use crate::playback::Client;
 use crate::session::open::Start;
 use crate::session::steps::{NO_GUESS, Press as NextPress};
-use crate::session::{Heading, Mode, Session};
+use crate::session::{CursorTarget, Mode, Session};
 
 impl InRoom {
     /// Starts at the room's bookmark, so a reload and a handover work the same way.
@@ -48,7 +48,7 @@ impl InRoom {
         Effect::new(move |_| {
             // If the request fails, retry at the next step or reconnect.
             session.step.track();
-            self.connection.seated.track();
+            self.connection.session.track();
             let Mode::Live(lab) = session.mode.get() else { return };
             if ids.get().is_some_and(|(known, _)| known.as_str() == lab) {
                 return;
@@ -75,15 +75,18 @@ impl InRoom {
             }
             .unzip();
             let step = session.step.get();
-            let pending_id = session.waits_for_answer(step).then(|| session.question(step)).flatten();
-            let question = questions.iter().find(|question| Some(question.id.as_str()) == pending_id.as_deref());
-            let shown = Shown {
+            let pending_id =
+                session.waits_for_answer(step).then(|| session.question(step)).flatten();
+            let question = questions
+                .iter()
+                .find(|question| Some(question.id.as_str()) == pending_id.as_deref());
+            let shown = PresenterPosition {
                 lesson: self.script_name.get_value()?,
                 variant: variant_name(&session.script(), &session.variant.get())?,
                 step: step as u32,
-                until: match session.heading.get() {
-                    Heading::Newest => None,
-                    Heading::Until(n) => Some(n as u32),
+                until: match session.cursor_target.get() {
+                    CursorTarget::Newest => None,
+                    CursorTarget::Until(n) => Some(n as u32),
                 },
                 view,
                 question: question.cloned(),
@@ -92,16 +95,19 @@ impl InRoom {
         });
         Effect::new(move |_| {
             // Resend after every reconnect.
-            self.connection.seated.track();
+            self.connection.session.track();
             if let Some(bookmark) = bookmark.get() {
-                self.connection.request_if_connected(&Request::Report { visit: self.visit, bookmark });
+                self.connection
+                    .request_if_connected(&Request::Report { visit: self.visit, bookmark });
             }
         });
     }
 
     /// Whether Back and Next lead out of this script, to a planned or interrupted stop.
     pub(crate) fn has_other_stops(self) -> bool {
-        self.connection.workshop.with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
+        self.connection
+            .workshop
+            .with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
     }
 
     /// Handles Back before the first step, which opens the previous stop. Returns false elsewhere.
@@ -115,11 +121,11 @@ impl InRoom {
 
     /// Runs an attendee's commands, but only for the client that they control.
     fn handle_client_commands(self, session: Session) {
-        let act = self.connection.act;
+        let act = self.connection.client_command;
         Effect::new(move |before: Option<u32>| {
             let Some((n, client, line)) = act.get() else { return 0 };
             if before.is_some_and(|before| n > before)
-                && let Ok(command) = parse_command(&session.cast(), &line)
+                && let Ok(command) = parse_command(&session.declarations(), &line)
                 && acting_client(&command) == Some(&client)
                 && has_effect(session, &command)
             {

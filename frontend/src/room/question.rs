@@ -51,11 +51,12 @@ impl Question {
     }
 
     /// Returns `None` if the round's question is no longer in its lesson.
-    pub(crate) fn of_round/*=>from_round*/(round: &Round, lessons: &[Lesson]) -> Option<Self> {
+    pub(crate) fn from_round(round: &Round, lessons: &[Lesson]) -> Option<Self> {
         match &round.topic {
             Topic::Custom { text, choices, .. } => Some(Self::custom(text, choices)),
             Topic::Lesson { lesson, .. } => {
-                let lesson = lessons.iter().find(|candidate| candidate.entry.slug == lesson.as_str())?;
+                let lesson =
+                    lessons.iter().find(|candidate| candidate.entry.slug == lesson.as_str())?;
                 Self::in_lesson(lesson, round.poll.question.id.as_str())
             }
         }

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::{Said, Seat, name_of};
+use protocol::room::{AttendeeId, ClientMessage, name_of};
 
-use super::seat::RoomConnection;
+use super::connection::RoomConnection;
 use super::storage::Identity;
 use super::widgets::button;
 
@@ -16,20 +16,22 @@ pub(crate) fn Volunteers(
     clients: Signal<Vec<Label>>,
 ) -> impl IntoView {
     let hands = Memo::new(move |_| connection.hands());
-    let parts = Memo::new(move |_| connection.state.with(|state| Some(state.as_ref()?.parts.clone())));
-    let offers = move |hand: Seat| {
+    let parts =
+        Memo::new(move |_| connection.state.with(|state| Some(state.as_ref()?.parts.clone())));
+    let offers = move |hand: AttendeeId| {
         let name = name_of(hand);
         let assign = |client: Label| {
             let label = format!("Let {name} control client {client}");
-            command(connection, &label, Said::GivePart { client, seat: Some(hand) })
+            command(connection, &label, ClientMessage::GivePart { client, seat: Some(hand) })
         };
-        let hand_over = command(connection, &format!("Hand over to {name}"), Said::Drive(hand));
+        let hand_over =
+            command(connection, &format!("Hand over to {name}"), ClientMessage::Drive(hand));
         let assignments = clients.get().into_iter().map(assign).collect_view();
         view! { <div class="room-actions">{hand_over} {assignments}</div> }
     };
-    let revoke = move |(client, holder): (Label, Seat)| {
+    let revoke = move |(client, holder): (Label, AttendeeId)| {
         let label = format!("Take client {client} back from {}", name_of(holder));
-        command(connection, &label, Said::GivePart { client, seat: None })
+        command(connection, &label, ClientMessage::GivePart { client, seat: None })
     };
     view! {
         <h2 class="eyebrow room-heading">{move || format!("Raised hands: {}", hands.read().len())}</h2>
@@ -37,7 +39,7 @@ pub(crate) fn Volunteers(
         <div class="room-actions">
             {move || parts.get().into_iter().flatten().map(revoke).collect_view()}
             {take_back(connection)}
-            {command(connection, "Bring everyone back", Said::CallAll)}
+            {command(connection, "Bring everyone back", ClientMessage::CallAll)}
         </div>
     }
 }
@@ -51,11 +53,13 @@ pub(super) fn take_back(connection: RoomConnection) -> AnyView {
         };
         host.filter(|_| connection.is_host() && host != connection.presenter())
     });
-    (move || Some(command(connection, "Take back the presenter role", Said::Drive(host.get()?))))
-        .into_any()
+    (move || {
+        Some(command(connection, "Take back the presenter role", ClientMessage::Drive(host.get()?)))
+    })
+    .into_any()
 }
 
-fn command(connection: RoomConnection, label: &str, message: Said) -> AnyView {
+fn command(connection: RoomConnection, label: &str, message: ClientMessage) -> AnyView {
     button(label, move || {
         connection.send(&message);
         connection.panel.set(None);

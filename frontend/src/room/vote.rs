@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use lessons::lesson::Prediction;
 use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
 
+use super::connection::RoomConnection;
 use super::context::InRoom;
 use super::question::{Answer, Question};
-use super::seat::RoomConnection;
 use super::widgets::button;
 use crate::browser::scroll;
 use crate::components::prediction::Grading;
@@ -31,8 +31,10 @@ pub(crate) fn lesson_vote(
     let graded = question.correct.map_or(Solution::Hidden, Solution::Revealed);
     let is_revealed = Memo::new(move |_| connection.workshop.read().is_revealed);
     // Attendees can't watch a simulated lab, so they have no run to grade by.
-    let has_no_lab =
-        move || !connection.is_presenter() && connection.shown().is_some_and(|at| at.view.is_none());
+    let has_no_lab = move || {
+        !connection.is_presenter()
+            && connection.presenter_position().is_some_and(|at| at.view.is_none())
+    };
     let solution = Memo::new(move |_| match grading.get() {
         _ if connection.is_voting_open() => Solution::Hidden,
         Some(Grading::Graded) => graded,
@@ -83,7 +85,8 @@ impl Card {
     /// With an `id`, the card ignores a poll on another question.
     fn new(connection: RoomConnection, id: Option<String>, solution: Memo<Solution>) -> Self {
         let poll = Memo::new(move |_| {
-            connection.poll()
+            connection
+                .poll()
                 .filter(|poll| id.as_deref().is_none_or(|id| poll.question.id.as_str() == id))
         });
         let is_open = Memo::new(move |_| poll.get().is_some_and(|poll| poll.is_open));
@@ -143,7 +146,8 @@ impl Card {
         let connection = self.connection;
         let submit = move |event: web_sys::SubmitEvent| {
             event.prevent_default();
-            if let Some((round, answer)) = untrack(|| connection.workshop.get().round.zip(self.unsent()))
+            if let Some((round, answer)) =
+                untrack(|| connection.workshop.get().round.zip(self.unsent()))
             {
                 connection.cast(Ballot { round, answer: answer as u8 });
             }
@@ -157,7 +161,8 @@ impl Card {
         let explanations: Vec<_> = answers.iter().map(|answer| self.explanation(answer)).collect();
         // Collapsed, because on a projector the tip would give the answer away.
         let tip = move || {
-            let tip = tip(connection, correct.or(connection.backstage().correct.map(usize::from))?)?;
+            let tip =
+                tip(connection, correct.or(connection.backstage().correct.map(usize::from))?)?;
             Some(view! { <details><summary>"Presenter tip"</summary><p>{tip}</p></details> })
         };
         view! {
@@ -240,7 +245,8 @@ impl Card {
 
 /// Counts the votes, and names the last few attendees who have not voted.
 pub(crate) fn turnout(connection: RoomConnection) -> String {
-    let (n_voted, backstage) = (connection.poll().map_or(0, |poll| poll.n_voted), connection.backstage());
+    let (n_voted, backstage) =
+        (connection.poll().map_or(0, |poll| poll.n_voted), connection.backstage());
     let count = format!("{n_voted} of {} have voted", n_voted + backstage.n_waiting);
     let names: Vec<_> = backstage.waiting.into_iter().map(name_of).collect();
     if names.is_empty() || names.len() < backstage.n_waiting as usize {

@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use lessons::driver::Driver;
 use lessons::lesson::Lesson;
 use lessons::runner::{Check, Runner, StepReport};
-use lessons::script::{Cast, Command, Expectation, parse_command};
+use lessons::script::{Command, Declarations, Expectation, parse_command};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{Remark, TraceEvent};
+use protocol::trace::{Annotation, TraceEvent};
 
 /// Identifies the note. Stored logs contain this text, so it must not change.
 const NOTE_PREFIX: &str = "Off script. ";
@@ -40,7 +40,7 @@ pub(super) fn answer_key(lesson: &Lesson) -> AnswerKey {
 
 /// The recorded reason, if this event is a divergence note.
 pub(crate) fn reason(event: &TraceEvent) -> Option<&str> {
-    let Remark::Text(text) = event.kind.remark()? else { return None };
+    let Annotation::Text(text) = event.kind.annotation()? else { return None };
     text.strip_prefix(NOTE_PREFIX)
 }
 
@@ -63,7 +63,11 @@ pub(super) async fn record<D: Driver + 'static>(runner: &mut Runner<D>, reason: 
 }
 
 /// Describes a step's first failed check, or else an outcome that contradicts the right answer.
-pub(super) fn mismatch(report: &StepReport, declarations: &Cast, answer: Option<&str>) -> Option<String> {
+pub(super) fn mismatch(
+    report: &StepReport,
+    declarations: &Declarations,
+    answer: Option<&str>,
+) -> Option<String> {
     if let Some(check) = report.checks().find(|check| !check.met) {
         return Some(describe(check, declarations));
     }
@@ -72,7 +76,7 @@ pub(super) fn mismatch(report: &StepReport, declarations: &Cast, answer: Option<
         .then(|| format!("The outcome should have been `{expected}`, but it was `{found}`."))
 }
 
-fn describe(check: &Check, declarations: &Cast) -> String {
+fn describe(check: &Check, declarations: &Declarations) -> String {
     if check.found == "no_store" {
         return "The external store did not respond.".to_owned();
     }
@@ -89,7 +93,10 @@ fn describe(check: &Check, declarations: &Cast) -> String {
             format!("The invariant “{}” should have held, but it was violated.", invariant.label())
         }
         Expectation::Broken(invariant) => {
-            format!("The script expected a violation of “{}”, but there was none.", invariant.label())
+            format!(
+                "The script expected a violation of “{}”, but there was none.",
+                invariant.label()
+            )
         }
         Expectation::Field { object, field, value } => {
             let found = check.found.split_once('=').map_or(&*check.found, |(_, found)| found);
@@ -98,8 +105,11 @@ fn describe(check: &Check, declarations: &Cast) -> String {
             let is_transaction = |node: &NodeId| {
                 node.object_kind() == Some(ObjectKind::Transaction) && node.name() == field
             };
-            let subject =
-                if declarations.objects.iter().any(is_transaction) { "Transaction" } else { "Field" };
+            let subject = if declarations.objects.iter().any(is_transaction) {
+                "Transaction"
+            } else {
+                "Field"
+            };
             let found = match found {
                 "nothing" | "none" => "there was no record of it".to_owned(),
                 found => format!("it was `{found}`"),

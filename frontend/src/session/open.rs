@@ -19,7 +19,7 @@ pub(crate) struct Start {
     /// The number of steps to fast-forward through.
     pub(crate) up_to: usize,
     /// Whether to open the next step after fast-forwarding.
-    pub(crate) and_on/*=>open_next*/: bool,
+    pub(crate) open_next: bool,
 }
 
 impl Session {
@@ -27,7 +27,7 @@ impl Session {
     pub(crate) fn resume_or_start(self) {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         match storage::place(&slug).filter(|position| !position.lab.is_empty()) {
-            Some(position) => self.resume_place(position),
+            Some(position) => self.resume_from(position),
             None => self.start(Start::default()),
         }
     }
@@ -38,7 +38,7 @@ impl Session {
         let script = self.script();
         self.start(match script.find_step(variant, step) {
             Some((variant, up_to)) => {
-                Start { variant: Some(variant.to_owned()), up_to, and_on: true }
+                Start { variant: Some(variant.to_owned()), up_to, open_next: true }
             }
             None => Start { variant: Some(variant.to_owned()), ..Start::default() },
         });
@@ -46,26 +46,26 @@ impl Session {
 
     /// Starts in a new lab, and discards the current log. Does nothing for a viewer.
     pub(crate) fn start(self, start: Start) {
-        if self.engine.with_value(|engine| engine.is_led) {
+        if self.engine.with_value(|engine| engine.is_viewer) {
             return;
         }
         self.reset(start.variant.as_deref());
         if start.up_to > 0 {
             // Open the target step now, so that the earlier steps do not flash by.
             self.stepping.set(true);
-            self.set_step(start.up_to + usize::from(start.and_on));
+            self.set_step(start.up_to + usize::from(start.open_next));
         }
         self.begin_run(|jobs| self.run_in_fresh_lab(start, jobs));
     }
 
     /// Makes this session follow a presenter. It no longer starts runs of its own.
-    pub(crate) fn be_led/*=>become_viewer*/(self) {
-        self.engine.update_value(|engine| engine.is_led = true);
+    pub(crate) fn become_viewer(self) {
+        self.engine.update_value(|engine| engine.is_viewer = true);
     }
 
     /// Attaches to a presenter's lab and jumps to its latest event. Keeps the answers, because they
     /// belong to the presenter's run.
-    pub(crate) fn look_on/*=>attach_read_only*/(self, variant: &str, driver: LabDriver, view: String) {
+    pub(crate) fn attach_read_only(self, variant: &str, driver: LabDriver, view: String) {
         let answers = self.answers.get_untracked();
         self.reset(Some(variant));
         self.answers.set(answers);
@@ -74,28 +74,28 @@ impl Session {
     }
 
     /// Opens `step` and plays to cursor `until`, or follows new events if it is `None`.
-    pub(crate) fn look_at/*=>sync_to*/(self, step: usize, until: Option<usize>) {
+    pub(crate) fn sync_to(self, step: usize, until: Option<usize>) {
         if self.step.get_untracked() != step {
             self.set_step(step);
         }
         match until {
-            Some(n) => self.walk_to(n),
+            Some(n) => self.play_to(n),
             None => self.follow(),
         }
     }
 
     async fn run_in_fresh_lab(self, start: Start, jobs: JobQueue) {
-        let Some(driver) = self.make_lab(self.generation()).await else { return };
+        let Some(driver) = self.create_and_attach(self.generation()).await else { return };
         let variant = self.variant.get_untracked();
         let mut runner = Runner::with_variant((*self.script()).clone(), &variant, driver);
-        if self.engine.with_value(|engine| engine.keeps_deeds) {
-            runner.keep_deeds();
+        if self.engine.with_value(|engine| engine.is_recording) {
+            runner.start_recording();
         }
-        self.keep_place();
+        self.save_position();
         // An empty command makes the runner set up the declared nodes before the first step.
         self.perform(Command::Wait(0));
-        self.run_up_to(start.up_to, start.and_on);
-        self.take_press();
+        self.run_up_to(start.up_to, start.open_next);
+        self.flush_queued_press();
         self.run_with_fallback(runner, jobs).await;
     }
 
@@ -103,22 +103,26 @@ impl Session {
     async fn run_with_fallback(self, runner: Runner<LabDriver>, jobs: JobQueue) {
         if self.run(runner, jobs).await == RunEnd::QuotaExceeded {
             let (step, answers) = (self.step.get_untracked(), self.answers.get_untracked());
-            self.start(Start { up_to: step.saturating_sub(1), and_on: true, ..Start::default() });
+            self.start(Start {
+                up_to: step.saturating_sub(1),
+                open_next: true,
+                ..Start::default()
+            });
             self.answers.set(answers);
         }
     }
 
     /// Resumes a run from a saved position.
-    pub(crate) fn resume_place/*=>resume_from*/(self, position: Place) {
+    pub(crate) fn resume_from(self, position: Place) {
         self.reset(Some(&position.variant));
         self.begin_run(|jobs| self.resume(position, jobs));
     }
 
     async fn resume(self, position: Place, jobs: JobQueue) {
-        let driver = match LabDriver::reach(&position.lab).await {
+        let driver = match LabDriver::connect(&position.lab).await {
             Ok((driver, _)) => Rc::new(driver),
             Err(error) if error.is_gone() => {
-                self.pressed.set(false);
+                self.next_queued.set(false);
                 self.lab_error.set(Some(LabError::Expired));
                 self.answers.set(position.answers);
                 return;
@@ -135,8 +139,8 @@ impl Session {
         self.attach(Rc::clone(&driver), Mode::Live(position.lab));
         self.restore_step(position.step, position.running);
         let runner = Runner::restore((*self.script()).clone(), driver, &log);
-        self.keep_place();
-        self.take_press();
+        self.save_position();
+        self.flush_queued_press();
         self.run_with_fallback(runner, jobs).await;
     }
 
@@ -152,7 +156,7 @@ impl Session {
             self.jump_to_end(usize::MAX);
         }
         if was_running && step == n_run && step > 0 {
-            self.lab_error.set(Some(LabError::CutOff(step)));
+            self.lab_error.set(Some(LabError::Interrupted(step)));
         }
     }
 
@@ -161,10 +165,10 @@ impl Session {
         let slug = self.engine.with_value(|engine| engine.slug.clone());
         // In a room, a lesson has no saved position.
         let is_lesson = self.engine.with_value(|engine| engine.answer_key.is_some());
-        let current = || self.place().filter(|_| is_lesson);
+        let current = || self.position().filter(|_| is_lesson);
         let previous = storage::place(&slug).or_else(current).filter(|position| position.step > 0);
         self.restart();
-        self.before.set(previous);
+        self.previous_run.set(previous);
     }
 
     /// Returns to the introduction in a new lab. Part 2 restarts as Part 1, which is what the
@@ -177,19 +181,20 @@ impl Session {
 
     /// Fast-forwards a new lab to this step, and keeps the answers to earlier questions.
     pub(crate) fn rerun_from(self, step: usize) {
-        let earlier: Vec<_> = untrack(|| (1..step).filter_map(|step| self.asked(step)).collect());
+        let earlier: Vec<_> =
+            untrack(|| (1..step).filter_map(|step| self.prediction(step)).collect());
         let mut answers = self.answers.get_untracked();
         answers.retain(|id, _| earlier.iter().any(|question| question.id == *id));
-        self.start(Start { variant: None, up_to: step.saturating_sub(1), and_on: true });
+        self.start(Start { variant: None, up_to: step.saturating_sub(1), open_next: true });
         self.answers.set(answers);
     }
 
     /// Returns to the run that [`Self::start_over`] replaced.
-    pub(crate) fn take_back/*=>undo_start_over*/(self) {
-        let previous = self.before.get_untracked();
-        self.before.set(None);
+    pub(crate) fn undo_start_over(self) {
+        let previous = self.previous_run.get_untracked();
+        self.previous_run.set(None);
         if let Some(position) = previous {
-            self.resume_place(position);
+            self.resume_from(position);
         }
     }
 
@@ -202,18 +207,19 @@ impl Session {
     fn reset(self, variant: Option<&str>) {
         self.engine.update_value(|engine| {
             engine.run = None;
-            engine.told = 0;
-            let known = engine.script.variants.iter().any(|known| Some(known.id.as_str()) == variant);
+            engine.last_step_end = 0;
+            let known =
+                engine.script.variants.iter().any(|known| Some(known.id.as_str()) == variant);
             if let Some(variant) = variant.filter(|_| known) {
                 self.variant.set(variant.to_owned());
             }
         });
-        let empty = super::log(&self.script(), &self.variant.get_untracked());
+        let empty = super::empty_playback(&self.script(), &self.variant.get_untracked());
         self.lab_view.reset(empty);
         self.set_step(0);
         self.stepping.set(false);
-        self.pressed.set(false);
-        self.playing.set(false);
+        self.next_queued.set(false);
+        self.autoplay.set(false);
         self.answers.set(Default::default());
     }
 }

@@ -16,13 +16,13 @@ use crate::playback::Playback;
 
 impl Session {
     /// Records manual commands into the script, starting with the next lab.
-    pub(crate) fn keep_deeds/*=>start_recording*/(self) {
-        self.engine.update_value(|engine| engine.keeps_deeds = true);
+    pub(crate) fn start_recording(self) {
+        self.engine.update_value(|engine| engine.is_recording = true);
     }
 
     /// Adds a client or object to the scenario.
     pub(crate) fn declare(self, node: NodeId, rules: RulesUpdate) {
-        self.ask_for(Job::Declare(node, rules));
+        self.enqueue(Job::Declare(node, rules));
     }
 
     /// Replaces the script and runs it in a new lab.
@@ -33,11 +33,11 @@ impl Session {
             self.variant.set(script.default_variant().to_owned());
         }
         self.engine.update_value(|engine| engine.script = Rc::new(script));
-        self.rewritten.notify();
+        self.script_changed.notify();
         self.start(start);
     }
 
-    pub(super) async fn do_declare/*=>execute_declare*/(
+    pub(super) async fn execute_declare(
         self,
         runner: &mut Runner<LabDriver>,
         (node, rules): (NodeId, RulesUpdate),
@@ -45,25 +45,25 @@ impl Session {
         match runner.declare(node.clone(), rules).await {
             Ok(()) => {
                 self.playback.update(|log| log.declare(&node));
-                self.take_script(runner.script());
+                self.sync_script(runner.script());
             }
-            Err(problem) => self.lab_error.set(Some(LabError::Refused(problem))),
+            Err(problem) => self.lab_error.set(Some(LabError::Rejected(problem))),
         }
     }
 
     /// While recording, adopts the runner's updated script and opens its latest step.
-    pub(super) fn take_script/*=>sync_script*/(self, script: &Script) {
+    pub(super) fn sync_script(self, script: &Script) {
         let (is_recording, is_same) =
-            self.engine.with_value(|engine| (engine.keeps_deeds, *engine.script == *script));
+            self.engine.with_value(|engine| (engine.is_recording, *engine.script == *script));
         if !is_recording || is_same {
             return;
         }
         let n_events = self.playback.with_untracked(Playback::len);
         self.engine.update_value(|engine| {
             engine.script = Rc::new(script.clone());
-            engine.told = n_events;
+            engine.last_step_end = n_events;
         });
-        self.rewritten.notify();
+        self.script_changed.notify();
         let n_run = self.n_run.get_untracked();
         if self.step.get_untracked() != n_run {
             self.set_step(n_run);

@@ -11,14 +11,14 @@ use futures_util::future::{AbortHandle, Either, abortable, select};
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use lessons::runner::{Check, RunError, Runner};
-use lessons::script::{Command, ObjectAct, parse_command};
+use lessons::script::{Command, ObjectCommand, parse_command};
 use protocol::control::{Alarm, Clock, Control, ControlReply};
 use protocol::ids::{NodeId, OffsetMs};
 use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
 use super::steps::Press;
-use super::{Heading, LabError, Session, divergence};
+use super::{CursorTarget, LabError, Session, divergence};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -66,7 +66,10 @@ impl Drop for Run {
 
 impl Session {
     /// Spawns a run, which must create or resume its lab. Jobs are queued until it is ready.
-    pub(super) fn begin_run<F: Future<Output = ()> + 'static>(self, run: impl FnOnce(JobQueue) -> F) {
+    pub(super) fn begin_run<F: Future<Output = ()> + 'static>(
+        self,
+        run: impl FnOnce(JobQueue) -> F,
+    ) {
         let (jobs, queue) = unbounded();
         let (run, end) = abortable(run(queue));
         self.engine.update_value(|engine| engine.run = Some(Run { jobs, n_pending: 0, end }));
@@ -76,7 +79,7 @@ impl Session {
         });
     }
 
-    pub(super) fn ask_for/*=>enqueue*/(self, job: Job) {
+    pub(super) fn enqueue(self, job: Job) {
         self.engine.update_value(|engine| {
             if let Some(run) = &mut engine.run {
                 run.n_pending += 1;
@@ -89,13 +92,13 @@ impl Session {
     /// Executes queued jobs in order, and listens for responses in between.
     pub(super) async fn run(self, mut runner: Runner<LabDriver>, mut jobs: JobQueue) -> RunEnd {
         while let Some(job) = next_job(&mut runner, &mut jobs).await {
-            self.keep_place();
+            self.save_position();
             let can_continue = match job {
                 Job::Step => self.execute_step(&mut runner).await,
                 Job::Steps { n, open_next } => self.execute_steps(&mut runner, n, open_next).await,
                 Job::Command(command) => self.execute_command(&mut runner, command).await,
                 Job::Declare(node, rules) => {
-                    self.do_declare(&mut runner, (node, rules)).await;
+                    self.execute_declare(&mut runner, (node, rules)).await;
                     true
                 }
             };
@@ -116,20 +119,20 @@ impl Session {
         if !self.stepping.get_untracked() {
             self.stepping.set(true);
             self.follow();
-            self.ask_for(Job::Step);
+            self.enqueue(Job::Step);
         }
     }
 
     async fn execute_step(self, runner: &mut Runner<LabDriver>) -> bool {
         // If the simulator was chosen explicitly, run at full speed and play the events afterward.
-        self.fast_forward(self.stays_in_page());
+        self.fast_forward(self.forces_simulator());
         let result = self.run_checked_step(runner).await;
         self.fast_forward(false);
         if !self.end_step(result).await {
             return false;
         }
-        if !untrack(|| self.is_walking()) {
-            self.arrived();
+        if !untrack(|| self.is_playing()) {
+            self.schedule_autoplay();
         }
         true
     }
@@ -138,13 +141,18 @@ impl Session {
     pub(super) fn run_up_to(self, n: usize, open_next: bool) {
         if n > 0 {
             self.stepping.set(true);
-            self.ask_for(Job::Steps { n, open_next });
+            self.enqueue(Job::Steps { n, open_next });
         } else if open_next {
             self.next();
         }
     }
 
-    async fn execute_steps(self, runner: &mut Runner<LabDriver>, n: usize, open_next: bool) -> bool {
+    async fn execute_steps(
+        self,
+        runner: &mut Runner<LabDriver>,
+        n: usize,
+        open_next: bool,
+    ) -> bool {
         let mut result = Ok(());
         self.fast_forward(true);
         for _ in 0..n {
@@ -160,9 +168,9 @@ impl Session {
         self.skip();
         if open_next {
             self.next();
-        } else if self.stays_in_page() {
+        } else if self.forces_simulator() {
             // The caller asked for this exact position, so ignore later events.
-            self.stay();
+            self.stop_following();
         }
         true
     }
@@ -174,7 +182,9 @@ impl Session {
         let expected = question.and_then(|question| self.expected_outcome(question));
         let result = runner.run_step().await;
         let mismatch = match &result {
-            Ok(Some(report)) => divergence::mismatch(report, &self.cast(), expected.as_deref()),
+            Ok(Some(report)) => {
+                divergence::mismatch(report, &self.declarations(), expected.as_deref())
+            }
             // A step that failed before it began is still the next one, and has changed nothing.
             Err(_) if runner.next_step() != step.as_ref() => {
                 Some("The step stopped before it finished.".to_owned())
@@ -185,7 +195,7 @@ impl Session {
             if self.engine.with_value(|engine| engine.answer_key.is_none()) {
                 self.lab_error.set(Some(LabError::Unexpected(reason)));
             } else if self.divergence.with_untracked(Option::is_none) {
-                self.playing.set(false);
+                self.autoplay.set(false);
                 divergence::record(runner, &reason).await;
             }
         }
@@ -207,14 +217,14 @@ impl Session {
     async fn end_step(self, result: Result<(), RunError>) -> bool {
         self.catch_up().await;
         let n_events = self.playback.with_untracked(Playback::len);
-        self.engine.update_value(|engine| engine.told = n_events);
+        self.engine.update_value(|engine| engine.last_step_end = n_events);
         self.stepping.set(false);
-        self.keep_place();
+        self.save_position();
         if result.is_err() && self.driver().is_some_and(|driver| driver.is_over_quota()) {
             return false;
         }
         if let Err(error) = result {
-            self.playing.set(false);
+            self.autoplay.set(false);
             self.lab_error.set(Some(LabError::Failed(error.problem)));
         }
         true
@@ -222,12 +232,12 @@ impl Session {
 
     /// Executes a manual command, either immediately or after the queued jobs.
     pub(crate) fn perform(self, command: Command) {
-        if self.take_up(&command) {
+        if self.run_step_if_matching(&command) {
             return;
         }
         // While recording, every command is queued, so that the script has them in order.
         let has_jobs = |engine: &super::Engine| {
-            !engine.keeps_deeds && engine.run.as_ref().is_some_and(|run| run.n_pending > 0)
+            !engine.is_recording && engine.run.as_ref().is_some_and(|run| run.n_pending > 0)
         };
         let is_busy = self.engine.with_value(has_jobs);
         if let (true, Command::Object(object, action)) = (is_busy, &command)
@@ -238,73 +248,74 @@ impl Session {
             spawn_local(async move {
                 let result = driver.control(&object, &control).await;
                 if let Some(reason) = rejection_reason(result.map(Some).map_err(|error| error.0)) {
-                    self.lab_error.try_set(Some(LabError::Refused(reason)));
+                    self.lab_error.try_set(Some(LabError::Rejected(reason)));
                 }
             });
             return;
         }
-        self.ask_for(Job::Command(command));
+        self.enqueue(Job::Command(command));
     }
 
     /// Parses a line of the script language and passes it to [`Self::perform`].
     pub(crate) fn perform_line(self, text: &str) {
-        match parse_command(&self.cast(), text) {
+        match parse_command(&self.declarations(), text) {
             Ok(command) => self.perform(command),
-            Err(error) => self.lab_error.set(Some(LabError::Refused(error.problem))),
+            Err(error) => self.lab_error.set(Some(LabError::Rejected(error.problem))),
         }
     }
 
     async fn execute_command(self, runner: &mut Runner<LabDriver>, command: Command) -> bool {
-        self.leave_rest();
-        self.heading.set(Heading::Newest);
+        self.leave_pause_position();
+        self.cursor_target.set(CursorTarget::Newest);
         let waits = matches!(
             command,
             Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
         );
-        self.fast_forward(waits && self.stays_in_page());
+        self.fast_forward(waits && self.forces_simulator());
         let result = runner.perform(command).await;
         self.fast_forward(false);
         self.catch_up().await;
         match rejection_reason(result.map(|report| report.control).map_err(|error| error.problem)) {
-            Some(reason) => self.lab_error.set(Some(LabError::Refused(reason))),
-            None => self.forget_refusal(),
+            Some(reason) => self.lab_error.set(Some(LabError::Rejected(reason))),
+            None => self.clear_rejection(),
         }
-        self.take_script(runner.script());
+        self.sync_script(runner.script());
         true
     }
 
     /// Starts or stops autoplay.
-    pub(crate) fn toggle_playing/*=>toggle_autoplay*/(self) {
+    pub(crate) fn toggle_autoplay(self) {
         let has_steps = untrack(|| self.n_steps()) > 0;
-        let autoplay = has_steps && !self.playing.get_untracked();
-        self.playing.set(autoplay);
+        let autoplay = has_steps && !self.autoplay.get_untracked();
+        self.autoplay.set(autoplay);
         if autoplay {
             self.continue_autoplay();
-        } else if untrack(|| self.is_walking()) {
+        } else if untrack(|| self.is_playing()) {
             self.jump(self.cursor.get_untracked());
         }
     }
 
     /// Called when the cursor reaches its target. Schedules the next step during autoplay.
-    pub(super) fn arrived/*=>schedule_autoplay*/(self) {
-        if self.playing.try_get_untracked() == Some(true) && !self.stepping.get_untracked() {
-            gloo_timers::callback::Timeout::new(READING_MS, move || self.continue_autoplay()).forget();
+    pub(super) fn schedule_autoplay(self) {
+        if self.autoplay.try_get_untracked() == Some(true) && !self.stepping.get_untracked() {
+            gloo_timers::callback::Timeout::new(READING_MS, move || self.continue_autoplay())
+                .forget();
         }
     }
 
     fn continue_autoplay(self) {
-        if self.playing.try_get_untracked() != Some(true) {
+        if self.autoplay.try_get_untracked() != Some(true) {
             return;
         }
-        if self.stepping.get_untracked() || untrack(|| self.is_walking()) {
+        if self.stepping.get_untracked() || untrack(|| self.is_playing()) {
             return;
         }
         let step = self.step.get_untracked();
         match untrack(|| self.next_press()) {
             // These need the learner's input.
-            Press::GoOn | Press::Ask | Press::Answer(_) => self.playing.set(false),
-            _ if self.cursor.get_untracked() < untrack(|| self.rest_of_step(step)) => {
-                self.walk_to(untrack(|| self.end_of_step(step)));
+            Press::Continue | Press::Ask | Press::Answer(_) => self.autoplay.set(false),
+            _ if self.cursor.get_untracked() < untrack(|| self.pause_position_of_step(step)) => {
+                self.play_to(untrack(|| self.end_of_step(step)));
             }
             _ => self.next(),
         }
@@ -335,15 +346,15 @@ fn rejection_reason(result: Result<Option<ControlReply>, String>) -> Option<Stri
 }
 
 /// Converts an action to a control request, if it can be sent without the runner.
-fn immediate_control(action: &ObjectAct) -> Option<Control> {
+fn immediate_control(action: &ObjectCommand) -> Option<Control> {
     Some(match action {
-        ObjectAct::Rules(update) => Control::Rules(update.clone()),
-        ObjectAct::Crash(crash) => Control::Crash(crash.clone()),
-        ObjectAct::Restart => Control::Restart,
-        ObjectAct::Clock(offset_ms) => {
+        ObjectCommand::Rules(update) => Control::Rules(update.clone()),
+        ObjectCommand::Crash(crash) => Control::Crash(crash.clone()),
+        ObjectCommand::Restart => Control::Restart,
+        ObjectCommand::Clock(offset_ms) => {
             Control::Clock(Clock { offset_ms: OffsetMs::try_from(*offset_ms).ok()? })
         }
-        ObjectAct::Alarm(action) => Control::Alarm(Alarm { action: *action }),
+        ObjectCommand::Alarm(action) => Control::Alarm(Alarm { action: *action }),
         _ => return None,
     })
 }

@@ -4,10 +4,10 @@
 //! presentation remote and autoplay all use it.
 
 use leptos::prelude::*;
-use lessons::runner::delivery::{meant, waiting};
-use lessons::script::{Command, ObjectAct};
+use lessons::runner::delivery::{held_messages, target_of};
+use lessons::script::{Command, ObjectCommand};
 
-use super::{Heading, LabError, Mode, Session};
+use super::{CursorTarget, LabError, Mode, Session};
 use crate::browser::storage::{self, Progress};
 
 /// The answer recorded when the learner skips a question. It is never a valid option index.
@@ -17,7 +17,7 @@ pub(crate) const NO_GUESS: usize = usize::MAX;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Press {
     /// Queue the press until the lab is ready.
-    Keep/*=>Queue*/,
+    Queue,
     /// A step is running or a press is already queued. Only jump to the latest event.
     Wait,
     /// Jump to the end of the current playback.
@@ -33,7 +33,7 @@ pub(crate) enum Press {
     /// Submit this answer to the visible question.
     Answer(usize),
     /// The lesson is over: continue to whatever follows it.
-    GoOn/*=>Continue*/,
+    Continue,
     /// Do nothing until the error is resolved.
     Stop,
 }
@@ -43,7 +43,7 @@ impl Session {
     pub(crate) fn next_press(self) -> Press {
         let (step, n_steps, n_run) = (self.step.get(), self.n_steps(), self.n_run.get());
         if step > n_steps {
-            return Press::GoOn;
+            return Press::Continue;
         }
         // Checked first, so that fast-forwarding does not stop at questions.
         if self.stepping.get() && step >= n_run {
@@ -51,17 +51,17 @@ impl Session {
         }
         if self.waits_for_answer(step) {
             let picked = self.picked.get().unwrap_or(NO_GUESS);
-            return if self.offered.get() { Press::Answer(picked) } else { Press::Ask };
+            return if self.question_shown.get() { Press::Answer(picked) } else { Press::Ask };
         }
         // After these errors, later steps would describe events that did not happen.
         let has_failed = self.lab_error.with(|lab_error| {
-            matches!(lab_error, Some(LabError::Expired | LabError::Elsewhere | LabError::Failed(_)))
+            matches!(lab_error, Some(LabError::Expired | LabError::OtherTab | LabError::Failed(_)))
         });
         // The lab is still being created or resumed.
         if !has_failed && self.mode.get() == Mode::Starting {
-            return if self.pressed.get() { Press::Wait } else { Press::Keep };
+            return if self.next_queued.get() { Press::Wait } else { Press::Queue };
         }
-        if self.is_walking() && !self.playing.get() && self.has_more_to_show() {
+        if self.is_playing() && !self.autoplay.get() && self.has_more_to_show() {
             return Press::Skip;
         }
         let (next, is_pending) = (step + 1, step > n_run);
@@ -79,32 +79,32 @@ impl Session {
     /// Handles Next. The caller handles [`Press::Ask`] and [`Press::Continue`].
     pub(crate) fn next(self) {
         let press = untrack(|| self.next_press());
-        let skips_playback = untrack(|| self.is_walking()) && !self.playing.get_untracked();
+        let skips_playback = untrack(|| self.is_playing()) && !self.autoplay.get_untracked();
         match press {
-            Press::Ask | Press::GoOn | Press::Stop => return,
-            Press::Keep => return self.pressed.set(true),
+            Press::Ask | Press::Continue | Press::Stop => return,
+            Press::Queue => return self.next_queued.set(true),
             Press::Answer(option) => return self.answer(option),
             _ if skips_playback => self.skip(),
             _ => {}
         }
         match press {
             Press::Show(step) => {
-                self.leave_rest();
+                self.leave_pause_position();
                 let end = untrack(|| self.end_of_step(step.min(self.n_steps())));
                 self.open_step(step);
-                self.walk_to(end);
+                self.play_to(end);
             }
             Press::Open(step) => {
-                self.leave_rest();
+                self.leave_pause_position();
                 self.open_step(step);
                 self.follow();
-                let is_manual = || self.waits_for_hand(step) && !self.playing.get();
+                let is_manual = || self.awaits_manual_delivery(step) && !self.autoplay.get();
                 if !untrack(|| self.waits_for_answer(step) || is_manual()) {
                     self.run_step();
                 }
             }
             Press::Run => {
-                self.leave_rest();
+                self.leave_pause_position();
                 self.run_step();
             }
             _ => {}
@@ -113,7 +113,7 @@ impl Session {
 
     /// Whether a step has yet to run and starts with a held message that the learner can deliver in
     /// the diagram. Pressing Next also delivers it.
-    pub(crate) fn waits_for_hand/*=>awaits_manual_delivery*/(self, step: usize) -> bool {
+    pub(crate) fn awaits_manual_delivery(self, step: usize) -> bool {
         step > self.n_run.get() && self.initial_delivery(step).is_some()
     }
 
@@ -124,14 +124,15 @@ impl Session {
         self.engine.with_value(|engine| {
             let step = engine.script.steps.iter().find(|step| step.id == id)?;
             let first = step.lines.iter().find(|line| line.only.includes(&variant))?;
-            let is_manual = matches!(first.command, Command::Object(_, ObjectAct::Waiting { .. }))
-                && step.prediction(&variant).is_none();
+            let is_manual =
+                matches!(first.command, Command::Object(_, ObjectCommand::Waiting { .. }))
+                    && step.prediction(&variant).is_none();
             is_manual.then(|| first.command.clone())
         })
     }
 
     /// Runs the next step if `command` matches its initial delivery. Returns whether it does.
-    pub(super) fn take_up/*=>run_step_if_matching*/(self, command: &Command) -> bool {
+    pub(super) fn run_step_if_matching(self, command: &Command) -> bool {
         let step = match untrack(|| self.next_press()) {
             Press::Run => self.step.get_untracked(),
             Press::Open(step) => step,
@@ -139,13 +140,13 @@ impl Session {
         };
         let is_match = untrack(|| {
             let first = self.initial_delivery(step)?;
-            let held = self.playback.with(|log| waiting(log.events()));
-            Some(meant(&held, &first)? == meant(&held, command)?)
+            let held = self.playback.with(|log| held_messages(log.events()));
+            Some(target_of(&held, &first)? == target_of(&held, command)?)
         });
         if is_match != Some(true) {
             return false;
         }
-        self.leave_rest();
+        self.leave_pause_position();
         if step != self.step.get_untracked() {
             self.open_step(step);
         }
@@ -158,27 +159,28 @@ impl Session {
     /// True during a step or a replay, and if a decisive event is still to be shown. Other events
     /// between steps, such as alarms and late replies, do not cost an extra press.
     fn has_more_to_show(self) -> bool {
-        if self.stepping.get() || matches!(self.heading.get(), Heading::Until(_)) {
+        if self.stepping.get() || matches!(self.cursor_target.get(), CursorTarget::Until(_)) {
             return true;
         }
-        let last_step_end = self.engine.with_value(|engine| engine.told);
+        let last_step_end = self.engine.with_value(|engine| engine.last_step_end);
         let cursor = self.cursor.get();
         self.playback.with(|log| {
-            cursor < log.rest(last_step_end) || (cursor..log.len()).any(|index| log.is_decisive(index))
+            cursor < log.pause_position(last_step_end)
+                || (cursor..log.len()).any(|index| log.is_decisive(index))
         })
     }
 
     /// Handles a press that was queued before the lab was ready.
-    pub(super) fn take_press/*=>flush_queued_press*/(self) {
-        if self.pressed.get_untracked() {
-            self.pressed.set(false);
+    pub(super) fn flush_queued_press(self) {
+        if self.next_queued.get_untracked() {
+            self.next_queued.set(false);
             self.next();
         }
     }
 
     /// Marks the open question as visible, so that Next submits the answer.
-    pub(crate) fn offer_question/*=>mark_question_shown*/(self) {
-        self.offered.set(true);
+    pub(crate) fn mark_question_shown(self) {
+        self.question_shown.set(true);
     }
 
     /// Answers the open question. Its step runs now, unless it has run already.
@@ -189,7 +191,7 @@ impl Session {
         self.answers.update(|answers| {
             answers.insert(question, option);
         });
-        self.keep_place();
+        self.save_position();
         if runs {
             self.run_step();
         }
@@ -197,7 +199,7 @@ impl Session {
 
     /// Goes back one step, without rerunning anything.
     pub(crate) fn back(self) {
-        self.playing.set(false);
+        self.autoplay.set(false);
         let step = self.step.get_untracked();
         self.show_step(step.saturating_sub(1));
     }
@@ -225,7 +227,7 @@ impl Session {
 
     /// Jumps to cursor `n_events`, and opens the step that contains it.
     pub(crate) fn show_event(self, n_events: usize) {
-        self.playing.set(false);
+        self.autoplay.set(false);
         let n_run = self.n_run.get_untracked();
         let step = (0..=n_run).find(|step| untrack(|| self.end_of_step(*step)) >= n_events);
         let step = step.unwrap_or(n_run);
@@ -236,30 +238,30 @@ impl Session {
     }
 
     /// Replays the open step from its first event.
-    pub(crate) fn show_again/*=>replay_step*/(self) {
+    pub(crate) fn replay_step(self) {
         let step = self.step.get_untracked();
         let start = untrack(|| self.end_of_step(step.saturating_sub(1)));
         self.jump(start);
-        self.walk_to(untrack(|| self.end_of_step(step)));
+        self.play_to(untrack(|| self.end_of_step(step)));
     }
 
     fn open_step(self, step: usize) {
         self.set_step(step);
-        self.forget_refusal();
+        self.clear_rejection();
         self.save_progress();
-        self.keep_place();
+        self.save_position();
     }
 
     /// Sets the open step and resets the state of its question.
     pub(super) fn set_step(self, step: usize) {
         self.step.set(step);
         self.picked.set(None);
-        self.offered.set(false);
+        self.question_shown.set(false);
     }
 
     /// Dismisses the notice about a rejected manual command.
-    pub(super) fn forget_refusal/*=>clear_rejection*/(self) {
-        if self.lab_error.with_untracked(|error| matches!(error, Some(LabError::Refused(_)))) {
+    pub(super) fn clear_rejection(self) {
+        if self.lab_error.with_untracked(|error| matches!(error, Some(LabError::Rejected(_)))) {
             self.lab_error.set(None);
         }
     }
@@ -293,16 +295,16 @@ mod tests {
         let full_log = play(script.clone(), &variant);
         let step_start = full_log.events().position(|event| event.kind.step() == Some("wakes"));
         let step_start = step_start.expect("a step with a question");
-        let mut before = crate::session::log(&script, &variant);
+        let mut before = crate::session::empty_playback(&script, &variant);
         full_log.events().take(step_start).cloned().for_each(|event| before.push(event));
 
         Owner::new().with(|| {
             let session = Session::new("", script);
             let check = |press| assert_eq!(untrack(|| session.next_press()), press);
-            check(Press::Keep);
-            session.pressed.set(true);
+            check(Press::Queue);
+            session.next_queued.set(true);
             check(Press::Wait);
-            session.pressed.set(false);
+            session.next_queued.set(false);
             session.mode.set(Mode::Simulated);
             check(Press::Open(1));
 
@@ -317,15 +319,15 @@ mod tests {
             check(Press::Wait);
             session.stepping.set(false);
             session.cursor.set(1);
-            session.heading.set(Heading::Until(step_start));
+            session.cursor_target.set(CursorTarget::Until(step_start));
             check(Press::Skip);
             session.cursor.set(step_start);
-            session.lab_error.set(Some(LabError::Elsewhere));
+            session.lab_error.set(Some(LabError::OtherTab));
             check(Press::Stop);
             session.lab_error.set(None);
             session.set_step(4);
             check(Press::Ask);
-            session.offer_question();
+            session.mark_question_shown();
             check(Press::Answer(NO_GUESS));
             session.picked.set(Some(2));
             check(Press::Answer(2));
@@ -338,7 +340,7 @@ mod tests {
             session.set_step(n_steps);
             check(Press::Show(n_steps + 1));
             session.set_step(n_steps + 1);
-            check(Press::GoOn);
+            check(Press::Continue);
         });
     }
 
@@ -352,7 +354,7 @@ mod tests {
         // Make it the last step, to cover that case too.
         let index = script.steps.iter().position(|step| step.id == "tell");
         script.steps.truncate(index.expect("the step") + 1);
-        let mut before = crate::session::log(&script, &variant);
+        let mut before = crate::session::empty_playback(&script, &variant);
         let n_before = step_start.expect("a step that starts with a delivery");
         full_log.events().take(n_before).cloned().for_each(|event| before.push(event));
         let cast = script.cast.clone();
@@ -365,16 +367,16 @@ mod tests {
             session.cursor.set(n_before);
             let n_run = session.n_run.get_untracked();
             session.set_step(n_run);
-            assert!(untrack(|| session.waits_for_hand(n_run + 1)));
-            assert!(!session.take_up(&command("drop waiting rent commit to=alice")));
-            assert!(!session.take_up(&command("deliver rent commit to=bob")));
+            assert!(untrack(|| session.awaits_manual_delivery(n_run + 1)));
+            assert!(!session.run_step_if_matching(&command("drop waiting rent commit to=alice")));
+            assert!(!session.run_step_if_matching(&command("deliver rent commit to=bob")));
             assert_eq!(session.step.get_untracked(), n_run, "other commands do not start the step");
 
             session.next();
             assert_eq!(session.step.get_untracked(), n_run + 1);
             assert!(!session.stepping.get_untracked(), "the step waits for a delivery or Next");
             assert_eq!(untrack(|| session.next_press()), Press::Run);
-            assert!(session.take_up(&command("deliver rent * to=alice")));
+            assert!(session.run_step_if_matching(&command("deliver rent * to=alice")));
             assert!(session.stepping.get_untracked());
         });
     }

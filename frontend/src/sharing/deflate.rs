@@ -28,7 +28,7 @@ pub(super) async fn compress(text: &str) -> Option<String> {
 
 /// Reverses [`compress`]. `None` if the data is corrupt or the browser lacks support.
 pub(super) async fn decompress(encoded: &str) -> Option<String> {
-let compressed = decode_base64(&encoded.replace('-', "+").replace('_', "/"))?;
+    let compressed = decode_base64(&encoded.replace('-', "+").replace('_', "/"))?;
     let stream = DecompressionStream::new(FORMAT).ok()?;
     String::from_utf8(pipe_through(&compressed, stream.unchecked_ref()).await.ok()?).ok()
 }
@@ -39,12 +39,13 @@ pub(super) fn encode_base64(bytes: &[u8]) -> Option<String> {
 }
 
 pub(super) fn decode_base64(encoded: &str) -> Option<Vec<u8>> {
-let text = web_sys::window()?.atob(encoded).ok()?;
+    let text = web_sys::window()?.atob(encoded).ok()?;
     text.chars().map(|c| u8::try_from(u32::from(c)).ok()).collect()
 }
 
 async fn pipe_through(bytes: &[u8], stream: &ReadableWritablePair) -> Result<Vec<u8>, JsValue> {
     let blob = Blob::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(bytes)))?;
-    let response = Response::new_with_opt_readable_stream(Some(&blob.stream().pipe_through(stream)))?;
+    let response =
+        Response::new_with_opt_readable_stream(Some(&blob.stream().pipe_through(stream)))?;
     Ok(Uint8Array::new(&JsFuture::from(response.array_buffer()?).await?).to_vec())
 }

@@ -10,7 +10,7 @@ use super::{image, recording};
 use lessons::script;
 
 /// The contents of a file that the sandbox can open.
-pub(crate) enum Opened/*=>ImportedFile*/ {
+pub(crate) enum ImportedFile {
     /// A script's source text.
     Script(String),
     /// A link's URL fragment, extracted from an exported image.
@@ -31,7 +31,10 @@ pub(crate) fn save(name: &str, mime_type: &str, bytes: &[u8]) {
     let url = blob.and_then(|blob| Url::create_object_url_with_blob(&blob));
     let document = web_sys::window().and_then(|window| window.document());
     let (Ok(url), Some(document)) = (url, document) else { return };
-    let link = document.create_element("a").ok().and_then(|element| element.dyn_into::<HtmlElement>().ok());
+    let link = document
+        .create_element("a")
+        .ok()
+        .and_then(|element| element.dyn_into::<HtmlElement>().ok());
     if let Some(link) = link {
         let _ = link.set_attribute("href", &url);
         let _ = link.set_attribute("download", name);
@@ -44,7 +47,7 @@ pub(crate) fn save(name: &str, mime_type: &str, bytes: &[u8]) {
 
 /// Takes the selected file from a file input. Clears the input, so that selecting the same file
 /// again fires another event.
-pub(crate) fn chosen/*=>take_selected*/(event: &Event) -> Option<File> {
+pub(crate) fn take_selected(event: &Event) -> Option<File> {
     let input: HtmlInputElement = event.target()?.dyn_into().ok()?;
     let file = input.files()?.get(0);
     input.set_value("");
@@ -52,7 +55,7 @@ pub(crate) fn chosen/*=>take_selected*/(event: &Event) -> Option<File> {
 }
 
 /// Converts a title to a file name, such as `a-paused-holder`.
-pub(crate) fn name_of/*=>slugify*/(title: &str) -> String {
+pub(crate) fn slugify(title: &str) -> String {
     let chars =
         title.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' });
     let name: String = chars.take(60).collect();
@@ -61,7 +64,7 @@ pub(crate) fn name_of/*=>slugify*/(title: &str) -> String {
 }
 
 /// Reads a selected or dropped file. The error is a message for the user.
-pub(crate) async fn open(file: File) -> Result<Opened, String> {
+pub(crate) async fn open(file: File) -> Result<ImportedFile, String> {
     if file.size() > SIZE_MAX {
         return Err(
             "This file exceeds the 64 MB limit. Choose a file exported from Fencepost.".to_owned()
@@ -72,9 +75,9 @@ pub(crate) async fn open(file: File) -> Result<Opened, String> {
     read(&Uint8Array::new(&buffer).to_vec())
 }
 
-fn read(bytes: &[u8]) -> Result<Opened, String> {
+fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
     if let Some(found) = image::embedded_fragment(bytes) {
-        return found.map(Opened::Fragment);
+        return found.map(ImportedFile::Fragment);
     }
     let text = script::decode(bytes).map_err(|problem| {
         format!(
@@ -82,7 +85,7 @@ fn read(bytes: &[u8]) -> Result<Opened, String> {
         )
     })?;
     if text.trim_start().starts_with('{') {
-        return recording::read(&text).map(Opened::Recording);
+        return recording::read(&text).map(ImportedFile::Recording);
     }
     // Text with no `clients` line is something else, such as a transcript or a Mermaid diagram.
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
@@ -93,7 +96,7 @@ fn read(bytes: &[u8]) -> Result<Opened, String> {
                 .to_owned(),
         );
     }
-    Ok(Opened::Script(text))
+    Ok(ImportedFile::Script(text))
 }
 
 #[cfg(test)]
@@ -103,7 +106,7 @@ mod tests {
     #[test]
     fn file_type_is_detected_from_its_contents() {
         assert!(
-            matches!(read(b"\xef\xbb\xbfclients A"), Ok(Opened::Script(text)) if text == "clients A")
+            matches!(read(b"\xef\xbb\xbfclients A"), Ok(ImportedFile::Script(text)) if text == "clients A")
         );
         assert!(
             read(b"{\"recording\":1,\"events\":[]}")
@@ -112,7 +115,7 @@ mod tests {
         assert!(read(b"The fence\n\n 0.000 s").is_err_and(|error| error.contains("not a script")));
         assert!(read(b"GIF89a\0\0").is_err_and(|error| error.contains("opens scripts")));
         assert!(read(b"<svg xmlns='x'></svg>").is_err_and(|error| error.contains("no scenario")));
-        assert_eq!(name_of("Two at once, \"late\""), "two-at-once-late");
-        assert_eq!(name_of("…"), "scenario");
+        assert_eq!(slugify("Two at once, \"late\""), "two-at-once-late");
+        assert_eq!(slugify("…"), "scenario");
     }
 }

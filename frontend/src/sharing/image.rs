@@ -104,8 +104,8 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
     let diagram = find(".stage-drawing").ok_or("nothing is drawn")?;
     let root = element("svg", &[("xmlns", SVG_NAMESPACE)])?;
     let (width, full_height) = size(&diagram);
-    let mut height =
-    used_fraction(&diagram).map_or(full_height, |used| (used * full_height + GAP).min(full_height));
+    let mut height = used_fraction(&diagram)
+        .map_or(full_height, |used| (used * full_height + GAP).min(full_height));
     let name = element("title", &[])?;
     name.set_text_content(Some(title));
     root.append_child(&name)?;
@@ -137,7 +137,8 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
         root.append_child(&drawing)?;
         let names = document().query_selector_all(".lane-name")?;
         for index in 0..names.length() {
-            let Some(name) = names.get(index).and_then(|node| node.dyn_into::<Element>().ok()) else {
+            let Some(name) = names.get(index).and_then(|node| node.dyn_into::<Element>().ok())
+            else {
                 continue;
             };
             let rect = name.get_bounding_client_rect();
@@ -148,7 +149,8 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
         }
         height += size(&timeline).1 + GAP;
     }
-    let timeline_width = find(".lanes-drawing").map_or(0.0, |timeline| NAMES_WIDTH + size(&timeline).0);
+    let timeline_width =
+        find(".lanes-drawing").map_or(0.0, |timeline| NAMES_WIDTH + size(&timeline).0);
     let size = (width.max(timeline_width), height);
     root.set_attribute("width", &format!("{:.0}", size.0))?;
     root.set_attribute("height", &format!("{:.0}", size.1))?;
@@ -223,7 +225,11 @@ fn with_styles(drawing: &Element, (x, y): (f64, f64)) -> Result<Element, JsValue
     Ok(copy)
 }
 
-fn inline_styles(original: &Element, copy: &Element, parent: Option<&Element>) -> Result<(), JsValue> {
+fn inline_styles(
+    original: &Element,
+    copy: &Element,
+    parent: Option<&Element>,
+) -> Result<(), JsValue> {
     let (Some(own), parent) = (styles(original), parent.and_then(styles)) else { return Ok(()) };
     for name in ["class", "style", "role", "tabindex", "aria-label", "aria-hidden"] {
         copy.remove_attribute(name)?;
@@ -239,7 +245,9 @@ fn inline_styles(original: &Element, copy: &Element, parent: Option<&Element>) -
         }
     }
     let has_pattern_transform = copy.has_attribute("patternTransform");
-    for (name, default) in NON_INHERITED.into_iter().filter(|(name, _)| !has_pattern_transform || *name != "transform") {
+    for (name, default) in
+        NON_INHERITED.into_iter().filter(|(name, _)| !has_pattern_transform || *name != "transform")
+    {
         let value = own.get_property_value(name)?;
         if value != default {
             copy.set_attribute(name, &value)?;
@@ -315,12 +323,15 @@ mod tests {
         let mut png = PNG_SIGNATURE.to_vec();
         png.extend([0; PNG_HEADER_LEN - 8]);
         assert!(
-            embedded_fragment(&png).is_some_and(|found| found.is_err_and(|error| error.contains("no scenario")))
+            embedded_fragment(&png)
+                .is_some_and(|found| found.is_err_and(|error| error.contains("no scenario")))
         );
         png.extend(text_chunk("step=1&deflate=2.ab"));
         png.extend(b"\0\0\0\0IEND");
         assert_eq!(embedded_fragment(&png), Some(Ok("step=1&deflate=2.ab".to_owned())));
-        let svg = format!("<svg><metadata id=\"{SCENARIO_KEY}\">step=1&amp;deflate=2.ab</metadata></svg>");
+        let svg = format!(
+            "<svg><metadata id=\"{SCENARIO_KEY}\">step=1&amp;deflate=2.ab</metadata></svg>"
+        );
         assert_eq!(embedded_fragment(svg.as_bytes()), Some(Ok("step=1&deflate=2.ab".to_owned())));
         assert_eq!(embedded_fragment(b"clients A"), None);
         assert_eq!(wrap("a write with token 1", 12.0), ["a write with", "token 1"]);

@@ -22,7 +22,7 @@ const PAYLOAD_MAX: usize = 32 << 10;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LinkTarget {
     /// The link has no scenario.
-    Nothing/*=>Empty*/,
+    Empty,
     /// A lesson's script.
     Lesson { slug: String, variant: String, step: String },
     /// A script embedded in the link.
@@ -47,7 +47,7 @@ pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
     let Some(payload) = parts.payload else {
         return Ok(match parts.lesson {
             Some(slug) => LinkTarget::Lesson { slug, variant: parts.variant, step: parts.step },
-            None => LinkTarget::Nothing,
+            None => LinkTarget::Empty,
         });
     };
     let text = decompress(&payload).await.ok_or(
@@ -120,9 +120,10 @@ fn parse_payload(value: &str) -> Result<String, String> {
     }
     match payload.get(..length) {
         Some(payload) => Ok(payload.to_owned()),
-        None => {
-            Err(truncation_error(&format!("it has {} of the scenario's {length} characters", payload.len())))
-        }
+        None => Err(truncation_error(&format!(
+            "it has {} of the scenario's {length} characters",
+            payload.len()
+        ))),
     }
 }
 

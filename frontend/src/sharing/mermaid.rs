@@ -5,7 +5,7 @@ use core::fmt::Write as _;
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use crate::narration::new_rules;
+use crate::narration::describe_rule_changes;
 use crate::wording::{span, title};
 
 /// Longer diagrams are hard to read, and some hosts do not render them.
@@ -70,7 +70,7 @@ fn line(event: &TraceEvent, has_begun: bool) -> Option<Line<'_>> {
         TraceKind::Crashed { .. } => (node, "", None, "crashes".to_owned()),
         TraceKind::Restarted { .. } => (node, "", None, "restarts".to_owned()),
         TraceKind::RulesChanged { rules, changed: Some(changed) } if has_begun => {
-            (node, "", None, new_rules(rules, Some(changed)))
+            (node, "", None, describe_rule_changes(rules, Some(changed)))
         }
         _ => return None,
     })

@@ -1,6 +1,6 @@
 //! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
-use lessons::scenarios::SCENES;
+use lessons::scenarios::SCENARIOS;
 use lessons::script::{Script, parse};
 
 use crate::client::lesson;
@@ -8,7 +8,7 @@ use crate::sharing::link::{self, LinkTarget};
 
 /// A script and the position at which to open it.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Opening/*=>InitialScenario*/ {
+pub(crate) struct InitialScenario {
     pub(crate) script: Script,
     pub(crate) variant: String,
     /// The number of steps to run before the scenario is shown.
@@ -16,22 +16,22 @@ pub(crate) struct Opening/*=>InitialScenario*/ {
 }
 
 /// Loads the scenario that the page's URL fragment specifies.
-pub(crate) async fn of_address/*=>from_url*/() -> Result<Opening, String> {
+pub(crate) async fn from_url() -> Result<InitialScenario, String> {
     let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
-    Opening::of_fragment(&fragment.unwrap_or_default()).await
+    InitialScenario::from_fragment(&fragment.unwrap_or_default()).await
 }
 
-impl Opening {
+impl InitialScenario {
     /// Loads the scenario that a URL fragment specifies. An empty fragment selects the default.
-    pub(crate) async fn of_fragment/*=>from_fragment*/(fragment: &str) -> Result<Self, String> {
+    pub(crate) async fn from_fragment(fragment: &str) -> Result<Self, String> {
         match link::read(fragment).await? {
-            LinkTarget::Nothing => Self::of_text(SCENES[0]),
+            LinkTarget::Empty => Self::from_text(SCENARIOS[0]),
             LinkTarget::Scenario { text, variant, step } => {
-                Ok(Self::of_text(&text)?.at(&variant, step))
+                Ok(Self::from_text(&text)?.at(&variant, step))
             }
             LinkTarget::Lesson { slug, variant, step } => {
                 let lesson = lesson::load(slug).await?;
-                let mut opening = Self::of_text(&lesson.script)?;
+                let mut opening = Self::from_text(&lesson.script)?;
                 opening.script.title = lesson.entry.title;
                 let found = opening.script.find_step(&variant, &step);
                 let (variant, step) = found.map_or((variant.clone(), 0), |(variant, position)| {
@@ -43,7 +43,7 @@ impl Opening {
     }
 
     /// Parses a script, and opens it at the start of its default variant.
-    pub(crate) fn of_text/*=>from_text*/(text: &str) -> Result<Self, String> {
+    pub(crate) fn from_text(text: &str) -> Result<Self, String> {
         let script = parse(text).map_err(|error| format!("This script is invalid: {error}."))?;
         let variant = script.default_variant().to_owned();
         Ok(Self { script: without_questions(script), variant, step: 0 })
@@ -71,7 +71,7 @@ mod tests {
     #[test]
     fn unknown_variant_is_ignored_and_step_is_clamped() {
         let text = "variant a \"A\"\nvariant b \"B\"\nclients A\nstep one \"x\"\nwait 1s\n[b] step two \"y\"\nwait 1s";
-        let opening = Opening::of_text(text).expect("a script");
+        let opening = InitialScenario::from_text(text).expect("a script");
         let position = |variant, step| {
             let at = opening.clone().at(variant, step);
             (at.variant, at.step)

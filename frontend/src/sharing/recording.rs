@@ -88,14 +88,17 @@ mod tests {
         assert_error(&file(2, EVENT), "a newer deployment");
         assert_error(&file(1, "{}"), "damaged");
         assert_error(&file(1, ""), "events are missing");
-        assert_error(&file(1, &EVENT.replace(r#""seq":1,"at"#, r#""seq":2,"at"#)), "events are missing");
+        assert_error(
+            &file(1, &EVENT.replace(r#""seq":1,"at"#, r#""seq":2,"at"#)),
+            "events are missing",
+        );
     }
 
     /// A lesson's recording, with one field or table cell replaced by another JSON value.
     fn mutated_recording() -> impl Strategy<Value = String> {
         let files = [("the-paused-holder", "strict"), ("two-accounts-one-decision", "repaired")];
         let files = files.map(|(slug, variant)| {
-            let mut writers = std::collections::BTreeMap::<_, protocol::trace::Told>::new();
+            let mut writers = std::collections::BTreeMap::<_, protocol::trace::DeltaEncoder>::new();
             let log = lesson(slug, variant);
             let events = log
                 .events()

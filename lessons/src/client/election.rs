@@ -21,7 +21,7 @@ pub(super) struct ObservedLease {
 impl ObservedLease {
     /// Whether the lease may still be held, by the candidate's clock.
     fn is_unexpired(&self, now_ms: u64) -> bool {
-        self.changed_at_ms + self.lease.lasts_ms() > now_ms
+        self.changed_at_ms + self.lease.duration_ms() > now_ms
     }
 }
 
@@ -37,7 +37,7 @@ pub enum Move {
 impl Client {
     /// The first request of an attempt. A leader whose lease has not expired renews it directly.
     /// Any other candidate reads the lease first.
-    pub fn look_at/*=>election_request*/(&self, now_ms: u64, name: &Name, duration_s: u32) -> Request {
+    pub fn election_request(&self, now_ms: u64, name: &Name, duration_s: u32) -> Request {
         match self.elections.get(name) {
             Some(observed) if self.is_holder(&observed.lease) && observed.is_unexpired(now_ms) => {
                 self.put_request(name, Some(&observed.lease), duration_s)
@@ -54,10 +54,14 @@ impl Client {
         if let Some((holder, observed)) = leader
             && observed.is_unexpired(now_ms)
         {
-            self.find_out(now_ms, format!("{holder} leads {name}"), "follows");
+            self.log_local_outcome(now_ms, format!("{holder} leads {name}"), "follows");
             return Move::Follows;
         }
-        Move::Asks(Box::new(self.put_request(name, observed.as_ref().map(|observed| &observed.lease), duration_s)))
+        Move::Asks(Box::new(self.put_request(
+            name,
+            observed.as_ref().map(|observed| &observed.lease),
+            duration_s,
+        )))
     }
 
     fn is_holder(&self, lease: &Lease) -> bool {
@@ -128,7 +132,7 @@ impl Client {
         let current_token = self.beliefs.get(name).map(|belief| belief.token);
         let token = current_token.or_else(|| FencingToken::try_from(lease.version).ok());
         let Some(token) = token.filter(|_| self.is_holder(lease)) else { return };
-        let steady_until_ms = sent_at_ms + lease.lasts_ms();
+        let steady_until_ms = sent_at_ms + lease.duration_ms();
         let until_ms = self.clock_ms(steady_until_ms);
         let kind = ObjectKind::Apiserver;
         self.beliefs.insert(name.clone(), Belief { kind, token, until_ms, steady_until_ms });

@@ -43,7 +43,12 @@ impl Client {
     ///
     /// As in the Redlock specification, the validity time is the TTL minus the time since
     /// `sent_at_ms`, minus a clock drift allowance of 1% plus 2 ms.
-    pub fn count/*=>check_majority*/(&mut self, now_ms: u64, tally: &Tally, (sent_at_ms, ttl_ms): (u64, u64)) -> bool {
+    pub fn check_majority(
+        &mut self,
+        now_ms: u64,
+        tally: &Tally,
+        (sent_at_ms, ttl_ms): (u64, u64),
+    ) -> bool {
         let Tally { value, n_locked, n_servers } = tally.clone();
         let until_ms = (sent_at_ms + ttl_ms).saturating_sub(ttl_ms / 100 + 2);
         let has_majority = tally.is_majority() && now_ms < until_ms;

@@ -21,7 +21,9 @@ impl Client {
                 client.lamport = client.lamport.max(event.lamport);
                 client.local_seq = client.local_seq.max(event.local_seq);
                 client.replay(event, &replies);
-            } else if let (Some(request), Some(data)) = (&event.request, ReplyData::from_event(event)) {
+            } else if let (Some(request), Some(data)) =
+                (&event.request, ReplyData::from_event(event))
+            {
                 replies.insert(request.clone(), data);
             }
         }

@@ -59,7 +59,8 @@ pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
             errors.require(false, || format!("add ## step {id}"));
             continue;
         };
-        errors.require(has_text(&prose.text), || format!("step {id}: add text above the first ###"));
+        errors
+            .require(has_text(&prose.text), || format!("step {id}: add text above the first ###"));
         for variant in prose.in_variant.keys() {
             errors.require(is_variant(variant), || format!("step {id}: no variant {variant}"));
         }

@@ -21,7 +21,8 @@ pub(super) fn read(text: &str) -> Result<Vec<Claim>, String> {
 /// Checks that each demonstrated claim points to a step with an assertion, and that the lesson
 /// lists the claim.
 pub(super) fn problems(claims: &[Claim], lessons: &[Lesson]) -> Vec<String> {
-    let mut found: Vec<String> = claims.iter().filter_map(|claim| problem(claim, lessons)).collect();
+    let mut found: Vec<String> =
+        claims.iter().filter_map(|claim| problem(claim, lessons)).collect();
     for lesson in lessons {
         for id in lesson.claims.iter().filter(|id| !claims.iter().any(|claim| claim.id == **id)) {
             found.push(format!("{}: claims.toml has no {id}", lesson.entry.slug));

@@ -21,7 +21,7 @@ use protocol::rules::{RuleValue, RulesUpdate};
 use super::markdown::{Renderer, locate};
 use crate::highlight::{RUST, line_html};
 use crate::lesson::source_url;
-use crate::script::{Command, ObjectAct, Script};
+use crate::script::{Command, ObjectCommand, Script};
 use diff::Row;
 use specialize::Setting;
 
@@ -94,7 +94,8 @@ impl<'a> Fix<'a> {
             return Err(format!("{expression} makes no difference in this function"));
         }
         let rows: String = diff::rows(&old, &new).into_iter().map(row_html).collect();
-        let (url, line, name) = (source_url(declaration.file), declaration.line, declaration.anchor);
+        let (url, line, name) =
+            (source_url(declaration.file), declaration.line, declaration.anchor);
         let file = url.trim_start_matches("/source/");
         Ok(format!(
             "<figure class=\"diff\"><figcaption><span>Rule <b>{rule}</b>: {before} → {after}\
@@ -136,13 +137,13 @@ fn changed_rules(script: &Script) -> Vec<(String, BTreeSet<String>)> {
         let mut values = BTreeMap::<String, BTreeSet<String>>::new();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let mut initial = settings(&script.preset(variant).into());
-            let setup = script.set_up(variant).filter(|(object, _)| *object == node);
+            let setup = script.initial_rules(variant).filter(|(object, _)| *object == node);
             initial.extend(setup.flat_map(|(_, update)| settings(update)));
             let lines = script.steps_of(variant).flat_map(|step| &step.lines);
             let turned_on = lines
                 .filter(|line| line.only.includes(variant))
                 .filter_map(|line| match &line.command {
-                    Command::Object(object, ObjectAct::Rules(update)) if object == node => {
+                    Command::Object(object, ObjectCommand::Rules(update)) if object == node => {
                         Some(settings(update))
                     }
                     _ => None,

@@ -82,7 +82,7 @@ fn entry(term: &Term, lessons: &[Lesson]) -> Result<GlossaryEntry, String> {
             let ((variant, _), step) = found.ok_or_else(|| format!("{slug} has no step {id}"))?;
             let place =
                 Place { lesson: slug.clone(), variant: variant.to_owned(), step: id.clone() };
-            (place.address(), format!("{title} › {}", step.title), step.html.clone())
+            (place.url(), format!("{title} › {}", step.title), step.html.clone())
         }
     };
     // Tags are skipped because tooltips hold the definitions of other terms.

@@ -219,7 +219,9 @@ impl Renderer {
         };
         let mut code = String::new();
         html::push_html(&mut code, std::iter::once(Event::Text(CowStr::Borrowed(text))));
-        format!("<details><summary>{name}</summary>{COPYABLE_OPEN}{code}{COPYABLE_CLOSE}</details>\n")
+        format!(
+            "<details><summary>{name}</summary>{COPYABLE_OPEN}{code}{COPYABLE_CLOSE}</details>\n"
+        )
     }
 
     /// Renders one line without the enclosing `<p>`.
@@ -333,7 +335,8 @@ mod tests {
             renderer.html("[a](lesson:the-fence) [b](source:worker/protocol/src/fence.rs#admit)");
         assert!(html.contains("href=\"/lessons/the-fence\""), "{html}");
         assert!(html.contains("/source/fence.rs#L"), "{html}");
-        let html = renderer.html("[c](source:worker/protocol/src/transaction/account.rs#available)");
+        let html =
+            renderer.html("[c](source:worker/protocol/src/transaction/account.rs#available)");
         assert!(html.contains("/source/transaction/account.rs#L"), "{html}");
         assert!(renderer.html("[Tables](pane:tables)").contains("href=\"#tab-tables\""));
         assert_eq!(renderer.problems, Vec::<String>::new());

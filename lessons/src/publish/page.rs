@@ -109,7 +109,8 @@ enum Section {
 impl Page {
     pub(super) fn parse(markdown: &str) -> Result<Self, String> {
         let rest = markdown.strip_prefix("---\n").ok_or("begin with front matter: ---")?;
-        let (front_matter, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
+        let (front_matter, body) =
+            rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
         let mut page = Self {
             front_matter: FrontMatter::parse(front_matter)?,
             intro: String::new(),

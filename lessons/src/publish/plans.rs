@@ -33,7 +33,8 @@ fn problems(plan: &Plan, lessons: &[&str]) -> Vec<String> {
             _ => {}
         }
     }
-    let with_context = |problem| format!("plans.toml, the plan of {} minutes: {problem}", plan.minutes);
+    let with_context =
+        |problem| format!("plans.toml, the plan of {} minutes: {problem}", plan.minutes);
     problems.into_iter().map(with_context).collect()
 }
 

@@ -88,7 +88,9 @@ fn reply_fields(reply: &Reply) -> Vec<(String, FieldValue)> {
                 Json::Object(object) => nested.push(object),
                 Json::String(word) => fields.push((name, FieldValue::Word(word))),
                 Json::Null => fields.push((name, FieldValue::Nothing)),
-                other => fields.extend(other.as_i64().map(|number| (name, FieldValue::Number(number)))),
+                other => {
+                    fields.extend(other.as_i64().map(|number| (name, FieldValue::Number(number))))
+                }
             }
         }
         nested.into_iter().for_each(|object| flatten(object, fields));
@@ -153,23 +155,27 @@ impl<D: Driver + 'static> Runner<D> {
 
     fn compare(&self, expectation: &Expectation) -> (bool, String) {
         let violations = invariant::check(&self.log);
-        let broken = |wanted: Invariant| violations.iter().find(|violation| violation.invariant == wanted);
-        let describe = |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
+        let broken =
+            |wanted: Invariant| violations.iter().find(|violation| violation.invariant == wanted);
+        let describe =
+            |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
         match expectation {
             Expectation::Broken(wanted) => match broken(*wanted) {
                 Some(violation) => (true, describe(violation)),
-                None => (false, format!("{} holds", wanted.word())),
+                None => (false, format!("{} holds", wanted.keyword())),
             },
             Expectation::Holds(wanted) => match broken(*wanted) {
                 Some(violation) => (false, describe(violation)),
-                None => (true, format!("{} holds", wanted.word())),
+                None => (true, format!("{} holds", wanted.keyword())),
             },
             Expectation::AllHold => match violations.first() {
                 Some(violation) => (false, describe(violation)),
                 None => (true, "all invariants hold".to_owned()),
             },
             Expectation::Field { object, field, value } => {
-                let actual = self.record(object).map_or(FieldValue::Nothing, |record| record_field(record, field));
+                let actual = self
+                    .record(object)
+                    .map_or(FieldValue::Nothing, |record| record_field(record, field));
                 let met = field_matches(&actual, value, |value| self.number(value));
                 (met, format!("{}.{field}={actual}", object.name()))
             }

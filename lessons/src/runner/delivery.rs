@@ -11,16 +11,16 @@ use protocol::ids::{Name, NodeId};
 use protocol::trace::{DeliveryMode, MessageId, TraceEvent, TraceKind};
 
 use super::Runner;
-use super::checks::{LOG_POLL_MS, Check, LOG_TIMEOUT_MS};
+use super::checks::{Check, LOG_POLL_MS, LOG_TIMEOUT_MS};
 use crate::driver::Driver;
-use crate::script::{Command, Expectation, FieldExpected, ObjectAct, WAIT_FIELD_MAX_MS};
+use crate::script::{Command, Expectation, FieldExpected, ObjectCommand, WAIT_FIELD_MAX_MS};
 
 /// The log polling interval after a delivery. It is short because the message arrives soon.
 const ARRIVAL_POLL_MS: u64 = 20;
 
 /// A message held in its sender's outbox for manual delivery.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting/*=>HeldMessage*/ {
+pub struct HeldMessage {
     /// The message's number in that outbox.
     pub number: u64,
     /// The message's ID in the log.
@@ -38,7 +38,7 @@ pub struct Waiting/*=>HeldMessage*/ {
 /// Selects a held message by type, recipient and position among the matches (starting at 1).
 type Selector<'a> = (&'a str, Option<&'a Name>, u64);
 
-impl Waiting {
+impl HeldMessage {
     fn matches(&self, from: &NodeId, (message, to, _): Selector<'_>) -> bool {
         self.from == *from
             && (message == "*" || self.operation == message)
@@ -47,8 +47,8 @@ impl Waiting {
 }
 
 /// Returns the messages that are still held at the end of `log`, oldest first.
-pub fn waiting/*=>held_messages*/<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<Waiting> {
-    let mut messages: Vec<Waiting> = Vec::new();
+pub fn held_messages<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<HeldMessage> {
+    let mut messages: Vec<HeldMessage> = Vec::new();
     let mut contents: BTreeMap<&MessageId, (&str, &str)> = BTreeMap::new();
     for event in log {
         let from = &event.node;
@@ -58,7 +58,7 @@ pub fn waiting/*=>held_messages*/<'a>(log: impl IntoIterator<Item = &'a TraceEve
             }
             (TraceKind::MessageHeld { to, number }, Some(message)) => {
                 let Some((operation, summary)) = contents.get(message) else { continue };
-                messages.push(Waiting {
+                messages.push(HeldMessage {
                     number: *number,
                     message: message.clone(),
                     from: from.clone(),
@@ -79,14 +79,21 @@ pub fn waiting/*=>held_messages*/<'a>(log: impl IntoIterator<Item = &'a TraceEve
 }
 
 /// Returns the command's outbox action and the message that it selects, if any.
-pub fn meant/*=>target_of*/<'a>(messages: &'a [Waiting], command: &Command) -> Option<(OutboxAction, &'a Waiting)> {
-    let Command::Object(from, ObjectAct::Waiting { action, message, to, nth }) = command else {
+pub fn target_of<'a>(
+    messages: &'a [HeldMessage],
+    command: &Command,
+) -> Option<(OutboxAction, &'a HeldMessage)> {
+    let Command::Object(from, ObjectCommand::Waiting { action, message, to, nth }) = command else {
         return None;
     };
     Some((*action, select(messages, from, (message, to.as_ref(), *nth))?))
 }
 
-fn select<'a>(messages: &'a [Waiting], from: &NodeId, selector: Selector<'_>) -> Option<&'a Waiting> {
+fn select<'a>(
+    messages: &'a [HeldMessage],
+    from: &NodeId,
+    selector: Selector<'_>,
+) -> Option<&'a HeldMessage> {
     let nth = usize::try_from(selector.2.saturating_sub(1)).unwrap_or(usize::MAX);
     messages.iter().filter(|held| held.matches(from, selector)).nth(nth)
 }
@@ -122,7 +129,8 @@ impl<D: Driver + 'static> Runner<D> {
         let reply = self.while_polling(driver.control(from, &control)).await?;
         if action == OutboxAction::Deliver {
             let deadline_ms = self.driver.now_ms() + LOG_TIMEOUT_MS;
-            while self.n_finished_attempts(&found.message) == n_before && self.driver.now_ms() < deadline_ms
+            while self.n_finished_attempts(&found.message) == n_before
+                && self.driver.now_ms() < deadline_ms
             {
                 self.await_events(deadline_ms, ARRIVAL_POLL_MS).await;
                 self.read_log().await?;
@@ -139,7 +147,7 @@ impl<D: Driver + 'static> Runner<D> {
         action: OutboxAction,
         selector: Selector<'_>,
     ) -> Result<Option<ControlReply>, String> {
-        let is_match = |(_, held): &(OutboxAction, Waiting)| held.matches(from, selector);
+        let is_match = |(_, held): &(OutboxAction, HeldMessage)| held.matches(from, selector);
         let found = self.manual_actions.iter().position(is_match).filter(|_| !self.is_manual);
         let Some(index) = found else { return Ok(None) };
         let (manual_action, held) = self.manual_actions.remove(index);
@@ -163,20 +171,25 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     /// Finds a held message, waiting briefly in case it has not been logged yet.
-    async fn await_held(&mut self, from: &NodeId, selector: Selector<'_>) -> Result<Waiting, String> {
+    async fn await_held(
+        &mut self,
+        from: &NodeId,
+        selector: Selector<'_>,
+    ) -> Result<HeldMessage, String> {
         let deadline_ms = self.driver.now_ms() + LOG_TIMEOUT_MS;
         loop {
             self.read_log().await?;
-            let messages = waiting(&self.log);
+            let messages = held_messages(&self.log);
             if let Some(found) = select(&messages, from, selector) {
                 return Ok(found.clone());
             }
             if self.driver.now_ms() >= deadline_ms {
-                let describe = |held: &Waiting| {
+                let describe = |held: &HeldMessage| {
                     format!("{} of {} to {}", held.summary, held.from.name(), held.to.name())
                 };
                 let messages: Vec<_> = messages.iter().map(describe).collect();
-                let messages = if messages.is_empty() { "nothing".to_owned() } else { messages.join(", ") };
+                let messages =
+                    if messages.is_empty() { "nothing".to_owned() } else { messages.join(", ") };
                 return Err(format!("no such message is pending; pending messages: {messages}"));
             }
             self.await_events(deadline_ms, LOG_POLL_MS).await;

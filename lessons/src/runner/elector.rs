@@ -37,14 +37,14 @@ impl<D: Driver + 'static> Runner<D> {
         let ttl_ms: TtlMs = self.scaler.scale(script_ttl.get())?;
         let duration_s = u32::try_from(ttl_ms.get().div_ceil(1_000)).unwrap_or(u32::MAX);
         let sent_at_ms = self.driver.now_ms();
-        let request = self.client_mut(client)?.look_at(sent_at_ms, name, duration_s);
+        let request = self.client_mut(client)?.election_request(sent_at_ms, name, duration_s);
         let id = self.send_request(client, server.clone(), request)?;
         let mut outcome = self.await_response(id).await?;
         self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         if outcome.word() == "conflict" {
             // The cached lease is stale, so discard it and read the current one.
             self.client_mut(client)?.forget_election(name);
-            let request = self.client_mut(client)?.look_at(sent_at_ms, name, duration_s);
+            let request = self.client_mut(client)?.election_request(sent_at_ms, name, duration_s);
             let id = self.send_request(client, server.clone(), request)?;
             outcome = self.await_response(id).await?;
         }

@@ -56,7 +56,10 @@ impl InFlightRequest {
 }
 
 /// Sends the request with its injected fault, if any. Returns `None` if the request is dropped.
-async fn round_trip<D: Driver>(driver: Rc<D>, sent: Outgoing) -> Result<Option<Answer>, DriverError> {
+async fn round_trip<D: Driver>(
+    driver: Rc<D>,
+    sent: Outgoing,
+) -> Result<Option<Answer>, DriverError> {
     match sent.fault {
         Some(MessageFault::DropRequest) => return Ok(None),
         Some(MessageFault::DelayRequest(delay_ms)) => driver.sleep(delay_ms).await,

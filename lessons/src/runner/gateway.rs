@@ -32,10 +32,14 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     /// Logs that the client could not get through the gateway.
-    pub(super) fn log_no_route(&mut self, client: &Label, gateway: &Name) -> Result<Outcome, String> {
+    pub(super) fn log_no_route(
+        &mut self,
+        client: &Label,
+        gateway: &Name,
+    ) -> Result<Outcome, String> {
         let now_ms = self.driver.now_ms();
         let text = format!("there is no way through {gateway}");
-        self.client_mut(client)?.find_out(now_ms, text, Outcome::NoRoute.word());
+        self.client_mut(client)?.log_local_outcome(now_ms, text, Outcome::NoRoute.word());
         Ok(Outcome::NoRoute)
     }
 }

@@ -3,22 +3,22 @@
 use protocol::control::{Alarm, Clock, Control};
 use protocol::ids::OffsetMs;
 
-use crate::script::ObjectAct;
+use crate::script::ObjectCommand;
 
-pub(super) fn to_control(command: &ObjectAct) -> Result<Control, String> {
+pub(super) fn to_control(command: &ObjectCommand) -> Result<Control, String> {
     Ok(match command {
-        ObjectAct::Rules(update) => Control::Rules(update.clone()),
-        ObjectAct::Crash(crash) => Control::Crash(crash.clone()),
-        ObjectAct::Restart => Control::Restart,
-        ObjectAct::Clock(offset_ms) => {
+        ObjectCommand::Rules(update) => Control::Rules(update.clone()),
+        ObjectCommand::Crash(crash) => Control::Crash(crash.clone()),
+        ObjectCommand::Restart => Control::Restart,
+        ObjectCommand::Clock(offset_ms) => {
             let offset_ms = OffsetMs::try_from(*offset_ms).map_err(|error| error.to_string())?;
             Control::Clock(Clock { offset_ms })
         }
-        ObjectAct::Fault(fault) => Control::AddFault(fault.clone()),
-        ObjectAct::Waiting { .. } => {
+        ObjectCommand::Fault(fault) => Control::AddFault(fault.clone()),
+        ObjectCommand::Waiting { .. } => {
             return Err("this command applies only to a message".to_owned());
         }
-        ObjectAct::Heal => Control::Faults(Vec::new()),
-        ObjectAct::Alarm(action) => Control::Alarm(Alarm { action: *action }),
+        ObjectCommand::Heal => Control::Faults(Vec::new()),
+        ObjectCommand::Alarm(action) => Control::Alarm(Alarm { action: *action }),
     })
 }

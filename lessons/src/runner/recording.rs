@@ -14,7 +14,7 @@ use super::report::{CommandReport, RunError};
 use super::{EXPIRY_MARGIN_MS, Runner};
 use crate::client::Client;
 use crate::driver::Driver;
-use crate::script::{Command, Line, ObjectAct, ReplyExpected, Step};
+use crate::script::{Command, Line, ObjectCommand, ReplyExpected, Step};
 
 /// Recorded waits are rounded up to a multiple of this, for readability.
 const WAIT_STEP_MS: u64 = 500;
@@ -32,7 +32,7 @@ pub(super) struct RecordingPosition {
 
 impl<D: Driver + 'static> Runner<D> {
     /// Starts recording manual commands into the script.
-    pub fn keep_deeds/*=>start_recording*/(&mut self) {
+    pub fn start_recording(&mut self) {
         self.recording = Some(RecordingPosition { at_ms: self.driver.now_ms(), seq: 0 });
     }
 
@@ -59,7 +59,7 @@ impl<D: Driver + 'static> Runner<D> {
                     self.while_polling(driver.set_rules(&node, rules.clone())).await?;
                 }
                 // A `rules` line in the setup makes the diagram show the object from the start.
-                self.script.setup.push(line(Command::Object(node, ObjectAct::Rules(rules))));
+                self.script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
             }
             NodeId::Lab => return Err("a scenario cannot have a second lab".to_owned()),
         }
@@ -106,7 +106,8 @@ impl<D: Driver + 'static> Runner<D> {
     /// (see [`ends_step`]), or else a new one.
     fn step_for(&mut self, command: &Command) -> usize {
         let before = self.next_step.checked_sub(1);
-        let is_open = |step: &Step| step.id.starts_with(STEP_ID_PREFIX) && !step.lines.iter().any(ends_step);
+        let is_open =
+            |step: &Step| step.id.starts_with(STEP_ID_PREFIX) && !step.lines.iter().any(ends_step);
         if let Some(index) = before.filter(|index| is_open(&self.script.steps[*index])) {
             return index;
         }
@@ -131,7 +132,8 @@ impl<D: Driver + 'static> Runner<D> {
     /// Removes a step if it has no commands and its start has not been logged.
     fn discard_empty_step(&mut self, index: usize) {
         let step = &self.script.steps[index];
-        let is_logged = !self.lab_events.iter().any(|event| event.kind.step() == Some(step.id.as_str()));
+        let is_logged =
+            !self.lab_events.iter().any(|event| event.kind.step() == Some(step.id.as_str()));
         if step.lines.is_empty() && !is_logged {
             self.lab_events.retain(|event| event.kind.step() != Some(step.id.as_str()));
             self.script.steps.remove(index);
@@ -147,7 +149,8 @@ impl<D: Driver + 'static> Runner<D> {
             has_elapsed(**until_ms + EXPIRY_MARGIN_MS) && !was_released(&self.log, lease)
         });
         let waits: Vec<_> = expired.map(|(lease, _)| Command::WaitExpiry(lease.clone())).collect();
-        let is_new_object_event = |event: &TraceEvent| event.seq > previous.seq && event.node.object_kind().is_some();
+        let is_new_object_event =
+            |event: &TraceEvent| event.seq > previous.seq && event.node.object_kind().is_some();
         if !waits.is_empty() || previous.seq == 0 || !self.log.iter().any(is_new_object_event) {
             return waits;
         }
@@ -165,7 +168,7 @@ fn ends_step(line: &Line) -> bool {
         &line.command,
         Command::Act { .. }
             | Command::Finish(_)
-            | Command::Object(_, ObjectAct::Waiting { action: OutboxAction::Deliver, .. })
+            | Command::Object(_, ObjectCommand::Waiting { action: OutboxAction::Deliver, .. })
     )
 }
 
@@ -189,7 +192,8 @@ fn title(command: &Command) -> String {
 /// The next free name for another client: A to Z, then A2.
 pub fn name_for_client(taken: &[Label]) -> Option<Label> {
     let rounds = (1_u32..).map(|round| if round == 1 { String::new() } else { round.to_string() });
-    let names = rounds.flat_map(|round| ('A'..='Z').map(move |initial| format!("{initial}{round}")));
+    let names =
+        rounds.flat_map(|round| ('A'..='Z').map(move |initial| format!("{initial}{round}")));
     let mut free = names.filter(|name| taken.iter().all(|label| label.as_str() != name));
     Label::try_from(free.next()?).ok()
 }
@@ -220,7 +224,7 @@ mod tests {
     fn recorded_commands_replay_with_the_same_outcomes() {
         let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
         let mut runner = Runner::new(parse(SCENARIO).expect("valid script"), Rc::clone(&driver));
-        runner.keep_deeds();
+        runner.start_recording();
         let store = NodeId::Object(ObjectKind::Resource, "ledger".try_into().expect("a name"));
         let mut declare = |node| block_on(runner.declare(node, RulesUpdate::default()));
         declare(store.clone()).expect("the name is free");

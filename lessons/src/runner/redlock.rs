@@ -46,7 +46,7 @@ impl<D: Driver + 'static> Runner<D> {
         let now_ms = self.driver.now_ms();
         self.set_lock_expiry(now_ms + ttl_ms.get());
         let has_majority =
-            self.client_mut(client)?.count(now_ms, &tally, (sent_at_ms, ttl_ms.get()));
+            self.client_mut(client)?.check_majority(now_ms, &tally, (sent_at_ms, ttl_ms.get()));
         if !has_majority {
             // A server that did not respond may still have granted the lock.
             let may_be_locked = servers.into_iter().zip(&outcomes);

@@ -15,11 +15,11 @@ use protocol::transaction::coordinator::{ResolveLeg, Run};
 
 use super::ttl_scaling::TtlScaler;
 use crate::client::Client;
-use crate::script::{Act, Cast, Term, Under, Value};
+use crate::script::{ClientCommand, Declarations, GrantRef, Term, Value};
 
 /// The state needed to build a request for one client.
 pub(super) struct RequestContext<'a> {
-    pub(super) declarations: &'a Cast,
+    pub(super) declarations: &'a Declarations,
     pub(super) clients: &'a BTreeMap<Label, Client>,
     pub(super) client: &'a Client,
     pub(super) scaler: &'a TtlScaler,
@@ -35,7 +35,10 @@ impl RequestContext<'_> {
 
     /// Returns the destination and the request, or `None` if the command is not a single request.
     /// Fails if the client lacks a value that the request needs.
-    pub(super) fn request(&self, command: &Act) -> Result<Option<(NodeId, Request)>, String> {
+    pub(super) fn request(
+        &self,
+        command: &ClientCommand,
+    ) -> Result<Option<(NodeId, Request)>, String> {
         let name = self.client.name().clone();
         let nonce = Some(self.client.nonce());
         let lease_node = |lease: &Name| NodeId::Object(ObjectKind::Lease, lease.clone());
@@ -43,10 +46,21 @@ impl RequestContext<'_> {
         let shard_node = |name: &Name| NodeId::Object(ObjectKind::Shard, name.clone());
         let txn_node = |name: &Name| NodeId::Object(ObjectKind::Transaction, name.clone());
         Ok(Some(match command {
-            Act::Check { .. } | Act::Redlock { .. } | Act::Elect { .. } | Act::Through { .. } => {
+            ClientCommand::Check { .. }
+            | ClientCommand::Redlock { .. }
+            | ClientCommand::Elect { .. }
+            | ClientCommand::Through { .. } => {
                 return Ok(None);
             }
-            Act::Acquire { lease, ttl_ms, request, wait_ms, poll: _, lock_delay_ms, within_ms } => {
+            ClientCommand::Acquire {
+                lease,
+                ttl_ms,
+                request,
+                wait_ms,
+                poll: _,
+                lock_delay_ms,
+                within_ms,
+            } => {
                 let (ttl_ms, wait_ms) = (self.scaled_ttl(*ttl_ms)?, *wait_ms);
                 let request_id = request.clone();
                 let clock_ms = self.client.clock_ms(self.now_ms);
@@ -63,24 +77,24 @@ impl RequestContext<'_> {
                 };
                 (lease_node(lease), Request::Acquire(acquire))
             }
-            Act::Renew { lease, ttl_ms, token } => {
+            ClientCommand::Renew { lease, ttl_ms, token } => {
                 let token = self.token(lease, token.as_ref())?;
                 let ttl_ms = self.scaled_ttl(*ttl_ms)?;
                 let renew = Renew { holder: name, nonce, token, ttl_ms, request_id: None };
                 (lease_node(lease), Request::Renew(renew))
             }
-            Act::Release { lease, token } => {
+            ClientCommand::Release { lease, token } => {
                 let token = self.token(lease, token.as_ref())?;
                 (lease_node(lease), Request::Release(Release { token }))
             }
-            Act::ForceRelease { lease, token, reason } => {
+            ClientCommand::ForceRelease { lease, token, reason } => {
                 let token = self.token(lease, Some(token))?;
                 let reason = reason.clone();
                 (lease_node(lease), Request::ForceRelease(ForceRelease { token, reason }))
             }
-            Act::Claim { object, under, after_loss } => {
+            ClientCommand::Claim { object, under, after_loss } => {
                 let (lease, token) = self.resolve_grant(under)?;
-                let after_loss = after_loss.or_else(|| self.client.heard_of_loss(object, &lease));
+                let after_loss = after_loss.or_else(|| self.client.known_loss(object, &lease));
                 let after_loss = after_loss.filter(|n| *n > 0).map(count).transpose()?;
                 let claim = Claim { lease, token, after_loss };
                 let request = match object.object_kind() {
@@ -89,12 +103,12 @@ impl RequestContext<'_> {
                 };
                 (object.clone(), request)
             }
-            Act::Read { resource, key, under } => {
+            ClientCommand::Read { resource, key, under } => {
                 let under = under.as_ref().map(|under| self.resolve_grant(under)).transpose()?;
                 let (lease, token) = under.unzip();
                 (resource_node(resource), Request::Read(Read { lease, token, key: key.clone() }))
             }
-            Act::Write { resource, key, value, under, id, seq, is_conditional } => {
+            ClientCommand::Write { resource, key, value, under, id, seq, is_conditional } => {
                 let (lease, token) = self.resolve_grant(under)?;
                 let value = self.value(value)?;
                 let (key, write_id) = (key.clone(), id.clone());
@@ -110,7 +124,7 @@ impl RequestContext<'_> {
                 let write = Write { lease, token, key, value, write_id, seq, if_version };
                 (resource_node(resource), Request::Write(write))
             }
-            Act::Apply { shard, key, add, value, id, map_epoch, seq } => {
+            ClientCommand::Apply { shard, key, add, value, id, map_epoch, seq } => {
                 let (key, value) = (key.clone(), self.value(value)?);
                 let op = if *add { Op::Add { key, amount: value } } else { Op::Put { key, value } };
                 let map_epoch = map_epoch.map(count).transpose()?;
@@ -119,10 +133,10 @@ impl RequestContext<'_> {
                 let apply = Apply { op, op_id: id.clone(), map_epoch, client, seq };
                 (shard_node(shard), Request::Apply(apply))
             }
-            Act::Seal { shard, map_epoch } => {
+            ClientCommand::Seal { shard, map_epoch } => {
                 (shard_node(shard), Request::Seal(Seal { map_epoch: count(*map_epoch)? }))
             }
-            Act::Open { shard, map_epoch, copy } => {
+            ClientCommand::Open { shard, map_epoch, copy } => {
                 let mut open = Open {
                     map_epoch: count(*map_epoch)?,
                     state: BTreeMap::new(),
@@ -145,8 +159,8 @@ impl RequestContext<'_> {
                 }
                 (shard_node(shard), Request::Open(open))
             }
-            Act::Ask { object, request } => (object.clone(), request.clone()),
-            Act::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
+            ClientCommand::Ask { object, request } => (object.clone(), request.clone()),
+            ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
                 let vote_within_ms =
                     within_ms.map(|within_ms| self.scaler.scale(within_ms.get())).transpose()?;
@@ -156,7 +170,7 @@ impl RequestContext<'_> {
                 let run = Run { legs, vote_within_ms, lease, token, three_phase, acceptors };
                 (txn_node(transaction), Request::Run(run))
             }
-            Act::Resolve { object, about, decision, reason } => {
+            ClientCommand::Resolve { object, about, decision, reason } => {
                 let (about, decision, reason) = (about.clone(), *decision, reason.clone());
                 let request = match object.object_kind() {
                     Some(ObjectKind::Transaction) => {
@@ -173,7 +187,9 @@ impl RequestContext<'_> {
     pub(super) fn number(&self, value: &Value) -> Result<i64, String> {
         let lookup = |term: &Term| match term {
             Term::Number(number) => Some(*number),
-            Term::Token(client) | Term::Read(client, _) => self.clients.get(client)?.known(term),
+            Term::Token(client) | Term::Read(client, _) => {
+                self.clients.get(client)?.term_value(term)
+            }
         };
         value.evaluate(lookup).map_err(|term| {
             format!(
@@ -186,7 +202,7 @@ impl RequestContext<'_> {
         self.number(value)?.try_into().map_err(|error| format!("{error}"))
     }
 
-    fn resolve_grant(&self, grant: &Under) -> Result<(Name, FencingToken), String> {
+    fn resolve_grant(&self, grant: &GrantRef) -> Result<(Name, FencingToken), String> {
         let lease = grant.lease.as_ref().or_else(|| self.declarations.only_lease());
         let lease = lease.ok_or("specify the lease: lease=orders")?;
         Ok((lease.clone(), self.token(lease, grant.token.as_ref())?))

@@ -65,7 +65,9 @@ impl TtlScaler {
         rtts_ms.sort_unstable();
         let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);
         let slow_ms = rtts_ms.iter().nth_back(1).copied().unwrap_or(0);
-        script_ms.max((median_ms * MEDIAN_RTTS_PER_TTL).max(slow_ms * SLOW_RTTS_PER_TTL).min(MAX_SCALED_MS))
+        script_ms.max(
+            (median_ms * MEDIAN_RTTS_PER_TTL).max(slow_ms * SLOW_RTTS_PER_TTL).min(MAX_SCALED_MS),
+        )
     }
 }
 

@@ -8,7 +8,7 @@ use super::Value;
 
 /// A client command. If it omits the token, the client sends the last one that it was granted.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Act/*=>ClientCommand*/ {
+pub enum ClientCommand {
     /// `acquire orders ttl=2s`. With `await` instead of `acquire`, the client polls while queued.
     Acquire {
         /// The lease.
@@ -85,7 +85,7 @@ pub enum Act/*=>ClientCommand*/ {
         /// The resource or account to claim.
         object: NodeId,
         /// The lease and fencing token to present.
-        under: Under,
+        under: GrantRef,
         /// `after-loss=1`: the object's storage loss count to acknowledge, or 0 for none. Defaults
         /// to the count that the client knew before it requested its grant.
         after_loss: Option<u64>,
@@ -97,7 +97,7 @@ pub enum Act/*=>ClientCommand*/ {
         /// The key to read.
         key: Label,
         /// The lease and fencing token to present, or `None` for an unfenced read (`token=none`).
-        under: Option<Under>,
+        under: Option<GrantRef>,
     },
     /// `write ledger balance=A.balance+20`
     Write {
@@ -108,7 +108,7 @@ pub enum Act/*=>ClientCommand*/ {
         /// The new value.
         value: Value,
         /// The lease and fencing token to present.
-        under: Under,
+        under: GrantRef,
         /// The write's idempotency key.
         id: Option<Label>,
         /// The write's sequence number within the grant.
@@ -158,7 +158,7 @@ pub enum Act/*=>ClientCommand*/ {
         /// How long the coordinator waits for votes.
         within_ms: Option<VoteWithinMs>,
         /// `lease=orders`: the lease and fencing token to present, if any.
-        under: Option<Under>,
+        under: Option<GrantRef>,
         /// `three-phase`: use three-phase commit.
         three_phase: bool,
         /// `acceptors=north,south,west`: use Paxos Commit with these acceptors.
@@ -188,7 +188,7 @@ pub enum Act/*=>ClientCommand*/ {
 
 /// The lease and fencing token that a client presents with a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Under/*=>GrantRef*/ {
+pub struct GrantRef {
     /// The lease. It can be omitted if the script declares only one.
     pub lease: Option<Name>,
     /// The fencing token. Defaults to the last one that the client was granted.

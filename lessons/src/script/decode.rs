@@ -47,7 +47,9 @@ pub(super) fn normalize_punctuation(line: &str) -> String {
                 opened_by = Some(c);
                 normalized.push('"');
             }
-            (Some(opened), c) if c == '"' && opened == '"' || is_typographic_quote && opened != '"' => {
+            (Some(opened), c)
+                if c == '"' && opened == '"' || is_typographic_quote && opened != '"' =>
+            {
                 opened_by = None;
                 normalized.push('"');
             }
@@ -65,7 +67,9 @@ pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> 
     let lower = |word: &str| {
         let has_name = word.split(['.', '+', '-', '=']).any(&is_name);
         match word.split_once('=') {
-            Some((option, value)) if has_name => format!("{}={value}", lowercase_unless_name(option, &is_name)),
+            Some((option, value)) if has_name => {
+                format!("{}={value}", lowercase_unless_name(option, &is_name))
+            }
             _ => lowercase_unless_name(word, &is_name),
         }
     };
@@ -79,7 +83,8 @@ pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> 
             let word_lowered = if is_declaration { word.to_owned() } else { lower(word) };
             if !word.is_empty() {
                 // The rest of a declaration introduces new names, which keep their case.
-                is_declaration |= n_words == 0 && DECLARATION_KEYWORDS.contains(&word_lowered.as_str());
+                is_declaration |=
+                    n_words == 0 && DECLARATION_KEYWORDS.contains(&word_lowered.as_str());
                 n_words += 1;
             }
             word_lowered
@@ -136,7 +141,10 @@ mod tests {
         let pasted = "Clients A B\rLease orders\rStep one “A asks”\r\u{a0}A Acquire orders TTL=2S";
         assert_eq!(super::super::parse(pasted), Ok(expected));
         // Punctuation inside quoted text is preserved.
-        assert_eq!(normalize_punctuation("note \"he said “go” – twice\""), "note \"he said “go” – twice\"");
+        assert_eq!(
+            normalize_punctuation("note \"he said “go” – twice\""),
+            "note \"he said “go” – twice\""
+        );
         assert_eq!(normalize_punctuation("A run t1 alice−30 → x"), "A run t1 alice-30 -> x");
     }
 

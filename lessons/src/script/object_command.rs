@@ -6,7 +6,7 @@ use protocol::rules::RulesUpdate;
 
 /// A control command for an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ObjectAct/*=>ObjectCommand*/ {
+pub enum ObjectCommand {
     /// `rules ledger published guard=none`
     Rules(RulesUpdate),
     /// `crash orders at after_persist`, with these options:

@@ -13,8 +13,8 @@ use protocol::trace::DeliveryMode;
 use super::decode;
 use super::tokens::Tokens;
 use super::{
-    Cast, Command, Expectation, FieldExpected, Line, Machine, MessageFault, Only, Predict,
-    ReplyExpected, Script, ScriptError, Step, Value, Variant, parse_duration,
+    Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault, Predict,
+    ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter, parse_duration,
 };
 use client_commands::parse_client_command;
 use object_commands::{parse_object_command, parse_offset};
@@ -37,7 +37,7 @@ pub fn parse(text: &str) -> Parsed<Script> {
 }
 
 /// Parses a single command, such as one typed into the sandbox.
-pub fn parse_command(declarations: &Cast, text: &str) -> Parsed<Command> {
+pub fn parse_command(declarations: &Declarations, text: &str) -> Parsed<Command> {
     let try_parse = |line: &str| {
         let mut tokens = Tokens::new(1, line)?;
         let command = parse_command_tokens(declarations, &mut tokens)?;
@@ -46,12 +46,14 @@ pub fn parse_command(declarations: &Cast, text: &str) -> Parsed<Command> {
     };
     let line = decode::normalize_punctuation(text);
     try_parse(&line).or_else(|problem| {
-        try_parse(&decode::lowercase_keywords(&line, |word| is_name(declarations, word))).map_err(|_| problem)
+        try_parse(&decode::lowercase_keywords(&line, |word| is_name(declarations, word)))
+            .map_err(|_| problem)
     })
 }
 
-fn is_name(declarations: &Cast, word: &str) -> bool {
-    find_object(declarations, word).is_some() || declarations.clients.iter().any(|client| client.as_str() == word)
+fn is_name(declarations: &Declarations, word: &str) -> bool {
+    find_object(declarations, word).is_some()
+        || declarations.clients.iter().any(|client| client.as_str() == word)
 }
 
 /// Adds one line to the script. On error, the script is unchanged.
@@ -87,9 +89,9 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     Ok(())
 }
 
-fn parse_variant_filter(script: &Script, tokens: &mut Tokens<'_>) -> Parsed<Only> {
+fn parse_variant_filter(script: &Script, tokens: &mut Tokens<'_>) -> Parsed<VariantFilter> {
     let inner = tokens.peek().and_then(|word| word.strip_prefix('[')?.strip_suffix(']'));
-    let Some(inner) = inner.map(str::to_owned) else { return Ok(Only::default()) };
+    let Some(inner) = inner.map(str::to_owned) else { return Ok(VariantFilter::default()) };
     tokens.next("a variant")?;
     let ids: Vec<String> = inner.split('|').map(str::to_owned).collect();
     for id in &ids {
@@ -101,7 +103,7 @@ fn parse_variant_filter(script: &Script, tokens: &mut Tokens<'_>) -> Parsed<Only
             );
         }
     }
-    Ok(Only(ids))
+    Ok(VariantFilter(ids))
 }
 
 fn parse_title(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
@@ -124,7 +126,7 @@ fn parse_variant(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     Ok(())
 }
 
-fn parse_declaration(declarations: &mut Cast, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_declaration(declarations: &mut Declarations, tokens: &mut Tokens<'_>) -> Parsed<()> {
     let keyword = tokens.next("what to declare")?;
     let mut updated = declarations.clone();
     let mut n_declared = 0;
@@ -146,7 +148,7 @@ fn parse_declaration(declarations: &mut Cast, tokens: &mut Tokens<'_>) -> Parsed
     Ok(())
 }
 
-fn parse_machine(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_machine(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     tokens.next("machine")?;
     if !script.steps.is_empty() {
         return Err(tokens.error("declare it above the first step"));
@@ -159,7 +161,7 @@ fn parse_machine(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Pa
     Ok(())
 }
 
-fn parse_step(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_step(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     tokens.next("step")?;
     let id = tokens.next("the step's ID: step stale \"A wakes and writes\"")?;
     let title = tokens.next("the step's title, in quotation marks")?;
@@ -172,7 +174,7 @@ fn parse_step(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parse
     Ok(())
 }
 
-fn parse_predict(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_predict(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     tokens.next("predict")?;
     let id = tokens.next("the question's ID")?;
     let by = if tokens.take("by") { Some(parse_field_path(&script.cast, tokens)?) } else { None };
@@ -187,7 +189,7 @@ fn parse_predict(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Pa
     Ok(())
 }
 
-fn parse_reply(script: &mut Script, only: Only, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_reply(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     let lines = script.steps.last_mut().map_or(&mut script.setup, |step| &mut step.lines);
     let expects_reply = |line: &&mut Line| {
         matches!(line.command, Command::Act { start: false, .. } | Command::Finish(_))
@@ -227,7 +229,7 @@ const COMMANDS: [&str; 20] = [
     "expect",
 ];
 
-fn parse_command_tokens(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Command> {
     let first = tokens.next("a command")?;
     Ok(match first.as_str() {
         "start" => {
@@ -248,7 +250,9 @@ fn parse_command_tokens(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<
             Command::SetClock(client(declarations, tokens)?, parse_offset(tokens)?)
         }
         "rules" | "crash" | "restart" | "clock" | "unreachable" | "slow" | "heal" | "alarm"
-        | "hold" | "drop" | "delay" | "duplicate" | "deliver" => parse_object(declarations, &first, tokens)?,
+        | "hold" | "drop" | "delay" | "duplicate" | "deliver" => {
+            parse_object(declarations, &first, tokens)?
+        }
         "delivery" if tokens.take("manual") => Command::Delivery(DeliveryMode::Manual),
         "delivery" if tokens.take("auto") => Command::Delivery(DeliveryMode::Auto),
         "delivery" => return Err(tokens.error("write: delivery manual, or delivery auto")),
@@ -273,15 +277,20 @@ fn parse_command_tokens(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<
     })
 }
 
-fn parse_object(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+fn parse_object(
+    declarations: &Declarations,
+    verb: &str,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<Command> {
     let object = object(declarations, tokens)?;
     let act = parse_object_command(declarations, verb, &object, tokens)?;
     Ok(Command::Object(object, act))
 }
 
-fn parse_wait_until(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+fn parse_wait_until(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Command> {
     if tokens.peek().is_some_and(|word| word.contains('=')) {
-        let (object, field, value) = parse_field(declarations, tokens, "wait until t1.phase=done_commit")?;
+        let (object, field, value) =
+            parse_field(declarations, tokens, "wait until t1.phase=done_commit")?;
         return Ok(Command::WaitField { object, field, value });
     }
     let is_next = |name: &Name| tokens.peek() == Some(name.as_str());
@@ -294,7 +303,11 @@ fn parse_wait_until(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Comm
     Ok(Command::WaitExpiry(lease))
 }
 
-fn parse_message_fault(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<Command> {
+fn parse_message_fault(
+    declarations: &Declarations,
+    verb: &str,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<Command> {
     let problem = "write: drop request from A, drop reply to A, delay request from A 800ms, \
          delay reply to A 800ms, duplicate request from A";
     let is_request = tokens.take_all(&["request", "from"]);
@@ -313,7 +326,7 @@ fn parse_message_fault(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>)
     Ok(Command::Message(client, fault))
 }
 
-fn parse_expectation(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Expectation> {
+fn parse_expectation(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Expectation> {
     if tokens.take_all(&["all", "invariants", "hold"]) {
         return Ok(Expectation::AllHold);
     }
@@ -322,7 +335,7 @@ fn parse_expectation(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Exp
         ("holds", Expectation::Holds),
     ] {
         if tokens.take(word) {
-            let known: Vec<_> = Invariant::ALL.iter().copied().map(Invariant::word).collect();
+            let known: Vec<_> = Invariant::ALL.iter().copied().map(Invariant::keyword).collect();
             let found = tokens.next("an invariant")?.parse();
             let problem = || tokens.error(format!("use one of: {}", known.join(", ")));
             return Ok(make(found.map_err(|_| problem())?));
@@ -335,7 +348,7 @@ fn parse_expectation(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Exp
 }
 
 fn parse_field(
-    declarations: &Cast,
+    declarations: &Declarations,
     tokens: &mut Tokens<'_>,
     example: &str,
 ) -> Parsed<(NodeId, String, FieldExpected)> {
@@ -351,7 +364,10 @@ fn parse_field(
     Ok((object, field.to_owned(), value))
 }
 
-fn parse_field_path(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<(NodeId, String)> {
+fn parse_field_path(
+    declarations: &Declarations,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<(NodeId, String)> {
     let example = "predict told by bob.balance";
     let word = tokens.next(&format!("the field that holds the answer: {example}"))?;
     let path = word.split_once('.');
@@ -361,7 +377,11 @@ fn parse_field_path(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<(Nod
     Ok((object, field.to_owned()))
 }
 
-fn field_expected(declarations: &Cast, tokens: &Tokens<'_>, text: &str) -> Parsed<FieldExpected> {
+fn field_expected(
+    declarations: &Declarations,
+    tokens: &Tokens<'_>,
+    text: &str,
+) -> Parsed<FieldExpected> {
     let looks_like_number = text.starts_with(|c: char| c.is_ascii_digit() || c == '-');
     if looks_like_number || text.contains('.') {
         return value(declarations, tokens, text).map(FieldExpected::Number);
@@ -369,7 +389,11 @@ fn field_expected(declarations: &Cast, tokens: &Tokens<'_>, text: &str) -> Parse
     Ok(FieldExpected::Word(text.to_owned()))
 }
 
-fn assignment(declarations: &Cast, tokens: &mut Tokens<'_>, example: &str) -> Parsed<(Label, Value)> {
+fn assignment(
+    declarations: &Declarations,
+    tokens: &mut Tokens<'_>,
+    example: &str,
+) -> Parsed<(Label, Value)> {
     let word = tokens.next(&format!("key and value: {example}"))?;
     let Some((key, text)) = word.split_once('=') else {
         return Err(tokens.error(format!("write key and value as in: {example}")));
@@ -377,7 +401,7 @@ fn assignment(declarations: &Cast, tokens: &mut Tokens<'_>, example: &str) -> Pa
     Ok((label(tokens, key.to_owned())?, value(declarations, tokens, text)?))
 }
 
-fn value(declarations: &Cast, tokens: &Tokens<'_>, text: &str) -> Parsed<Value> {
+fn value(declarations: &Declarations, tokens: &Tokens<'_>, text: &str) -> Parsed<Value> {
     let value = Value::parse(text).map_err(|problem| tokens.error(problem))?;
     for client in value.clients() {
         declared_client(declarations, client.as_str(), tokens)?;
@@ -410,44 +434,67 @@ fn object_name(tokens: &Tokens<'_>, text: &str) -> Parsed<Name> {
     text.try_into().map_err(|error: protocol::ids::BadName| tokens.error(error.to_string()))
 }
 
-fn client(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Label> {
+fn client(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Label> {
     let name = tokens.next("a client")?;
     declared_client(declarations, &name, tokens)
 }
 
-fn is_client(declarations: &Cast, tokens: &Tokens<'_>) -> bool {
-    tokens.peek().is_some_and(|name| declarations.clients.iter().any(|client| client.as_str() == name))
+fn is_client(declarations: &Declarations, tokens: &Tokens<'_>) -> bool {
+    tokens
+        .peek()
+        .is_some_and(|name| declarations.clients.iter().any(|client| client.as_str() == name))
 }
 
-fn declared_client(declarations: &Cast, name: &str, tokens: &Tokens<'_>) -> Parsed<Label> {
+fn declared_client(declarations: &Declarations, name: &str, tokens: &Tokens<'_>) -> Parsed<Label> {
     let found = declarations.clients.iter().find(|client| client.as_str() == name);
     found.cloned().ok_or_else(|| {
-        undeclared(tokens, name, "client", "clients", declarations.clients.iter().map(Label::as_str))
+        undeclared(
+            tokens,
+            name,
+            "client",
+            "clients",
+            declarations.clients.iter().map(Label::as_str),
+        )
     })
 }
 
-fn find_object<'a>(declarations: &'a Cast, name: &str) -> Option<&'a NodeId> {
+fn find_object<'a>(declarations: &'a Declarations, name: &str) -> Option<&'a NodeId> {
     declarations.objects.iter().find(|node| node.name() == name)
 }
 
-fn object(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<NodeId> {
+fn object(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<NodeId> {
     let name = tokens.next("an object")?;
     find_object(declarations, &name).cloned().ok_or_else(|| {
-        undeclared(tokens, &name, "object", "resource", declarations.objects.iter().map(NodeId::name))
+        undeclared(
+            tokens,
+            &name,
+            "object",
+            "resource",
+            declarations.objects.iter().map(NodeId::name),
+        )
     })
 }
 
-fn object_of_kind(declarations: &Cast, kind: ObjectKind, tokens: &mut Tokens<'_>) -> Parsed<Name> {
+fn object_of_kind(
+    declarations: &Declarations,
+    kind: ObjectKind,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<Name> {
     let name = tokens.next(&format!("a {}", kind.as_str()))?;
     declared(declarations, kind, &name, tokens)
 }
 
-fn declared_lease(declarations: &Cast, name: &str, tokens: &Tokens<'_>) -> Parsed<Name> {
+fn declared_lease(declarations: &Declarations, name: &str, tokens: &Tokens<'_>) -> Parsed<Name> {
     let found = declarations.leases().find(|candidate| candidate.as_str() == name);
     found.cloned().map_or_else(|| declared(declarations, ObjectKind::Lease, name, tokens), Ok)
 }
 
-fn declared(declarations: &Cast, kind: ObjectKind, name: &str, tokens: &Tokens<'_>) -> Parsed<Name> {
+fn declared(
+    declarations: &Declarations,
+    kind: ObjectKind,
+    name: &str,
+    tokens: &Tokens<'_>,
+) -> Parsed<Name> {
     let found = declarations.of_kind(kind).find(|candidate| candidate.as_str() == name);
     found.cloned().ok_or_else(|| {
         let names = declarations.of_kind(kind).map(Name::as_str);
@@ -464,7 +511,8 @@ fn undeclared<'a>(
     known: impl Iterator<Item = &'a str>,
 ) -> ScriptError {
     let suggestion = closest_match(name, known);
-    let suggestion = suggestion.map_or(String::new(), |suggestion| format!("use {suggestion}, or "));
+    let suggestion =
+        suggestion.map_or(String::new(), |suggestion| format!("use {suggestion}, or "));
     tokens.error(format!(
         "{name} is not a declared {kind}: {suggestion}declare it above with `{keyword} {name}`"
     ))
@@ -474,6 +522,7 @@ fn undeclared<'a>(
 fn closest_match<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let candidates = known.map(|candidate| (strsim::osa_distance(word, candidate), candidate));
     // Allow at most one edit per three characters.
-    let candidates = candidates.filter(|(distance, candidate)| *distance > 0 && distance * 3 <= candidate.len());
+    let candidates =
+        candidates.filter(|(distance, candidate)| *distance > 0 && distance * 3 <= candidate.len());
     candidates.min_by_key(|(distance, _)| *distance).map(|(_, candidate)| candidate)
 }

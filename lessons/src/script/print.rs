@@ -9,8 +9,8 @@ use protocol::rules::Preset;
 use serde_json::Value as Json;
 
 use super::{
-    Act, Command, Expectation, FieldExpected, Line, Machine, MessageFault, ObjectAct, Only,
-    Predict, ReplyExpected, Script, Step, Under, duration_text,
+    ClientCommand, Command, Expectation, FieldExpected, GrantRef, Line, Machine, MessageFault,
+    ObjectCommand, Predict, ReplyExpected, Script, Step, VariantFilter, duration_text,
 };
 
 impl Display for Script {
@@ -63,7 +63,7 @@ fn fmt_line(f: &mut Formatter<'_>, indent: &str, line: &Line) -> fmt::Result {
     line.replies.iter().try_for_each(|reply| writeln!(f, "{indent}  {reply}"))
 }
 
-impl Display for Only {
+impl Display for VariantFilter {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if self.0.is_empty() { Ok(()) } else { write!(f, "[{}] ", self.0.join("|")) }
     }
@@ -122,7 +122,7 @@ impl Display for Command {
     }
 }
 
-impl Display for Act {
+impl Display for ClientCommand {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Ask { object, request } => fmt_request(f, object.name(), request),
@@ -218,7 +218,7 @@ fn fmt_request(f: &mut Formatter<'_>, object: &str, request: &Request) -> fmt::R
     Ok(())
 }
 
-impl Display for Under {
+impl Display for GrantRef {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         fmt_optional(f, "lease", self.lease.as_ref())?;
         fmt_optional(f, "token", self.token.as_ref())
@@ -228,8 +228,8 @@ impl Display for Under {
 impl Display for Expectation {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Broken(invariant) => write!(f, "broken {}", invariant.word()),
-            Self::Holds(invariant) => write!(f, "holds {}", invariant.word()),
+            Self::Broken(invariant) => write!(f, "broken {}", invariant.keyword()),
+            Self::Holds(invariant) => write!(f, "holds {}", invariant.keyword()),
             Self::AllHold => f.write_str("all invariants hold"),
             Self::Field { object, field, value } => {
                 write!(f, "{}.{field}={value}", object.name())
@@ -238,9 +238,9 @@ impl Display for Expectation {
     }
 }
 
-fn fmt_object_command(f: &mut Formatter<'_>, object: &str, act: &ObjectAct) -> fmt::Result {
+fn fmt_object_command(f: &mut Formatter<'_>, object: &str, act: &ObjectCommand) -> fmt::Result {
     match act {
-        ObjectAct::Rules(update) => {
+        ObjectCommand::Rules(update) => {
             let preset = match update.preset {
                 None => "",
                 Some(Preset::Published) => " published",
@@ -249,7 +249,7 @@ fn fmt_object_command(f: &mut Formatter<'_>, object: &str, act: &ObjectAct) -> f
             write!(f, "rules {object}{preset}")?;
             update.set.iter().try_for_each(|(name, value)| write!(f, " {name}={value}"))
         }
-        ObjectAct::Crash(Crash { at, n, stay_down, storage, message, from }) => {
+        ObjectCommand::Crash(Crash { at, n, stay_down, storage, message, from }) => {
             write!(f, "crash {object} at {}", at.as_str())?;
             fmt_optional(f, "n", *n)?;
             message.as_ref().map_or(Ok(()), |message| write!(f, " on {message}"))?;
@@ -257,14 +257,14 @@ fn fmt_object_command(f: &mut Formatter<'_>, object: &str, act: &ObjectAct) -> f
             f.write_str(if storage.is_some() { " and lose storage" } else { "" })?;
             f.write_str(if *stay_down { " and stay down" } else { "" })
         }
-        ObjectAct::Fault(fault) => fmt_fault(f, object, fault),
-        ObjectAct::Waiting { action, message, to, nth } => {
+        ObjectCommand::Fault(fault) => fmt_fault(f, object, fault),
+        ObjectCommand::Waiting { action, message, to, nth } => {
             fmt_outbox_command(f, object, *action, (message, to.as_ref(), *nth))
         }
-        ObjectAct::Restart => write!(f, "restart {object}"),
-        ObjectAct::Clock(offset_ms) => write!(f, "clock {object} {}", offset_text(*offset_ms)),
-        ObjectAct::Heal => write!(f, "heal {object}"),
-        ObjectAct::Alarm(action) => write!(f, "alarm {object} {action}"),
+        ObjectCommand::Restart => write!(f, "restart {object}"),
+        ObjectCommand::Clock(offset_ms) => write!(f, "clock {object} {}", offset_text(*offset_ms)),
+        ObjectCommand::Heal => write!(f, "heal {object}"),
+        ObjectCommand::Alarm(action) => write!(f, "alarm {object} {action}"),
     }
 }
 

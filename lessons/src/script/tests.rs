@@ -232,7 +232,8 @@ fn variant_setup_determines_initial_objects_and_preset() {
                 [published] rules orders published\n[published] rules ledger published guard=none\n\
                 [own] rules ledger guard=none\n\nstep one \"\"\n  rules orders published\n";
     let script = parse(text).unwrap();
-    let objects = |variant| script.staged(variant).map(ToString::to_string).collect::<Vec<_>>();
+    let objects =
+        |variant| script.initial_objects(variant).map(ToString::to_string).collect::<Vec<_>>();
     assert_eq!(objects("published"), ["lease/orders", "resource/ledger"]);
     assert_eq!(objects("own"), ["resource/ledger"]);
     assert_eq!(script.preset("published"), Preset::Published);

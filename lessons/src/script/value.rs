@@ -128,8 +128,9 @@ pub fn parse_duration(text: &str) -> Result<u64, String> {
     let whole: u64 = whole.parse().map_err(|_| invalid())?;
     let mut ms = whole.checked_mul(unit_ms).ok_or_else(invalid)?;
     if !fraction.is_empty() {
-        let scale =
-            10_u64.checked_pow(fraction.len().try_into().map_err(|_| invalid())?).ok_or_else(invalid)?;
+        let scale = 10_u64
+            .checked_pow(fraction.len().try_into().map_err(|_| invalid())?)
+            .ok_or_else(invalid)?;
         let fraction: u64 = fraction.parse().map_err(|_| invalid())?;
         ms += fraction.checked_mul(unit_ms).ok_or_else(invalid)? / scale;
     }

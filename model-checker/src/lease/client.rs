@@ -71,7 +71,7 @@ impl Plan {
 
 /// A request to the lease authority or the resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Ask/*=>Request*/ {
+pub enum Request {
     Acquire { not_after_ms: Option<u64> },
     Renew { token: u64 },
     Claim { token: u64, after_loss: u64 },
@@ -90,12 +90,12 @@ pub struct Message {
     /// The sender's grant, as an index into the history of all grants.
     pub grant: u8,
     /// The request.
-    pub ask: Ask,
+    pub ask: Request,
 }
 
 /// A client's position in its workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Doing/*=>ClientPhase*/ {
+pub enum ClientPhase {
     /// Has no lease and no pending request.
     Idle,
     /// Believes that it holds the lease, and has no pending request.
@@ -122,7 +122,7 @@ pub struct Client {
     pub id: u8,
     pub round: u8,
     /// The current phase.
-    pub doing: Doing,
+    pub doing: ClientPhase,
     /// The grant that the client believes it holds, as an index into the history of all grants.
     pub grant: u8,
     /// That grant's fencing token, or 0 without a grant.
@@ -144,7 +144,7 @@ impl Client {
         Self {
             id,
             round: 0,
-            doing: Doing::Idle,
+            doing: ClientPhase::Idle,
             grant: 0,
             token: 0,
             has_claimed: false,
@@ -155,22 +155,22 @@ impl Client {
         }
     }
 
-    fn message(&self, ask: Ask) -> Message {
+    fn message(&self, ask: Request) -> Message {
         Message { client: self.id, round: self.round, grant: self.grant, ask }
     }
 
     fn acquire(&self, plan: &Plan, now_ms: u64) -> Message {
         let not_after_ms = plan.not_after_ticks.map(|ticks| now_ms + ticks * TICK_MS);
-        self.message(Ask::Acquire { not_after_ms })
+        self.message(Request::Acquire { not_after_ms })
     }
 
     fn claim(&self) -> Message {
-        self.message(Ask::Claim { token: self.token, after_loss: self.n_losses_heard })
+        self.message(Request::Claim { token: self.token, after_loss: self.n_losses_heard })
     }
 
     /// Builds a read, which carries the token if the client has a grant.
     fn read(&self) -> Message {
-        self.message(Ask::Read { token: self.has_grant().then_some(self.token) })
+        self.message(Request::Read { token: self.has_grant().then_some(self.token) })
     }
 
     fn has_grant(&self) -> bool {
@@ -178,51 +178,52 @@ impl Client {
     }
 
     fn write(&self, n: u8) -> Message {
-        self.message(Ask::Write { n, token: self.token, based_on: self.version_read })
+        self.message(Request::Write { n, token: self.token, based_on: self.version_read })
     }
 
     /// Returns the requests that the client sends next, and its phase after sending them.
-    pub fn next(&self, plan: &Plan, now_ms: u64) -> Option<(Vec<Message>, Doing)> {
+    pub fn next(&self, plan: &Plan, now_ms: u64) -> Option<(Vec<Message>, ClientPhase)> {
         match self.doing {
-            Doing::Idle if plan.reads_first && self.version_read.is_none() => {
-                Some((vec![self.read()], Doing::Reading))
+            ClientPhase::Idle if plan.reads_first && self.version_read.is_none() => {
+                Some((vec![self.read()], ClientPhase::Reading))
             }
-            Doing::Idle => Some((vec![self.acquire(plan, now_ms)], Doing::Acquiring)),
-            Doing::Holding if plan.claims && !self.has_claimed => {
-                Some((vec![self.claim()], Doing::Claiming))
+            ClientPhase::Idle => Some((vec![self.acquire(plan, now_ms)], ClientPhase::Acquiring)),
+            ClientPhase::Holding if plan.claims && !self.has_claimed => {
+                Some((vec![self.claim()], ClientPhase::Claiming))
             }
-            Doing::Holding if self.version_read.is_none() => {
-                Some((vec![self.read()], Doing::Reading))
+            ClientPhase::Holding if self.version_read.is_none() => {
+                Some((vec![self.read()], ClientPhase::Reading))
             }
-            Doing::Holding => {
+            ClientPhase::Holding => {
                 let n_writes = plan.keys[usize::from(self.id)].len() as u8;
                 let writes = (0..n_writes).map(|n| self.write(n)).collect();
-                Some((writes, Doing::Writing((1 << n_writes) - 1)))
+                Some((writes, ClientPhase::Writing((1 << n_writes) - 1)))
             }
-            Doing::Written if plan.releases => {
-                Some((vec![self.message(Ask::Release { token: self.token })], Doing::Gone))
-            }
+            ClientPhase::Written if plan.releases => Some((
+                vec![self.message(Request::Release { token: self.token })],
+                ClientPhase::Gone,
+            )),
             _ => None,
         }
     }
 
     /// Returns the renewal that the client may send between its read and its writes.
     pub fn renewal(&self, plan: &Plan) -> Option<Message> {
-        let can_renew = self.doing == Doing::Holding
+        let can_renew = self.doing == ClientPhase::Holding
             && self.version_read.is_some()
             && self.n_renewals < plan.n_renewals;
-        can_renew.then(|| self.message(Ask::Renew { token: self.token }))
+        can_renew.then(|| self.message(Request::Renew { token: self.token }))
     }
 
     /// Returns the requests that await a response.
-    pub fn unanswered/*=>pending_requests*/(&self, plan: &Plan, now_ms: u64) -> Vec<Message> {
+    pub fn pending_requests(&self, plan: &Plan, now_ms: u64) -> Vec<Message> {
         let token = self.token;
         match self.doing {
-            Doing::Acquiring => vec![self.acquire(plan, now_ms)],
-            Doing::Renewing => vec![self.message(Ask::Renew { token })],
-            Doing::Claiming => vec![self.claim()],
-            Doing::Reading => vec![self.read()],
-            Doing::Writing(bits) => {
+            ClientPhase::Acquiring => vec![self.acquire(plan, now_ms)],
+            ClientPhase::Renewing => vec![self.message(Request::Renew { token })],
+            ClientPhase::Claiming => vec![self.claim()],
+            ClientPhase::Reading => vec![self.read()],
+            ClientPhase::Writing(bits) => {
                 (0..2).filter(|n| bits & (1 << n) != 0).map(|n| self.write(n)).collect()
             }
             _ => Vec::new(),
@@ -233,38 +234,41 @@ impl Client {
     pub fn awaits(&self, message: &Message) -> bool {
         self.round == message.round
             && match message.ask {
-                Ask::Acquire { .. } => self.doing == Doing::Acquiring,
-                Ask::Renew { .. } => self.doing == Doing::Renewing,
-                Ask::Claim { token, .. } => self.doing == Doing::Claiming && token == self.token,
-                Ask::Read { .. } => self.doing == Doing::Reading,
-                Ask::Write { n, .. } => {
-                    matches!(self.doing, Doing::Writing(bits) if bits & (1 << n) != 0)
+                Request::Acquire { .. } => self.doing == ClientPhase::Acquiring,
+                Request::Renew { .. } => self.doing == ClientPhase::Renewing,
+                Request::Claim { token, .. } => {
+                    self.doing == ClientPhase::Claiming && token == self.token
                 }
-                Ask::Release { .. } => false,
+                Request::Read { .. } => self.doing == ClientPhase::Reading,
+                Request::Write { n, .. } => {
+                    matches!(self.doing, ClientPhase::Writing(bits) if bits & (1 << n) != 0)
+                }
+                Request::Release { .. } => false,
             }
     }
 
     /// Handles a grant or a renewal. A renewal may carry a new token, which needs a new claim.
-    pub fn hear_granted/*=>handle_granted*/(&mut self, grant: u8, token: u64) {
+    pub fn handle_granted(&mut self, grant: u8, token: u64) {
         if self.token != token || self.grant != grant {
             self.has_claimed = false;
         }
         self.grant = grant;
         self.token = token;
-        self.doing = Doing::Holding;
+        self.doing = ClientPhase::Holding;
     }
 
     /// Handles the response to a read.
-    pub fn hear_value/*=>handle_value*/(&mut self, version: u64) {
+    pub fn handle_value(&mut self, version: u64) {
         self.version_read = Some(version);
-        self.doing = if self.has_grant() { Doing::Holding } else { Doing::Idle };
+        self.doing = if self.has_grant() { ClientPhase::Holding } else { ClientPhase::Idle };
     }
 
     /// Handles the acknowledgment of write `n`.
-    pub fn hear_written/*=>handle_written*/(&mut self, n: u8, plan: &Plan) {
-        let Doing::Writing(bits) = self.doing else { return };
+    pub fn handle_written(&mut self, n: u8, plan: &Plan) {
+        let ClientPhase::Writing(bits) = self.doing else { return };
         let pending = bits & !(1 << n);
-        self.doing = if pending == 0 { Doing::Written } else { Doing::Writing(pending) };
+        self.doing =
+            if pending == 0 { ClientPhase::Written } else { ClientPhase::Writing(pending) };
         if pending == 0 && !plan.releases {
             self.end_round(plan);
         }
@@ -273,7 +277,7 @@ impl Client {
     /// Forgets the grant and starts the next round, if any remains.
     pub fn end_round(&mut self, plan: &Plan) {
         let round = self.round + 1;
-        let doing = if round < plan.n_rounds { Doing::Idle } else { Doing::Gone };
+        let doing = if round < plan.n_rounds { ClientPhase::Idle } else { ClientPhase::Gone };
         let n_losses_heard = self.n_losses_heard;
         *self = Self { round, doing, n_losses_heard, ..Self::new(self.id) };
     }

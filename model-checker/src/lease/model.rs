@@ -5,14 +5,14 @@ use protocol::lease::LeaseRules;
 use serde::{Deserialize, Serialize};
 
 use super::client::Plan;
-use super::property::Claim;
-use super::system::{Action, Lab, System};
-use crate::model::World;
+use super::property::LeaseProperty;
+use super::system::{Action, LeaseState, LeaseStateSpace};
+use crate::model::Model;
 
 /// What the two clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Story/*=>Workload*/ {
+pub enum Workload {
     /// Each client acquires the lease, claims the resource, reads and writes.
     #[default]
     Write,
@@ -37,7 +37,7 @@ pub enum Story/*=>Workload*/ {
 /// The maximum number of each event in a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Times/*=>LeaseBounds*/ {
+pub struct LeaseBounds {
     /// Clock advances of one TTL.
     pub ticks: u8,
     /// Backward jumps of the lease authority's clock, by one TTL each.
@@ -54,23 +54,23 @@ pub struct Times/*=>LeaseBounds*/ {
 /// A model of a lease and a fenced resource, as configured on the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Contest/*=>LeaseModel*/ {
+pub struct LeaseModel {
     /// The lease authority's rules.
     pub lease: LeaseRules,
     /// The resource's rules.
     pub fence: FenceRules,
     /// The clients' workload.
-    pub story: Story,
+    pub story: Workload,
     /// Whether clients claim the resource before they read.
     pub claims: bool,
     /// The bounds on time and faults.
-    pub times: Times,
+    pub times: LeaseBounds,
 }
 
-impl Contest {
+impl LeaseModel {
     /// Expands the workload and bounds into a state space.
-    pub fn lab/*=>state_space*/(&self) -> Lab {
-        let Times { ticks, steps_back, resends, crashes, losses } = self.times;
+    pub fn state_space(&self) -> LeaseStateSpace {
+        let LeaseBounds { ticks, steps_back, resends, crashes, losses } = self.times;
         let plan = Plan {
             claims: self.claims,
             n_ticks: ticks,
@@ -83,38 +83,38 @@ impl Contest {
             ..Plan::simple()
         };
         let plan = match self.story {
-            Story::Write => plan,
-            Story::Renew => Plan { n_renewals: 1, ..plan },
-            Story::Twins => Plan { names: ["A", "A"], ..plan },
-            Story::Queue => Plan { wait_ticks: Some(1), not_after_ticks: Some(1), ..plan },
-            Story::Return => Plan { wait_ticks: Some(1), n_rounds: 2, ..plan },
-            Story::LockDelay => Plan { lock_delay_ticks: Some(1), ..plan },
-            Story::TwoKeys => Plan { keys: [&[0, 1], &[0, 1]], ..plan },
-            Story::OwnKeys => Plan { keys: [&[1], &[0]], ..plan },
-            Story::ReadFirst => Plan { reads_first: true, ..plan },
+            Workload::Write => plan,
+            Workload::Renew => Plan { n_renewals: 1, ..plan },
+            Workload::Twins => Plan { names: ["A", "A"], ..plan },
+            Workload::Queue => Plan { wait_ticks: Some(1), not_after_ticks: Some(1), ..plan },
+            Workload::Return => Plan { wait_ticks: Some(1), n_rounds: 2, ..plan },
+            Workload::LockDelay => Plan { lock_delay_ticks: Some(1), ..plan },
+            Workload::TwoKeys => Plan { keys: [&[0, 1], &[0, 1]], ..plan },
+            Workload::OwnKeys => Plan { keys: [&[1], &[0]], ..plan },
+            Workload::ReadFirst => Plan { reads_first: true, ..plan },
         };
-        Lab { plan, lease: self.lease, fence: self.fence }
+        LeaseStateSpace { plan, lease: self.lease, fence: self.fence }
     }
 }
 
-impl World for Contest {
-    type State = System;
+impl Model for LeaseModel {
+    type State = LeaseState;
     type Action = Action;
-    type Claim = Claim;
+    type Claim = LeaseProperty;
 
-    fn start(&self) -> System {
-        self.lab().start()
+    fn start(&self) -> LeaseState {
+        self.state_space().start()
     }
 
-    fn actions(&self, state: &System) -> Vec<Action> {
-        self.lab().actions(state)
+    fn actions(&self, state: &LeaseState) -> Vec<Action> {
+        self.state_space().actions(state)
     }
 
-    fn next(&self, last: &System, action: &Action) -> Option<System> {
-        self.lab().next(last, action)
+    fn next(&self, last: &LeaseState, action: &Action) -> Option<LeaseState> {
+        self.state_space().next(last, action)
     }
 
-    fn told_bits(state: &System) -> u32 {
-        Lab::told_bits(state)
+    fn told_bits(state: &LeaseState) -> u32 {
+        LeaseStateSpace::told_bits(state)
     }
 }

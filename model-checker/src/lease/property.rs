@@ -3,15 +3,15 @@
 //! Each property has one bit, set by the step that violates or satisfies it. The bits describe only
 //! the last step, because accumulating them would multiply the number of states.
 
-use crate::model::Claims;
+use crate::model::Property;
 
 macro_rules! properties {
     ($($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $meaning:literal,)+) => {
         /// An invariant (`always`) or a reachability property (`sometimes`).
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum Claim/*=>LeaseProperty*/ { $($(#[$doc])* $name,)+ }
+        pub enum LeaseProperty { $($(#[$doc])* $name,)+ }
 
-        impl Claims for Claim {
+        impl Property for LeaseProperty {
             const ALL: &'static [Self] = &[$(Self::$name,)+];
 
             fn words(self) -> &'static str {

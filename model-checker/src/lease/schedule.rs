@@ -8,11 +8,11 @@ use protocol::lease::LeaseRecord;
 use protocol::rules::{RuleValue, Rules};
 
 use super::TICK_MS;
-use super::client::{Ask, Message};
-use super::model::{Contest, Story};
-use super::property::Claim;
-use super::system::{Action, START_MS, System};
-use crate::model::World as _;
+use super::client::{Message, Request};
+use super::model::{LeaseModel, Workload};
+use super::property::LeaseProperty;
+use super::system::{Action, LeaseState, START_MS};
+use crate::model::Model as _;
 use crate::replay::{Replay, Unplayable, capitalized};
 
 /// Builds the script that replays `schedule`.
@@ -20,14 +20,14 @@ use crate::replay::{Replay, Unplayable, capitalized};
 /// # Errors
 /// Returns [`Unplayable`] if a script cannot express the schedule.
 pub fn replay(
-    model: &Contest,
-    invariants: &[Claim],
+    model: &LeaseModel,
+    invariants: &[LeaseProperty],
     schedule: &[Action],
 ) -> Result<Replay, Unplayable> {
-    if model.story == Story::Twins {
+    if model.story == Workload::Twins {
         return Err(Unplayable::OneName);
     }
-    let space = model.lab();
+    let space = model.state_space();
     let mut replay = Replay::default();
     setup(&mut replay, model);
     let mut state = space.start();
@@ -52,7 +52,7 @@ pub fn replay(
                 replay.begin_step(id, &title, explanation(action));
                 arrived.push(*message);
                 let client = client_name(message);
-                if let Ask::Acquire { not_after_ms: Some(limit_ms) } = message.ask {
+                if let Request::Acquire { not_after_ms: Some(limit_ms) } = message.ask {
                     let sent_ms = (limit_ms - TICK_MS) as i64 - START_MS as i64;
                     replay.line(format_args!("  clock {client} {}", model.offset(sent_ms)));
                 }
@@ -94,11 +94,11 @@ pub fn replay(
     }
     for invariant in invariants {
         let name = match invariant {
-            Claim::TokensRise => "tokens_rise",
-            Claim::EffectsInTokenOrder => "effects_in_token_order",
-            Claim::NoOlderEffect => "no_older_effect",
-            Claim::NoLostUpdate => "no_lost_update",
-            Claim::OneEffectPerWriteId => "one_effect_per_write_id",
+            LeaseProperty::TokensRise => "tokens_rise",
+            LeaseProperty::EffectsInTokenOrder => "effects_in_token_order",
+            LeaseProperty::NoOlderEffect => "no_older_effect",
+            LeaseProperty::NoLostUpdate => "no_lost_update",
+            LeaseProperty::OneEffectPerWriteId => "one_effect_per_write_id",
             // The event log has no check for this invariant.
             _ => continue,
         };
@@ -107,11 +107,11 @@ pub fn replay(
     Ok(replay)
 }
 
-impl Contest {
+impl LeaseModel {
     /// The TTL used in the replay, in minutes. Shorter for workloads that wait, because a wait is
     /// limited to ten minutes.
     fn ttl_minutes(&self) -> i64 {
-        let waits = matches!(self.story, Story::Queue | Story::Return | Story::LockDelay);
+        let waits = matches!(self.story, Workload::Queue | Workload::Return | Workload::LockDelay);
         if waits { 6 } else { 60 }
     }
 
@@ -127,7 +127,7 @@ impl Contest {
     }
 }
 
-fn setup(replay: &mut Replay, model: &Contest) {
+fn setup(replay: &mut Replay, model: &LeaseModel) {
     fn changed<R: Rules>(rules: R) -> String {
         let repaired = R::repaired().entries();
         let changed = rules.entries().into_iter().filter(|entry| !repaired.contains(entry));
@@ -153,15 +153,16 @@ fn client_name(message: &Message) -> &'static str {
 }
 
 /// Formats a request as a script command, with the values that it had when it was created.
-fn request(model: &Contest, message: &Message) -> String {
+fn request(model: &LeaseModel, message: &Message) -> String {
     let Message { round, ask, .. } = message;
-    let (plan, client) = (model.lab().plan, client_name(message));
+    let (plan, client) = (model.state_space().plan, client_name(message));
     let ttl_minutes = model.ttl_minutes();
     // A wait of one tick must still be valid just after one TTL has elapsed.
     let wait_minutes = ttl_minutes * 3 / 2;
     match ask {
-        Ask::Acquire { not_after_ms } => {
-            let mut command = format!("acquire orders ttl={ttl_minutes}min request={client}.{round}");
+        Request::Acquire { not_after_ms } => {
+            let mut command =
+                format!("acquire orders ttl={ttl_minutes}min request={client}.{round}");
             if plan.wait_ticks.is_some() {
                 command += &format!(" wait={wait_minutes}min");
             }
@@ -173,16 +174,16 @@ fn request(model: &Contest, message: &Message) -> String {
             }
             command
         }
-        Ask::Renew { token } => format!("renew orders ttl={ttl_minutes}min token={token}"),
-        Ask::Claim { token, .. } if plan.n_losses == 0 => format!("claim ledger token={token}"),
-        Ask::Claim { token, after_loss } => {
+        Request::Renew { token } => format!("renew orders ttl={ttl_minutes}min token={token}"),
+        Request::Claim { token, .. } if plan.n_losses == 0 => format!("claim ledger token={token}"),
+        Request::Claim { token, after_loss } => {
             format!("claim ledger token={token} after-loss={after_loss}")
         }
-        Ask::Read { token } => {
+        Request::Read { token } => {
             let token = token.map_or("none".to_owned(), |token| token.to_string());
             format!("read ledger {} token={token}", key(model, message, 0))
         }
-        Ask::Write { n, token, based_on } => {
+        Request::Write { n, token, based_on } => {
             let value = 1 << super::system::write_bit(message, *n);
             let key = key(model, message, *n);
             let is_conditional = plan.reads_first && *n == 0 && based_on.is_some();
@@ -190,17 +191,17 @@ fn request(model: &Contest, message: &Message) -> String {
             let (id, seq) = (format!("{client}.{round}.{n}"), n + 1);
             format!("write ledger {key}={value} token={token} id={id} seq={seq}{condition}")
         }
-        Ask::Release { token } => format!("release orders token={token}"),
+        Request::Release { token } => format!("release orders token={token}"),
     }
 }
 
-fn key(model: &Contest, message: &Message, n: u8) -> &'static str {
-    let keys = model.lab().plan.keys[usize::from(message.client)];
+fn key(model: &LeaseModel, message: &Message, n: u8) -> &'static str {
+    let keys = model.state_space().plan.keys[usize::from(message.client)];
     if keys[usize::from(n)] == 0 { "k1" } else { "k2" }
 }
 
 /// Adds `expect` lines for the state that the step changed.
-fn expect_changes(replay: &mut Replay, before: &System, after: &System) {
+fn expect_changes(replay: &mut Replay, before: &LeaseState, after: &LeaseState) {
     let LeaseRecord { token, holder, .. } = &after.lease;
     if *token != before.lease.token || *holder != before.lease.holder {
         let holder = holder.as_ref().map_or("nothing", |holder| holder.name.as_str());
@@ -218,22 +219,22 @@ fn expect_changes(replay: &mut Replay, before: &System, after: &System) {
 fn explanation(action: &Action) -> &'static str {
     match action {
         Action::Arrive { message, is_heard: false }
-            if !matches!(message.ask, Ask::Release { .. }) =>
+            if !matches!(message.ask, Request::Release { .. }) =>
         {
             "The request arrives. Its response is lost, or arrives after the client has stopped \
              waiting."
         }
         Action::Arrive { message, .. } => match message.ask {
-            Ask::Acquire { .. } => "The client's acquire request reaches the lease authority.",
-            Ask::Renew { .. } => "The client tries to renew the lease with its fencing token.",
-            Ask::Claim { .. } => {
+            Request::Acquire { .. } => "The client's acquire request reaches the lease authority.",
+            Request::Renew { .. } => "The client tries to renew the lease with its fencing token.",
+            Request::Claim { .. } => {
                 "The client asks the resource to raise its high-water mark to this token."
             }
-            Ask::Read { .. } => "The client reads the stored value.",
-            Ask::Write { .. } => {
+            Request::Read { .. } => "The client reads the stored value.",
+            Request::Write { .. } => {
                 "The write carries the token that the client had when it sent the request."
             }
-            Ask::Release { .. } => "The client releases the lease.",
+            Request::Release { .. } => "The client releases the lease.",
         },
         Action::Tick => "The lease authority's clock advances by one TTL.",
         Action::StepBack => "The lease authority's clock jumps back by one TTL.",

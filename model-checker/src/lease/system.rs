@@ -19,17 +19,17 @@ use protocol::machine::Machine;
 use protocol::trace::{GrantedBy, TraceKind};
 
 use super::TICK_MS;
-use super::client::{Ask, Client, Doing, Message, Plan};
-use super::property::Claim;
+use super::client::{Client, ClientPhase, Message, Plan, Request};
+use super::property::LeaseProperty;
 use crate::machine::{StepOutput, step};
-use crate::model::{Claims as _, World};
+use crate::model::{Model, Property as _};
 
 /// The clock's initial value.
 pub(super) const START_MS: u64 = 1_000;
 
 /// The state space of a client plan under a set of rules.
 #[derive(Clone, Copy, Debug)]
-pub struct Lab/*=>LeaseStateSpace*/ {
+pub struct LeaseStateSpace {
     /// The clients' behavior and the fault bounds.
     pub plan: Plan,
     /// The lease authority's rules.
@@ -54,7 +54,7 @@ pub struct Grant {
 
 /// A client that is waiting for the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Waiting/*=>Waiter*/ {
+pub struct Waiter {
     pub client: u8,
     pub round: u8,
     pub until_ms: u64,
@@ -63,7 +63,7 @@ pub struct Waiting/*=>Waiter*/ {
 
 /// The global state of the lease model.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct System/*=>LeaseState*/ {
+pub struct LeaseState {
     // Durable state.
     pub lease: LeaseRecord,
     pub fence: FenceRecord,
@@ -81,7 +81,7 @@ pub struct System/*=>LeaseState*/ {
     pub n_losses: [u8; 2],
     // History variables, used to check the properties.
     pub grants: Vec<Grant>,
-    pub waiting: Vec<Waiting>,
+    pub waiting: Vec<Waiter>,
     /// The index of the newest grant that has accessed the resource.
     pub newest_begun: Option<u8>,
     /// One bit for each write that has been applied.
@@ -95,7 +95,7 @@ pub struct System/*=>LeaseState*/ {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     /// A client in the given phase sends its next request.
-    Send(u8, Doing),
+    Send(u8, ClientPhase),
     /// A client sends a renewal.
     Renew(u8),
     /// A client retries a pending request.
@@ -123,8 +123,10 @@ impl fmt::Display for Action {
         let name = |client: u8| if client == 0 { "A" } else { "B" };
         let suffix = |is_heard: bool| if is_heard { "" } else { " (response not received)" };
         match self {
-            Self::Send(client, Doing::Idle) => write!(f, "{} sends a request", name(*client)),
-            Self::Send(client, Doing::Written) => write!(f, "{} sends a release", name(*client)),
+            Self::Send(client, ClientPhase::Idle) => write!(f, "{} sends a request", name(*client)),
+            Self::Send(client, ClientPhase::Written) => {
+                write!(f, "{} sends a release", name(*client))
+            }
             Self::Send(client, _) => write!(f, "{} sends its next request", name(*client)),
             Self::Renew(client) => write!(f, "{} sends a renewal", name(*client)),
             Self::Resend(message) => write!(f, "retry sent: {message}"),
@@ -148,15 +150,15 @@ impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = if self.client == 0 { "A" } else { "B" };
         match self.ask {
-            Ask::Acquire { .. } => write!(f, "{name} requests the lease"),
-            Ask::Renew { token } => write!(f, "{name} renews with token {token}"),
-            Ask::Claim { token, .. } => write!(f, "{name} claims with token {token}"),
-            Ask::Read { token: Some(token) } => write!(f, "{name} reads with token {token}"),
-            Ask::Read { token: None } => write!(f, "{name} reads without a token"),
-            Ask::Write { n, token, .. } => {
+            Request::Acquire { .. } => write!(f, "{name} requests the lease"),
+            Request::Renew { token } => write!(f, "{name} renews with token {token}"),
+            Request::Claim { token, .. } => write!(f, "{name} claims with token {token}"),
+            Request::Read { token: Some(token) } => write!(f, "{name} reads with token {token}"),
+            Request::Read { token: None } => write!(f, "{name} reads without a token"),
+            Request::Write { n, token, .. } => {
                 write!(f, "{name} writes with token {token} (write {})", n + 1)
             }
-            Ask::Release { token } => write!(f, "{name} releases with token {token}"),
+            Request::Release { token } => write!(f, "{name} releases with token {token}"),
         }
     }
 }
@@ -181,13 +183,13 @@ fn lease_name() -> Name {
     "orders".try_into().expect("a valid name")
 }
 
-impl World for Lab {
-    type State = System;
+impl Model for LeaseStateSpace {
+    type State = LeaseState;
     type Action = Action;
-    type Claim = Claim;
+    type Claim = LeaseProperty;
 
-    fn start(&self) -> System {
-        System {
+    fn start(&self) -> LeaseState {
+        LeaseState {
             lease: LeaseRecord::default(),
             fence: FenceRecord::default(),
             storing: Vec::new(),
@@ -208,7 +210,7 @@ impl World for Lab {
         }
     }
 
-    fn actions(&self, state: &System) -> Vec<Action> {
+    fn actions(&self, state: &LeaseState) -> Vec<Action> {
         let mut actions = Vec::new();
         for client in &state.clients {
             self.client_actions(state, client, &mut actions);
@@ -255,7 +257,7 @@ impl World for Lab {
         actions
     }
 
-    fn next(&self, last: &System, action: &Action) -> Option<System> {
+    fn next(&self, last: &LeaseState, action: &Action) -> Option<LeaseState> {
         let mut state = last.clone();
         state.property_bits = 0;
         match *action {
@@ -264,7 +266,7 @@ impl World for Lab {
                 let client = &mut state.clients[usize::from(id)];
                 let message = client.renewal(&self.plan)?;
                 client.n_renewals += 1;
-                client.doing = Doing::Renewing;
+                client.doing = ClientPhase::Renewing;
                 state.enqueue(message);
             }
             Action::Resend(message) => {
@@ -297,12 +299,12 @@ impl World for Lab {
             Action::Alarm => {
                 let output = state.step_lease(None, LeaseInput::Tick, self);
                 let is_due = output.next_deadline.is_some_and(|at_ms| at_ms <= state.now_ms);
-                state.flag_if(is_due, Claim::AlarmRests);
+                state.flag_if(is_due, LeaseProperty::AlarmRests);
             }
             Action::Crash => {
                 state.n_crashes += 1;
                 state.storing.clear();
-                state.flag_if(true, Claim::AllOrNothing);
+                state.flag_if(true, LeaseProperty::AllOrNothing);
             }
             Action::LoseLease => state.lose_lease(self),
             Action::LoseResource => state.lose_resource(self),
@@ -310,13 +312,13 @@ impl World for Lab {
         Some(state)
     }
 
-    fn told_bits(state: &System) -> u32 {
+    fn told_bits(state: &LeaseState) -> u32 {
         state.property_bits
     }
 }
 
-impl Lab {
-    fn client_actions(&self, state: &System, client: &Client, actions: &mut Vec<Action>) {
+impl LeaseStateSpace {
+    fn client_actions(&self, state: &LeaseState, client: &Client, actions: &mut Vec<Action>) {
         if client.next(&self.plan, state.now_ms).is_some() {
             actions.push(Action::Send(client.id, client.doing));
         }
@@ -324,7 +326,7 @@ impl Lab {
             actions.push(Action::Renew(client.id));
         }
         let can_retry = state.n_resends < self.plan.n_resends;
-        for message in client.unanswered(&self.plan, state.now_ms) {
+        for message in client.pending_requests(&self.plan, state.now_ms) {
             let is_in_flight = state.network.contains(&message);
             if can_retry || client.may_ask_again && !is_in_flight {
                 actions.push(Action::Resend(message));
@@ -339,7 +341,7 @@ impl Lab {
     /// acts on a response.
     fn push_deliveries(
         &self,
-        state: &System,
+        state: &LeaseState,
         message: &Message,
         actions: &mut Vec<Action>,
         action: impl Fn(bool) -> Action,
@@ -369,7 +371,7 @@ impl Lab {
     }
 
     fn write(&self, message: &Message) -> Option<Write> {
-        let Ask::Write { n, token, based_on } = message.ask else { return None };
+        let Request::Write { n, token, based_on } = message.ask else { return None };
         let Message { client, round, .. } = *message;
         let value = i64::from(1 << write_bit(message, n));
         Some(Write {
@@ -395,9 +397,9 @@ pub(super) fn write_bit(message: &Message, n: u8) -> u8 {
     (message.client * 4 + message.round) * 2 + n
 }
 
-impl System {
+impl LeaseState {
     /// Records that the current step violated or reached `property`, if `condition` is true.
-    fn flag_if(&mut self, condition: bool, property: Claim) {
+    fn flag_if(&mut self, condition: bool, property: LeaseProperty) {
         self.property_bits |= if condition { property.bit() } else { 0 };
     }
 
@@ -407,11 +409,11 @@ impl System {
         self.network.insert(index, message);
     }
 
-    fn send(&mut self, id: u8, space: &Lab) {
+    fn send(&mut self, id: u8, space: &LeaseStateSpace) {
         let client = &mut self.clients[usize::from(id)];
         let Some((messages, doing)) = client.next(&space.plan, self.now_ms) else { return };
         client.may_ask_again = false;
-        if doing == Doing::Gone {
+        if doing == ClientPhase::Gone {
             client.end_round(&space.plan);
         } else {
             client.doing = doing;
@@ -419,36 +421,36 @@ impl System {
         messages.into_iter().for_each(|message| self.enqueue(message));
     }
 
-    fn deliver(&mut self, message: Message, is_heard: bool, space: &Lab) {
+    fn deliver(&mut self, message: Message, is_heard: bool, space: &LeaseStateSpace) {
         let lease = |input| (Some(input), None);
         let fence = |input| (None, Some(input));
         let holder = || label(space.plan.names[usize::from(message.client)]);
         let (lease, fence) = match message.ask {
-            Ask::Acquire { not_after_ms } => {
+            Request::Acquire { not_after_ms } => {
                 lease(LeaseInput::Acquire(space.acquire(&message, not_after_ms)))
             }
-            Ask::Renew { token } => lease(LeaseInput::Renew(Renew {
+            Request::Renew { token } => lease(LeaseInput::Renew(Renew {
                 holder: holder(),
                 nonce: Some(nonce(message.client)),
                 token: fencing_token(token),
                 ttl_ms: TtlMs::try_from(TICK_MS).expect("a valid ttl"),
                 request_id: None,
             })),
-            Ask::Release { token } => {
+            Request::Release { token } => {
                 lease(LeaseInput::Release(Release { token: fencing_token(token) }))
             }
-            Ask::Claim { token, after_loss } => fence(FenceInput::Claim(ClaimRequest {
+            Request::Claim { token, after_loss } => fence(FenceInput::Claim(ClaimRequest {
                 lease: lease_name(),
                 token: fencing_token(token),
                 after_loss: (after_loss > 0)
                     .then(|| Count::try_from(after_loss).expect("a small number")),
             })),
-            Ask::Read { token } => fence(FenceInput::Read(Read {
+            Request::Read { token } => fence(FenceInput::Read(Read {
                 lease: Some(lease_name()),
                 token: token.map(fencing_token),
                 key: key(space.plan.keys[usize::from(message.client)][0]),
             })),
-            Ask::Write { .. } => (None, space.write(&message).map(FenceInput::Write)),
+            Request::Write { .. } => (None, space.write(&message).map(FenceInput::Write)),
         };
         if let Some(input) = lease {
             let output = self.step_lease(Some(message), input, space);
@@ -461,7 +463,7 @@ impl System {
 
     /// Applies a backward clock jump. If the authority compensates for it, every grant keeps its
     /// remaining time.
-    fn follow_clock(&mut self, space: &Lab) {
+    fn follow_clock(&mut self, space: &LeaseStateSpace) {
         let by_ms = -TICK_MS.cast_signed();
         let mut authority = LeaseAuthority::restore(Some(self.lease.clone()), space.lease);
         if authority.follow_clock(by_ms) {
@@ -476,7 +478,7 @@ impl System {
 
     /// The authority loses its holder, queue and stored responses. The history is reset to match,
     /// so that only token order is still checked against earlier grants.
-    fn lose_lease(&mut self, space: &Lab) {
+    fn lose_lease(&mut self, space: &LeaseStateSpace) {
         self.n_losses[0] += 1;
         self.lease = LeaseAuthority::after_loss(space.lease, self.n_losses[0].into());
         self.waiting.clear();
@@ -487,7 +489,7 @@ impl System {
     }
 
     /// The resource loses its values, and the history forgets the writes that stored them.
-    fn lose_resource(&mut self, space: &Lab) {
+    fn lose_resource(&mut self, space: &LeaseStateSpace) {
         self.n_losses[1] += 1;
         self.fence = FencedResource::after_loss(space.fence, self.n_losses[1].into());
         self.storing.clear();
@@ -504,7 +506,7 @@ impl System {
         &mut self,
         message: Option<Message>,
         input: LeaseInput,
-        space: &Lab,
+        space: &LeaseStateSpace,
     ) -> StepOutput<LeaseAuthority> {
         let output = step::<LeaseAuthority>(&self.lease, space.lease, self.now_ms, input);
         let before = std::mem::replace(&mut self.lease, output.record.clone());
@@ -519,7 +521,7 @@ impl System {
         message: Option<Message>,
         event: &TraceKind,
         before: &LeaseRecord,
-        space: &Lab,
+        space: &LeaseStateSpace,
     ) {
         let newest = |grants: &mut Vec<Grant>, token: &FencingToken| {
             grants.iter().rposition(|grant| grant.token == token.get())
@@ -542,15 +544,14 @@ impl System {
                     is_released: false,
                     n_applied: 0,
                 };
-                let is_too_early = space
-                    .plan
-                    .lock_delay_ticks
-                    .is_some_and(|ticks| self.is_held_by_other(grant.client, *clock_ms, ticks * TICK_MS));
-                self.flag_if(is_too_early, Claim::LockDelayKept);
+                let is_too_early = space.plan.lock_delay_ticks.is_some_and(|ticks| {
+                    self.is_held_by_other(grant.client, *clock_ms, ticks * TICK_MS)
+                });
+                self.flag_if(is_too_early, LeaseProperty::LockDelayKept);
                 self.observe_grant(message, grant, *clock_ms, *by == GrantedBy::Queue);
             }
             TraceKind::LeaseRenewed { token, expires_at_ms, .. } => {
-                self.flag_if(true, Claim::Renewed);
+                self.flag_if(true, LeaseProperty::Renewed);
                 if let Some(index) = newest(&mut self.grants, token) {
                     self.grants[index].ends_at_ms = *expires_at_ms;
                 }
@@ -561,15 +562,16 @@ impl System {
                 }
             }
             TraceKind::WaiterTimedOut { holder } => {
-                self.flag_if(true, Claim::WaiterTimesOut);
+                self.flag_if(true, LeaseProperty::WaiterTimesOut);
                 let client = u8::from(holder.as_str() != space.plan.names[0]);
-                if let Some(index) = self.waiting.iter().position(|waiter| waiter.client == client) {
+                if let Some(index) = self.waiting.iter().position(|waiter| waiter.client == client)
+                {
                     self.waiting.remove(index);
                 }
             }
-            TraceKind::RenewalRefused { .. } => self.flag_if(true, Claim::RenewalLost),
-            TraceKind::RequestRepeated { .. } => self.flag_if(true, Claim::Repeated),
-            TraceKind::RequestExpired { .. } => self.flag_if(true, Claim::Late),
+            TraceKind::RenewalRefused { .. } => self.flag_if(true, LeaseProperty::RenewalLost),
+            TraceKind::RequestRepeated { .. } => self.flag_if(true, LeaseProperty::Repeated),
+            TraceKind::RequestExpired { .. } => self.flag_if(true, LeaseProperty::Late),
             _ => {}
         }
     }
@@ -599,30 +601,35 @@ impl System {
         is_from_queue: bool,
     ) {
         let is_not_higher = self.grants.iter().any(|older| older.token >= grant.token);
-        self.flag_if(is_not_higher, Claim::TokensRise);
-        self.flag_if(self.is_held_by_other(grant.client, clock_ms, 0), Claim::OneHolder);
+        self.flag_if(is_not_higher, LeaseProperty::TokensRise);
+        self.flag_if(self.is_held_by_other(grant.client, clock_ms, 0), LeaseProperty::OneHolder);
         let is_duplicate = grant.round.is_some()
-            && self.grants.iter().any(|older| older.client == grant.client && older.round == grant.round);
-        self.flag_if(is_duplicate, Claim::OneGrantPerRequest);
-        self.flag_if(is_from_queue, Claim::QueueGrants);
+            && self
+                .grants
+                .iter()
+                .any(|older| older.client == grant.client && older.round == grant.round);
+        self.flag_if(is_duplicate, LeaseProperty::OneGrantPerRequest);
+        self.flag_if(is_from_queue, LeaseProperty::QueueGrants);
 
-        let is_grantee = |waiter: &Waiting| waiter.client == grant.client && Some(waiter.round) == grant.round;
+        let is_grantee =
+            |waiter: &Waiter| waiter.client == grant.client && Some(waiter.round) == grant.round;
         let index = self.waiting.iter().position(is_grantee);
         let mut not_after_ms = index.and_then(|index| self.waiting[index].not_after_ms);
-        if let (false, Some(Message { ask: Ask::Acquire { not_after_ms: limit }, .. })) =
+        if let (false, Some(Message { ask: Request::Acquire { not_after_ms: limit }, .. })) =
             (is_from_queue, message)
         {
             not_after_ms = limit;
         }
         let is_late = not_after_ms.is_some_and(|limit_ms| limit_ms < clock_ms);
-        self.flag_if(is_late, Claim::NoLateGrant);
+        self.flag_if(is_late, LeaseProperty::NoLateGrant);
         let ahead = &self.waiting[..index.unwrap_or(self.waiting.len())];
-        let overtakes = ahead.iter().any(|waiter| !is_grantee(waiter) && waiter.until_ms >= clock_ms);
-        self.flag_if(overtakes, Claim::FirstComeFirstServed);
+        let overtakes =
+            ahead.iter().any(|waiter| !is_grantee(waiter) && waiter.until_ms >= clock_ms);
+        self.flag_if(overtakes, LeaseProperty::FirstComeFirstServed);
         if let Some(index) = index {
             let waiter = self.waiting.remove(index);
             let has_expired = is_from_queue && waiter.until_ms < clock_ms;
-            self.flag_if(has_expired, Claim::NoGrantToTheGone);
+            self.flag_if(has_expired, LeaseProperty::NoGrantToTheGone);
         }
         // A new grant supersedes the client's earlier grants.
         let own = self.grants.iter_mut().filter(|older| older.client == grant.client);
@@ -635,14 +642,15 @@ impl System {
         message: Message,
         reply: Option<LeaseReply>,
         is_heard: bool,
-        space: &Lab,
+        space: &LeaseStateSpace,
     ) {
         let Some(reply) = reply else { return };
         self.track_waiter(&message, &reply, space);
         if let LeaseReply::Granted { token, ttl_ms, .. } = &reply {
             let holder = self.lease.holder.as_ref().and_then(|holder| holder.nonce.clone());
-            let is_current = self.lease.token == token.get() && holder == Some(nonce(message.client));
-            self.flag_if(*ttl_ms > 0 && !is_current, Claim::GrantedMeansHeld);
+            let is_current =
+                self.lease.token == token.get() && holder == Some(nonce(message.client));
+            self.flag_if(*ttl_ms > 0 && !is_current, LeaseProperty::GrantedMeansHeld);
         }
         let client = &mut self.clients[usize::from(message.client)];
         if !is_heard || !client.awaits(&message) {
@@ -654,10 +662,10 @@ impl System {
                 let is_same_grant =
                     |grant: &Grant| grant.client == message.client && grant.token == token.get();
                 let Some(grant) = self.grants.iter().rposition(is_same_grant) else { return };
-                client.hear_granted(grant as u8, token.get());
+                client.handle_granted(grant as u8, token.get());
             }
-            LeaseReply::Refused { .. } if matches!(message.ask, Ask::Acquire { .. }) => {
-                client.doing = Doing::Idle;
+            LeaseReply::Refused { .. } if matches!(message.ask, Request::Acquire { .. }) => {
+                client.doing = ClientPhase::Idle;
             }
             LeaseReply::Queued { .. } => {}
             _ => client.end_round(&space.plan),
@@ -665,17 +673,19 @@ impl System {
     }
 
     /// Tracks waiting clients independently of the authority, which may not keep a queue.
-    fn track_waiter(&mut self, message: &Message, reply: &LeaseReply, space: &Lab) {
-        let (Some(wait_ticks), Ask::Acquire { not_after_ms }) = (space.plan.wait_ticks, message.ask)
+    fn track_waiter(&mut self, message: &Message, reply: &LeaseReply, space: &LeaseStateSpace) {
+        let (Some(wait_ticks), Request::Acquire { not_after_ms }) =
+            (space.plan.wait_ticks, message.ask)
         else {
             return;
         };
         let Message { client, round, .. } = *message;
-        let index = self.waiting.iter().position(|waiter| (waiter.client, waiter.round) == (client, round));
+        let index =
+            self.waiting.iter().position(|waiter| (waiter.client, waiter.round) == (client, round));
         let waits = matches!(reply, LeaseReply::Queued { .. } | LeaseReply::Refused { .. });
         if let (true, None) = (waits, index) {
             let until_ms = self.now_ms + wait_ticks * TICK_MS;
-            self.waiting.push(Waiting { client, round, until_ms, not_after_ms });
+            self.waiting.push(Waiter { client, round, until_ms, not_after_ms });
         }
         if let (LeaseReply::Timeout, Some(index)) = (reply, index) {
             self.waiting.remove(index);
@@ -684,7 +694,13 @@ impl System {
 
     // ---- Resource ------------------------------------------------------------------
 
-    fn step_fence(&mut self, message: Message, input: FenceInput, is_heard: bool, space: &Lab) {
+    fn step_fence(
+        &mut self,
+        message: Message,
+        input: FenceInput,
+        is_heard: bool,
+        space: &LeaseStateSpace,
+    ) {
         let output = step::<FencedResource>(&self.fence, space.fence, self.now_ms, input);
         let before = std::mem::replace(&mut self.fence, output.record);
         for event in &output.events {
@@ -705,54 +721,63 @@ impl System {
             TraceKind::Claimed { .. } | TraceKind::WriteAdmitted { .. } => {}
             // A read without a token belongs to no grant.
             TraceKind::ValueRead { token: None, .. } => return,
-            TraceKind::ValueRead { .. } => self.flag_if(is_stale, Claim::NoOlderRead),
+            TraceKind::ValueRead { .. } => self.flag_if(is_stale, LeaseProperty::NoOlderRead),
             TraceKind::WriteApplied { .. } => {
-                self.flag_if(is_stale, Claim::NoOlderEffect);
+                self.flag_if(is_stale, LeaseProperty::NoOlderEffect);
                 self.observe_effect(message, event, before);
             }
             TraceKind::WriteRefused { outcome, .. } => {
-                self.flag_if(outcome == "fenced", Claim::Fenced);
-                self.flag_if(outcome == "gap", Claim::Gap);
+                self.flag_if(outcome == "fenced", LeaseProperty::Fenced);
+                self.flag_if(outcome == "gap", LeaseProperty::Gap);
                 return;
             }
-            TraceKind::WriteRepeated { .. } => return self.flag_if(true, Claim::Duplicate),
-            TraceKind::ReadRefused { .. } => return self.flag_if(true, Claim::ReadFenced),
+            TraceKind::WriteRepeated { .. } => return self.flag_if(true, LeaseProperty::Duplicate),
+            TraceKind::ReadRefused { .. } => return self.flag_if(true, LeaseProperty::ReadFenced),
             _ => return,
         }
         self.newest_begun = self.newest_begun.max(Some(message.grant));
     }
 
     fn observe_effect(&mut self, message: Message, event: &TraceKind, before: &FenceRecord) {
-        let (TraceKind::WriteApplied { key: written_key, token, .. }, Ask::Write { n, based_on, .. }) =
-            (event, message.ask)
+        let (
+            TraceKind::WriteApplied { key: written_key, token, .. },
+            Request::Write { n, based_on, .. },
+        ) = (event, message.ask)
         else {
             return;
         };
         let index = usize::from(*written_key == key(1));
         let stored = before.values.get(written_key.as_str());
         let is_lower = stored.is_some_and(|stored| stored.token > token.get());
-        self.flag_if(is_lower, Claim::EffectsInTokenOrder);
+        self.flag_if(is_lower, LeaseProperty::EffectsInTokenOrder);
 
         let applied_bit = 1 << write_bit(&message, n);
         let is_duplicate = self.applied & applied_bit != 0;
-        self.flag_if(is_duplicate, Claim::OneEffectPerWriteId);
+        self.flag_if(is_duplicate, LeaseProperty::OneEffectPerWriteId);
         self.applied |= applied_bit;
 
-        let is_other_writer = self.last_writer[index].is_some_and(|writer| writer != message.client);
+        let is_other_writer =
+            self.last_writer[index].is_some_and(|writer| writer != message.client);
         let is_unread = n == 0 && stored.map(|stored| stored.version) > based_on;
-        self.flag_if(is_other_writer && is_unread && !is_duplicate, Claim::NoLostUpdate);
+        self.flag_if(is_other_writer && is_unread && !is_duplicate, LeaseProperty::NoLostUpdate);
         self.last_writer[index] = Some(message.client);
 
         let grant = &mut self.grants[usize::from(message.grant)];
         let is_next = grant.n_applied == n;
         grant.n_applied += u8::from(!is_duplicate);
-        self.flag_if(!is_next && !is_duplicate, Claim::WritesInSequence);
+        self.flag_if(!is_next && !is_duplicate, LeaseProperty::WritesInSequence);
         let other_has_written =
             self.grants.iter().any(|other| other.client != message.client && other.n_applied > 0);
-        self.flag_if(other_has_written, Claim::BothWrite);
+        self.flag_if(other_has_written, LeaseProperty::BothWrite);
     }
 
-    fn handle_fence_reply(&mut self, message: Message, reply: &FenceReply, is_heard: bool, space: &Lab) {
+    fn handle_fence_reply(
+        &mut self,
+        message: Message,
+        reply: &FenceReply,
+        is_heard: bool,
+        space: &LeaseStateSpace,
+    ) {
         let client = &mut self.clients[usize::from(message.client)];
         if !is_heard || !client.awaits(&message) {
             return;
@@ -761,13 +786,16 @@ impl System {
         match (reply, message.ask) {
             (FenceReply::Claimed { .. }, _) => {
                 client.has_claimed = true;
-                client.doing = Doing::Holding;
+                client.doing = ClientPhase::Holding;
             }
             (FenceReply::Value { version, .. }, _) => {
-                client.hear_value(*version);
+                client.handle_value(*version);
             }
-            (FenceReply::Applied { .. } | FenceReply::Duplicate { .. }, Ask::Write { n, .. }) => {
-                client.hear_written(n, &space.plan);
+            (
+                FenceReply::Applied { .. } | FenceReply::Duplicate { .. },
+                Request::Write { n, .. },
+            ) => {
+                client.handle_written(n, &space.plan);
                 return;
             }
             (FenceReply::Gap { .. }, _) => {}
@@ -777,9 +805,9 @@ impl System {
             }
             _ => client.end_round(&space.plan),
         }
-        if let Ask::Write { n, .. } = message.ask {
+        if let Request::Write { n, .. } = message.ask {
             let is_applied = self.applied & (1 << write_bit(&message, n)) != 0;
-            self.flag_if(is_applied, Claim::OutcomeLearnt);
+            self.flag_if(is_applied, LeaseProperty::OutcomeLearnt);
         }
     }
 }

@@ -4,23 +4,31 @@
 use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::coordinator::Phase;
 
-use super::system::{Action, Delivery, Deliveries, Letter, State};
-use super::{ACCOUNTS, Protocol, Silence, TRANSACTION};
-use crate::model::World as _;
-use crate::property::Claim;
+use super::system::{Action, Deliveries, Delivery, Envelope, State};
+use super::{ACCOUNTS, NonblockingModel, Protocol, TRANSACTION};
+use crate::model::Model as _;
+use crate::property::TransferProperty;
 use crate::replay::{Replay, Unplayable, capitalized};
 
 /// Builds the script that replays `schedule`.
 ///
 /// # Errors
 /// Never fails, because a script can express every schedule of this model.
-pub fn replay(model: &Silence, invariants: &[Claim], schedule: &[Action]) -> Result<Replay, Unplayable> {
+pub fn replay(
+    model: &NonblockingModel,
+    invariants: &[TransferProperty],
+    schedule: &[Action],
+) -> Result<Replay, Unplayable> {
     let mut replay = Replay::default();
     setup(&mut replay, model);
     let mut state = model.start();
-    let mut held: Vec<Letter> = Vec::new();
+    let mut held: Vec<Envelope> = Vec::new();
     for (nth, action) in schedule.iter().enumerate() {
-        replay.begin_step((nth + 1).to_string(), &capitalized(&action.to_string()), explanation(action));
+        replay.begin_step(
+            (nth + 1).to_string(),
+            &capitalized(&action.to_string()),
+            explanation(action),
+        );
         let mut deliveries = Deliveries::new();
         let Some(next) = model.step(&state, action, &mut deliveries) else { break };
         // Drop these messages first: a script cannot drop them once the node is down.
@@ -53,8 +61,8 @@ pub fn replay(model: &Silence, invariants: &[Claim], schedule: &[Action]) -> Res
     }
     for invariant in invariants {
         let name = match invariant {
-            Claim::Agreement => "agreement",
-            Claim::MoneyConserved => "money_conserved",
+            TransferProperty::Agreement => "agreement",
+            TransferProperty::MoneyConserved => "money_conserved",
             _ => continue,
         };
         replay.line(format_args!("  expect broken {name}"));
@@ -63,12 +71,12 @@ pub fn replay(model: &Silence, invariants: &[Claim], schedule: &[Action]) -> Res
 }
 
 /// Removes the first copy of `envelope`. Returns whether there was one.
-fn remove_first(held: &mut Vec<Letter>, envelope: &Letter) -> bool {
+fn remove_first(held: &mut Vec<Envelope>, envelope: &Envelope) -> bool {
     let index = held.iter().position(|other| other == envelope);
     index.inspect(|index| drop(held.remove(*index))).is_some()
 }
 
-fn setup(replay: &mut Replay, model: &Silence) {
+fn setup(replay: &mut Replay, model: &NonblockingModel) {
     let acceptors = model.acceptors();
     replay.line(format_args!("clients App"));
     replay.line(format_args!("account {}", ACCOUNTS.join(" ")));
@@ -99,7 +107,7 @@ fn setup(replay: &mut Replay, model: &Silence) {
     }
 }
 
-fn write_action(replay: &mut Replay, model: &Silence, action: &Action, held: &[Letter]) {
+fn write_action(replay: &mut Replay, model: &NonblockingModel, action: &Action, held: &[Envelope]) {
     match action {
         Action::Run => {
             let protocol_option = match model.protocol {
@@ -136,8 +144,8 @@ fn write_action(replay: &mut Replay, model: &Silence, action: &Action, held: &[L
 }
 
 /// Formats the script's selector for a held message, such as `alice accept to=north nth=2`.
-fn selector(envelope: &Letter, held: &[Letter]) -> String {
-    let describe = |other: &Letter| {
+fn selector(envelope: &Envelope, held: &[Envelope]) -> String {
+    let describe = |other: &Envelope| {
         format!("{} {} to={}", other.from.name(), other.message.operation(), other.to.name())
     };
     let description = describe(envelope);

@@ -10,10 +10,10 @@ use protocol::transaction::account::{Account, AccountInput, AccountRecord, HoldS
 use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput};
 use protocol::transaction::message::Message;
 
-use super::{ACCOUNTS, Protocol, Silence, TRANSACTION, Times, name};
+use super::{ACCOUNTS, NonblockingBounds, NonblockingModel, Protocol, TRANSACTION, name};
 use crate::hashed_arc::HashedArc;
-use crate::model::World;
-use crate::property::Claim;
+use crate::model::Model;
+use crate::property::TransferProperty;
 
 /// A participant asks the coordinator on its first timeout, and runs the termination protocol on
 /// its second.
@@ -21,7 +21,7 @@ const TIMEOUTS_PER_PARTICIPANT: u8 = 2;
 
 /// A node in the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Party/*=>Node*/ {
+pub enum Node {
     /// The coordinator.
     Coordinator,
     /// A participant, by index.
@@ -32,11 +32,11 @@ pub enum Party/*=>Node*/ {
 
 /// A message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Letter/*=>Envelope*/ {
+pub struct Envelope {
     /// The sender.
-    pub from: Party,
+    pub from: Node,
     /// The recipient.
-    pub to: Party,
+    pub to: Node,
     /// The payload.
     pub message: Message,
 }
@@ -47,9 +47,9 @@ pub enum Action {
     /// A client starts the transfer.
     Run,
     /// A message is delivered.
-    Arrive(Letter),
+    Arrive(Envelope),
     /// A message is dropped without an error.
-    Lose(Letter),
+    Lose(Envelope),
     /// The coordinator crashes and stays down.
     Crash,
     /// The coordinator restarts from its log, and its alarm fires.
@@ -61,7 +61,7 @@ pub enum Action {
     /// A participant crashes and restarts immediately with its storage intact.
     AccountCrash(u8),
     /// A participant or an acceptor restarts immediately with empty storage.
-    LoseStorage(Party),
+    LoseStorage(Node),
 }
 
 /// The global state of the nonblocking commit model.
@@ -71,8 +71,8 @@ pub struct State {
     is_down: bool,
     accounts: Vec<HashedArc<Account>>,
     acceptors: Vec<HashedArc<Acceptor>>,
-    network: Vec<Letter>,
-    remaining: Times,
+    network: Vec<Envelope>,
+    remaining: NonblockingBounds,
     /// The remaining timeouts of each participant.
     timeouts_left: [u8; 2],
     /// Whether each participant has lost its storage.
@@ -89,9 +89,9 @@ pub(crate) enum Delivery {
 }
 
 /// A step's implicit deliveries and drops, in order.
-pub(crate) type Deliveries = Vec<(Letter, Delivery)>;
+pub(crate) type Deliveries = Vec<(Envelope, Delivery)>;
 
-impl Party {
+impl Node {
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Coordinator => TRANSACTION,
@@ -122,7 +122,7 @@ impl Party {
     }
 }
 
-impl fmt::Display for Letter {
+impl fmt::Display for Envelope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} from {} to {}", self.message, self.from.name(), self.to.name())
     }
@@ -148,7 +148,7 @@ impl fmt::Display for Action {
 
 impl State {
     /// The messages in flight, sorted.
-    pub(crate) fn network(&self) -> &[Letter] {
+    pub(crate) fn network(&self) -> &[Envelope] {
         &self.network
     }
 
@@ -164,7 +164,7 @@ impl State {
         self.coordinator.record().phase
     }
 
-    fn take(&mut self, envelope: &Letter) -> Option<()> {
+    fn take(&mut self, envelope: &Envelope) -> Option<()> {
         let index = self.network.iter().position(|other| other == envelope)?;
         self.network.remove(index);
         Some(())
@@ -172,34 +172,35 @@ impl State {
 
     fn step_coordinator(&mut self, input: TxnInput, deliveries: &mut Deliveries) {
         let sent = step(self.coordinator.make_mut(), input);
-        self.enqueue(Party::Coordinator, sent, deliveries);
+        self.enqueue(Node::Coordinator, sent, deliveries);
     }
 
     fn step_account(&mut self, account: u8, input: AccountInput, deliveries: &mut Deliveries) {
         let sent = step(self.accounts[usize::from(account)].make_mut(), input);
-        self.enqueue(Party::Account(account), sent, deliveries);
+        self.enqueue(Node::Account(account), sent, deliveries);
     }
 
-    fn deliver(&mut self, envelope: &Letter, deliveries: &mut Deliveries) {
+    fn deliver(&mut self, envelope: &Envelope, deliveries: &mut Deliveries) {
         let (from, message) = (envelope.from.node_id(), envelope.message.clone());
         match envelope.to {
-            Party::Coordinator => {
+            Node::Coordinator => {
                 if let Some(input) = TxnCoordinator::received(&from, message) {
                     self.step_coordinator(input, deliveries);
                 }
             }
-            Party::Account(account) => {
+            Node::Account(account) => {
                 if let Some(input) = Account::received(&from, message) {
                     self.step_account(account, input, deliveries);
                 }
             }
             // An acceptor behaves like a store: it persists a value and responds. Its responses are
             // delivered in the same step, because separate steps would dominate the state space.
-            Party::Acceptor(index) => {
+            Node::Acceptor(index) => {
                 let Some(input) = Acceptor::received(&from, message) else { return };
                 let acceptor = self.acceptors[usize::from(index)].make_mut();
                 for (to, message) in step(acceptor, input) {
-                    let response = Letter { from: envelope.to, to: Party::from_node_id(&to), message };
+                    let response =
+                        Envelope { from: envelope.to, to: Node::from_node_id(&to), message };
                     if self.is_deliverable(&response) {
                         deliveries.push((response.clone(), Delivery::Delivered));
                         self.deliver(&response, deliveries);
@@ -212,13 +213,13 @@ impl State {
     }
 
     /// Whether the recipient is up.
-    fn is_deliverable(&self, envelope: &Letter) -> bool {
-        envelope.to != Party::Coordinator || !self.is_down
+    fn is_deliverable(&self, envelope: &Envelope) -> bool {
+        envelope.to != Node::Coordinator || !self.is_down
     }
 
-    fn enqueue(&mut self, from: Party, sent: Vec<(NodeId, Message)>, deliveries: &mut Deliveries) {
+    fn enqueue(&mut self, from: Node, sent: Vec<(NodeId, Message)>, deliveries: &mut Deliveries) {
         for (to, message) in sent {
-            let envelope = Letter { from, to: Party::from_node_id(&to), message };
+            let envelope = Envelope { from, to: Node::from_node_id(&to), message };
             if self.is_deliverable(&envelope) {
                 let index = self.network.partition_point(|other| *other < envelope);
                 self.network.insert(index, envelope);
@@ -238,12 +239,15 @@ impl State {
         let has_committed = any(HoldState::Committed) || decision == Some(Decision::Commit);
         let has_aborted = any(HoldState::Aborted) || decision == Some(Decision::Abort);
         let checks = [
-            (has_committed && has_aborted, Claim::Agreement),
-            (has_committed && holds.contains(&None), Claim::Validity),
-            (any(HoldState::Committed) && any(HoldState::Aborted), Claim::MoneyConserved),
-            (all(HoldState::Committed), Claim::Commits),
-            (all(HoldState::Aborted), Claim::Aborts),
-            (self.is_down && any(HoldState::Prepared), Claim::InDoubt),
+            (has_committed && has_aborted, TransferProperty::Agreement),
+            (has_committed && holds.contains(&None), TransferProperty::Validity),
+            (
+                any(HoldState::Committed) && any(HoldState::Aborted),
+                TransferProperty::MoneyConserved,
+            ),
+            (all(HoldState::Committed), TransferProperty::Commits),
+            (all(HoldState::Aborted), TransferProperty::Aborts),
+            (self.is_down && any(HoldState::Prepared), TransferProperty::InDoubt),
         ];
         let checks = checks.into_iter().filter(|(condition, _)| *condition);
         self.property_bits = checks.map(|(_, property)| property.bit()).sum();
@@ -261,10 +265,10 @@ fn step<M: Machine>(machine: &mut M, input: M::Input) -> Vec<(NodeId, Message)> 
     sent.collect()
 }
 
-impl World for Silence {
+impl Model for NonblockingModel {
     type State = State;
     type Action = Action;
-    type Claim = Claim;
+    type Claim = TransferProperty;
 
     fn start(&self) -> State {
         let rules = self.rules();
@@ -280,7 +284,9 @@ impl World for Silence {
             acceptors: self.acceptors().iter().map(acceptor).collect(),
             network: Vec::new(),
             remaining: self.times,
-            timeouts_left: [0, 1].map(|account| if account < self.times.alone { TIMEOUTS_PER_PARTICIPANT } else { 0 }),
+            timeouts_left: [0, 1].map(|account| {
+                if account < self.times.alone { TIMEOUTS_PER_PARTICIPANT } else { 0 }
+            }),
             has_lost_storage: [false; 2],
             property_bits: 0,
         }
@@ -290,7 +296,7 @@ impl World for Silence {
         if state.phase() == Phase::None {
             return vec![Action::Run];
         }
-        let mut envelopes: Vec<&Letter> = state.network.iter().collect();
+        let mut envelopes: Vec<&Envelope> = state.network.iter().collect();
         envelopes.dedup();
         let remaining = state.remaining;
         let mut actions: Vec<Action> =
@@ -321,10 +327,12 @@ impl World for Silence {
         if remaining.disks > 0 {
             let has_record = |(_, hold): &(u8, Option<HoldState>)| hold.is_some();
             let accounts = (0..).zip(state.holds()).filter(has_record);
-            let accounts = accounts.map(|(account, _)| Party::Account(account));
-            let has_votes = |(_, acceptor): &(u8, &HashedArc<Acceptor>)| !acceptor.record().transactions.is_empty();
+            let accounts = accounts.map(|(account, _)| Node::Account(account));
+            let has_votes = |(_, acceptor): &(u8, &HashedArc<Acceptor>)| {
+                !acceptor.record().transactions.is_empty()
+            };
             let acceptors = (0..).zip(&state.acceptors).filter(has_votes);
-            let acceptors = acceptors.map(|(acceptor, _)| Party::Acceptor(acceptor));
+            let acceptors = acceptors.map(|(acceptor, _)| Node::Acceptor(acceptor));
             actions.extend(accounts.chain(acceptors).map(Action::LoseStorage));
         }
         actions
@@ -339,9 +347,14 @@ impl World for Silence {
     }
 }
 
-impl Silence {
+impl NonblockingModel {
     /// Returns the successor state, and appends the step's implicit deliveries to `deliveries`.
-    pub(crate) fn step(&self, last: &State, action: &Action, deliveries: &mut Deliveries) -> Option<State> {
+    pub(crate) fn step(
+        &self,
+        last: &State,
+        action: &Action,
+        deliveries: &mut Deliveries,
+    ) -> Option<State> {
         let mut state = last.clone();
         match action {
             Action::Run => state.step_coordinator(TxnInput::Run(self.run()), deliveries),
@@ -358,8 +371,8 @@ impl Silence {
                 state.is_down = true;
                 // Messages to and from the coordinator are lost, so a broadcast may have reached
                 // only one participant.
-                let is_lost = |envelope: &mut Letter| {
-                    envelope.from == Party::Coordinator || envelope.to == Party::Coordinator
+                let is_lost = |envelope: &mut Envelope| {
+                    envelope.from == Node::Coordinator || envelope.to == Node::Coordinator
                 };
                 let lost = state.network.extract_if(.., is_lost);
                 deliveries.extend(lost.map(|envelope| (envelope, Delivery::Lost)));
@@ -388,23 +401,23 @@ impl Silence {
             Action::LoseStorage(node) => {
                 state.remaining.disks -= 1;
                 // The node's outbox is lost with its storage.
-                let is_from_node = |envelope: &mut Letter| envelope.from == *node;
+                let is_from_node = |envelope: &mut Envelope| envelope.from == *node;
                 let lost = state.network.extract_if(.., is_from_node);
                 deliveries.extend(lost.map(|envelope| (envelope, Delivery::Lost)));
                 match node {
-                    Party::Account(index) => {
+                    Node::Account(index) => {
                         let record = Account::after_loss(self.rules(), 1);
                         let account = Account::restore(Some(record), self.rules());
                         state.accounts[usize::from(*index)] = HashedArc::new(account);
                         state.has_lost_storage[usize::from(*index)] = true;
                     }
-                    Party::Acceptor(index) => {
+                    Node::Acceptor(index) => {
                         let rules = self.acceptor_rules();
                         let acceptor =
                             Acceptor::restore(Some(Acceptor::after_loss(rules, 1)), rules);
                         state.acceptors[usize::from(*index)] = HashedArc::new(acceptor);
                     }
-                    Party::Coordinator => return None,
+                    Node::Coordinator => return None,
                 }
             }
         }

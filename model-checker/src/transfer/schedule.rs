@@ -6,10 +6,10 @@
 //! A script selects a held message by its position in send order. States do not record that order,
 //! so it is recovered by simulating the schedule again.
 
-use crate::property::Claim;
+use crate::property::TransferProperty;
 use crate::replay::{Replay, Unplayable, capitalized};
-use crate::transfer::system::{Bank, AccountSummary};
-use crate::transfer::{ACCOUNTS, Action, Ask, TRANSACTIONS, Transfer, Wire, name};
+use crate::transfer::system::{AccountSummary, TransferState};
+use crate::transfer::{ACCOUNTS, Action, ClientRequest, InFlight, TRANSACTIONS, Transfer, name};
 
 /// The client names, in the order in which they start transactions.
 const CLIENTS: [&str; 4] = ["App", "Web", "Phone", "Desk"];
@@ -24,7 +24,7 @@ const SETTLE_TIME: &str = "300ms";
 /// Returns [`Unplayable`] if a script cannot express the schedule.
 pub fn replay(
     model: &Transfer,
-    invariants: &[Claim],
+    invariants: &[TransferProperty],
     schedule: &[Action],
 ) -> Result<Replay, Unplayable> {
     let n_clients = schedule.iter().filter(|action| matches!(action, Action::Run(_))).count();
@@ -104,7 +104,7 @@ fn setup(replay: &mut Replay, model: &Transfer, clients: &[&str]) {
 }
 
 /// Adds `expect` lines for the final state, and for each violation that the event log can show.
-fn expect_final_state(replay: &mut Replay, invariants: &[Claim], state: &Bank) {
+fn expect_final_state(replay: &mut Replay, invariants: &[TransferProperty], state: &TransferState) {
     for AccountSummary { account, balance, holds } in state.account_summaries() {
         if let Some(balance) = balance {
             replay.line(format_args!("  expect {account}.balance={balance}"));
@@ -115,11 +115,11 @@ fn expect_final_state(replay: &mut Replay, invariants: &[Claim], state: &Bank) {
     }
     for invariant in invariants {
         let name = match invariant {
-            Claim::Agreement => "agreement",
-            Claim::Stability => "stability",
-            Claim::SameTold => "same_outcome_told",
-            Claim::NoOverdraft => "no_overdraft",
-            Claim::MoneyConserved => "money_conserved",
+            TransferProperty::Agreement => "agreement",
+            TransferProperty::Stability => "stability",
+            TransferProperty::SameTold => "same_outcome_told",
+            TransferProperty::NoOverdraft => "no_overdraft",
+            TransferProperty::MoneyConserved => "money_conserved",
             // The event log has no check for this invariant.
             _ => continue,
         };
@@ -130,8 +130,8 @@ fn expect_final_state(replay: &mut Replay, invariants: &[Claim], state: &Bank) {
 /// Steps through a schedule while tracking the held messages in send order.
 #[derive(Clone)]
 struct Simulation {
-    state: Bank,
-    held: Vec<Wire>,
+    state: TransferState,
+    held: Vec<InFlight>,
     n_runs: usize,
 }
 
@@ -146,12 +146,12 @@ impl Simulation {
                     format!("{}{:+}", leg.account, leg.delta.get())
                 };
                 let legs: Vec<_> = run.legs.as_slice().iter().map(leg).collect();
-                let name = TRANSACTIONS[usize::from(*request == Ask::Second)];
+                let name = TRANSACTIONS[usize::from(*request == ClientRequest::Second)];
                 vec![format!("start {client} run {name} {} within=10min", legs.join(" "))]
             }
             Action::Arrive(in_flight) => vec![format!("deliver {}", self.selector(in_flight))],
             Action::Fail(in_flight, false) => {
-                let Wire::To(_, account, message) = in_flight else { return Vec::new() };
+                let InFlight::To(_, account, message) = in_flight else { return Vec::new() };
                 let (account, operation) = (name(*account), message.operation());
                 vec![
                     format!("unreachable {account} {operation} times=1"),
@@ -159,7 +159,7 @@ impl Simulation {
                 ]
             }
             Action::Fail(in_flight, true) => {
-                let Wire::To(txn, account, message) = in_flight else { return Vec::new() };
+                let InFlight::To(txn, account, message) = in_flight else { return Vec::new() };
                 let mut lines = vec![
                     format!("crash {} at after_persist", name(*account)),
                     format!("deliver {}", self.selector(in_flight)),
@@ -174,7 +174,9 @@ impl Simulation {
                 lines
             }
             Action::Lose(in_flight) => vec![format!("drop waiting {}", self.selector(in_flight))],
-            Action::Duplicate(in_flight) => vec![format!("duplicate waiting {}", self.selector(in_flight))],
+            Action::Duplicate(in_flight) => {
+                vec![format!("duplicate waiting {}", self.selector(in_flight))]
+            }
             Action::Ring(txn) => vec![format!("alarm {} fire", TRANSACTIONS[usize::from(*txn)])],
             Action::Inquire(account) => vec![format!("alarm {} fire", name(*account))],
             Action::Land(_) => Vec::new(),
@@ -189,7 +191,7 @@ impl Simulation {
     }
 
     /// Formats the script's selector for a held message, such as `t commit to=bob nth=2`.
-    fn selector(&self, in_flight: &Wire) -> String {
+    fn selector(&self, in_flight: &InFlight) -> String {
         let description = describe(in_flight);
         let earlier = self.held.iter().take_while(|other| *other != in_flight);
         let n_before = earlier.filter(|other| describe(other) == description).count();
@@ -199,7 +201,7 @@ impl Simulation {
         }
     }
 
-    fn take(&mut self, in_flight: &Wire) {
+    fn take(&mut self, in_flight: &InFlight) {
         if let Some(index) = self.held.iter().position(|other| other == in_flight) {
             self.held.remove(index);
         }
@@ -208,14 +210,19 @@ impl Simulation {
     fn apply(&mut self, model: &Transfer, action: &Action) {
         match action {
             Action::Run(_) => self.n_runs += 1,
-            Action::Arrive(in_flight) | Action::Fail(in_flight, _) | Action::Lose(in_flight) => self.take(in_flight),
+            Action::Arrive(in_flight) | Action::Fail(in_flight, _) | Action::Lose(in_flight) => {
+                self.take(in_flight)
+            }
             // The node's outbox is lost with its storage.
             Action::LoseLog(txn) => {
-                self.held.retain(|in_flight| !matches!(in_flight, Wire::To(from, ..) if from == txn));
+                self.held.retain(
+                    |in_flight| !matches!(in_flight, InFlight::To(from, ..) if from == txn),
+                );
             }
             Action::LoseAccount(account) => {
-                self.held
-                    .retain(|in_flight| !matches!(in_flight, Wire::From(_, from, _) if from == account));
+                self.held.retain(
+                    |in_flight| !matches!(in_flight, InFlight::From(_, from, _) if from == account),
+                );
             }
             _ => {}
         }
@@ -232,12 +239,12 @@ impl Simulation {
     }
 }
 
-fn describe(in_flight: &Wire) -> String {
-    let (Wire::To(txn, account, message) | Wire::From(txn, account, message)) = in_flight;
+fn describe(in_flight: &InFlight) -> String {
+    let (InFlight::To(txn, account, message) | InFlight::From(txn, account, message)) = in_flight;
     let (transaction, account) = (TRANSACTIONS[usize::from(*txn)], name(*account));
     let operation = message.operation();
     match in_flight {
-        Wire::To(..) => format!("{transaction} {operation} to={account}"),
-        Wire::From(..) => format!("{account} {operation} to={transaction}"),
+        InFlight::To(..) => format!("{transaction} {operation} to={account}"),
+        InFlight::From(..) => format!("{account} {operation} to={transaction}"),
     }
 }

@@ -4,49 +4,53 @@ use protocol::machine::Machine as _;
 use protocol::transaction::account::AccountInput;
 use protocol::transaction::coordinator::{Phase, TxnInput};
 
-use crate::model::World;
-use crate::property::Claim;
-use crate::transfer::system::Bank;
-use crate::transfer::{self, Action, Also, Ask, Transfer, Wire, name};
+use crate::model::Model;
+use crate::property::TransferProperty;
+use crate::transfer::system::TransferState;
+use crate::transfer::{self, Action, ClientRequest, ExtraRequest, InFlight, Transfer, name};
 
-impl World for Transfer {
-    type State = Bank;
+impl Model for Transfer {
+    type State = TransferState;
     type Action = Action;
-    type Claim = Claim;
+    type Claim = TransferProperty;
 
-    fn start(&self) -> Bank {
+    fn start(&self) -> TransferState {
         self.start()
     }
 
-    fn actions(&self, state: &Bank) -> Vec<Action> {
+    fn actions(&self, state: &TransferState) -> Vec<Action> {
         self.actions(state)
     }
 
-    fn next(&self, last: &Bank, action: &Action) -> Option<Bank> {
+    fn next(&self, last: &TransferState, action: &Action) -> Option<TransferState> {
         self.next(last, action)
     }
 
-    fn told_bits(state: &Bank) -> u32 {
+    fn told_bits(state: &TransferState) -> u32 {
         state.property_bits()
     }
 }
 
 impl Transfer {
     /// Returns the initial state.
-    pub fn start(&self) -> Bank {
-        Bank::new(self)
+    pub fn start(&self) -> TransferState {
+        TransferState::new(self)
     }
 
     /// Returns the enabled actions in a deterministic order.
-    pub fn actions(&self, state: &Bank) -> Vec<Action> {
+    pub fn actions(&self, state: &TransferState) -> Vec<Action> {
         let mut actions = Vec::new();
         let remaining = state.remaining();
         if remaining.runs > 0 {
-            actions.push(Action::Run(Ask::Usual));
+            actions.push(Action::Run(ClientRequest::Usual));
         }
         match self.also {
-            Also::OtherLegs if state.has_extra_request() => actions.push(Action::Run(Ask::OtherLegs)),
-            Also::SecondTransfer if state.has_extra_request() => actions.push(Action::Run(Ask::Second)),
+            ExtraRequest::OtherLegs if state.has_extra_request() => {
+                actions.push(Action::Run(ClientRequest::OtherLegs))
+            }
+            ExtraRequest::SecondTransfer if state.has_extra_request() => {
+                actions.push(Action::Run(ClientRequest::Second))
+            }
             _ => {}
         }
         let mut last = None;
@@ -55,7 +59,7 @@ impl Transfer {
                 continue;
             }
             actions.push(Action::Arrive(in_flight.clone()));
-            if let (Wire::To(..), true) = (in_flight, remaining.failures > 0) {
+            if let (InFlight::To(..), true) = (in_flight, remaining.failures > 0) {
                 actions.push(Action::Fail(in_flight.clone(), false));
                 actions.push(Action::Fail(in_flight.clone(), true));
             }
@@ -90,15 +94,20 @@ impl Transfer {
     }
 
     /// Returns the successor state, or `None` if `action` is not enabled in `last`.
-    pub fn next(&self, last: &Bank, action: &Action) -> Option<Bank> {
+    pub fn next(&self, last: &TransferState, action: &Action) -> Option<TransferState> {
         let mut state = last.begin_step();
         match action {
             Action::Run(request) => {
                 match request {
-                    Ask::Usual => state.remaining_mut().runs -= 1,
-                    Ask::OtherLegs | Ask::Second => state.consume_extra_request(),
+                    ClientRequest::Usual => state.remaining_mut().runs -= 1,
+                    ClientRequest::OtherLegs | ClientRequest::Second => {
+                        state.consume_extra_request()
+                    }
                 }
-                state.step_coordinator(u8::from(*request == Ask::Second), TxnInput::Run(self.run(*request)));
+                state.step_coordinator(
+                    u8::from(*request == ClientRequest::Second),
+                    TxnInput::Run(self.run(*request)),
+                );
             }
             Action::Arrive(in_flight) => {
                 state.take(in_flight)?;
@@ -107,7 +116,7 @@ impl Transfer {
             Action::Fail(in_flight, has_arrived) => {
                 state.remaining_mut().failures -= 1;
                 state.take(in_flight)?;
-                let Wire::To(txn, account, message) = in_flight else { return None };
+                let InFlight::To(txn, account, message) = in_flight else { return None };
                 if *has_arrived {
                     // The response is lost when the call fails.
                     let input = AccountInput::Received(transfer::txn(*txn), message.clone());

@@ -9,18 +9,18 @@ use protocol::transaction::message::Message;
 use protocol::transaction::{Decision, Leg, Legs, TwoPhaseRules};
 
 use crate::hashed_arc::HashedArc;
-use crate::property::Claim;
+use crate::property::TransferProperty;
 use crate::transfer::{
-    ACCOUNTS, ACCOUNTS_MAX, Also, Bounds, TRANSACTIONS, Transfer, Wire, name, txn,
+    ACCOUNTS, ACCOUNTS_MAX, Bounds, ExtraRequest, InFlight, TRANSACTIONS, Transfer, name, txn,
 };
 
 /// The global state of the two-phase commit model. Nodes that a step did not change are shared with
 /// the previous state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Bank/*=>TransferState*/ {
+pub struct TransferState {
     nodes: Vec<HashedArc<CoordinatorNode>>,
     accounts: Vec<HashedArc<Account>>,
-    network: Vec<Wire>,
+    network: Vec<InFlight>,
     remaining: Bounds,
     /// Whether the extra request has yet to be sent.
     has_extra_request: bool,
@@ -57,7 +57,7 @@ struct CoordinatorNode {
     has_lost_log: bool,
 }
 
-impl Bank {
+impl TransferState {
     pub(crate) fn new(model: &Transfer) -> Self {
         let account = |index| {
             let balance = Some(model.balance(index));
@@ -81,7 +81,10 @@ impl Bank {
             accounts: (0..model.n_accounts).map(account).collect(),
             network: Vec::new(),
             remaining: model.bounds,
-            has_extra_request: matches!(model.also, Also::OtherLegs | Also::SecondTransfer),
+            has_extra_request: matches!(
+                model.also,
+                ExtraRequest::OtherLegs | ExtraRequest::SecondTransfer
+            ),
             initial_total: (0..model.n_accounts).map(|index| model.balance(index)).sum(),
             lost_accounts: Vec::new(),
             property_bits: 0,
@@ -91,7 +94,7 @@ impl Bank {
     // ---- Queries -----------------------------------------------------------------------
 
     /// Whether the last step violated `property` or, for a reachability property, satisfied it.
-    pub fn told/*=>is_flagged*/(&self, property: Claim) -> bool {
+    pub fn is_flagged(&self, property: TransferProperty) -> bool {
         self.property_bits & property.bit() != 0
     }
 
@@ -102,11 +105,13 @@ impl Bank {
 
     /// Whether the last step violated an invariant.
     pub fn is_broken(&self) -> bool {
-        Claim::ALL.iter().any(|property| property.is_always() && self.told(*property))
+        TransferProperty::ALL
+            .iter()
+            .any(|property| property.is_always() && self.is_flagged(*property))
     }
 
     /// The messages in flight, sorted.
-    pub fn network(&self) -> &[Wire] {
+    pub fn network(&self) -> &[InFlight] {
         &self.network
     }
 
@@ -148,7 +153,12 @@ impl Bank {
     }
 
     /// Returns the responses that the account would send to `message`, without changing the state.
-    pub(crate) fn responses_to(&self, txn_index: u8, account: u8, message: &Message) -> Vec<Wire> {
+    pub(crate) fn responses_to(
+        &self,
+        txn_index: u8,
+        account: u8,
+        message: &Message,
+    ) -> Vec<InFlight> {
         let input = AccountInput::Received(txn(txn_index), message.clone());
         self.clone().step_account(account, input)
     }
@@ -168,25 +178,25 @@ impl Bank {
         self.has_extra_request = false;
     }
 
-    pub(crate) fn enqueue(&mut self, in_flight: Wire) {
+    pub(crate) fn enqueue(&mut self, in_flight: InFlight) {
         let index = self.network.partition_point(|other| *other < in_flight);
         self.network.insert(index, in_flight);
     }
 
-    pub(crate) fn take(&mut self, in_flight: &Wire) -> Option<()> {
+    pub(crate) fn take(&mut self, in_flight: &InFlight) -> Option<()> {
         let index = self.network.iter().position(|other| other == in_flight)?;
         self.network.remove(index);
         Some(())
     }
 
-    pub(crate) fn deliver(&mut self, in_flight: &Wire) {
+    pub(crate) fn deliver(&mut self, in_flight: &InFlight) {
         match in_flight {
-            Wire::To(index, account, message) => {
+            InFlight::To(index, account, message) => {
                 let input = AccountInput::Received(txn(*index), message.clone());
                 let sent = self.step_account(*account, input);
                 sent.into_iter().for_each(|in_flight| self.enqueue(in_flight));
             }
-            Wire::From(index, account, message) => {
+            InFlight::From(index, account, message) => {
                 self.step_coordinator(*index, TxnInput::Received(name(*account), message.clone()));
             }
         }
@@ -209,7 +219,8 @@ impl Bank {
     /// Erases the coordinator's log, and with it the outbox.
     pub(crate) fn lose_log(&mut self, txn: u8, rules: TwoPhaseRules) {
         self.crash(txn, rules);
-        self.network.retain(|in_flight| !matches!(in_flight, Wire::To(index, ..) if *index == txn));
+        self.network
+            .retain(|in_flight| !matches!(in_flight, InFlight::To(index, ..) if *index == txn));
         let record = TxnCoordinator::after_loss(rules, 1);
         let node = self.node_mut(txn);
         node.coordinator = TxnCoordinator::restore(Some(record), rules);
@@ -217,7 +228,9 @@ impl Bank {
     }
 
     pub(crate) fn lose_account(&mut self, account: u8, rules: TwoPhaseRules) {
-        self.network.retain(|in_flight| !matches!(in_flight, Wire::From(_, index, _) if *index == account));
+        self.network.retain(
+            |in_flight| !matches!(in_flight, InFlight::From(_, index, _) if *index == account),
+        );
         let record = Account::after_loss(rules, 1);
         self.accounts[usize::from(account)] = HashedArc::new(Account::restore(Some(record), rules));
         self.lost_accounts.push(account);
@@ -225,19 +238,20 @@ impl Bank {
 
     /// The accounts that have not lost their storage.
     fn intact_accounts(&self) -> impl Iterator<Item = &HashedArc<Account>> {
-        let is_intact = |(index, _): &(u8, &HashedArc<Account>)| !self.lost_accounts.contains(index);
+        let is_intact =
+            |(index, _): &(u8, &HashedArc<Account>)| !self.lost_accounts.contains(index);
         (0..).zip(&self.accounts).filter(is_intact).map(|(_, account)| account)
     }
 
     /// Applies `input` to an account and returns the messages that it sends.
-    pub(crate) fn step_account(&mut self, account: u8, input: AccountInput) -> Vec<Wire> {
+    pub(crate) fn step_account(&mut self, account: u8, input: AccountInput) -> Vec<InFlight> {
         let mut effects = Effects::<Account>::new();
         self.accounts[usize::from(account)].make_mut().step(0, input, &mut effects);
         let sent = effects.into_iter().filter_map(|effect| match effect {
             Effect::Send { to: NodeId::Object(ObjectKind::Transaction, to), message } => {
                 let index = TRANSACTIONS.iter().position(|name| *name == to.as_str());
                 let index = index.expect("an account knows no other transaction");
-                Some(Wire::From(index as u8, account, message))
+                Some(InFlight::From(index as u8, account, message))
             }
             _ => None,
         });
@@ -245,21 +259,24 @@ impl Bank {
     }
 
     pub(crate) fn step_coordinator(&mut self, txn: u8, input: TxnInput) {
-        let requested_legs = if let TxnInput::Run(run) = &input { Some(run.legs.clone()) } else { None };
+        let requested_legs =
+            if let TxnInput::Run(run) = &input { Some(run.legs.clone()) } else { None };
         let mut effects = Effects::<TxnCoordinator>::new();
         self.node_mut(txn).coordinator.step(0, input, &mut effects);
         let mut has_responded = false;
         for effect in effects {
             match effect {
-                Effect::Persist(_) => assert!(!has_responded, "it persists before it tells anybody"),
+                Effect::Persist(_) => {
+                    assert!(!has_responded, "it persists before it tells anybody")
+                }
                 Effect::Reply(reply) => {
                     has_responded = true;
                     self.check_response(txn, &reply, requested_legs.as_ref());
                 }
                 Effect::Keep { .. } => {}
-                Effect::Withdraw => self
-                    .network
-                    .retain(|in_flight| !matches!(in_flight, Wire::To(index, ..) if *index == txn)),
+                Effect::Withdraw => self.network.retain(
+                    |in_flight| !matches!(in_flight, InFlight::To(index, ..) if *index == txn),
+                ),
                 Effect::Await(key) => {
                     let legs = requested_legs.clone().expect("only a caller waits");
                     self.node_mut(txn).waiting.push((key, legs));
@@ -267,10 +284,13 @@ impl Bank {
                 Effect::Answer(key, reply) => {
                     has_responded = true;
                     let waiting = std::mem::take(&mut self.node_mut(txn).waiting);
-                    let (answered, others) = waiting.into_iter().partition(|waiter| waiter.0 == key);
+                    let (answered, others) =
+                        waiting.into_iter().partition(|waiter| waiter.0 == key);
                     self.node_mut(txn).waiting = others;
                     let answered: Vec<(u64, Legs)> = answered;
-                    answered.iter().for_each(|(_, legs)| self.check_response(txn, &reply, Some(legs)));
+                    answered
+                        .iter()
+                        .for_each(|(_, legs)| self.check_response(txn, &reply, Some(legs)));
                 }
                 Effect::Record(kind, _) => self.check_event(txn, &kind),
                 Effect::Defer(input) | Effect::DeferFor(_, input) => {
@@ -280,7 +300,7 @@ impl Bank {
                     let NodeId::Object(_, to) = to else { continue };
                     let index = (0..ACCOUNTS_MAX).find(|index| name(*index) == to);
                     let index = index.expect("a leg names one of the accounts");
-                    self.enqueue(Wire::To(txn, index, message));
+                    self.enqueue(InFlight::To(txn, index, message));
                 }
             }
         }
@@ -288,7 +308,7 @@ impl Bank {
 
     // ---- Property checks ---------------------------------------------------------------
 
-    fn flag_if(&mut self, condition: bool, property: Claim) {
+    fn flag_if(&mut self, condition: bool, property: TransferProperty) {
         if condition {
             self.property_bits |= property.bit();
         }
@@ -310,14 +330,20 @@ impl Bank {
                 && legs.as_slice().iter().zip(&record.legs).all(same)
         });
         let before = self.node(txn).outcome;
-        self.flag_if(recorded != Some(outcome), Claim::ToldWhatIsDecided);
-        self.flag_if(before.is_some_and(|previous| previous != outcome), Claim::SameTold);
-        self.flag_if(outcome == Decision::Commit && !matches_request, Claim::ToldOfItsOwnLegs);
+        self.flag_if(recorded != Some(outcome), TransferProperty::ToldWhatIsDecided);
+        self.flag_if(
+            before.is_some_and(|previous| previous != outcome),
+            TransferProperty::SameTold,
+        );
+        self.flag_if(
+            outcome == Decision::Commit && !matches_request,
+            TransferProperty::ToldOfItsOwnLegs,
+        );
         let node = self.node_mut(txn);
         node.outcome = Some(outcome);
         node.n_responses += 1;
         let is_second = node.n_responses == 2;
-        self.flag_if(is_second, Claim::TwoTold);
+        self.flag_if(is_second, TransferProperty::TwoTold);
     }
 
     fn check_event(&mut self, index: u8, event: &TraceKind) {
@@ -329,12 +355,18 @@ impl Bank {
                     hold.is_some_and(|hold| hold.state != HoldState::Aborted)
                 };
                 let all_hold = self.intact_accounts().all(holds);
-                self.flag_if(*decision == Decision::Commit && !all_hold, Claim::Validity);
+                self.flag_if(
+                    *decision == Decision::Commit && !all_hold,
+                    TransferProperty::Validity,
+                );
                 let before = self.node(index).decision;
-                self.flag_if(before.is_some_and(|before| before != *decision), Claim::Stability);
+                self.flag_if(
+                    before.is_some_and(|before| before != *decision),
+                    TransferProperty::Stability,
+                );
                 self.node_mut(index).decision = Some(*decision);
             }
-            TraceKind::VoteIgnored { .. } => self.flag_if(true, Claim::LateVote),
+            TraceKind::VoteIgnored { .. } => self.flag_if(true, TransferProperty::LateVote),
             _ => {}
         }
     }
@@ -345,18 +377,21 @@ impl Bank {
             self.check_transaction(index as u8);
         }
         let records = || self.accounts.iter().map(|account| account.record());
-        let is_overdrawn = records().any(|record| record.balance.is_some_and(|balance| balance < 0));
+        let is_overdrawn =
+            records().any(|record| record.balance.is_some_and(|balance| balance < 0));
         let total: i64 = records().filter_map(|record| record.balance).sum();
         // Balances are final once no transaction is preparing, no participant is in doubt and no
         // message to a participant is in flight.
         let is_decided = |node: &HashedArc<CoordinatorNode>| node.phase() != Phase::Preparing;
         let in_doubt = records().any(|record| record.in_doubt().next().is_some());
-        let is_delivered = !self.network.iter().any(|in_flight| matches!(in_flight, Wire::To(..)));
+        let is_delivered =
+            !self.network.iter().any(|in_flight| matches!(in_flight, InFlight::To(..)));
         let is_settled = self.nodes.iter().all(is_decided) && !in_doubt && is_delivered;
         // Money lost with an account's storage is not a violation.
-        let is_unbalanced = is_settled && total != self.initial_total && self.lost_accounts.is_empty();
-        self.flag_if(is_overdrawn, Claim::NoOverdraft);
-        self.flag_if(is_unbalanced, Claim::MoneyConserved);
+        let is_unbalanced =
+            is_settled && total != self.initial_total && self.lost_accounts.is_empty();
+        self.flag_if(is_overdrawn, TransferProperty::NoOverdraft);
+        self.flag_if(is_unbalanced, TransferProperty::MoneyConserved);
     }
 
     fn check_transaction(&mut self, index: u8) {
@@ -380,12 +415,15 @@ impl Bank {
             || !node.deferred.is_empty()
             || node.coordinator.next_deadline().is_some();
         let is_done_commit = phase == Phase::DoneCommit && all(HoldState::Committed);
-        self.flag_if(is_split, Claim::Agreement);
-        self.flag_if(in_doubt && !is_over && !can_progress && !has_lost_log, Claim::NobodyStuck);
-        self.flag_if(in_doubt && is_over, Claim::NothingLeft);
-        self.flag_if(is_done_commit, Claim::Commits);
-        self.flag_if(phase == Phase::DoneAbort && !in_doubt && !commits, Claim::Aborts);
-        self.flag_if(in_doubt && has_crashed, Claim::InDoubt);
+        self.flag_if(is_split, TransferProperty::Agreement);
+        self.flag_if(
+            in_doubt && !is_over && !can_progress && !has_lost_log,
+            TransferProperty::NobodyStuck,
+        );
+        self.flag_if(in_doubt && is_over, TransferProperty::NothingLeft);
+        self.flag_if(is_done_commit, TransferProperty::Commits);
+        self.flag_if(phase == Phase::DoneAbort && !in_doubt && !commits, TransferProperty::Aborts);
+        self.flag_if(in_doubt && has_crashed, TransferProperty::InDoubt);
     }
 
     fn node(&self, txn: u8) -> &CoordinatorNode {

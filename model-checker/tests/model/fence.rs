@@ -27,12 +27,13 @@
 //! | `check_version` | no lost update | E1: a client reads before acquiring the lease and writes under it |
 
 use crate::verdicts::{
-    assert_violations, assert_counterexample, assert_safe, published, repaired, repaired_without, verdict,
+    assert_counterexample, assert_safe, assert_violations, published, repaired, repaired_without,
+    verdict,
 };
 use protocol::fence::Guard;
 use search::lease::client::Plan;
-use search::lease::property::Claim;
-use search::lease::system::Lab;
+use search::lease::property::LeaseProperty;
+use search::lease::system::LeaseStateSpace;
 
 /// Each client pipelines writes to both keys under one grant. The resource may crash.
 fn two_keys() -> Plan {
@@ -54,21 +55,31 @@ fn reads_first() -> Plan {
     Plan { reads_first: true, ..Plan::simple() }
 }
 
-fn with_guard(guard: Guard, claims: bool) -> Lab {
+fn with_guard(guard: Guard, claims: bool) -> LeaseStateSpace {
     let mut model = repaired(Plan { claims, ..Plan::simple() });
     model.fence.guard = guard;
     model
 }
 
 /// Asserts the violations and the shortest counterexample with one resource rule off.
-fn assert_counterexample_without(rule: &str, plan: Plan, violated: &[Claim], schedule: &str) {
-    let model = Lab { fence: repaired_without(rule), ..repaired(plan) };
+fn assert_counterexample_without(
+    rule: &str,
+    plan: Plan,
+    violated: &[LeaseProperty],
+    schedule: &str,
+) {
+    let model = LeaseStateSpace { fence: repaired_without(rule), ..repaired(plan) };
     assert_counterexample(model, violated, schedule);
 }
 
 /// The reachability properties that `Plan::simple` witnesses.
-const REACHABLE: [Claim; 5] =
-    [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Duplicate, Claim::Repeated];
+const REACHABLE: [LeaseProperty; 5] = [
+    LeaseProperty::BothWrite,
+    LeaseProperty::Fenced,
+    LeaseProperty::ReadFenced,
+    LeaseProperty::Duplicate,
+    LeaseProperty::Repeated,
+];
 
 #[test]
 fn repaired_rules_are_safe_with_one_key() {
@@ -82,18 +93,24 @@ fn repaired_rules_are_safe_with_one_key_per_client() {
 
 #[test]
 fn repaired_rules_are_safe_with_pipelining() {
-    assert_safe(repaired(pipelined()), &[&REACHABLE[..], &[Claim::Gap]].concat(), 83_578);
+    assert_safe(repaired(pipelined()), &[&REACHABLE[..], &[LeaseProperty::Gap]].concat(), 83_578);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_two_keys() {
-    let reachable = [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Gap];
+    let reachable = [
+        LeaseProperty::BothWrite,
+        LeaseProperty::Fenced,
+        LeaseProperty::ReadFenced,
+        LeaseProperty::Gap,
+    ];
     assert_safe(repaired(two_keys()), &reachable, 3_514);
 }
 
 #[test]
 fn guard_none_loses_updates() {
-    let violated = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
+    let violated =
+        [LeaseProperty::NoLostUpdate, LeaseProperty::NoOlderEffect, LeaseProperty::NoOlderRead];
     assert_counterexample(
         with_guard(Guard::None, false),
         &violated,
@@ -119,7 +136,7 @@ fn guard_none_loses_updates() {
 fn guard_none_accepts_stale_writes_despite_claims() {
     assert_counterexample(
         with_guard(Guard::None, true),
-        &[Claim::NoOlderEffect],
+        &[LeaseProperty::NoOlderEffect],
         "
         A sends a request
         B sends a request
@@ -140,7 +157,8 @@ fn guard_none_accepts_stale_writes_despite_claims() {
 
 #[test]
 fn guard_at_least_loses_updates_without_claims() {
-    let violated = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
+    let violated =
+        [LeaseProperty::NoLostUpdate, LeaseProperty::NoOlderEffect, LeaseProperty::NoOlderRead];
     let mut model = with_guard(Guard::AtLeast, false);
     model.fence.fence_reads = false;
     assert_counterexample(
@@ -177,7 +195,8 @@ fn guard_at_least_is_safe_with_claims() {
 
 #[test]
 fn guard_strict_loses_updates_without_claims() {
-    let violated = [Claim::NoLostUpdate, Claim::NoOlderEffect, Claim::NoOlderRead];
+    let violated =
+        [LeaseProperty::NoLostUpdate, LeaseProperty::NoOlderEffect, LeaseProperty::NoOlderRead];
     assert_counterexample(
         with_guard(Guard::Strict, false),
         &violated,
@@ -204,12 +223,16 @@ fn guard_strict_loses_updates_without_claims() {
 fn guard_strict_rejects_every_write_after_a_claim() {
     let (violated, witnessed, _) = verdict(with_guard(Guard::Strict, true));
     assert_eq!(violated, []);
-    assert_eq!(witnessed, [Claim::Fenced, Claim::Repeated, Claim::ReadFenced], "nothing is written");
+    assert_eq!(
+        witnessed,
+        [LeaseProperty::Fenced, LeaseProperty::Repeated, LeaseProperty::ReadFenced],
+        "nothing is written"
+    );
 }
 
 #[test]
 fn fence_per_lease_off_accepts_a_stale_write_to_another_key() {
-    let violated = [Claim::NoOlderEffect, Claim::NoOlderRead];
+    let violated = [LeaseProperty::NoOlderEffect, LeaseProperty::NoOlderRead];
     assert_counterexample_without(
         "fence_per_lease",
         one_key_each(),
@@ -235,11 +258,11 @@ fn fence_per_lease_off_accepts_a_stale_write_to_another_key() {
 #[test]
 fn atomic_write_off_stores_values_late_or_never() {
     let violated = [
-        Claim::NoOlderEffect,
-        Claim::EffectsInTokenOrder,
-        Claim::NoLostUpdate,
-        Claim::AllOrNothing,
-        Claim::WritesInSequence,
+        LeaseProperty::NoOlderEffect,
+        LeaseProperty::EffectsInTokenOrder,
+        LeaseProperty::NoLostUpdate,
+        LeaseProperty::AllOrNothing,
+        LeaseProperty::WritesInSequence,
     ];
     assert_counterexample_without(
         "atomic_write",
@@ -269,7 +292,7 @@ fn remember_write_ids_off_hides_the_outcome() {
     assert_counterexample_without(
         "remember_write_ids",
         Plan::simple(),
-        &[Claim::OutcomeLearnt],
+        &[LeaseProperty::OutcomeLearnt],
         "
         A sends a request
         delivered: A requests the lease
@@ -291,7 +314,7 @@ fn remember_write_ids_off_applies_unnumbered_writes_twice() {
     assert_counterexample_without(
         "remember_write_ids",
         plan,
-        &[Claim::OneEffectPerWriteId, Claim::OutcomeLearnt],
+        &[LeaseProperty::OneEffectPerWriteId, LeaseProperty::OutcomeLearnt],
         "
         A sends a request
         delivered: A requests the lease
@@ -312,7 +335,7 @@ fn check_sequence_off_reorders_writes() {
     assert_counterexample_without(
         "check_sequence",
         two_keys(),
-        &[Claim::WritesInSequence],
+        &[LeaseProperty::WritesInSequence],
         "
         A sends a request
         delivered: A requests the lease
@@ -331,7 +354,7 @@ fn fence_reads_off_serves_a_stale_holder() {
     assert_counterexample_without(
         "fence_reads",
         Plan::simple(),
-        &[Claim::NoOlderRead],
+        &[LeaseProperty::NoOlderRead],
         "
         A sends a request
         B sends a request
@@ -350,13 +373,16 @@ fn fence_reads_off_serves_a_stale_holder() {
 
 #[test]
 fn published_rules_violate_invariants_in_every_workload() {
-    use Claim::*;
+    use LeaseProperty::*;
     let common = [NoOlderEffect, NoOlderRead];
     let same_key = [&common[..], &[EffectsInTokenOrder, NoLostUpdate]].concat();
     let with_retries = [OneGrantPerRequest, OutcomeLearnt];
     let with_crashes = [AllOrNothing];
     assert_violations(published(Plan::simple()), &[&same_key[..], &with_retries].concat());
-    assert_violations(published(one_key_each()), &[&common[..], &with_retries, &with_crashes].concat());
+    assert_violations(
+        published(one_key_each()),
+        &[&common[..], &with_retries, &with_crashes].concat(),
+    );
     let with_pipelining = [&same_key[..], &with_retries, &[WritesInSequence]].concat();
     assert_violations(published(pipelined()), &with_pipelining);
     let with_two_keys = [&same_key[..], &with_crashes, &[WritesInSequence]].concat();
@@ -365,7 +391,12 @@ fn published_rules_violate_invariants_in_every_workload() {
 
 #[test]
 fn repaired_rules_are_safe_when_clients_read_before_acquiring() {
-    let reachable = [Claim::BothWrite, Claim::Fenced, Claim::Duplicate, Claim::Repeated];
+    let reachable = [
+        LeaseProperty::BothWrite,
+        LeaseProperty::Fenced,
+        LeaseProperty::Duplicate,
+        LeaseProperty::Repeated,
+    ];
     assert_safe(repaired(reads_first()), &reachable, 25_330);
 }
 
@@ -375,7 +406,7 @@ fn check_version_off_loses_an_update_made_after_the_read() {
     assert_counterexample_without(
         "check_version",
         reads_first(),
-        &[Claim::NoLostUpdate],
+        &[LeaseProperty::NoLostUpdate],
         "
         A sends a request
         B sends a request

@@ -23,11 +23,12 @@
 
 use crate::checker::print_on_failure;
 use crate::verdicts::{
-    assert_violations, assert_counterexample, assert_safe, published, repaired, repaired_without, verdict,
+    assert_counterexample, assert_safe, assert_violations, published, repaired, repaired_without,
+    verdict,
 };
 use search::lease::client::Plan;
-use search::lease::property::Claim;
-use search::lease::system::Lab;
+use search::lease::property::LeaseProperty;
+use search::lease::system::LeaseStateSpace;
 
 /// Each client renews once between reading and writing.
 fn renewing() -> Plan {
@@ -60,18 +61,29 @@ fn clock_steps_back() -> Plan {
 }
 
 /// Asserts the violations and the shortest counterexample with one lease rule off.
-fn assert_counterexample_without(rule: &str, plan: Plan, violated: &[Claim], schedule: &str) {
-    let model = Lab { lease: repaired_without(rule), ..repaired(plan) };
+fn assert_counterexample_without(
+    rule: &str,
+    plan: Plan,
+    violated: &[LeaseProperty],
+    schedule: &str,
+) {
+    let model = LeaseStateSpace { lease: repaired_without(rule), ..repaired(plan) };
     assert_counterexample(model, violated, schedule);
 }
 
 /// The reachability properties that `Plan::simple` witnesses.
-const REACHABLE: [Claim; 5] =
-    [Claim::BothWrite, Claim::Fenced, Claim::ReadFenced, Claim::Duplicate, Claim::Repeated];
+const REACHABLE: [LeaseProperty; 5] = [
+    LeaseProperty::BothWrite,
+    LeaseProperty::Fenced,
+    LeaseProperty::ReadFenced,
+    LeaseProperty::Duplicate,
+    LeaseProperty::Repeated,
+];
 
 #[test]
 fn repaired_rules_are_safe_with_renewals() {
-    let reachable = [&REACHABLE[..], &[Claim::Renewed, Claim::RenewalLost]].concat();
+    let reachable =
+        [&REACHABLE[..], &[LeaseProperty::Renewed, LeaseProperty::RenewalLost]].concat();
     assert_safe(repaired(renewing()), &reachable, 52_184);
 }
 
@@ -82,19 +94,19 @@ fn repaired_rules_are_safe_with_a_shared_holder_name() {
 
 #[test]
 fn repaired_rules_are_safe_with_queueing() {
-    let queue = [Claim::QueueGrants, Claim::WaiterTimesOut, Claim::Late];
+    let queue = [LeaseProperty::QueueGrants, LeaseProperty::WaiterTimesOut, LeaseProperty::Late];
     assert_safe(repaired(queueing()), &[&REACHABLE[..], &queue].concat(), 60_545);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_two_rounds() {
     let reachable = [
-        Claim::BothWrite,
-        Claim::Fenced,
-        Claim::ReadFenced,
-        Claim::QueueGrants,
-        Claim::WaiterTimesOut,
-        Claim::Repeated,
+        LeaseProperty::BothWrite,
+        LeaseProperty::Fenced,
+        LeaseProperty::ReadFenced,
+        LeaseProperty::QueueGrants,
+        LeaseProperty::WaiterTimesOut,
+        LeaseProperty::Repeated,
     ];
     assert_safe(repaired(two_rounds()), &reachable, 217_574);
 }
@@ -109,7 +121,7 @@ fn renew_proves_grant_off_lets_an_expired_holder_renew() {
     assert_counterexample_without(
         "renew_proves_grant",
         renewing(),
-        &[Claim::NoLostUpdate],
+        &[LeaseProperty::NoLostUpdate],
         "
         A sends a request
         B sends a request
@@ -142,7 +154,7 @@ fn holder_has_nonce_off_grants_to_two_processes_with_one_name() {
     assert_counterexample_without(
         "holder_has_nonce",
         shared_name(),
-        &[Claim::OneHolder],
+        &[LeaseProperty::OneHolder],
         "
         A sends a request
         B sends a request
@@ -157,7 +169,7 @@ fn remember_requests_off_grants_a_duplicate_request() {
     assert_counterexample_without(
         "remember_requests",
         Plan::simple(),
-        &[Claim::OneGrantPerRequest],
+        &[LeaseProperty::OneGrantPerRequest],
         "
         A sends a request
         retry sent: A requests the lease
@@ -173,7 +185,7 @@ fn check_not_after_off_grants_after_the_deadline() {
     assert_counterexample_without(
         "check_not_after",
         queueing(),
-        &[Claim::NoLateGrant],
+        &[LeaseProperty::NoLateGrant],
         "
         A sends a request
         one TTL elapses
@@ -188,7 +200,7 @@ fn fifo_queue_off_lets_a_new_request_skip_the_queue() {
     assert_counterexample_without(
         "fifo_queue",
         two_rounds(),
-        &[Claim::FirstComeFirstServed],
+        &[LeaseProperty::FirstComeFirstServed],
         "
         A sends a request
         B sends a request
@@ -210,7 +222,7 @@ fn fifo_queue_off_lets_a_new_request_skip_the_queue() {
 
 #[test]
 fn check_waiter_deadline_off_grants_to_a_timed_out_waiter() {
-    let violated = [Claim::NoGrantToTheGone, Claim::NoLateGrant];
+    let violated = [LeaseProperty::NoGrantToTheGone, LeaseProperty::NoLateGrant];
     assert_counterexample_without(
         "check_waiter_deadline",
         queueing(),
@@ -236,12 +248,13 @@ fn with_storage_loss() -> Plan {
 fn repaired_rules_are_safe_with_storage_loss() {
     let (violated, witnessed, n_states) = verdict(repaired(with_storage_loss()));
     print_on_failure(&format!("clean: {n_states} states"));
-    assert_eq!((violated, witnessed.contains(&Claim::BothWrite)), (vec![], true));
+    assert_eq!((violated, witnessed.contains(&LeaseProperty::BothWrite)), (vec![], true));
 }
 
 #[test]
 fn notice_lost_storage_off_reissues_tokens() {
-    let violated = [Claim::TokensRise, Claim::NoOlderEffect, Claim::NoOlderRead];
+    let violated =
+        [LeaseProperty::TokensRise, LeaseProperty::NoOlderEffect, LeaseProperty::NoOlderRead];
     assert_counterexample_without(
         "notice_lost_storage",
         with_storage_loss(),
@@ -266,7 +279,7 @@ fn keep_lock_delay_off_grants_immediately_after_expiry() {
     assert_counterexample_without(
         "keep_lock_delay",
         with_lock_delay(),
-        &[Claim::LockDelayKept],
+        &[LeaseProperty::LockDelayKept],
         "
         A sends a request
         B sends a request
@@ -286,7 +299,7 @@ fn monotonic_clock_off_violates_only_the_one_holder_invariant() {
     assert_counterexample_without(
         "monotonic_clock",
         clock_steps_back(),
-        &[Claim::OneHolder],
+        &[LeaseProperty::OneHolder],
         "
         A sends a request
         B sends a request
@@ -301,7 +314,8 @@ fn monotonic_clock_off_violates_only_the_one_holder_invariant() {
 
 #[test]
 fn keep_token_off_reissues_tokens() {
-    let violated = [Claim::NoOlderEffect, Claim::TokensRise, Claim::NoOlderRead];
+    let violated =
+        [LeaseProperty::NoOlderEffect, LeaseProperty::TokensRise, LeaseProperty::NoOlderRead];
     assert_counterexample_without(
         "keep_token",
         renewing(),
@@ -338,14 +352,14 @@ fn resource_is_safe_with_six_lease_rules_off() {
         model.lease.monotonic_clock = false;
         let (violated, ..) = verdict(model);
         let resource_violations =
-            violated.into_iter().filter(|property| *property >= Claim::EffectsInTokenOrder);
+            violated.into_iter().filter(|property| *property >= LeaseProperty::EffectsInTokenOrder);
         assert_eq!(resource_violations.collect::<Vec<_>>(), []);
     }
 }
 
 #[test]
 fn published_rules_violate_invariants_in_every_workload() {
-    use Claim::*;
+    use LeaseProperty::*;
     let common = [EffectsInTokenOrder, NoOlderEffect, NoOlderRead, NoLostUpdate];
     let with_retries = [&common[..], &[OneGrantPerRequest, OutcomeLearnt]].concat();
     let with_queue = [FirstComeFirstServed, NoLateGrant];

@@ -10,14 +10,14 @@
 
 use std::collections::BTreeSet;
 
-use crate::checker::{explore, shortest_counterexample, print_on_failure};
-use search::Claim;
-use search::nonblocking::{Protocol, Silence, Times};
+use crate::checker::{explore, print_on_failure, shortest_counterexample};
+use search::TransferProperty;
+use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
 /// No message is late, and both participants may run the termination protocol.
-fn three_phase(times: Times) -> Silence {
-    let times = Times { alone: 2, ..times };
-    Silence {
+fn three_phase(times: NonblockingBounds) -> NonblockingModel {
+    let times = NonblockingBounds { alone: 2, ..times };
+    NonblockingModel {
         protocol: Protocol::ThreePhase,
         keep_promise: true,
         notice_lost_storage: true,
@@ -27,9 +27,9 @@ fn three_phase(times: Times) -> Silence {
 }
 
 /// Any message may be late, and one participant may start its own ballot.
-fn paxos() -> Silence {
-    let times = Times { alone: 1, ..Times::default() };
-    Silence {
+fn paxos() -> NonblockingModel {
+    let times = NonblockingBounds { alone: 1, ..NonblockingBounds::default() };
+    NonblockingModel {
         protocol: Protocol::Paxos,
         keep_promise: true,
         notice_lost_storage: true,
@@ -40,24 +40,35 @@ fn paxos() -> Silence {
 
 /// Explores every state. Returns the violated invariants, the witnessed reachability properties and
 /// the number of states.
-fn verdict(model: Silence) -> (Vec<Claim>, BTreeSet<Claim>, usize) {
+fn verdict(model: NonblockingModel) -> (Vec<TransferProperty>, BTreeSet<TransferProperty>, usize) {
     let (found, n_states) = explore(model);
     print_on_failure(&format!("{n_states} states"));
-    let (violated, witnessed): (BTreeSet<_>, _) = found.into_iter().partition(|property| property.is_always());
+    let (violated, witnessed): (BTreeSet<_>, _) =
+        found.into_iter().partition(|property| property.is_always());
     (violated.into_iter().collect(), witnessed, n_states)
 }
 
 #[test]
 fn three_phase_commit_terminates_without_its_coordinator() {
-    let model = three_phase(Times { crashes: 1, account_crashes: 1, ..Times::default() });
-    let reachable = BTreeSet::from([Claim::Commits, Claim::Aborts, Claim::InDoubt]);
+    let model = three_phase(NonblockingBounds {
+        crashes: 1,
+        account_crashes: 1,
+        ..NonblockingBounds::default()
+    });
+    let reachable = BTreeSet::from([
+        TransferProperty::Commits,
+        TransferProperty::Aborts,
+        TransferProperty::InDoubt,
+    ]);
     assert_eq!(verdict(model), (vec![], reachable, 12_864));
 }
 
 #[test]
 fn three_phase_commit_is_unsafe_with_one_lost_message() {
-    let model = three_phase(Times { crashes: 1, losses: 1, ..Times::default() });
-    let schedule = shortest_counterexample(model, Claim::MoneyConserved).expect("a counterexample");
+    let model =
+        three_phase(NonblockingBounds { crashes: 1, losses: 1, ..NonblockingBounds::default() });
+    let schedule =
+        shortest_counterexample(model, TransferProperty::MoneyConserved).expect("a counterexample");
     assert_eq!(
         schedule,
         &[
@@ -81,8 +92,9 @@ fn three_phase_commit_is_unsafe_with_one_lost_message() {
 
 #[test]
 fn three_phase_commit_is_unsafe_with_one_late_message() {
-    let model = Silence { is_timely: false, ..three_phase(Times::default()) };
-    let schedule = shortest_counterexample(model, Claim::MoneyConserved).expect("a counterexample");
+    let model = NonblockingModel { is_timely: false, ..three_phase(NonblockingBounds::default()) };
+    let schedule =
+        shortest_counterexample(model, TransferProperty::MoneyConserved).expect("a counterexample");
     assert_eq!(
         schedule,
         &[
@@ -104,27 +116,31 @@ fn three_phase_commit_is_unsafe_with_one_late_message() {
 fn paxos_commit_is_safe_with_arbitrary_delays() {
     // A participant that aborts through its own ballot leaves the other in doubt until that one's
     // alarm fires.
-    assert_eq!(verdict(paxos()), (vec![], BTreeSet::from([Claim::Commits]), 300_630));
+    assert_eq!(verdict(paxos()), (vec![], BTreeSet::from([TransferProperty::Commits]), 300_630));
 }
 
 /// One of three acceptors may lose its storage, just as one may be down.
 #[test]
 fn paxos_commit_is_safe_when_an_acceptor_loses_its_storage() {
-    let times = Times { alone: 1, disks: 1, ..Times::default() };
-    let (violated, ..) = verdict(Silence { times, is_timely: true, ..paxos() });
+    let times = NonblockingBounds { alone: 1, disks: 1, ..NonblockingBounds::default() };
+    let (violated, ..) = verdict(NonblockingModel { times, is_timely: true, ..paxos() });
     assert_eq!(violated, []);
 }
 
 #[test]
 fn three_phase_commit_is_safe_when_a_participant_loses_its_storage() {
-    let model = three_phase(Times { crashes: 1, disks: 1, ..Times::default() });
+    let model =
+        three_phase(NonblockingBounds { crashes: 1, disks: 1, ..NonblockingBounds::default() });
     let (violated, ..) = verdict(model);
     assert_eq!(violated, []);
 }
 
 #[test]
 fn keep_promise_off_violates_agreement() {
-    let schedule = shortest_counterexample(Silence { keep_promise: false, ..paxos() }, Claim::Agreement);
+    let schedule = shortest_counterexample(
+        NonblockingModel { keep_promise: false, ..paxos() },
+        TransferProperty::Agreement,
+    );
     assert_eq!(
         schedule.expect("a counterexample"),
         &[

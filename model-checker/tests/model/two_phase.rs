@@ -23,10 +23,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::checker::{explore, shortest_counterexample, print_on_failure};
+use crate::checker::{explore, print_on_failure, shortest_counterexample};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
-use search::{Also, Bounds, Claim, Transfer};
+use search::{Bounds, ExtraRequest, Transfer, TransferProperty};
 
 /// The repaired rules with two client requests, one crash, one alarm and one failed call.
 fn repaired(n_accounts: u8) -> Transfer {
@@ -35,7 +35,7 @@ fn repaired(n_accounts: u8) -> Transfer {
         rules: TwoPhaseRules::repaired(),
         n_accounts,
         says_no: false,
-        also: Also::Nothing,
+        also: ExtraRequest::Nothing,
         bounds,
     }
 }
@@ -62,17 +62,18 @@ fn without(rule: &str, model: Transfer) -> Transfer {
 
 /// Asserts that all invariants hold, and that every reachability property except `unreachable` is
 /// witnessed. Also checks the state count.
-fn assert_safe(model: Transfer, unreachable: &[Claim], n_states: usize) {
+fn assert_safe(model: Transfer, unreachable: &[TransferProperty], n_states: usize) {
     let (found, n_explored) = explore(model);
     print_on_failure(&format!("clean: {n_explored} states"));
-    let is_reachable = |property: &Claim| !property.is_always() && !unreachable.contains(property);
-    let reachable: BTreeSet<_> = Claim::ALL.into_iter().filter(is_reachable).collect();
+    let is_reachable =
+        |property: &TransferProperty| !property.is_always() && !unreachable.contains(property);
+    let reachable: BTreeSet<_> = TransferProperty::ALL.into_iter().filter(is_reachable).collect();
     assert_eq!(found, reachable, "only the reachability properties are found");
     assert_eq!(n_explored, n_states, "the number of states");
 }
 
 /// Asserts that exactly these invariants are violated, and checks the state count.
-fn assert_violations(model: Transfer, violated: &[Claim], n_states: usize) {
+fn assert_violations(model: Transfer, violated: &[TransferProperty], n_states: usize) {
     let (found, n_explored) = explore(model);
     print_on_failure(&format!("broken: {n_explored} states"));
     let actual: Vec<_> = found.into_iter().filter(|property| property.is_always()).collect();
@@ -81,7 +82,7 @@ fn assert_violations(model: Transfer, violated: &[Claim], n_states: usize) {
 }
 
 /// Asserts that `schedule` is the shortest counterexample to `property`.
-fn assert_counterexample(model: Transfer, property: Claim, schedule: &str) {
+fn assert_counterexample(model: Transfer, property: TransferProperty, schedule: &str) {
     let trace = shortest_counterexample(model, property).expect("a counterexample");
     let trace = trace.join("\n");
     print_on_failure(&format!("{}:\n{trace}", property.words()));
@@ -97,19 +98,19 @@ fn repaired_rules_are_safe() {
 #[test]
 fn repaired_rules_are_safe_with_a_no_vote() {
     let model = Transfer { says_no: true, ..repaired(2) };
-    assert_safe(model, &[Claim::Commits], 224_147);
+    assert_safe(model, &[TransferProperty::Commits], 224_147);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_lost_and_duplicate_messages() {
     let model = bounded(one_run(2), |bounds| Bounds { losses: 1, duplicates: 1, ..bounds });
-    assert_safe(model, &[Claim::TwoTold], 49_485);
+    assert_safe(model, &[TransferProperty::TwoTold], 49_485);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_inquiries() {
     let model = bounded(one_run(2), |bounds| Bounds { inquiries: 1, failures: 1, ..bounds });
-    assert_safe(model, &[Claim::TwoTold], 105_451);
+    assert_safe(model, &[TransferProperty::TwoTold], 105_451);
 }
 
 /// The lost data is not recovered, but no other node reaches a different outcome.
@@ -127,7 +128,7 @@ fn notice_lost_log_off_aborts_a_committed_transaction() {
     let model = without("notice_lost_log", Transfer { bounds, ..repaired(2) });
     assert_counterexample(
         model,
-        Claim::Agreement,
+        TransferProperty::Agreement,
         "
         a client starts the transfer
         delivered: PREPARE +$10 to alice in epoch 1
@@ -144,30 +145,39 @@ fn notice_lost_log_off_aborts_a_committed_transaction() {
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants() {
-    assert_safe(one_run(3), &[Claim::TwoTold], 21_905);
+    assert_safe(one_run(3), &[TransferProperty::TwoTold], 21_905);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_message_loss() {
     let model = bounded(one_run(3), |bounds| Bounds { losses: 1, ..bounds });
-    assert_safe(model, &[Claim::TwoTold], 75_081);
+    assert_safe(model, &[TransferProperty::TwoTold], 75_081);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_failed_calls() {
     let model = bounded(one_run(3), |bounds| Bounds { failures: 1, crashes: 0, ..bounds });
-    assert_safe(model, &[Claim::TwoTold, Claim::InDoubt], 53_167);
+    assert_safe(model, &[TransferProperty::TwoTold, TransferProperty::InDoubt], 53_167);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_two_requests() {
     let model = bounded(one_run(3), |bounds| Bounds { runs: 2, crashes: 0, rings: 0, ..bounds });
-    assert_safe(model, &[Claim::Aborts, Claim::LateVote, Claim::InDoubt], 4_222);
+    assert_safe(
+        model,
+        &[TransferProperty::Aborts, TransferProperty::LateVote, TransferProperty::InDoubt],
+        4_222,
+    );
 }
 
 /// The invariants that a second decision violates.
-const DECIDED_TWICE: [Claim; 5] =
-    [Claim::Agreement, Claim::Validity, Claim::Stability, Claim::SameTold, Claim::MoneyConserved];
+const DECIDED_TWICE: [TransferProperty; 5] = [
+    TransferProperty::Agreement,
+    TransferProperty::Validity,
+    TransferProperty::Stability,
+    TransferProperty::SameTold,
+    TransferProperty::MoneyConserved,
+];
 
 #[test]
 fn write_once_decision_off_decides_twice() {
@@ -176,7 +186,7 @@ fn write_once_decision_off_decides_twice() {
     assert_violations(model, &DECIDED_TWICE, 14_793);
     assert_counterexample(
         model,
-        Claim::SameTold,
+        TransferProperty::SameTold,
         "
         a client starts the transfer
         a client starts the transfer
@@ -197,7 +207,7 @@ fn alarm_records_abort_first_off_violates_agreement() {
     assert_violations(model, &DECIDED_TWICE, 113_485);
     assert_counterexample(
         model,
-        Claim::Agreement,
+        TransferProperty::Agreement,
         "
         a client starts the transfer
         delivered: PREPARE +$10 to alice in epoch 1
@@ -213,10 +223,10 @@ fn alarm_records_abort_first_off_violates_agreement() {
 #[test]
 fn alarm_with_preparing_off_violates_termination() {
     let model = without("alarm_with_preparing", repaired(2));
-    assert_violations(model, &[Claim::NobodyStuck], 165_043);
+    assert_violations(model, &[TransferProperty::NobodyStuck], 165_043);
     assert_counterexample(
         model,
-        Claim::NobodyStuck,
+        TransferProperty::NobodyStuck,
         "
         a client starts the transfer
         delivered: PREPARE +$10 to alice in epoch 1
@@ -230,10 +240,10 @@ fn alarm_with_preparing_off_violates_termination() {
 #[test]
 fn abort_tombstone_off_leaves_a_hold() {
     let model = without("abort_tombstone", repaired(2));
-    assert_violations(model, &[Claim::NothingLeft], 272_101);
+    assert_violations(model, &[TransferProperty::NothingLeft], 272_101);
     assert_counterexample(
         model,
-        Claim::NothingLeft,
+        TransferProperty::NothingLeft,
         "
         a client starts the transfer
         the alarm fires
@@ -270,7 +280,7 @@ fn both_alarm_rules_off_violates_termination() {
         rings: 0,
         ..bounds
     });
-    assert_violations(model, &[Claim::NobodyStuck], 45);
+    assert_violations(model, &[TransferProperty::NobodyStuck], 45);
 }
 
 /// N12: with one request and no crash, the paper's code is safe no matter which calls fail.
@@ -287,22 +297,23 @@ fn published_rules_are_safe_with_one_request_and_no_crash() {
 #[test]
 fn published_rules_violate_most_invariants() {
     let rules = TwoPhaseRules::published();
-    let model = bounded(without_failed_calls(repaired(2)), |bounds| Bounds { crashes: 0, ..bounds });
+    let model =
+        bounded(without_failed_calls(repaired(2)), |bounds| Bounds { crashes: 0, ..bounds });
     let model = Transfer { rules, ..model };
     let violated = [
-        Claim::Agreement,
-        Claim::Validity,
-        Claim::Stability,
-        Claim::NothingLeft,
-        Claim::SameTold,
-        Claim::ToldWhatIsDecided,
-        Claim::MoneyConserved,
+        TransferProperty::Agreement,
+        TransferProperty::Validity,
+        TransferProperty::Stability,
+        TransferProperty::NothingLeft,
+        TransferProperty::SameTold,
+        TransferProperty::ToldWhatIsDecided,
+        TransferProperty::MoneyConserved,
     ];
     assert_violations(model, &violated, 101_485);
     let model = Transfer { rules, ..one_run(2) };
     assert_counterexample(
         model,
-        Claim::NobodyStuck,
+        TransferProperty::NobodyStuck,
         "
         a client starts the transfer
         delivered: PREPARE +$10 to alice in epoch 1

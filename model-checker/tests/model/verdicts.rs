@@ -7,12 +7,12 @@ use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 
-use search::Claims as _;
+use search::Property as _;
 use search::lease::client::Plan;
-use search::lease::property::Claim;
-use search::lease::system::Lab;
+use search::lease::property::LeaseProperty;
+use search::lease::system::LeaseStateSpace;
 
-use crate::checker::{explore, shortest_counterexample, print_on_failure};
+use crate::checker::{explore, print_on_failure, shortest_counterexample};
 
 /// Returns the repaired rules with `rule` turned off. An empty name turns nothing off.
 pub fn repaired_without<R: Rules>(rule: &str) -> R {
@@ -24,26 +24,30 @@ pub fn repaired_without<R: Rules>(rule: &str) -> R {
 }
 
 /// Builds a model of `plan` under the repaired rules.
-pub fn repaired(plan: Plan) -> Lab {
-    Lab { plan, lease: LeaseRules::repaired(), fence: FenceRules::repaired() }
+pub fn repaired(plan: Plan) -> LeaseStateSpace {
+    LeaseStateSpace { plan, lease: LeaseRules::repaired(), fence: FenceRules::repaired() }
 }
 
 /// Builds a model of `plan` under the paper's rules. The paper's client sends no claims.
-pub fn published(plan: Plan) -> Lab {
+pub fn published(plan: Plan) -> LeaseStateSpace {
     let plan = Plan { claims: false, ..plan };
-    Lab { lease: LeaseRules::published(), fence: FenceRules::published(), ..repaired(plan) }
+    LeaseStateSpace {
+        lease: LeaseRules::published(),
+        fence: FenceRules::published(),
+        ..repaired(plan)
+    }
 }
 
 /// Explores every state. Returns the violated invariants, the witnessed reachability properties and
 /// the number of states.
-pub fn verdict(model: Lab) -> (Vec<Claim>, Vec<Claim>, usize) {
+pub fn verdict(model: LeaseStateSpace) -> (Vec<LeaseProperty>, Vec<LeaseProperty>, usize) {
     let (found, n_states) = explore(model);
     let (violated, witnessed) = found.into_iter().partition(|property| property.is_always());
     (violated, witnessed, n_states)
 }
 
 /// Asserts that all invariants hold, exactly `reachable` is witnessed, and the state count matches.
-pub fn assert_safe(model: Lab, reachable: &[Claim], n_states: usize) {
+pub fn assert_safe(model: LeaseStateSpace, reachable: &[LeaseProperty], n_states: usize) {
     let (violated, witnessed, n_explored) = verdict(model);
     let witnessed: BTreeSet<_> = witnessed.into_iter().collect();
     print_on_failure(&format!("clean: {n_explored} states"));
@@ -53,7 +57,7 @@ pub fn assert_safe(model: Lab, reachable: &[Claim], n_states: usize) {
 }
 
 /// Asserts that exactly these invariants are violated.
-pub fn assert_violations(model: Lab, violated: &[Claim]) {
+pub fn assert_violations(model: LeaseStateSpace, violated: &[LeaseProperty]) {
     let (found, ..) = verdict(model);
     let actual: BTreeSet<_> = found.into_iter().collect();
     assert_eq!(actual, violated.iter().copied().collect(), "violated invariants");
@@ -61,7 +65,7 @@ pub fn assert_violations(model: Lab, violated: &[Claim]) {
 
 /// Asserts that exactly these invariants are violated, and that `schedule` is the shortest
 /// counterexample to the first of them.
-pub fn assert_counterexample(model: Lab, violated: &[Claim], schedule: &str) {
+pub fn assert_counterexample(model: LeaseStateSpace, violated: &[LeaseProperty], schedule: &str) {
     assert_violations(model, violated);
     let trace = shortest_schedule(model, violated[0]).expect("a counterexample");
     let n_steps = trace.matches('\n').count() + 1;
@@ -70,7 +74,7 @@ pub fn assert_counterexample(model: Lab, violated: &[Claim], schedule: &str) {
 }
 
 /// Returns the shortest counterexample to `property`, one action per line.
-pub fn shortest_schedule(model: Lab, property: Claim) -> Option<String> {
+pub fn shortest_schedule(model: LeaseStateSpace, property: LeaseProperty) -> Option<String> {
     Some(shortest_counterexample(model, property)?.join("\n"))
 }
 

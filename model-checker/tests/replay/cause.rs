@@ -4,18 +4,20 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
-use search::lease::model::{Contest, Story};
-use search::nonblocking::{Protocol, Silence, Times};
-use search::report::{Found, Replayed, Report, STATES_MAX, advance, advance_explained, explorer};
-use search::{Also, Bounds, Transfer};
+use search::lease::model::{LeaseModel, Workload};
+use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
+use search::report::{
+    Counterexample, Replayable, Report, STATES_MAX, advance, advance_explained, explorer,
+};
+use search::{Bounds, ExtraRequest, Transfer};
 
 use crate::lease::repaired_model;
 
-fn relevant_rules<M: Replayed + Copy>(model: M, invariant: &str) -> Vec<String> {
+fn relevant_rules<M: Replayable + Copy>(model: M, invariant: &str) -> Vec<String> {
     let explained = advance_explained(&mut explorer(model, Some(invariant)), &model, STATES_MAX);
     match explained.report {
         // Lists every field, because adding one to `Counterexample` would break downstream code.
-        Report::Broken(Found {
+        Report::Broken(Counterexample {
             progress: _,
             claims: _,
             meanings: _,
@@ -33,35 +35,47 @@ fn each_violation_of_the_papers_2pc_has_its_own_cause() {
         rules: TwoPhaseRules::published(),
         n_accounts: 2,
         says_no: false,
-        also: Also::Nothing,
+        also: ExtraRequest::Nothing,
         bounds: Bounds { runs: 2, crashes: 1, failures: 1, ..Bounds::default() },
     };
     assert_eq!(relevant_rules(paper, "stability"), ["write_once_decision"]);
     // A failed call forces an abort, and the crash falls between that decision and its alarm.
-    assert_eq!(relevant_rules(paper, "termination"), ["alarm_with_preparing", "atomic_phase_and_alarm"]);
+    assert_eq!(
+        relevant_rules(paper, "termination"),
+        ["alarm_with_preparing", "atomic_phase_and_alarm"]
+    );
     let report = advance(&mut explorer(paper, Some("termination")), &paper, STATES_MAX);
     let Report::Broken(found) = report else { panic!("{report:?}") };
     assert!(found.steps.iter().any(|step| step.ends_with("crashes between two writes")));
     let rules = TwoPhaseRules { atomic_phase_and_alarm: true, ..paper.rules };
-    assert_eq!(relevant_rules(Transfer { rules, ..paper }, "termination"), ["alarm_with_preparing"]);
+    assert_eq!(
+        relevant_rules(Transfer { rules, ..paper }, "termination"),
+        ["alarm_with_preparing"]
+    );
 }
 
 #[test]
 fn lease_rules_and_the_guard_are_both_considered() {
-    let paper = Contest { lease: LeaseRules::published(), ..repaired_model(Story::Write) };
-    assert_eq!(relevant_rules(paper, "one grant per request"), ["holder_has_nonce", "remember_requests"]);
+    let paper = LeaseModel { lease: LeaseRules::published(), ..repaired_model(Workload::Write) };
+    assert_eq!(
+        relevant_rules(paper, "one grant per request"),
+        ["holder_has_nonce", "remember_requests"]
+    );
     let fence = FenceRules { guard: Guard::None, check_version: false, ..FenceRules::repaired() };
-    assert_eq!(relevant_rules(Contest { fence, ..repaired_model(Story::Write) }, "no stale writes"), ["guard"]);
+    assert_eq!(
+        relevant_rules(LeaseModel { fence, ..repaired_model(Workload::Write) }, "no stale writes"),
+        ["guard"]
+    );
 }
 
 #[test]
 fn no_rule_saves_3pc_from_late_messages() {
-    let late = Silence {
+    let late = NonblockingModel {
         protocol: Protocol::ThreePhase,
         keep_promise: false,
         notice_lost_storage: false,
         is_timely: false,
-        times: Times { alone: 2, ..Times::default() },
+        times: NonblockingBounds { alone: 2, ..NonblockingBounds::default() },
     };
     assert!(relevant_rules(late, "agreement").is_empty());
 }

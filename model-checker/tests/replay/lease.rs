@@ -2,34 +2,34 @@
 
 use crate::draw::Rng;
 use crate::playing::{assert_script_passes, run_script};
-use crate::schedules::{search, random_walk};
+use crate::schedules::{random_walk, search};
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
-use search::Claims as _;
-use search::lease::model::{Contest, Story, Times};
+use search::Property as _;
+use search::lease::model::{LeaseBounds, LeaseModel, Workload};
 use search::lease::schedule::replay;
 use search::replay::Unplayable;
-use search::report::{Found, Report, advance, explorer};
+use search::report::{Counterexample, Report, advance, explorer};
 
-const WORKLOADS: [Story; 8] = [
-    Story::Write,
-    Story::Renew,
-    Story::Queue,
-    Story::Return,
-    Story::LockDelay,
-    Story::TwoKeys,
-    Story::OwnKeys,
-    Story::ReadFirst,
+const WORKLOADS: [Workload; 8] = [
+    Workload::Write,
+    Workload::Renew,
+    Workload::Queue,
+    Workload::Return,
+    Workload::LockDelay,
+    Workload::TwoKeys,
+    Workload::OwnKeys,
+    Workload::ReadFirst,
 ];
 
-pub fn repaired_model(story: Story) -> Contest {
-    Contest {
+pub fn repaired_model(story: Workload) -> LeaseModel {
+    LeaseModel {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
         story,
         claims: true,
-        times: Times { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 },
+        times: LeaseBounds { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 },
     }
 }
 
@@ -41,7 +41,7 @@ fn without<R: Rules>(rule: &str) -> R {
 
 /// Finds a counterexample, checks which invariants it violates, and replays it.
 #[track_caller]
-fn assert_replayable_violation(model: Contest, expected: &str) {
+fn assert_replayable_violation(model: LeaseModel, expected: &str) {
     let (violated, schedule) = search(model).0.expect("a counterexample");
     let labels: Vec<_> = violated.iter().map(|property| property.words()).collect();
     assert_eq!(labels.join(", "), expected);
@@ -51,31 +51,40 @@ fn assert_replayable_violation(model: Contest, expected: &str) {
 
 #[test]
 fn disabling_each_rule_yields_a_replayable_counterexample() {
-    let lease = |rule, story| Contest { lease: without(rule), ..repaired_model(story) };
-    let fence = |rule, story| Contest { fence: without(rule), ..repaired_model(story) };
-    assert_replayable_violation(lease("renew_proves_grant", Story::Renew), "no lost updates");
-    assert_replayable_violation(lease("remember_requests", Story::Write), "one grant per request");
-    assert_replayable_violation(lease("check_not_after", Story::Queue), "no late grant");
-    assert_replayable_violation(lease("fifo_queue", Story::Return), "first come, first served");
-    assert_replayable_violation(lease("keep_lock_delay", Story::LockDelay), "lock delay respected");
-    assert_replayable_violation(lease("keep_token", Story::Renew), "monotonic tokens");
-    assert_replayable_violation(fence("fence_per_lease", Story::OwnKeys), "no stale reads");
-    assert_replayable_violation(fence("check_sequence", Story::TwoKeys), "writes in sequence");
-    assert_replayable_violation(fence("fence_reads", Story::Write), "no stale reads");
-    assert_replayable_violation(fence("check_version", Story::ReadFirst), "no lost updates");
-    let times = Times { losses: 1, ..repaired_model(Story::Write).times };
+    let lease = |rule, story| LeaseModel { lease: without(rule), ..repaired_model(story) };
+    let fence = |rule, story| LeaseModel { fence: without(rule), ..repaired_model(story) };
+    assert_replayable_violation(lease("renew_proves_grant", Workload::Renew), "no lost updates");
     assert_replayable_violation(
-        Contest { times, ..lease("notice_lost_storage", Story::Write) },
+        lease("remember_requests", Workload::Write),
+        "one grant per request",
+    );
+    assert_replayable_violation(lease("check_not_after", Workload::Queue), "no late grant");
+    assert_replayable_violation(lease("fifo_queue", Workload::Return), "first come, first served");
+    assert_replayable_violation(
+        lease("keep_lock_delay", Workload::LockDelay),
+        "lock delay respected",
+    );
+    assert_replayable_violation(lease("keep_token", Workload::Renew), "monotonic tokens");
+    assert_replayable_violation(fence("fence_per_lease", Workload::OwnKeys), "no stale reads");
+    assert_replayable_violation(fence("check_sequence", Workload::TwoKeys), "writes in sequence");
+    assert_replayable_violation(fence("fence_reads", Workload::Write), "no stale reads");
+    assert_replayable_violation(fence("check_version", Workload::ReadFirst), "no lost updates");
+    let times = LeaseBounds { losses: 1, ..repaired_model(Workload::Write).times };
+    assert_replayable_violation(
+        LeaseModel { times, ..lease("notice_lost_storage", Workload::Write) },
         "monotonic tokens",
     );
-    assert_replayable_violation(Contest { times, ..fence("notice_lost_storage", Story::Write) }, "no stale reads");
-    let mut unguarded = repaired_model(Story::Write);
+    assert_replayable_violation(
+        LeaseModel { times, ..fence("notice_lost_storage", Workload::Write) },
+        "no stale reads",
+    );
+    let mut unguarded = repaired_model(Workload::Write);
     unguarded.fence.guard = Guard::None;
     assert_replayable_violation(unguarded, "no stale writes");
 }
 
 /// Returns the counterexample as the UI receives it, with labels and replay steps.
-fn find_counterexample(model: Contest, invariant: Option<&str>) -> Found {
+fn find_counterexample(model: LeaseModel, invariant: Option<&str>) -> Counterexample {
     let mut explorer = explorer(model, invariant);
     loop {
         match advance(&mut explorer, &model, 10_000) {
@@ -88,18 +97,22 @@ fn find_counterexample(model: Contest, invariant: Option<&str>) -> Found {
 
 #[test]
 fn search_can_target_one_invariant() {
-    let published = Contest {
+    let published = LeaseModel {
         lease: LeaseRules::published(),
         fence: FenceRules { atomic_write: true, ..FenceRules::published() },
         claims: false,
-        ..repaired_model(Story::Write)
+        ..repaired_model(Workload::Write)
     };
     let first = find_counterexample(published, None);
     assert_eq!(first.claims, ["one grant per request"]);
     assert_eq!(first.steps, ["A requests the lease", "Retry: A requests the lease"]);
     let lost = find_counterexample(published, Some("no lost updates"));
     assert_eq!(lost.claims, ["no lost updates"]);
-    assert_eq!(find_counterexample(published, Some("no lost update")), lost, "the stable name also works");
+    assert_eq!(
+        find_counterexample(published, Some("no lost update")),
+        lost,
+        "the stable name also works"
+    );
     for counterexample in [first, lost] {
         let replay = counterexample.replay.expect("the schedule is replayable");
         let titles: Vec<_> = replay.steps.into_iter().map(|step| step.title).collect();
@@ -125,7 +138,7 @@ fn random_schedules_replay_in_the_simulator() {
                 model.fence.set(rule, &RuleValue::Switch(false)).unwrap();
             }
         }
-        model.times = Times { ticks: 3, steps_back: 1, resends: 2, crashes: 1, losses: 1 };
+        model.times = LeaseBounds { ticks: 3, steps_back: 1, resends: 2, crashes: 1, losses: 1 };
         let schedule = random_walk(&model, 24, &mut rng);
         match replay(&model, &[], &schedule) {
             Ok(replayed) => {

@@ -2,15 +2,15 @@
 
 use crate::draw::Rng;
 use crate::playing::{assert_script_passes, run_script};
-use crate::schedules::{search, random_walk};
+use crate::schedules::{random_walk, search};
 use search::nonblocking::schedule::replay;
-use search::nonblocking::{Protocol, Silence, Times};
+use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
-const DEFAULT_BOUNDS: Times =
-    Times { crashes: 1, rings: 0, alone: 2, account_crashes: 0, losses: 0, disks: 0 };
+const DEFAULT_BOUNDS: NonblockingBounds =
+    NonblockingBounds { crashes: 1, rings: 0, alone: 2, account_crashes: 0, losses: 0, disks: 0 };
 
-fn repaired_model(protocol: Protocol) -> Silence {
-    Silence {
+fn repaired_model(protocol: Protocol) -> NonblockingModel {
+    NonblockingModel {
         protocol,
         keep_promise: true,
         notice_lost_storage: true,
@@ -21,7 +21,7 @@ fn repaired_model(protocol: Protocol) -> Silence {
 
 /// Finds a counterexample, checks which invariants it violates, and replays it.
 #[track_caller]
-fn assert_replayable_violation(model: Silence, expected: &str) {
+fn assert_replayable_violation(model: NonblockingModel, expected: &str) {
     let (violated, schedule) = search(model).0.expect("a counterexample");
     let labels: Vec<_> = violated.iter().map(|property| property.words()).collect();
     assert_eq!(labels.join(", "), expected);
@@ -32,14 +32,26 @@ fn assert_replayable_violation(model: Silence, expected: &str) {
 #[test]
 fn counterexamples_replay_in_the_simulator() {
     let three_phase = repaired_model(Protocol::ThreePhase);
-    assert_replayable_violation(Silence { is_timely: false, ..three_phase }, "agreement, money conserved");
-    let times = Times { losses: 1, ..DEFAULT_BOUNDS };
-    assert_replayable_violation(Silence { times, ..three_phase }, "agreement, money conserved");
-    let times = Times { crashes: 0, alone: 1, ..DEFAULT_BOUNDS };
-    let paxos = Silence { keep_promise: false, is_timely: false, times, ..repaired_model(Protocol::Paxos) };
+    assert_replayable_violation(
+        NonblockingModel { is_timely: false, ..three_phase },
+        "agreement, money conserved",
+    );
+    let times = NonblockingBounds { losses: 1, ..DEFAULT_BOUNDS };
+    assert_replayable_violation(
+        NonblockingModel { times, ..three_phase },
+        "agreement, money conserved",
+    );
+    let times = NonblockingBounds { crashes: 0, alone: 1, ..DEFAULT_BOUNDS };
+    let paxos = NonblockingModel {
+        keep_promise: false,
+        is_timely: false,
+        times,
+        ..repaired_model(Protocol::Paxos)
+    };
     assert_replayable_violation(paxos, "agreement");
-    let times = Times { disks: 1, ..times };
-    let forgetful = Silence { keep_promise: true, notice_lost_storage: false, times, ..paxos };
+    let times = NonblockingBounds { disks: 1, ..times };
+    let forgetful =
+        NonblockingModel { keep_promise: true, notice_lost_storage: false, times, ..paxos };
     assert_replayable_violation(forgetful, "agreement");
 }
 
@@ -50,12 +62,20 @@ fn random_schedules_replay_in_the_simulator() {
     for seed in 0..400 {
         let mut rng = Rng::new(seed);
         let protocol = if rng.chance(50) { Protocol::Paxos } else { Protocol::ThreePhase };
-        let times =
-            Times { crashes: 2, rings: 2, alone: 2, account_crashes: 2, losses: 2, disks: 2 };
+        let times = NonblockingBounds {
+            crashes: 2,
+            rings: 2,
+            alone: 2,
+            account_crashes: 2,
+            losses: 2,
+            disks: 2,
+        };
         let keep_promise = !rng.chance(30);
         let (notice_lost_storage, is_timely) = (!rng.chance(30), rng.chance(30));
-        let model = Silence { protocol, keep_promise, notice_lost_storage, is_timely, times };
-        let replayed = replay(&model, &[], &random_walk(&model, 30, &mut rng)).expect("the schedule is replayable");
+        let model =
+            NonblockingModel { protocol, keep_promise, notice_lost_storage, is_timely, times };
+        let replayed = replay(&model, &[], &random_walk(&model, 30, &mut rng))
+            .expect("the schedule is replayable");
         if let Err(problem) = run_script(&replayed.script) {
             problems.push(format!("seed {seed}: {problem}\n{}", replayed.script));
         }

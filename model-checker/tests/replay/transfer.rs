@@ -2,10 +2,10 @@
 
 use crate::draw::Rng;
 use crate::playing::{assert_script_passes, run_script};
-use crate::schedules::{search, random_walk};
+use crate::schedules::{random_walk, search};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
-use search::{Action, Also, Bounds, Claim, Transfer};
+use search::{Action, Bounds, ExtraRequest, Transfer, TransferProperty};
 use search::{replay::Unplayable, transfer::schedule::replay};
 
 /// The UI's default bounds.
@@ -27,12 +27,23 @@ fn without(rule: &str) -> TwoPhaseRules {
 }
 
 fn two_accounts(rules: TwoPhaseRules) -> Transfer {
-    Transfer { rules, n_accounts: 2, says_no: false, also: Also::Nothing, bounds: DEFAULT_BOUNDS }
+    Transfer {
+        rules,
+        n_accounts: 2,
+        says_no: false,
+        also: ExtraRequest::Nothing,
+        bounds: DEFAULT_BOUNDS,
+    }
 }
 
 /// Finds a counterexample, checks its violations, length and state count, and replays it.
 #[track_caller]
-fn assert_replayable_violation(model: Transfer, expected: &[Claim], n_steps: usize, n_states: usize) {
+fn assert_replayable_violation(
+    model: Transfer,
+    expected: &[TransferProperty],
+    n_steps: usize,
+    n_states: usize,
+) {
     let (found, n_seen) = search(model);
     let (violated, schedule) = found.expect("a counterexample");
     let script = replay(&model, &violated, &schedule).expect("the schedule is replayable").script;
@@ -42,11 +53,26 @@ fn assert_replayable_violation(model: Transfer, expected: &[Claim], n_steps: usi
 
 #[test]
 fn disabling_each_required_rule_yields_a_replayable_counterexample() {
-    use Claim::{Agreement, NobodyStuck, NothingLeft, Stability, Validity};
-    assert_replayable_violation(two_accounts(without("write_once_decision")), &[Stability], 6, 1_903);
-    assert_replayable_violation(two_accounts(without("alarm_with_preparing")), &[NobodyStuck], 5, 119);
+    use TransferProperty::{Agreement, NobodyStuck, NothingLeft, Stability, Validity};
+    assert_replayable_violation(
+        two_accounts(without("write_once_decision")),
+        &[Stability],
+        6,
+        1_903,
+    );
+    assert_replayable_violation(
+        two_accounts(without("alarm_with_preparing")),
+        &[NobodyStuck],
+        5,
+        119,
+    );
     let both = [Agreement, Validity];
-    assert_replayable_violation(two_accounts(without("alarm_records_abort_first")), &both, 7, 2_276);
+    assert_replayable_violation(
+        two_accounts(without("alarm_records_abort_first")),
+        &both,
+        7,
+        2_276,
+    );
     assert_replayable_violation(two_accounts(without("abort_tombstone")), &[NothingLeft], 7, 6_178);
     assert_replayable_violation(two_accounts(TwoPhaseRules::published()), &[NobodyStuck], 5, 281);
     let bounds = Bounds { runs: 1, disks: 1, inquiries: 1, ..Bounds::default() };
@@ -61,25 +87,35 @@ fn disabling_leg_and_balance_rules_yields_replayable_counterexamples() {
     let bounds = Bounds { runs: 1, ..Bounds::default() };
     let without_faults = |model: Transfer| Transfer { bounds, ..model };
     assert_replayable_violation(
-        without_faults(with_extra(Also::SecondTransfer, without("reserve_holds"))),
-        &[Claim::NoOverdraft],
+        without_faults(with_extra(ExtraRequest::SecondTransfer, without("reserve_holds"))),
+        &[TransferProperty::NoOverdraft],
         12,
         288,
     );
     assert_replayable_violation(
-        without_faults(with_extra(Also::OtherLegs, without("compare_legs"))),
-        &[Claim::ToldOfItsOwnLegs],
+        without_faults(with_extra(ExtraRequest::OtherLegs, without("compare_legs"))),
+        &[TransferProperty::ToldOfItsOwnLegs],
         6,
         36,
     );
     let mut rules = without("reject_duplicate_legs");
     rules.set("compare_legs", &RuleValue::Switch(false)).unwrap();
-    assert_replayable_violation(without_faults(with_extra(Also::TwiceNamed, rules)), &[Claim::MoneyConserved], 10, 55);
-    for extra in [Also::SecondTransfer, Also::OtherLegs, Also::TwiceNamed] {
-        assert_eq!(search(without_faults(with_extra(extra, TwoPhaseRules::repaired()))).0, None, "{extra:?}");
+    assert_replayable_violation(
+        without_faults(with_extra(ExtraRequest::TwiceNamed, rules)),
+        &[TransferProperty::MoneyConserved],
+        10,
+        55,
+    );
+    for extra in [ExtraRequest::SecondTransfer, ExtraRequest::OtherLegs, ExtraRequest::TwiceNamed] {
+        assert_eq!(
+            search(without_faults(with_extra(extra, TwoPhaseRules::repaired()))).0,
+            None,
+            "{extra:?}"
+        );
     }
     // With `compare_legs` on, the participant rejects the second leg, so money is conserved.
-    let one_rule_off = without_faults(with_extra(Also::TwiceNamed, without("reject_duplicate_legs")));
+    let one_rule_off =
+        without_faults(with_extra(ExtraRequest::TwiceNamed, without("reject_duplicate_legs")));
     assert_eq!(search(one_rule_off).0, None);
 }
 
@@ -113,7 +149,12 @@ fn random_schedules_replay_in_the_simulator() {
             disks: 1,
         };
         let n_accounts = 2 + rng.below(2) as u8;
-        let also = [Also::Nothing, Also::OtherLegs, Also::SecondTransfer, Also::TwiceNamed];
+        let also = [
+            ExtraRequest::Nothing,
+            ExtraRequest::OtherLegs,
+            ExtraRequest::SecondTransfer,
+            ExtraRequest::TwiceNamed,
+        ];
         let also = also[rng.below(4) as usize];
         let model = Transfer { rules, n_accounts, says_no: rng.chance(20), also, bounds };
         let schedule = random_walk(&model, 16, &mut rng);

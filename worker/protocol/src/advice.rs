@@ -25,7 +25,7 @@ const START_OVER: &str = "Acquire the lease with a new `request_id`, then claim,
 
 /// The state of the responding object.
 #[derive(Debug)]
-pub struct Answering/*=>ResponderState*/<'a> {
+pub struct ResponderState<'a> {
     /// The object's active rules.
     pub rules: &'a [(&'a str, RuleValue)],
     /// The time by the object's clock.
@@ -34,7 +34,7 @@ pub struct Answering/*=>ResponderState*/<'a> {
     pub has_unknown_grant: bool,
 }
 
-impl Answering<'_> {
+impl ResponderState<'_> {
     fn is_on(&self, rule: &str) -> bool {
         self.rules.contains(&(rule, RuleValue::Switch(true)))
     }
@@ -46,7 +46,7 @@ impl Answering<'_> {
 }
 
 /// The explanation of a response, or `None` if it needs none.
-pub fn detail(request: &Request, reply: &Reply, responder: &Answering<'_>) -> Option<String> {
+pub fn detail(request: &Request, reply: &Reply, responder: &ResponderState<'_>) -> Option<String> {
     match reply {
         Reply::Lease(reply) => lease_detail(request, reply, responder),
         Reply::Resource(reply) => resource_detail(request, reply, responder),
@@ -68,7 +68,11 @@ fn seconds(ms: u64) -> String {
     format!("{} s", ms.div_ceil(100) as f64 / 10.0)
 }
 
-fn lease_detail(request: &Request, reply: &LeaseReply, responder: &Answering<'_>) -> Option<String> {
+fn lease_detail(
+    request: &Request,
+    reply: &LeaseReply,
+    responder: &ResponderState<'_>,
+) -> Option<String> {
     let clock_ms = responder.clock_ms;
     let is_late = responder.is_on("check_not_after")
         && not_after_ms(request).is_some_and(|limit| limit < clock_ms);
@@ -80,7 +84,9 @@ fn lease_detail(request: &Request, reply: &LeaseReply, responder: &Answering<'_>
         LeaseReply::Refused { holder, remaining_ms, lock_delay } => {
             let state = if *lock_delay { "blocked by the lock delay of" } else { "held by" };
             let next = match request {
-                Request::Acquire(Acquire { wait_ms: None, .. }) if responder.is_on("fifo_queue") => {
+                Request::Acquire(Acquire { wait_ms: None, .. })
+                    if responder.is_on("fifo_queue") =>
+                {
                     "Retry then, or queue with `wait_ms` and a `request_id`."
                 }
                 _ => "Retry then.",
@@ -178,7 +184,11 @@ pub(crate) fn fenced(presented: FencingToken, high_water_mark: FencingToken) -> 
     }
 }
 
-fn resource_detail(request: &Request, reply: &FenceReply, responder: &Answering<'_>) -> Option<String> {
+fn resource_detail(
+    request: &Request,
+    reply: &FenceReply,
+    responder: &ResponderState<'_>,
+) -> Option<String> {
     Some(match reply {
         FenceReply::Claimed { token } if responder.has_unknown_grant => format!(
             "The claim succeeded, but no lease with this name has a record of token {token}. \
@@ -186,7 +196,8 @@ fn resource_detail(request: &Request, reply: &FenceReply, responder: &Answering<
         ),
         FenceReply::Fenced { presented, high_water_mark } => {
             // With `atomic_write` off, an earlier attempt may be admitted but not yet stored.
-            let deduplicates = responder.is_on("remember_write_ids") && responder.is_on("atomic_write");
+            let deduplicates =
+                responder.is_on("remember_write_ids") && responder.is_on("atomic_write");
             let unknown = "This request stored nothing, but an earlier attempt may have. Read the key \
                  before you redo the work.";
             let next = match request {
@@ -317,7 +328,7 @@ fn account_detail(reply: &AccountReply) -> Option<String> {
     })
 }
 
-fn transaction_detail(reply: &TxnReply, responder: &Answering<'_>) -> Option<String> {
+fn transaction_detail(reply: &TxnReply, responder: &ResponderState<'_>) -> Option<String> {
     let decides_once = responder.is_on("write_once_decision");
     let warning = "With `write_once_decision` off, a retry can reach a different decision.";
     Some(match reply {

@@ -22,7 +22,7 @@ mod request;
 mod tests;
 
 pub use record::{ApiserverRecord, Leader, Lease, LeaseSpec};
-pub(crate) use request::name_problem;
+pub(crate) use request::name_error;
 pub use request::{DeleteLease, GetLease, LEASE_NAME_LENGTH_MAX, ListLeases, PutLease};
 
 /// The maximum number of leases per server.
@@ -154,8 +154,9 @@ impl Machine for ApiServer {
                 })
             }
             ApiserverInput::List(ListLeases { namespace }) => {
-                let is_in_namespace =
-                    |lease: &&Lease| namespace.as_ref().is_none_or(|wanted| *wanted == lease.namespace);
+                let is_in_namespace = |lease: &&Lease| {
+                    namespace.as_ref().is_none_or(|wanted| *wanted == lease.namespace)
+                };
                 let leases = self.record.leases.iter().filter(is_in_namespace).cloned().collect();
                 ApiserverReply::Listed { version: self.record.version, leases }
             }
@@ -199,7 +200,7 @@ impl ApiServer {
             holder: lease.holder().map(ToOwned::to_owned),
             version: lease.version,
             since,
-            lasts_ms: lease.lasts_ms(),
+            lasts_ms: lease.duration_ms(),
             transitions: u64::from(lease.spec.lease_transitions.unwrap_or(0)),
         };
         effects.push(Effect::Persist(self.record.clone()));

@@ -18,7 +18,7 @@ mod call;
 #[cfg(test)]
 mod tests;
 
-pub use call::{ControlCall, ControlWord};
+pub use call::{ControlCall, ControlKind};
 
 /// The maximum number of active faults per object.
 pub const FAULTS_MAX: usize = 16;
@@ -63,7 +63,7 @@ impl Crash {
     /// Returns an error message if the crash is invalid for this kind of object.
     pub fn problem(&self, kind: ObjectKind) -> Option<&'static str> {
         let has_filter = self.message.is_some() || self.from.is_some();
-        if has_filter && (self.at.is_of_transaction() || self.at == CrashPoint::Now) {
+        if has_filter && (self.at.is_coordinator_only() || self.at == CrashPoint::Now) {
             return Some(
                 "`message` and `from` apply only to `before_persist`, `after_persist` and \
                  `after_send`",
@@ -75,7 +75,7 @@ impl Crash {
         if !name.is_empty() && !is_received {
             return Some("`message` must be an operation or message that this object receives");
         }
-        if self.at.is_of_transaction() && kind != ObjectKind::Transaction {
+        if self.at.is_coordinator_only() && kind != ObjectKind::Transaction {
             return Some("only a transaction has this crash point");
         }
         match self.n {
@@ -120,7 +120,7 @@ pub enum FaultAction {
 
 impl FaultAction {
     /// Whether the action applies to a message in transit.
-    pub const fn is_of_network/*=>is_network_fault*/(self) -> bool {
+    pub const fn is_network_fault(self) -> bool {
         matches!(self, Self::Hold | Self::Drop | Self::Delay | Self::Duplicate)
     }
 
@@ -142,7 +142,7 @@ impl FaultAction {
 #[derive(Display, EnumString)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Then"))]
-pub enum Then/*=>FollowUp*/ {
+pub enum FollowUp {
     /// The lease named in the request is revoked, so another client can acquire it.
     Takeover,
     /// The lease is revoked. Another client then acquires it, claims the resource and releases the
@@ -182,7 +182,7 @@ pub struct Fault {
     pub times: Option<u32>,
     /// What happens after a resource's `claim`, `read` or `write`, or its response, is dropped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub then: Option<Then>,
+    pub then: Option<FollowUp>,
 }
 
 /// The operations of this kind of object.
@@ -217,7 +217,7 @@ impl Fault {
     fn problem_at(&self, place: &str, kind: ObjectKind) -> Option<String> {
         let problem = self.field_problem(kind).map(str::to_owned);
         problem.or_else(|| {
-            if self.action.is_of_network() {
+            if self.action.is_network_fault() {
                 self.outgoing_problem(place, kind)
             } else {
                 self.incoming_problem(place, kind)
@@ -227,10 +227,10 @@ impl Fault {
 
     /// Whether the fault applies to client requests. If the name or `*` also matches a message that
     /// the object sends, that message takes precedence.
-    pub fn is_of_calls/*=>applies_to_calls*/(&self, kind: ObjectKind) -> bool {
+    pub fn applies_to_calls(&self, kind: ObjectKind) -> bool {
         let messages = if self.reply { Message::answered_by(kind) } else { Message::sent_by(kind) };
         let message = self.message.as_str();
-        self.action.is_of_network()
+        self.action.is_network_fault()
             && self.action != FaultAction::Hold
             && match message {
                 "*" => messages.is_empty(),
@@ -254,11 +254,11 @@ impl Fault {
     }
 
     fn field_problem(&self, kind: ObjectKind) -> Option<&'static str> {
-        let targets_calls = self.is_of_calls(kind);
+        let targets_calls = self.applies_to_calls(kind);
         if let Some(problem) = self.call_problem(kind).filter(|_| targets_calls) {
             return Some(problem);
         }
-        let is_network = self.action.is_of_network();
+        let is_network = self.action.is_network_fault();
         let has_long_delay = self.delay_ms.is_none_or(|ms| ms > Self::DELAY_MAX_MS);
         match self.action {
             _ if self.times == Some(0) => Some("`times` must be at least 1"),
@@ -314,7 +314,7 @@ impl Fault {
         } else {
             ("sends", Message::sent_by)
         };
-        let is_known = messages_of(kind).contains(&message) || self.is_of_calls(kind);
+        let is_known = messages_of(kind).contains(&message) || self.applies_to_calls(kind);
         if is_known {
             return None;
         }
@@ -328,7 +328,8 @@ impl Fault {
                 "`{place}message` is {message:?}: this {kind} accepts `{names}`, or `*` for all"
             ));
         }
-        let owner = ObjectKind::ALL.into_iter().find(|other| messages_of(*other).contains(&message));
+        let owner =
+            ObjectKind::ALL.into_iter().find(|other| messages_of(*other).contains(&message));
         let hint = match owner {
             _ if message == "*" => return None,
             Some(ObjectKind::Account) => format!(", which an account {verb}"),
@@ -354,9 +355,10 @@ impl Fault {
     /// Whether the fault matches this outgoing message.
     pub(crate) fn matches_outgoing(&self, message: &Message, to: &NodeId) -> bool {
         let operation = if self.reply { message.answers() } else { Some(message.operation()) };
-        let is_message = operation.is_some_and(|operation| self.message == "*" || self.message == operation);
+        let is_message =
+            operation.is_some_and(|operation| self.message == "*" || self.message == operation);
         let is_receiver = self.to.as_ref().is_none_or(|name| name.as_str() == to.name());
-        self.action.is_of_network() && is_message && is_receiver
+        self.action.is_network_fault() && is_message && is_receiver
     }
 
     /// One line for the log: `unreachable: acquire from A, 2 times`.
@@ -377,9 +379,9 @@ impl Fault {
             Some(1) => text += ", once",
             Some(times) => text += &format!(", {times} times"),
         }
-        if self.then == Some(Then::AnotherHolder) {
+        if self.then == Some(FollowUp::AnotherHolder) {
             text += ", then another holder claims the resource";
-        } else if self.then == Some(Then::Takeover) {
+        } else if self.then == Some(FollowUp::Takeover) {
             text += ", then the lease is revoked";
         }
         text

@@ -11,8 +11,8 @@ pub(crate) mod client_lifecycle;
 mod legacy_text;
 
 pub use kind::TraceKind;
-pub use legacy_text::Remark;
-pub use request_params::Asked;
+pub use legacy_text::Annotation;
+pub use request_params::RequestParams;
 
 /// The ID of a request and its response, such as `A.1732999.3`.
 pub type MessageId = Label;
@@ -116,7 +116,7 @@ impl CrashPoint {
     }
 
     /// Whether only a coordinator has this crash point.
-    pub const fn is_of_transaction/*=>is_coordinator_only*/(self) -> bool {
+    pub const fn is_coordinator_only(self) -> bool {
         !matches!(self, Self::Now | Self::BeforePersist | Self::AfterPersist | Self::AfterSend)
     }
 }

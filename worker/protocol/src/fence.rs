@@ -15,11 +15,11 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use crate::event::{DecidedBy, TraceKind, decided};
-use crate::idempotency::{Fingerprints, IDS_MAX, KnownIds};
+use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{FencingToken, Label, Name, ObjectKind};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
-use outside::{Asked, Said, Statement};
+use outside::{Statement, StoreOperation, StoreResponse};
 
 mod fingerprint;
 pub mod outside;
@@ -111,7 +111,7 @@ pub struct FenceRules {
 pub struct FencedResource {
     record: FenceRecord,
     rules: FenceRules,
-    write_ids: KnownIds<RememberedWrite>,
+    write_ids: ResultArchive<RememberedWrite>,
 }
 
 /// The current step's events, each with the rule and source line that caused it.
@@ -130,7 +130,7 @@ impl Machine for FencedResource {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<FenceRecord>, rules: FenceRules) -> Self {
-        Self { record: record.unwrap_or_default(), rules, write_ids: KnownIds::default() }
+        Self { record: record.unwrap_or_default(), rules, write_ids: ResultArchive::default() }
     }
 
     fn after_loss(rules: FenceRules, n_losses: u64) -> FenceRecord {
@@ -180,7 +180,7 @@ impl Machine for FencedResource {
         let mut store_request = None;
         let reply = match input {
             FenceInput::Read(read) if self.rules.store != Store::Own => {
-                store_request = Some(self.statement(Asked::Read(read)));
+                store_request = Some(self.statement(StoreOperation::Read(read)));
                 None
             }
             FenceInput::Write(write) if self.rules.store != Store::Own => {
@@ -188,7 +188,8 @@ impl Machine for FencedResource {
             }
             FenceInput::Outside(statement, response) => {
                 // The shell queries the store first, unless the input is superseded.
-                let response = response.unwrap_or_else(|| Said::Failed("store not queried".to_owned()));
+                let response = response
+                    .unwrap_or_else(|| StoreResponse::Failed("store not queried".to_owned()));
                 Some(self.handle_store_response(statement, response, &mut events))
             }
             FenceInput::Claim(claim) => Some(self.claim(claim, &mut events)),
@@ -202,10 +203,11 @@ impl Machine for FencedResource {
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let evicted = self.write_ids.take_leaving().into_iter();
+        let evicted = self.write_ids.take_evicted().into_iter();
         effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects
+            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
         let store_request = store_request.map(|statement| FenceInput::Outside(statement, None));
         let deferred = deferred.map(FenceInput::StorePayload).or(store_request);
         effects.extend(deferred.map(Effect::Defer));
@@ -226,7 +228,7 @@ impl Machine for FencedResource {
         }
     }
 
-    fn hears_store(input: FenceInput, response: Said) -> FenceInput {
+    fn hears_store(input: FenceInput, response: StoreResponse) -> FenceInput {
         match input {
             FenceInput::Outside(statement, None) => FenceInput::Outside(statement, Some(response)),
             other => other,
@@ -375,7 +377,8 @@ impl FencedResource {
         };
         let key = write.key.clone();
         let original_fingerprint = self.write_ids.fingerprint(write_id.as_str());
-        let is_retry = original_fingerprint.is_none_or(|original_fingerprint| fingerprint::matches(original_fingerprint, write));
+        let is_retry = original_fingerprint
+            .is_none_or(|original_fingerprint| fingerprint::matches(original_fingerprint, write));
         if original.key != write.key || original.value != write.value.get() || !is_retry {
             let kind = TraceKind::WriteConflicted { write_id: write_id.clone(), key };
             events.push((kind, decided!("remember_write_ids")));

@@ -75,7 +75,7 @@ impl<M: Addressed> Host<M> {
 
     /// Saves the in-flight state in the record so that it survives idle eviction. A crash clears
     /// the saved state. Returns whether it changed.
-    pub fn remember/*=>save_memory*/(&mut self) -> bool {
+    pub fn save_memory(&mut self) -> bool {
         let memory = self.machine.memory();
         let memory = if self.record.crashed || memory == M::Memory::default() {
             Json::Null
@@ -93,12 +93,12 @@ impl<M: Addressed> Host<M> {
     }
 
     /// The archive key to look up before handling `input`, if any.
-    pub fn asks_for/*=>archive_key*/(&self, input: &M::Input) -> Option<String> {
+    pub fn archive_key(&self, input: &M::Input) -> Option<String> {
         self.machine.asks_for(input)
     }
 
     /// The archive key to look up before handling an incoming message, if any.
-    pub fn asks_for_message/*=>message_archive_key*/(&self, arrival: &Arrival) -> Option<String> {
+    pub fn message_archive_key(&self, arrival: &Arrival) -> Option<String> {
         self.machine.asks_for(&M::received(&arrival.from, arrival.body.clone())?)
     }
 
@@ -179,12 +179,18 @@ impl<M: Addressed> Host<M> {
         }
         self.apply_reply_faults(now_ms, envelope, operation, &mut turn);
         let trigger = (operation, from);
-        self.crash_if_triggered(now_ms, envelope.request.as_ref(), trigger, n_before_step, &mut turn);
+        self.crash_if_triggered(
+            now_ms,
+            envelope.request.as_ref(),
+            trigger,
+            n_before_step,
+            &mut turn,
+        );
         turn
     }
 
     /// Times out a waiting caller and returns the response to send.
-    pub fn give_up/*=>time_out*/(&mut self, now_ms: u64, ticket: Ticket) -> Option<M::Reply> {
+    pub fn time_out(&mut self, now_ms: u64, ticket: Ticket) -> Option<M::Reply> {
         let n_before = self.waiting.len();
         self.waiting.retain(|(_, other)| *other != ticket);
         if self.waiting.len() == n_before {
@@ -273,7 +279,8 @@ impl<M: Addressed> Host<M> {
                 }
                 Effect::Answer(key, reply) => {
                     let waiting = std::mem::take(&mut self.waiting);
-                    let (matching, others) = waiting.into_iter().partition(|(other, _)| *other == key);
+                    let (matching, others) =
+                        waiting.into_iter().partition(|(other, _)| *other == key);
                     self.waiting = others;
                     let matching: Vec<(u64, Ticket)> = matching;
                     turn.answers.extend(matching.into_iter().map(|(_, to)| (to, reply.clone())));
@@ -343,7 +350,7 @@ impl<M: Addressed> Host<M> {
         turn: &mut Turn<M>,
     ) {
         let crash = self.record.crash.as_ref();
-        let crash = crash.filter(|crash| !crash.at.is_of_transaction());
+        let crash = crash.filter(|crash| !crash.at.is_coordinator_only());
         if let Some(crash) = crash.filter(|crash| crash.matches(operation, from)) {
             turn.passed = Some(crash.at);
         }

@@ -24,21 +24,21 @@ pub type Fingerprints = BTreeMap<String, String>;
 const FINGERPRINT: &str = "fingerprint";
 
 /// A stored result that can be looked up by key.
-pub trait Known/*=>StoredResult*/: Clone + Serialize + DeserializeOwned {
+pub trait StoredResult: Clone + Serialize + DeserializeOwned {
     /// The lookup key; `None` if the request had no ID.
     fn key(&self) -> Option<String>;
 }
 
 /// Moves entries between a list in the record and the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct KnownIds/*=>ResultArchive*/<T> {
+pub struct ResultArchive<T> {
     fetched: Option<T>,
     fetched_fingerprint: Option<String>,
     evicted: Vec<T>,
     pub(crate) fingerprints: Fingerprints,
 }
 
-impl<T> Default for KnownIds<T> {
+impl<T> Default for ResultArchive<T> {
     fn default() -> Self {
         Self {
             fetched: None,
@@ -49,7 +49,7 @@ impl<T> Default for KnownIds<T> {
     }
 }
 
-impl<T: Known> KnownIds<T> {
+impl<T: StoredResult> ResultArchive<T> {
     /// Finds `key` among the recent entries or the entry loaded from the archive.
     pub(crate) fn find<'a>(&'a self, recent: &'a [T], key: &str) -> Option<&'a T> {
         let mut all = recent.iter().rev().chain(&self.fetched);
@@ -89,7 +89,7 @@ impl<T: Known> KnownIds<T> {
     }
 
     /// Ends a step and returns the entries to archive, with their keys.
-    pub(crate) fn take_leaving/*=>take_evicted*/(&mut self) -> Vec<(String, String)> {
+    pub(crate) fn take_evicted(&mut self) -> Vec<(String, String)> {
         let mut archived = Vec::new();
         for entry in std::mem::take(&mut self.evicted) {
             let Some(key) = entry.key() else { continue };
@@ -107,18 +107,18 @@ impl<T: Known> KnownIds<T> {
 /// Moves entries between a map in the record and the archive. An archived entry is restored for the
 /// step that needs it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Shelf/*=>MapArchive*/<T> {
+pub struct MapArchive<T> {
     fetched: Option<(Name, T)>,
     evicted: Vec<(String, String)>,
 }
 
-impl<T> Default for Shelf<T> {
+impl<T> Default for MapArchive<T> {
     fn default() -> Self {
         Self { fetched: None, evicted: Vec::new() }
     }
 }
 
-impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
+impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
     /// The archive key to look up, unless the entry is in the record or already loaded.
     pub(crate) fn missing(&self, recent: &BTreeMap<Name, T>, name: &Name) -> Option<String> {
         let is_fetched = self.fetched.as_ref().is_some_and(|(fetched, _)| fetched == name);
@@ -131,7 +131,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
     }
 
     /// Begins a step by restoring the loaded entry to the record.
-    pub(crate) fn put_back/*=>restore_fetched*/(&self, recent: &mut BTreeMap<Name, T>) {
+    pub(crate) fn restore_fetched(&self, recent: &mut BTreeMap<Name, T>) {
         if let Some((name, entry)) = &self.fetched {
             recent.entry(name.clone()).or_insert_with(|| entry.clone());
         }
@@ -139,7 +139,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
 
     /// Ends a step by evicting the loaded entry, then the oldest entries until `capacity` remain.
     /// Entries without an age are never evicted.
-    pub(crate) fn make_room/*=>evict_excess*/(
+    pub(crate) fn evict_excess(
         &mut self,
         recent: &mut BTreeMap<Name, T>,
         capacity: usize,
@@ -173,7 +173,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> Shelf<T> {
     }
 
     /// Returns the entries to archive, with their keys.
-    pub(crate) fn take_leaving/*=>take_evicted*/(&mut self) -> Vec<(String, String)> {
+    pub(crate) fn take_evicted(&mut self) -> Vec<(String, String)> {
         std::mem::take(&mut self.evicted)
     }
 }

@@ -63,7 +63,7 @@ impl Invariant {
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The script keyword: `no_older_effect`.
-    pub fn word/*=>keyword*/(self) -> &'static str {
+    pub fn keyword(self) -> &'static str {
         self.into()
     }
 
@@ -229,7 +229,7 @@ impl Checkers {
     }
 
     /// The invariants relevant to the log so far, in the order of [`Invariant::ALL`].
-    pub fn concerned/*=>relevant*/(&self) -> impl Iterator<Item = Invariant> + '_ {
+    pub fn relevant(&self) -> impl Iterator<Item = Invariant> + '_ {
         Invariant::ALL.iter().copied().filter(|invariant| self.relevant.contains(invariant))
     }
 
@@ -249,7 +249,9 @@ impl Checkers {
             TraceKind::LeaseExpired { .. } | TraceKind::LeaseReleased { .. } => {
                 self.leases.entry(event.node.clone()).or_default().holder = None;
             }
-            TraceKind::Crashed { storage: Some(Storage::Lost), .. } => self.observe_storage_loss(event),
+            TraceKind::Crashed { storage: Some(Storage::Lost), .. } => {
+                self.observe_storage_loss(event)
+            }
             TraceKind::ClockSet { .. } => {
                 // The lease keeps its remaining time, so its expiry moves with the clock.
                 if let Some(ObjectRecord::Lease(record)) = &event.record {
@@ -261,8 +263,12 @@ impl Checkers {
             TraceKind::LeaseRenewed { expires_at_ms, .. } => {
                 self.leases.entry(event.node.clone()).or_default().expires_at_ms = *expires_at_ms;
             }
-            TraceKind::Claimed { lease, token, .. } => self.record_access(event, lease, token.get()),
-            TraceKind::WriteAdmitted { lease, token, .. } => self.record_access(event, lease, token.get()),
+            TraceKind::Claimed { lease, token, .. } => {
+                self.record_access(event, lease, token.get())
+            }
+            TraceKind::WriteAdmitted { lease, token, .. } => {
+                self.record_access(event, lease, token.get())
+            }
             TraceKind::Prepared { under: Some(grant), .. } => self.observe_prepare(event, grant),
             TraceKind::ValueRead { .. } => self.observe_read(event),
             TraceKind::WriteApplied { .. } => self.observe_write(event),
@@ -367,7 +373,8 @@ impl Checkers {
     fn observe_prepare(&mut self, event: &TraceEvent, grant: &Grant) {
         let lease = Label::from(&grant.lease);
         let token = grant.token.get();
-        let highest = self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
+        let highest =
+            self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
         if token < highest {
             let sentence = format!(
                 "A transfer was prepared with stale token {token} after token {highest} was \
@@ -390,7 +397,8 @@ impl Checkers {
                 format!("A write with token {token} was applied after one with token {before}.");
             self.report(Invariant::EffectsInTokenOrder, event, sentence);
         }
-        let highest = self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
+        let highest =
+            self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
         if token.get() < highest {
             let sentence = format!(
                 "A write with stale token {token} was applied after token {highest} was \

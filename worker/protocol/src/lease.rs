@@ -16,7 +16,7 @@
 //! `keep_token`.
 
 use crate::event::{DecidedBy, GrantedBy, TraceKind, decided};
-use crate::idempotency::{Fingerprints, IDS_MAX, KnownIds};
+use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{FencingToken, Label, MAX_SAFE_INTEGER, ObjectKind, TimestampMs, WaitMs};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
@@ -28,7 +28,7 @@ mod request;
 #[cfg(test)]
 mod tests;
 
-pub use record::{GivenBack, Holder, LeaseRecord, LockDelay, RememberedReply, Waiter};
+pub use record::{Holder, LeaseRecord, LockDelay, ReleasedGrant, RememberedReply, Waiter};
 pub use request::{Acquire, ForceRelease, LeaseInput, LeaseReply, Leave, Release, Renew};
 
 /// The maximum queue length. Further requests are rejected.
@@ -74,8 +74,8 @@ switches! {
 pub struct LeaseAuthority {
     record: LeaseRecord,
     rules: LeaseRules,
-    requests: KnownIds<RememberedReply>,
-    releases: KnownIds<GivenBack>,
+    requests: ResultArchive<RememberedReply>,
+    releases: ResultArchive<ReleasedGrant>,
 }
 
 /// The parameters of a requested grant.
@@ -103,8 +103,8 @@ impl Machine for LeaseAuthority {
         Self {
             record: record.unwrap_or_default(),
             rules,
-            requests: KnownIds::default(),
-            releases: KnownIds::default(),
+            requests: ResultArchive::default(),
+            releases: ResultArchive::default(),
         }
     }
 
@@ -190,10 +190,11 @@ impl Machine for LeaseAuthority {
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let evicted = self.requests.take_leaving().into_iter().chain(self.releases.take_leaving());
+        let evicted = self.requests.take_evicted().into_iter().chain(self.releases.take_evicted());
         effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects
+            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -248,7 +249,8 @@ impl LeaseAuthority {
         if let Some(reply) = self.deduplicate(now_ms, &requested, events) {
             return reply;
         }
-        if self.rules.check_not_after && request.not_after_ms.is_some_and(|limit| limit.get() < now_ms)
+        if self.rules.check_not_after
+            && request.not_after_ms.is_some_and(|limit| limit.get() < now_ms)
         {
             let not_after_ms = request.not_after_ms.map_or(0, TimestampMs::get);
             let (holder, ttl_ms) = (requested.holder.name, requested.ttl_ms);
@@ -317,13 +319,15 @@ impl LeaseAuthority {
         if !self.rules.remember_requests && !self.rules.fifo_queue {
             return None;
         }
-        let Some(original) = self.requests.find(&self.record.replies, &request_key(request_id)) else {
+        let Some(original) = self.requests.find(&self.record.replies, &request_key(request_id))
+        else {
             let is_full = self.record.counter >= IDS_MAX;
             return is_full.then_some(LeaseReply::TooManyIds { ids_max: IDS_MAX });
         };
         let (token, original_expires_at_ms) = (original.token, original.expires_at_ms);
         let original_terms = self.requests.fingerprint(&request_key(request_id));
-        if original.holder != *requester || original_terms.is_some_and(|original| original != terms) {
+        if original.holder != *requester || original_terms.is_some_and(|original| original != terms)
+        {
             return Some(conflict(request_id, events));
         }
         let request_id = request_id.clone();
@@ -388,8 +392,11 @@ impl LeaseAuthority {
         }
         self.expire(now_ms, events);
         let is_current = request.token.get() == self.record.token;
-        let holder =
-            self.record.holder.clone().filter(|holder| is_current && self.is_from_holder(holder, &request));
+        let holder = self
+            .record
+            .holder
+            .clone()
+            .filter(|holder| is_current && self.is_from_holder(holder, &request));
         let Some(holder) = holder else {
             let current = self.current_token();
             let kind = TraceKind::RenewalRefused { presented: request.token, current };
@@ -470,7 +477,7 @@ impl LeaseAuthority {
         };
         self.record_clock(now_ms);
         if self.rules.remember_requests && self.rules.keep_token {
-            let released = GivenBack { token, by_force: forced.is_some() };
+            let released = ReleasedGrant { token, by_force: forced.is_some() };
             self.releases.replace(&mut self.record.given_back, released);
         }
         let kind = TraceKind::LeaseReleased { holder: holder.name, token, forced };
@@ -515,7 +522,8 @@ impl LeaseAuthority {
             self.grant_next(now_ms, events);
         }
         if self.rules.check_waiter_deadline {
-            while let Some(index) = self.record.waiters.iter().position(|waiter| waiter.deadline_ms < now_ms)
+            while let Some(index) =
+                self.record.waiters.iter().position(|waiter| waiter.deadline_ms < now_ms)
             {
                 self.time_out(index, events);
             }

@@ -17,7 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::event::{DecidedBy, TraceKind};
-use crate::fence::outside::{Said, Statement};
+use crate::fence::outside::{Statement, StoreResponse};
 use crate::idempotency::Fingerprints;
 use crate::ids::{NodeId, ObjectKind};
 use crate::rules::Rules;
@@ -148,7 +148,7 @@ pub trait Machine: Sized {
     }
 
     /// Attaches the external store's response to the input.
-    fn hears_store(input: Self::Input, _response: Said) -> Self::Input {
+    fn hears_store(input: Self::Input, _response: StoreResponse) -> Self::Input {
         input
     }
 

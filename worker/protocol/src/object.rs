@@ -4,11 +4,11 @@
 use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer, Serialize};
 
-use crate::apiserver::name_problem;
+use crate::apiserver::name_error;
 use crate::apiserver::{
     ApiServer, ApiserverInput, ApiserverReply, DeleteLease, GetLease, ListLeases, PutLease,
 };
-use crate::event::{Asked, TraceKind};
+use crate::event::{RequestParams, TraceKind};
 use crate::fence::{Claim, FenceInput, FenceReply, FencedResource, Read, Write};
 use crate::ids::{Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::lease::{
@@ -341,7 +341,7 @@ impl Request {
             Self::GetLease(GetLease { namespace, name })
             | Self::PutLease(PutLease { namespace, name, .. })
             | Self::DeleteLease(DeleteLease { namespace, name, .. }) => {
-                return [namespace, name].into_iter().find_map(|name| name_problem(name));
+                return [namespace, name].into_iter().find_map(|name| name_error(name));
             }
             Self::Acquire(Acquire { wait_ms: Some(_), request_id: None, .. }) => {
                 "`wait_ms` needs `request_id`: you poll for the outcome with that ID"
@@ -401,7 +401,7 @@ impl Request {
 
     /// How long the caller waits for a response that depends on a later event, in ms. The timeout
     /// always exceeds the request's vote deadline, so that the caller can learn the decision.
-    pub fn patience_ms/*=>response_timeout_ms*/(&self) -> u64 {
+    pub fn response_timeout_ms(&self) -> u64 {
         let within_ms = match self {
             Self::Run(run) => run.vote_within_ms.map_or(0, VoteWithinMs::get),
             _ => 0,
@@ -420,22 +420,24 @@ impl Request {
     }
 
     /// The parameters that diagrams and explanations use.
-    fn params(&self) -> Asked {
-        let empty = Asked::default();
+    fn params(&self) -> RequestParams {
+        let empty = RequestParams::default();
         match self {
             Self::Renew(Renew { token, .. })
             | Self::Release(Release { token })
             | Self::ForceRelease(ForceRelease { token, .. })
             | Self::Claim(Claim { token, .. })
-            | Self::ClaimAccount(Claim { token, .. }) => Asked { token: Some(*token), ..empty },
+            | Self::ClaimAccount(Claim { token, .. }) => {
+                RequestParams { token: Some(*token), ..empty }
+            }
             Self::Write(Write { token, key, .. }) => {
-                Asked { token: Some(*token), key: Some(key.clone()), ..empty }
+                RequestParams { token: Some(*token), key: Some(key.clone()), ..empty }
             }
             Self::Read(Read { token, key, .. }) => {
-                Asked { token: *token, key: Some(key.clone()), ..empty }
+                RequestParams { token: *token, key: Some(key.clone()), ..empty }
             }
-            Self::Apply(apply) => Asked { op: Some(apply.op.clone()), ..empty },
-            Self::Run(run) => Asked { legs: Some(run.legs.clone()), ..empty },
+            Self::Apply(apply) => RequestParams { op: Some(apply.op.clone()), ..empty },
+            Self::Run(run) => RequestParams { legs: Some(run.legs.clone()), ..empty },
             _ => empty,
         }
     }
@@ -443,7 +445,7 @@ impl Request {
     /// The label in the diagram: `write balance = 95 · token 33`.
     pub fn summary(&self) -> String {
         match self {
-            Self::Acquire(acquire) => format!("acquire for {}", acquire.ttl_ms.in_words()),
+            Self::Acquire(acquire) => format!("acquire for {}", acquire.ttl_ms.to_display_string()),
             Self::Renew(renew) => format!("renew token {}", renew.token),
             Self::Leave(_) => "leave the queue".to_owned(),
             Self::Release(release) => format!("release token {}", release.token),
@@ -480,7 +482,9 @@ impl Request {
                 format!("{} {} manually", resolve.decision, resolve.account)
             }
             Self::Forget(_) => "forget".to_owned(),
-            Self::Lock(lock) => format!("lock as {} for {}", lock.value, lock.ttl_ms.in_words()),
+            Self::Lock(lock) => {
+                format!("lock as {} for {}", lock.value, lock.ttl_ms.to_display_string())
+            }
             Self::Unlock(unlock) => format!("unlock as {}", unlock.value),
             Self::ReadVotes(read) => format!("votes of {}", read.transaction),
             Self::GetLease(get) => format!("get {}", get.name),

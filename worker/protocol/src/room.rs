@@ -23,18 +23,18 @@ mod workshop;
 #[cfg(test)]
 mod tests;
 
-pub use machine::{Changes, Concerns, Outcome, Room, RoomRecord};
-pub use message::{Press, Said, Seated, Sit, Told};
+pub use machine::{Changes, Outcome, Recipients, Room, RoomRecord};
+pub use message::{ClientMessage, JoinRequest, Joined, Press, ServerMessage};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
 pub use refusal::Refusal;
 pub use request::{Ballot, Bookmark, Reply, Request, RequestError, Target};
 pub use round::{ROUNDS_MAX, Round, RoundId, Topic};
-pub use state::{Apart, OwnPlace, Poll, Question, RoomState, Shown};
+pub use state::{Poll, PresenterPosition, Question, RoomState, SoloAttendee, SoloPosition};
 pub use workshop::{Backstage, Snapshot, Workshop};
 
 /// The maximum number of attendees, which equals the number of distinct nicknames.
-pub const SEATS_MAX/*=>ATTENDEES_MAX*/: usize = 1_024;
+pub const ATTENDEES_MAX: usize = 1_024;
 
 /// An attendee's ID (`seat` on the wire), starting at 1.
-pub type Seat/*=>AttendeeId*/ = u32;
+pub type AttendeeId = u32;

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::KEYS_MAX;
-use crate::idempotency::{Fingerprints, IDS_MAX, KnownIds};
+use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{Count, Label, ObjectKind, Value};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
@@ -61,7 +61,7 @@ switches! {
 pub struct ShardCoordinator {
     record: ShardRecord,
     rules: ShardRules,
-    op_ids: KnownIds<Logged>,
+    op_ids: ResultArchive<Logged>,
     jobs: work::Jobs,
 }
 
@@ -79,7 +79,7 @@ impl Machine for ShardCoordinator {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<ShardRecord>, rules: ShardRules) -> Self {
-        let (op_ids, jobs) = (KnownIds::default(), work::Jobs::default());
+        let (op_ids, jobs) = (ResultArchive::default(), work::Jobs::default());
         Self { record: record.unwrap_or_default(), rules, op_ids, jobs }
     }
 
@@ -155,10 +155,11 @@ impl Machine for ShardCoordinator {
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let evicted = self.op_ids.take_leaving().into_iter();
+        let evicted = self.op_ids.take_evicted().into_iter();
         effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects
+            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
         effects.extend(deferred.map(Effect::Defer));
         effects.extend(wakeup.map(|(ms, job)| Effect::DeferFor(ms, ShardInput::GoOn(job))));
     }
@@ -309,8 +310,7 @@ impl ShardCoordinator {
         if original != summary || stored.is_some_and(|stored| stored != fingerprint) {
             return Some(conflict(op_id, events));
         }
-        events
-            .push((TraceKind::OperationRepeated { op_id, number }, decided!("remember_op_ids")));
+        events.push((TraceKind::OperationRepeated { op_id, number }, decided!("remember_op_ids")));
         Some(ShardReply::Duplicate { seq: number, value })
     }
 
@@ -415,7 +415,9 @@ impl ShardCoordinator {
         // Copy the sequence numbers too, or the shard would expect active clients to restart at 1.
         let copied = open.sequences.into_iter().map(|(client, seq)| (client.into(), seq.get()));
         self.record.sequences.extend(copied);
-        self.record.moved.extend(open.operations.into_iter().map(|(id, operation)| (id.into(), operation)));
+        self.record
+            .moved
+            .extend(open.operations.into_iter().map(|(id, operation)| (id.into(), operation)));
         events.push((TraceKind::ShardOpened { map_epoch }, decided!("check_map_epoch")));
         ShardReply::Opened { map_epoch }
     }

@@ -24,7 +24,7 @@ mod retry_tests;
 #[cfg(test)]
 mod tests;
 
-use object::{TurnResult, Sim, SimObject};
+use object::{Sim, SimObject, TurnResult};
 
 /// The default latency of a message between two objects, in ms.
 pub const LATENCY_MS: u64 = 5;

@@ -19,12 +19,12 @@ mod records;
 use serde::{Deserialize, Deserializer, Serialize};
 
 pub use crate::event::{
-    Asked, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, Remark, Storage, TraceKind,
-    sender_of,
+    Annotation, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage,
+    TraceKind, sender_of,
 };
 use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
-pub use records::{RecordChanges, Records, TableChanges, Told};
+pub use records::{DeltaEncoder, RecordChanges, Records, TableChanges};
 
 /// An event at one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

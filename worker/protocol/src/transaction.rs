@@ -45,7 +45,7 @@ pub const RETRY_FIRST_MS: u64 = 500;
 pub const RETRY_LONGEST_MS: u64 = 60_000;
 
 /// The backoff delay after `n_attempts` attempts, in ms.
-pub(crate) fn pause_ms/*=>backoff_ms*/(n_attempts: u64) -> u64 {
+pub(crate) fn backoff_ms(n_attempts: u64) -> u64 {
     (RETRY_FIRST_MS << n_attempts.min(10)).min(RETRY_LONGEST_MS)
 }
 
@@ -167,7 +167,10 @@ impl Termination {
         [
             Cell::from(termination.map(|config| joined(&config.accounts)).as_deref()),
             Cell::from(
-                termination.filter(|config| config.is_paxos()).map(|config| joined(&config.acceptors)).as_deref(),
+                termination
+                    .filter(|config| config.is_paxos())
+                    .map(|config| joined(&config.acceptors))
+                    .as_deref(),
             ),
         ]
     }
@@ -359,9 +362,9 @@ mod tests {
 
     #[test]
     fn backoff_doubles_up_to_the_maximum() {
-        let delays: Vec<_> = (0..9).map(pause_ms).collect();
+        let delays: Vec<_> = (0..9).map(backoff_ms).collect();
         assert_eq!(delays, [500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]);
-        assert_eq!(pause_ms(u64::MAX), RETRY_LONGEST_MS);
+        assert_eq!(backoff_ms(u64::MAX), RETRY_LONGEST_MS);
     }
 
     #[test]

@@ -10,7 +10,7 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::event::client_lifecycle::{Task, Told};
+pub use crate::event::client_lifecycle::{ClientLifecycle, Task};
 use crate::trace::TraceEvent;
 
 mod calls;

@@ -21,8 +21,8 @@ mod model;
 
 use std::collections::BTreeSet;
 
-use model::shards::{ShardProperty, MigrationModel};
-use model::{explore, shortest_counterexample, print_on_failure};
+use model::shards::{MigrationModel, ShardProperty};
+use model::{explore, print_on_failure, shortest_counterexample};
 use protocol::rules::{RuleValue, Rules};
 use protocol::shard::ShardRules;
 
@@ -52,7 +52,9 @@ fn assert_safe(model: MigrationModel, n_states: usize) {
     print_on_failure(&format!("clean: {n_explored} states"));
     let reachable: BTreeSet<_> = ShardProperty::ALL
         .iter()
-        .filter(|property| !property.is_always() && (may_leave_gaps || **property != ShardProperty::Gap))
+        .filter(|property| {
+            !property.is_always() && (may_leave_gaps || **property != ShardProperty::Gap)
+        })
         .map(|property| property.label())
         .collect();
     assert_eq!(found, reachable, "only the reachability properties are found");
@@ -72,7 +74,9 @@ fn assert_violations(model: MigrationModel, expected: &[ShardProperty]) {
 
 /// Asserts that `schedule` is the shortest counterexample to `property`.
 fn assert_counterexample(model: MigrationModel, property: ShardProperty, schedule: &str) {
-    let trace = shortest_counterexample(MigrationModel { properties: vec![property], ..model }).expect("a counterexample").join("\n");
+    let trace = shortest_counterexample(MigrationModel { properties: vec![property], ..model })
+        .expect("a counterexample")
+        .join("\n");
     let n_steps = trace.matches('\n').count() + 1;
     print_on_failure(&format!("{}: {n_steps} steps\n{trace}", property.label()));
     let expected: Vec<_> = schedule.trim().lines().map(str::trim).collect();
@@ -203,7 +207,11 @@ fn atomic_apply_off_applies_an_effect_after_the_seal() {
 #[test]
 fn remember_op_ids_off_applies_a_retry_twice() {
     let model = repaired_without("remember_op_ids");
-    let expected = [ShardProperty::OneOperationPerNumber, ShardProperty::OneEffectPerOpId, ShardProperty::OutcomeLearned];
+    let expected = [
+        ShardProperty::OneOperationPerNumber,
+        ShardProperty::OneEffectPerOpId,
+        ShardProperty::OutcomeLearned,
+    ];
     assert_violations(model.clone(), &expected);
     assert_counterexample(
         model,
@@ -238,6 +246,11 @@ fn check_map_epoch_off_writes_a_key_at_both_shards() {
 fn published_rules_violate_every_applicable_invariant() {
     let model = MigrationModel { rules: ShardRules::published(), ..repaired(1) };
     // Each client sends only one operation, so client order cannot be violated.
-    let is_violated = |property: &ShardProperty| property.is_always() && *property != ShardProperty::EffectsInClientOrder;
-    assert_violations(model, &ShardProperty::ALL.iter().copied().filter(is_violated).collect::<Vec<_>>());
+    let is_violated = |property: &ShardProperty| {
+        property.is_always() && *property != ShardProperty::EffectsInClientOrder
+    };
+    assert_violations(
+        model,
+        &ShardProperty::ALL.iter().copied().filter(is_violated).collect::<Vec<_>>(),
+    );
 }

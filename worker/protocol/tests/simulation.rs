@@ -31,7 +31,8 @@ const N_SEEDS: u64 = 300;
 /// Runs three clients that compete for one lease. Two of them use the same holder name.
 fn run_lease(seed: u64, preset: Preset) -> Lab {
     let sends_claims = preset == Preset::Repaired;
-    let holder = |name, holder| -> Box<dyn Actor> { Box::new(Holder::new(name, holder, sends_claims)) };
+    let holder =
+        |name, holder| -> Box<dyn Actor> { Box::new(Holder::new(name, holder, sends_claims)) };
     let actors = vec![holder("A", "A"), holder("B1", "B"), holder("B2", "B")];
     let mut lab = Lab::new(seed, preset, actors, &["lease/orders", "resource/ledger"]);
     lab.run(400);
@@ -55,7 +56,8 @@ fn check_log(seed: u64, log: &[TraceEvent]) {
         assert_eq!(event.seq, seq, "seed {seed}");
         let current = (event.local_seq, event.lamport);
         if let Some(previous) = last_by_node.insert(&event.node, current) {
-            let is_ordered = previous.0 < current.0 && (event.node.is_client() || previous.1 < current.1);
+            let is_ordered =
+                previous.0 < current.0 && (event.node.is_client() || previous.1 < current.1);
             assert!(is_ordered, "seed {seed}: {previous:?} before {event:?}");
         }
     }

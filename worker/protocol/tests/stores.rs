@@ -19,7 +19,7 @@ mod schema;
 mod session;
 
 use postgres::Postgres;
-use protocol::fence::outside::{CREATE, Memory, Said, Statement};
+use protocol::fence::outside::{CREATE, Memory, Statement, StoreResponse};
 use protocol::fence::{FenceInput, FenceReply, FenceRules, FencedResource, Read, Write};
 use protocol::machine::{Effect, Effects, Machine};
 use protocol::rules::{RuleValue, Rules as _};
@@ -27,7 +27,7 @@ use protocol::rules::{RuleValue, Rules as _};
 const CONTRACT: &str = include_str!("stores/contract.txt");
 
 /// Runs the contract cases whose rules contain `store`. `perform` executes a statement for a case.
-fn check_contract(store: &str, mut perform: impl FnMut(&str, &Statement) -> Said) {
+fn check_contract(store: &str, mut perform: impl FnMut(&str, &Statement) -> StoreResponse) {
     let cases: Vec<&str> = CONTRACT.split("\ncase ").skip(1).collect();
     let store_cases = cases.iter().filter(|case| case.contains(store));
     assert!(store_cases.clone().count() > 3, "cases for {store}");
@@ -39,7 +39,9 @@ fn check_contract(store: &str, mut perform: impl FnMut(&str, &Statement) -> Said
         for line in lines {
             let (request, expected) = line.split_once(" -> ").expect("an expected reply");
             let reply =
-                run_request(&mut resource, parse_request(request, last_version), |statement| perform(name, statement));
+                run_request(&mut resource, parse_request(request, last_version), |statement| {
+                    perform(name, statement)
+                });
             let (actual, version) = describe_reply(&reply);
             assert_eq!(actual, expected, "{name}: {line}");
             if !request.ends_with("other") {
@@ -72,8 +74,8 @@ fn parse_request(request: &str, last_version: u64) -> FenceInput {
     };
     let write_id = rest.iter().find_map(|word| word.strip_prefix("id="));
     let version = rest.iter().find_map(|word| word.strip_prefix("if="));
-    let version =
-        version.map(|word| if word == "read" { last_version } else { word.parse().expect("a version") });
+    let version = version
+        .map(|word| if word == "read" { last_version } else { word.parse().expect("a version") });
     FenceInput::Write(Write {
         lease: "orders".try_into().expect("a lease"),
         token: token.parse::<u64>().expect("a token").try_into().expect("in range"),
@@ -89,7 +91,7 @@ fn parse_request(request: &str, last_version: u64) -> FenceInput {
 fn run_request(
     resource: &mut FencedResource,
     input: FenceInput,
-    mut perform: impl FnMut(&Statement) -> Said,
+    mut perform: impl FnMut(&Statement) -> StoreResponse,
 ) -> FenceReply {
     let mut next = Some(input);
     while let Some(mut input) = next.take() {
@@ -144,7 +146,11 @@ fn retry_after_a_lost_store_response_is_not_applied_twice() {
         let mut send = |line: &str, store_responds: bool| {
             let reply = run_request(&mut resource, parse_request(line, 0), |statement| {
                 let response = memory.perform("ledger", statement);
-                if store_responds { response } else { Said::Failed("it took too long".to_owned()) }
+                if store_responds {
+                    response
+                } else {
+                    StoreResponse::Failed("it took too long".to_owned())
+                }
             });
             // Restart the resource, so that it remembers only what it has persisted.
             let record = resource.record().clone();

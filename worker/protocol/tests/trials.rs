@@ -136,7 +136,10 @@ fn unfinished_trial_has_no_verdict() {
 /// Replaces how the client in a recorded log exited.
 fn with_exit(log: &str, code: Option<i64>, outcome: &str) -> String {
     let mut events: Vec<serde_json::Value> = serde_json::from_str(log).expect("events");
-    let end = events.iter_mut().find(|event| event["program"]["state"] == "ended").expect("an exit event");
+    let end = events
+        .iter_mut()
+        .find(|event| event["program"]["state"] == "ended")
+        .expect("an exit event");
     end["program"]["code"] = code.into();
     end["outcome"] = outcome.into();
     serde_json::to_string(&events).expect("JSON")

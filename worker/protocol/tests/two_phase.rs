@@ -246,7 +246,11 @@ fn k6_crash_while_preparing_blocks_participants_unless_repaired() {
         let recover = bank.submit("transaction/t", Request::Recover(body("{}")));
         assert!(["recovering", "aborted"].contains(&&*bank.outcome(recover)));
         bank.world.advance(10_000);
-        assert_eq!(bank.holds("t"), ["aborted", "aborted"], "manual recovery aborts under both presets");
+        assert_eq!(
+            bank.holds("t"),
+            ["aborted", "aborted"],
+            "manual recovery aborts under both presets"
+        );
     }
 }
 

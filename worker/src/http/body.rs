@@ -5,7 +5,7 @@
 
 use std::marker::PhantomData;
 
-use protocol::control::{Control, ControlWord};
+use protocol::control::{Control, ControlKind};
 use protocol::ids::ObjectKind;
 use protocol::object::{Operation, Request};
 use serde::de::{DeserializeOwned, DeserializeSeed as _};
@@ -45,12 +45,12 @@ pub(crate) fn parse_request(operation: Operation, body: &str) -> Result<Request,
 /// Parses a control command for an object of this kind. A restart needs no body.
 pub(crate) fn parse_control(
     kind: ObjectKind,
-    word: ControlWord,
+    word: ControlKind,
     body: &str,
 ) -> Result<Control, Problem> {
     let control = match word {
-        ControlWord::Restart if body.is_empty() => Control::Restart,
-        ControlWord::Faults => Control::Faults(parse_list(body)?),
+        ControlKind::Restart if body.is_empty() => Control::Restart,
+        ControlKind::Faults => Control::Faults(parse_list(body)?),
         word => parse_object(BODY, body, word)?,
     };
     control.problem(kind).map_or(Ok(control), |problem| Err(Problem::Malformed(problem)))

@@ -6,7 +6,7 @@
 
 use core::ops::RangeInclusive;
 
-use protocol::control::{ControlWord, OutboxAction};
+use protocol::control::{ControlKind, OutboxAction};
 use protocol::ids::{MAX_SAFE_INTEGER, Name, ObjectKind};
 use protocol::object::Operation;
 
@@ -82,7 +82,7 @@ pub(crate) enum ObjectAction {
     Outbox,
     Message { id: u64, action: OutboxAction },
     Operation(Operation),
-    Control(ControlWord),
+    Control(ControlKind),
 }
 
 /// Parses a path, which starts with `/` and has no query string.
@@ -113,7 +113,7 @@ pub(crate) fn route<'a>(method: &str, path: &'a str) -> Result<Route<'a>, Proble
         }
         ["labs", lab, "objects", kind, name, segment] => {
             let kind = find_kind(kind, ObjectKind::as_str)?;
-            let action = match ControlWord::find(segment) {
+            let action = match ControlKind::find(segment) {
                 Some(control) => {
                     require_method(method, &["PUT", "POST"])?;
                     ObjectAction::Control(control)
@@ -375,7 +375,7 @@ mod tests {
     fn a_fault_names_an_operation_of_its_object() {
         let parse = |kind, message| {
             let body = format!(r#"[{{"message":"{message}","action":"unreachable"}}]"#);
-            body::parse_control(kind, ControlWord::Faults, &body)
+            body::parse_control(kind, ControlKind::Faults, &body)
         };
         assert!(parse(ObjectKind::Lease, "acquire").is_ok());
         assert!(parse(ObjectKind::Lease, "*").is_ok());

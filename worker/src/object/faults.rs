@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use protocol::control::Then;
+use protocol::control::FollowUp;
 use protocol::host::{Envelope, Turn};
 use protocol::ids::ObjectKind;
 use protocol::object::{Addressed, Request};
@@ -86,7 +86,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
     pub(super) async fn inject_takeover(
         &self,
         request: &Request,
-        then: Then,
+        then: FollowUp,
     ) -> Result<(), Problem> {
         let Some((lease, token)) = presented_grant(request) else { return Ok(()) };
         let (lab, own) = self
@@ -101,7 +101,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let reason = "injected fault: another client takes over";
         let release = json!({ "token": token, "reason": reason });
         post(ObjectKind::Lease, lease.as_str(), "force-release", release).await?;
-        if then == Then::AnotherHolder {
+        if then == FollowUp::AnotherHolder {
             let acquire = json!({ "holder": "another", "ttl_ms": 10_000 });
             let granted = post(ObjectKind::Lease, lease.as_str(), "acquire", acquire).await?;
             let token = &granted["token"];

@@ -72,7 +72,7 @@ impl MachineObject<ApiServer> {
         envelope: &Envelope,
     ) -> Result<ApiserverReply, Problem> {
         let input = ApiServer::input(request.clone()).ok_or(Problem::UnknownRoute)?;
-        match self.execute(request, envelope, input, request.patience_ms()).await? {
+        match self.execute(request, envelope, input, request.response_timeout_ms()).await? {
             Reply::Apiserver(reply) => Ok(reply),
             _ => Err(Problem::Internal("a reply from another kind of object".to_owned())),
         }

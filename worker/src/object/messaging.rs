@@ -170,7 +170,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 if let Some(report) = report.take() {
                     stored.merge_report(report)?;
                 }
-                let turn = stored.host.answered(now_ms(), id, reply);
+                let turn = stored.host.receive_response(now_ms(), id, reply);
                 if !is_last && turn.is_unseen() && stored.host.is_undisturbed() {
                     stored.buffer_turn(turn.events);
                     return Ok(None);
@@ -192,7 +192,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let id = arrival.id.clone();
         let (turn, ordinal, replies, report) = self.with_running(|stored| {
             let now_ms = now_ms();
-            stored.load_known_id(&self.state, stored.host.asks_for_message(&arrival))?;
+            stored.load_known_id(&self.state, stored.host.message_archive_key(&arrival))?;
             let mut turn = stored.host.receive(now_ms, arrival);
             if turn.unavailable == Some(Unavailable::Down) {
                 return Err(Problem::Unavailable(Unavailable::Down));
@@ -201,7 +201,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let received_batch = stored.queue_foreign_events(events)?;
             let only_sends = turn.only_sends();
             let replies = if accepts_replies {
-                stored.host.take_answers(now_ms, &id, &mut turn)
+                stored.host.take_responses(now_ms, &id, &mut turn)
             } else {
                 Vec::new()
             };

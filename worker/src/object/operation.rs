@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
-use protocol::advice::{self, Answering};
+use protocol::advice::{self, ResponderState};
 use protocol::host::{Envelope, Ticket, Unavailable};
 use protocol::ids::NodeId;
 use protocol::object::{Addressed, Operation, Reply, Request};
@@ -47,7 +47,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             self.check_grant(lab, &request, &mut envelope).await?;
         }
         self.inject_delay(&envelope, operation.as_str()).await?;
-        let reply = self.execute(&request, &envelope, input, request.patience_ms()).await?;
+        let reply = self.execute(&request, &envelope, input, request.response_timeout_ms()).await?;
         self.operation_response(&request, &reply, envelope.has_unknown_grant)
     }
 
@@ -59,7 +59,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
     ) -> Result<Option<Reply>, Problem> {
         self.with_running(|stored| {
             let Err(limit) = stored.check_lab_limits() else { return Ok(None) };
-            let key = stored.host.asks_for_replay(input);
+            let key = stored.host.replay_archive_key(input);
             let archived = stored.read_known_id(&self.state, key)?;
             stored.touch(&self.state)?;
             stored.host.replay(now_ms(), request, archived.as_deref()).map(Some).ok_or(limit)
@@ -83,7 +83,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             if stored.unsent.is_full() {
                 return Err(Problem::Interrupted);
             }
-            stored.load_known_id(&self.state, stored.host.asks_for(&input))?;
+            stored.load_known_id(&self.state, stored.host.archive_key(&input))?;
             let turn = stored.host.request(now_ms, envelope, operation, input);
             self.mark_crashing(&turn);
             let ordinal =
@@ -152,7 +152,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             return Ok(reply);
         }
         self.in_flight.cancel_wait(ticket);
-        let given_up = self.with_stored(|stored| Ok(stored.host.give_up(now_ms(), ticket)))?;
+        let given_up = self.with_stored(|stored| Ok(stored.host.time_out(now_ms(), ticket)))?;
         self.persist_if_idle()?;
         given_up.ok_or_else(|| Problem::Internal("a caller with an unknown ticket".to_owned()))
     }
@@ -175,7 +175,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let clock_ms = stored.host.clock_ms(now_ms());
             Ok((stored.host.record().rules.entries(), clock_ms))
         })?;
-        let answering = Answering { rules: &rules, clock_ms, has_unknown_grant };
+        let answering = ResponderState { rules: &rules, clock_ms, has_unknown_grant };
         let detail = advice::detail(request, reply, &answering);
         self.json_reply(&Body { reply, detail })
     }

@@ -11,7 +11,7 @@ use protocol::machine::Machine;
 use protocol::object::Addressed;
 use protocol::rules::Rules;
 use protocol::table::Tabled;
-use protocol::trace::{CrashPoint, Told, TraceEvent};
+use protocol::trace::{CrashPoint, DeltaEncoder, TraceEvent};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use worker::{SqlStorageValue, State};
@@ -130,7 +130,7 @@ pub(super) struct StoredObject<M: Machine> {
     buffered_events: Vec<TraceEvent>,
     /// Encodes records in events as deltas. It starts empty after a restart, because earlier events
     /// may have been lost.
-    deltas: Told,
+    deltas: DeltaEncoder,
     /// `unsent` holds events of this object that are not persisted yet.
     has_new_events: bool,
     /// Whether the `known_ids` table exists. `None` until first checked.
@@ -250,7 +250,7 @@ impl<M: Addressed> StoredObject<M> {
             is_new: false,
             has_buffered_turns: false,
             buffered_events: Vec::new(),
-            deltas: Told::default(),
+            deltas: DeltaEncoder::default(),
             has_new_events: false,
             has_known: None,
             n_idle_alarms: 0,
@@ -516,7 +516,7 @@ impl<M: Addressed> StoredObject<M> {
     fn stage_row(&mut self, writes: &mut Writes) -> Result<(), Problem> {
         if !self.host_written.memory.is_null() {
             // A stored snapshot of volatile state must not become stale.
-            self.host.remember();
+            self.host.save_memory();
         }
         let HostRecord { lamport, local_seq, .. } = self.host_written;
         let record = self.host.record();

@@ -89,7 +89,9 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     /// Whether the turn sends messages right now that can carry all of its events.
     fn messages_carry_events(&self, turn: &Turn<M>) -> Result<bool, Problem> {
-        self.with_stored(|stored| Ok(turn.only_sends() && stored.host.lets_leave(now_ms(), turn)))
+        self.with_stored(|stored| {
+            Ok(turn.only_sends() && stored.host.sends_immediately(now_ms(), turn))
+        })
     }
 
     /// Persists the state machine's volatile state once nothing is in flight. The runtime may evict
@@ -99,7 +101,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             return Ok(());
         }
         self.with_stored(|stored| {
-            if stored.host.remember() {
+            if stored.host.save_memory() {
                 self.abort_on_error(stored.flush(&self.state))
             } else {
                 Ok(())

@@ -1,6 +1,6 @@
 //! The state that is stored with an attendee's connection.
 
-use protocol::room::{OwnPlace, Seat};
+use protocol::room::{AttendeeId, SoloPosition};
 use serde::{Deserialize, Serialize};
 
 use crate::storage::usage::Usage;
@@ -8,12 +8,12 @@ use crate::storage::usage::Usage;
 /// A socket's attachment, which survives hibernation. Field names must not change.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Attachment {
-    pub(super) seat: Seat,
+    pub(super) seat: AttendeeId,
     pub(super) connection: u32,
     /// Whether the attendee is a host.
     pub(super) leads: bool,
     /// Where the attendee is working independently of the presenter, and since when.
-    pub(super) apart: Option<(OwnPlace, u64)>,
+    pub(super) apart: Option<(SoloPosition, u64)>,
     /// The rate limit's current window: its start time, and the messages counted in it.
     #[serde(default)]
     pub(super) rate_window: (u64, u32),

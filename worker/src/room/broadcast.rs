@@ -1,6 +1,6 @@
 //! Sends the room's state to its attendees.
 
-use protocol::room::{Apart, Concerns, Seat, Snapshot, Told};
+use protocol::room::{AttendeeId, Recipients, ServerMessage, Snapshot, SoloAttendee};
 
 use crate::problem::Problem;
 use crate::room::connection::Connection;
@@ -8,7 +8,7 @@ use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
 
 impl StoredRoom {
-    fn attendance(&self) -> Vec<(Seat, bool)> {
+    fn attendance(&self) -> Vec<(AttendeeId, bool)> {
         self.present.values().map(|user| (user.attachment.seat, user.attachment.leads)).collect()
     }
 
@@ -22,21 +22,25 @@ impl StoredRoom {
         let apart = self.present.values().filter_map(|present| {
             let (place, since_ms) = present.attachment.apart.clone()?;
             let for_ms = now_ms.saturating_sub(since_ms);
-            Some(Apart { seat: present.attachment.seat, place, for_ms })
+            Some(SoloAttendee { seat: present.attachment.seat, place, for_ms })
         });
         let attendance = self.attendance();
         let Snapshot { state, mut workshop } = self.room.snapshot(&attendance);
         workshop.backstage = Some(self.room.backstage(&attendance));
-        Snapshot { state: state.with_apart(apart.collect()), workshop }
+        Snapshot { state: state.with_solo_attendees(apart.collect()), workshop }
     }
 
     /// Whether the attendee is a host or the presenter.
-    pub(super) fn is_moderator(&self, seat: Seat) -> bool {
-        self.room.record().driver() == Some(seat) || self.hosts.contains(&seat)
+    pub(super) fn is_moderator(&self, seat: AttendeeId) -> bool {
+        self.room.record().presenter() == Some(seat) || self.hosts.contains(&seat)
     }
 
     /// Sends one attendee the snapshot for their role.
-    pub(super) fn send_snapshot(&self, socket: &Connection, seat: Seat) -> Result<(), Problem> {
+    pub(super) fn send_snapshot(
+        &self,
+        socket: &Connection,
+        seat: AttendeeId,
+    ) -> Result<(), Problem> {
         let snapshot =
             if self.is_moderator(seat) { self.moderator_snapshot() } else { self.snapshot() };
         socket.send(&encode(&snapshot)?);
@@ -44,31 +48,31 @@ impl StoredRoom {
     }
 
     /// Announces a change that `sender` made.
-    pub(super) fn notify(&self, audience: &Concerns, sender: Seat) -> Result<(), Problem> {
+    pub(super) fn notify(&self, audience: &Recipients, sender: AttendeeId) -> Result<(), Problem> {
         match audience {
-            Concerns::All => {
+            Recipients::All => {
                 self.send(&encode(&self.snapshot())?, |seat| !self.is_moderator(seat));
                 self.send(&encode(&self.moderator_snapshot())?, |seat| self.is_moderator(seat));
             }
-            Concerns::Leaders => self.send(&encode(&self.moderator_snapshot())?, |seat| {
+            Recipients::Leaders => self.send(&encode(&self.moderator_snapshot())?, |seat| {
                 seat != sender && self.is_moderator(seat)
             }),
-            Concerns::Driver(message) => self.send(&serde_json::to_string(message)?, |seat| {
-                self.room.record().driver() == Some(seat)
+            Recipients::Driver(message) => self.send(&serde_json::to_string(message)?, |seat| {
+                self.room.record().presenter() == Some(seat)
             }),
         }
         Ok(())
     }
 
     /// Announces that `seat` connected or disconnected. Attendees hear only about the presenter.
-    pub(super) fn notify_presence(&self, seat: Seat) -> Result<(), Problem> {
-        if self.room.record().driver() == Some(seat) {
+    pub(super) fn notify_presence(&self, seat: AttendeeId) -> Result<(), Problem> {
+        if self.room.record().presenter() == Some(seat) {
             self.send(&encode(&self.snapshot())?, |seat| !self.is_moderator(seat));
         }
-        self.notify(&Concerns::Leaders, seat)
+        self.notify(&Recipients::Leaders, seat)
     }
 
-    fn send(&self, text: &str, is_recipient: impl Fn(Seat) -> bool) {
+    fn send(&self, text: &str, is_recipient: impl Fn(AttendeeId) -> bool) {
         for (seat, Attendee { socket, .. }) in &self.present {
             if is_recipient(*seat) {
                 socket.send(text);
@@ -82,7 +86,7 @@ fn encode(snapshot: &Snapshot) -> Result<String, Problem> {
     Ok(format!(r#"{{"room":{}}}"#, serde_json::to_string(snapshot)?))
 }
 
-pub(super) fn send_message(socket: &Connection, message: &Told) -> Result<(), Problem> {
+pub(super) fn send_message(socket: &Connection, message: &ServerMessage) -> Result<(), Problem> {
     socket.send(&serde_json::to_string(message)?);
     Ok(())
 }

@@ -1,7 +1,10 @@
 //! Handles attendees joining, sending messages and leaving, over either transport.
 
 use protocol::room::plan::PLAN_BYTES_MAX;
-use protocol::room::{Concerns, Outcome, Refusal, Request, Said, Seat, Seated, Sit, Told, name_of};
+use protocol::room::{
+    AttendeeId, ClientMessage, JoinRequest, Joined, Outcome, Recipients, Refusal, Request,
+    ServerMessage, name_of,
+};
 use worker::console_warn;
 
 use crate::problem::Problem;
@@ -67,7 +70,7 @@ impl RoomObject {
         socket: &Connection,
         text: &str,
     ) -> Result<(), Problem> {
-        let Ok(Sit { secret: known, is_mine, key }) = serde_json::from_str(text) else {
+        let Ok(JoinRequest { secret: known, is_mine, key }) = serde_json::from_str(text) else {
             let reason = r#"not joined yet: first send {"secret":…,"is_mine":…,"key":…}"#;
             socket.close(CLOSE_POLICY, reason);
             return Ok(());
@@ -77,15 +80,15 @@ impl RoomObject {
         let known = known.filter(|(seat, _)| is_mine || !stored.present.contains_key(seat));
         let was_host = known.as_ref().is_some_and(|(seat, _)| stored.hosts.contains(seat));
         let leads = was_host || key.is_some_and(|key| key == stored.metadata.key);
-        let (seat, connection) = match stored.room.sit(known.as_ref().map(|(seat, _)| *seat), leads)
-        {
-            Ok(joined) => joined,
-            Err(rejection) => {
-                send_message(socket, &Told::Refused(rejection.to_string()))?;
-                socket.close(CLOSE_FULL, "the room is full");
-                return Ok(());
-            }
-        };
+        let (seat, connection) =
+            match stored.room.join(known.as_ref().map(|(seat, _)| *seat), leads) {
+                Ok(joined) => joined,
+                Err(rejection) => {
+                    send_message(socket, &ServerMessage::Refused(rejection.to_string()))?;
+                    socket.close(CLOSE_FULL, "the room is full");
+                    return Ok(());
+                }
+            };
         let secret = known.map_or_else(random::secret, |(_, secret)| Ok(secret))?;
         stored.save_attendee(&self.state, seat, &secret, connection, leads)?;
         stored.seats.insert(secret.clone(), seat);
@@ -109,7 +112,7 @@ impl RoomObject {
         let answer = stored.room.vote_of(seat);
         send_message(
             socket,
-            &Told::Seated(Seated { seat, secret, name: name_of(seat), leads, answer }),
+            &ServerMessage::Seated(Joined { seat, secret, name: name_of(seat), leads, answer }),
         )?;
         stored.send_snapshot(socket, seat)?;
         stored.notify_presence(seat)
@@ -126,7 +129,7 @@ impl RoomObject {
         if !stored.room.admits(seat, connection) {
             socket.close(CLOSE_REPLACED, "replaced by a newer connection");
             stored.save(&self.state, Writes::default())?;
-            return stored.notify(&Concerns::Leaders, seat);
+            return stored.notify(&Recipients::Leaders, seat);
         }
         if stored.exceeds_rate_limit(seat) {
             socket.close(CLOSE_POLICY, "rate limit exceeded: send at most 150 messages in 10 s");
@@ -140,20 +143,23 @@ impl RoomObject {
                 Err(error) => error,
             },
         };
-        send_message(socket, &Told::Refused(format!("Invalid message ({error}). Reload the page.")))
+        send_message(
+            socket,
+            &ServerMessage::Refused(format!("Invalid message ({error}). Reload the page.")),
+        )
     }
 
     fn handle_request(
         &self,
         stored: &mut StoredRoom,
         socket: &Connection,
-        (seat, is_host): (Seat, bool),
+        (seat, is_host): (AttendeeId, bool),
         request: Request,
     ) -> Result<(), Problem> {
         let Outcome { reply, notify } = match stored.room.request(seat, is_host, request, now_ms())
         {
             Ok(outcome) => outcome,
-            Err(error) => return send_message(socket, &Told::Refused(error.to_string())),
+            Err(error) => return send_message(socket, &ServerMessage::Refused(error.to_string())),
         };
         stored.save(&self.state, Writes::default())?;
         if let Some(reply) = reply {
@@ -166,13 +172,13 @@ impl RoomObject {
         &self,
         stored: &mut StoredRoom,
         socket: &Connection,
-        (seat, leads): (Seat, bool),
-        message: Said,
+        (seat, leads): (AttendeeId, bool),
+        message: ClientMessage,
     ) -> Result<(), Problem> {
-        let audience = match stored.room.hear(seat, leads, message.clone()) {
+        let audience = match stored.room.handle_message(seat, leads, message.clone()) {
             Ok(audience) => audience,
             Err(rejection) => {
-                send_message(socket, &Told::Refused(rejection.to_string()))?;
+                send_message(socket, &ServerMessage::Refused(rejection.to_string()))?;
                 // These rejections mean that the client's state is stale, so send it again.
                 if matches!(rejection, Refusal::Closed | Refusal::NotAsked | Refusal::NotDriving(_))
                 {
@@ -181,7 +187,7 @@ impl RoomObject {
                 return Ok(());
             }
         };
-        if let Said::StepOut(place) = message {
+        if let ClientMessage::StepOut(place) = message {
             stored.set_own_place(seat, place)?;
         }
         stored.save(&self.state, Writes::default())?;
@@ -215,7 +221,7 @@ impl RoomObject {
 
 impl StoredRoom {
     /// Counts a message, and returns whether the attendee has exceeded the rate limit.
-    fn exceeds_rate_limit(&mut self, seat: Seat) -> bool {
+    fn exceeds_rate_limit(&mut self, seat: AttendeeId) -> bool {
         let now_ms = now_ms();
         let Some(attendee) = self.present.get_mut(&seat) else { return false };
         let (since_ms, n) = &mut attendee.attachment.rate_window;

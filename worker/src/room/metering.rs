@@ -2,7 +2,7 @@
 
 use core::mem::take;
 
-use protocol::room::Seat;
+use protocol::room::AttendeeId;
 
 use crate::problem::Problem;
 use crate::room::instance::RoomObject;
@@ -20,7 +20,7 @@ impl RoomObject {
     pub(super) fn record_usage(
         &self,
         stored: &mut StoredRoom,
-        seat: Option<Seat>,
+        seat: Option<AttendeeId>,
     ) -> Result<(), Problem> {
         // A flush rewrites the attachments, so a larger room uses larger batches.
         let batch_size = BATCH_SIZE.max(stored.present.len() as u64);

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::room::{OwnPlace, Room, RoomRecord, Seat};
+use protocol::room::{AttendeeId, Room, RoomRecord, SoloPosition};
 use serde::{Deserialize, Serialize};
 use worker::State;
 
@@ -54,10 +54,10 @@ pub(super) struct StoredRoom {
     pub(super) metadata: Metadata,
     pub(super) room: Room,
     /// Attendees by their reconnection secret.
-    pub(super) seats: BTreeMap<String, Seat>,
+    pub(super) seats: BTreeMap<String, AttendeeId>,
     /// Attendees who have ever presented the room's key.
-    pub(super) hosts: BTreeSet<Seat>,
-    pub(super) present: BTreeMap<Seat, Attendee>,
+    pub(super) hosts: BTreeSet<AttendeeId>,
+    pub(super) present: BTreeMap<AttendeeId, Attendee>,
     /// Usage since the last flush.
     pub(super) used: Usage,
     /// Incoming messages since the last flush.
@@ -93,14 +93,14 @@ impl StoredRoom {
         }
         #[derive(Deserialize)]
         struct SeatRow {
-            seat: Seat,
+            seat: AttendeeId,
             secret: String,
             connection: u32,
             leads: u8,
         }
         #[derive(Deserialize)]
         struct VoteRow {
-            seat: Seat,
+            seat: AttendeeId,
             answer: u8,
         }
         if !has_table(state, "room")? {
@@ -118,7 +118,7 @@ impl StoredRoom {
         let room = history::load(state, room)?;
         let hosts = seats.iter().filter(|row| row.leads == 1).map(|row| row.seat).collect();
         let seats: BTreeMap<_, _> = seats.into_iter().map(|row| (row.secret, row.seat)).collect();
-        let mut present = BTreeMap::<Seat, Attendee>::new();
+        let mut present = BTreeMap::<AttendeeId, Attendee>::new();
         for socket in state.get_websockets().into_iter().map(Connection::from) {
             let Some(attachment) = socket.attachment()? else { continue };
             let is_newer = |other: &Attendee| other.attachment.connection < attachment.connection;
@@ -137,7 +137,7 @@ impl StoredRoom {
 
     /// Saves the counters in the attachment of `seat`, or else of any attendee, so that they survive
     /// hibernation without a row write.
-    pub(super) fn save_counters(&mut self, seat: Option<Seat>) -> Result<(), Problem> {
+    pub(super) fn save_counters(&mut self, seat: Option<AttendeeId>) -> Result<(), Problem> {
         let attendee = match seat.filter(|seat| self.present.contains_key(seat)) {
             Some(seat) => self.present.get_mut(&seat),
             None => self.present.values_mut().next(),
@@ -150,8 +150,8 @@ impl StoredRoom {
     /// Records where an attendee is working independently. An attachment costs no row write.
     pub(super) fn set_own_place(
         &mut self,
-        seat: Seat,
-        place: Option<OwnPlace>,
+        seat: AttendeeId,
+        place: Option<SoloPosition>,
     ) -> Result<(), Problem> {
         let Some(Attendee { attachment, socket }) = self.present.get_mut(&seat) else {
             return Ok(());
@@ -163,7 +163,7 @@ impl StoredRoom {
     pub(super) fn save_attendee(
         &mut self,
         state: &State,
-        seat: Seat,
+        seat: AttendeeId,
         secret: &str,
         connection: u32,
         is_host: bool,

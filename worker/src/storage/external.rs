@@ -6,7 +6,8 @@
 use std::time::Duration;
 
 use protocol::fence::outside::{
-    Asked, CREATE, DELETE, Row, SELECT, Said, Statement, content, row_of, store_sql,
+    CREATE, DELETE, Row, SELECT, Statement, StoreOperation, StoreResponse, content, parse_row,
+    store_sql,
 };
 use protocol::fence::{Read, Store, Write};
 use wasm_bindgen::JsValue;
@@ -33,13 +34,13 @@ pub(crate) fn has_bucket(env: &Env) -> bool {
 }
 
 /// Runs a statement. `owner` scopes the data to one object.
-pub(crate) async fn execute(env: &Env, owner: &str, statement: &Statement) -> Said {
+pub(crate) async fn execute(env: &Env, owner: &str, statement: &Statement) -> StoreResponse {
     let done = match statement.store {
         Store::Own => Err("This resource does not use an external store.".to_owned()),
         Store::Table => in_table(env, owner, statement).await,
         Store::Bucket => in_bucket(env, owner, statement).await,
     };
-    done.unwrap_or_else(Said::Failed)
+    done.unwrap_or_else(StoreResponse::Failed)
 }
 
 /// Deletes an object's data from every store that is bound.
@@ -61,14 +62,14 @@ pub(crate) async fn delete(env: &Env, owner: &str) -> Result<(), String> {
     }
 }
 
-async fn in_table(env: &Env, owner: &str, statement: &Statement) -> Result<Said, String> {
+async fn in_table(env: &Env, owner: &str, statement: &Statement) -> Result<StoreResponse, String> {
     let tables = env.d1(TABLES).map_err(|_| NO_DATABASE.to_owned())?;
     let select = |key: &str| [JsValue::from(owner), key.into()];
     let write = match &statement.asked {
-        Asked::Read(Read { key, .. }) => {
-            return Ok(Said::Row(query(&tables, SELECT, &select(key.as_str())).await?));
+        StoreOperation::Read(Read { key, .. }) => {
+            return Ok(StoreResponse::Row(query(&tables, SELECT, &select(key.as_str())).await?));
         }
-        Asked::Write(write) => write,
+        StoreOperation::Write(write) => write,
     };
     let sql = store_sql(statement.has_fence, write.if_version.is_some());
     let key = write.key.as_str();
@@ -76,11 +77,11 @@ async fn in_table(env: &Env, owner: &str, statement: &Statement) -> Result<Said,
     let numbers = [write.value.get() as f64, write.token.get() as f64].into_iter().chain(read);
     let values: Vec<JsValue> = select(key).into_iter().chain(numbers.map(JsValue::from)).collect();
     if let Some(row) = query(&tables, &sql, &values).await? {
-        return Ok(Said::Row(Some(row)));
+        return Ok(StoreResponse::Row(Some(row)));
     }
     let current = query(&tables, SELECT, &select(key)).await?;
     current
-        .map(Said::Refused)
+        .map(StoreResponse::Refused)
         .ok_or_else(|| "The row no longer exists. Read the key again.".to_owned())
 }
 
@@ -99,19 +100,24 @@ async fn query(tables: &D1Database, sql: &str, values: &[JsValue]) -> Result<Opt
     Ok(rows.into_iter().next())
 }
 
-async fn in_bucket(env: &Env, owner: &str, statement: &Statement) -> Result<Said, String> {
+async fn in_bucket(env: &Env, owner: &str, statement: &Statement) -> Result<StoreResponse, String> {
     let files = env.bucket(FILES).map_err(|_| NO_BUCKET.to_owned())?;
     match &statement.asked {
-        Asked::Read(Read { key, .. }) => {
+        StoreOperation::Read(Read { key, .. }) => {
             let current = read(&files, &format!("{owner}/{key}")).await?;
-            Ok(Said::Row(current.map(|(row, _)| row)))
+            Ok(StoreResponse::Row(current.map(|(row, _)| row)))
         }
-        Asked::Write(write) => put(&files, owner, write, statement.has_fence).await,
+        StoreOperation::Write(write) => put(&files, owner, write, statement.has_fence).await,
     }
 }
 
 /// Writes a file. With `if_version`, the write succeeds only if the content is unchanged.
-async fn put(files: &Bucket, owner: &str, write: &Write, has_fence: bool) -> Result<Said, String> {
+async fn put(
+    files: &Bucket,
+    owner: &str,
+    write: &Write,
+    has_fence: bool,
+) -> Result<StoreResponse, String> {
     let path = format!("{owner}/{}", write.key);
     let text = content(write.value.get(), write.token.get(), has_fence);
     let mut condition = None;
@@ -120,7 +126,7 @@ async fn put(files: &Bucket, owner: &str, write: &Write, has_fence: bool) -> Res
         if let Some((row, _)) = &current
             && row.version != expected.get()
         {
-            return Ok(Said::Refused(*row));
+            return Ok(StoreResponse::Refused(*row));
         }
         // A write between this read and the put changes the ETag, so the put fails.
         let etag = current.map(|(_, etag)| etag);
@@ -132,12 +138,12 @@ async fn put(files: &Bucket, owner: &str, write: &Write, has_fence: bool) -> Res
         });
     }
     match put_with_retry(files, &path, &text, condition).await.map_err(bucket_failed)? {
-        Some(file) => Ok(Said::Row(row_of(&text, version(&file.etag())))),
+        Some(file) => Ok(StoreResponse::Row(parse_row(&text, version(&file.etag())))),
         None => {
             let current = read(files, &path).await?;
             let current = current
                 .ok_or_else(|| "The file no longer exists. Read the key again.".to_owned())?;
-            Ok(Said::Refused(current.0))
+            Ok(StoreResponse::Refused(current.0))
         }
     }
 }
@@ -173,7 +179,7 @@ async fn read(files: &Bucket, path: &str) -> Result<Option<(Row, String)>, Strin
     let etag = file.etag();
     let Some(body) = file.body() else { return Ok(None) };
     let text = body.text().await.map_err(bucket_failed)?;
-    Ok(row_of(&text, version(&etag)).map(|row| (row, etag)))
+    Ok(parse_row(&text, version(&etag)).map(|row| (row, etag)))
 }
 
 fn bucket_failed(error: Error) -> String {

@@ -75,9 +75,9 @@ impl Examples {
         for project in &self.projects {
             let file = project.file(module)?;
             let found =
-                file.safeguards.iter().find(|safeguard| safeguard.label == label).with_context(|| {
-                    format!("{} has no comment that starts with `// {label}: `", file.path)
-                })?;
+                file.safeguards.iter().find(|safeguard| safeguard.label == label).with_context(
+                    || format!("{} has no comment that starts with `// {label}: `", file.path),
+                )?;
             let text = format!("{}:{}–{}", file.name(), found.first_line, found.last_line);
             locations.push((format!("{}#{}", file.url, found.id), text));
         }

@@ -42,7 +42,9 @@ impl<'a> Listing<'a> {
         let Some(prefix) = self.anchor_prefix else { return self.lines_html.join("\n") };
         let mut html = String::new();
         for (line, number) in self.lines_html.iter().zip(1..) {
-            if let Some(safeguard) = self.safeguards.iter().find(|safeguard| safeguard.first_line == number) {
+            if let Some(safeguard) =
+                self.safeguards.iter().find(|safeguard| safeguard.first_line == number)
+            {
                 html += &format!("<span class=\"safeguard\" id=\"{}\">", safeguard.id);
             }
             // Line links are left out of the tab order, which would otherwise have a stop per line.

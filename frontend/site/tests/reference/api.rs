@@ -45,10 +45,15 @@ impl<'a> Page<'a> {
         self.blocks
             .push(format!("### {title}\n\n`{route}`\n\n{}", text(&operation["description"])));
 
-        let query = items(&operation["parameters"]).iter().filter(|parameter| parameter["in"] == "query");
+        let query =
+            items(&operation["parameters"]).iter().filter(|parameter| parameter["in"] == "query");
         let rows = query.map(|parameter| {
             let name = format!("`{}`", text(&parameter["name"]));
-            [name, self.schemas.type_name(&parameter["schema"]), text(&parameter["description"]).to_owned()]
+            [
+                name,
+                self.schemas.type_name(&parameter["schema"]),
+                text(&parameter["description"]).to_owned(),
+            ]
         });
         self.table(title, ["Query parameter", "Type", "Description"], rows.collect());
 
@@ -73,8 +78,9 @@ impl<'a> Page<'a> {
         let responses = entries(&operation["responses"]);
         let (status, response) = responses.min_by_key(|(status, _)| *status).unwrap();
         let reply = &response["content"]["application/json"]["schema"];
-        let rows =
-            items(&operation["x-outcomes"]).iter().map(|outcome| self.schemas.outcome(reply, outcome));
+        let rows = items(&operation["x-outcomes"])
+            .iter()
+            .map(|outcome| self.schemas.outcome(reply, outcome));
         self.table(title, ["Outcome", "Fields", "Meaning"], rows.collect());
         self.table(
             title,

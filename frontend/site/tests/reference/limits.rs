@@ -73,7 +73,7 @@ pub(crate) fn rooms() -> String {
     let window = duration(socket("RATE_LIMIT_WINDOW_MS"));
     let own_labs = constant("frontend/src/room/attendee.rs", "OWN_LABS_MAX");
     limits([
-        ("Attendees", count(room::SEATS_MAX)),
+        ("Attendees", count(room::ATTENDEES_MAX)),
         ("Room size up to which **Try it yourself** uses Durable Objects", count(own_labs)),
         ("Raised hands", count(constant("worker/protocol/src/room/machine.rs", "HANDS_MAX"))),
         ("Earlier rounds of voting kept", count(room::ROUNDS_MAX)),
@@ -85,7 +85,10 @@ pub(crate) fn rooms() -> String {
 pub(crate) fn plans() -> String {
     use room::plan;
     limits([
-        ("Plan file, in bytes", count(constant("frontend/src/room/plan_file.rs", "FILE_BYTES_MAX"))),
+        (
+            "Plan file, in bytes",
+            count(constant("frontend/src/room/plan_file.rs", "FILE_BYTES_MAX")),
+        ),
         ("Plan as JSON, in bytes", count(plan::PLAN_BYTES_MAX)),
         ("Stops", count(plan::STOPS_MAX)),
         ("Minutes per stop", count(plan::MINUTES_MAX)),
@@ -101,7 +104,7 @@ pub(crate) fn sandbox() -> String {
     let sharing = |file, name| count(constant(&format!("frontend/src/sharing/{file}"), name));
     limits([
         ("Script in a link, in bytes", sharing("link.rs", "SCRIPT_MAX")),
-        ("Compressed script in a link, in characters", sharing("link.rs", "LETTERS_MAX")),
+        ("Compressed script in a link, in characters", sharing("link.rs", "PAYLOAD_MAX")),
         ("Link length without a warning, in characters", sharing("link.rs", "LENGTH_SAFE")),
         ("Imported file, in bytes", sharing("file.rs", "SIZE_MAX")),
         ("Lines in a Mermaid export", sharing("mermaid.rs", "LINES_MAX")),

@@ -49,7 +49,7 @@ fn choices(path: &str, type_name: &str) -> String {
 
 pub(crate) fn invariants() -> String {
     let rows = Invariant::ALL.iter().map(|invariant| {
-        let name = format!("`{}`", invariant.word());
+        let name = format!("`{}`", invariant.keyword());
         [invariant.label().to_owned(), name, invariant.explanation().to_owned()]
     });
     table(["Invariant", "Name in scripts", "Meaning"], rows)

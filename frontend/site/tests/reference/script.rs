@@ -19,7 +19,7 @@ pub(crate) fn examples() -> String {
 pub(crate) fn crash_points() -> String {
     let rows = CrashPoint::ALL.iter().map(|point| {
         let name = point.as_str();
-        let scope = if point.is_of_transaction() { "Coordinator" } else { "Any object" };
+        let scope = if point.is_coordinator_only() { "Coordinator" } else { "Any object" };
         let when = doc_comment("worker/protocol/src/event.rs", "CrashPoint", name);
         [format!("`{name}`"), scope.to_owned(), when]
     });

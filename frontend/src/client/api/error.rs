@@ -146,7 +146,10 @@ mod tests {
         );
         for (status, name) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
             let error = classify_error(status, name, None);
-            assert!(matches!(&error, ApiError::Problem(problem) if problem.status == status), "{error:?}");
+            assert!(
+                matches!(&error, ApiError::Problem(problem) if problem.status == status),
+                "{error:?}"
+            );
         }
         // The platform uses its own problem types, or sends an HTML page.
         for kind in ["", "https://example.com/error-1027"] {

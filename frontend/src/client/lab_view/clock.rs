@@ -37,7 +37,7 @@ pub(crate) fn diagram_clock(lab_view: LabView, snapshot: Memo<Snapshot>) -> Sign
         let at_ms = snapshot.at_ms as f64;
         // A recording has no live clock.
         let is_now = lab_view.driver().is_some()
-            && !untrack(|| lab_view.is_replay() || lab_view.is_walking());
+            && !untrack(|| lab_view.is_replay() || lab_view.is_playing());
         if !is_now {
             shown.try_set(at_ms);
             return Some(Redraw::Never);
@@ -63,7 +63,7 @@ pub(crate) fn diagram_clock(lab_view: LabView, snapshot: Memo<Snapshot>) -> Sign
     Effect::new(move |_| {
         snapshot.track();
         lab_view.cursor.track();
-        lab_view.heading.track();
+        lab_view.cursor_target.track();
         lab_view.playback.track();
         holder.with_value(Frame::schedule);
     });

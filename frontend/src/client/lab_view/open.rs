@@ -6,7 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use protocol::trace::TraceEvent;
 
-use super::{Heading, LabError, LabView, Mode};
+use super::{CursorTarget, LabError, LabView, Mode};
 use crate::browser::storage;
 use crate::chunks::load;
 use crate::client::api::{self, ApiError};
@@ -29,14 +29,14 @@ impl LabView {
                 driver.end();
             }
             engine.socket = None;
-            engine.walk = None;
+            engine.timer = None;
             engine.arrivals.notify_waiters();
         });
         self.mode.set(Mode::Starting);
-        self.link.set(ConnectionState::Connecting);
+        self.connection.set(ConnectionState::Connecting);
         self.playback.set(log);
         self.cursor.set(0);
-        self.heading.set(Heading::Newest);
+        self.cursor_target.set(CursorTarget::Newest);
         self.lab_error.set(None);
         generation
     }
@@ -48,17 +48,17 @@ impl LabView {
     }
 
     /// Creates a lab and attaches to it. Returns `None` if `generation` has become stale.
-    pub(crate) async fn make_lab/*=>create_and_attach*/(self, generation: u32) -> Option<Rc<LabDriver>> {
-        let (driver, mode) = self.find_lab(generation).await?;
+    pub(crate) async fn create_and_attach(self, generation: u32) -> Option<Rc<LabDriver>> {
+        let (driver, mode) = self.create_lab(generation).await?;
         self.attach(Rc::clone(&driver), mode);
         Some(driver)
     }
 
     /// Creates a lab on the server, falling back to the simulator. Returns `None` if `generation`
     /// has become stale or the simulator fails to load.
-    pub(crate) async fn find_lab/*=>create_lab*/(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
+    pub(crate) async fn create_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
-        let forces_simulator = self.engine.try_with_value(|engine| engine.stays_in_page)?;
+        let forces_simulator = self.engine.try_with_value(|engine| engine.forces_simulator)?;
         let live = if forces_simulator { None } else { Some(api::create_lab(preset).await) };
         let (driver, mode) = match live {
             Some(Ok(created)) => {
@@ -73,7 +73,7 @@ impl LabView {
                 if notice.is_some() && self.is_current(generation) {
                     self.lab_error.set(notice);
                 }
-                (LabDriver::in_page(make_lab.ok()?, preset), Mode::Simulated)
+                (LabDriver::simulated(make_lab.ok()?, preset), Mode::Simulated)
             }
         };
         self.is_current(generation).then(|| (Rc::new(driver), mode))
@@ -87,7 +87,7 @@ impl LabView {
                 let on_change = move |state| self.on_connection_change(state);
                 Some(Socket::open(LabEndpoint::new(&server.lab, Rc::clone(&server.log), on_change)))
             }
-            LabDriver::InPage(_) => None,
+            LabDriver::Simulated(_) => None,
         };
         self.engine.update_value(|engine| {
             engine.driver = Some(driver);
@@ -97,7 +97,7 @@ impl LabView {
     }
 
     fn on_connection_change(self, state: ConnectionState) {
-        self.link.try_set(state);
+        self.connection.try_set(state);
         let lab_error = match state {
             ConnectionState::Gone => LabError::Expired,
             ConnectionState::Outdated => LabError::Outdated,

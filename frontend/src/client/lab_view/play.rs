@@ -7,9 +7,9 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::trace::{Remark, TraceKind};
+use protocol::trace::{Annotation, TraceKind};
 
-use super::{Heading, LabView};
+use super::{CursorTarget, LabView};
 use crate::browser::screen::prefers_reduced_motion;
 use crate::playback::Playback;
 
@@ -27,8 +27,8 @@ const BACKLOG_MAX: usize = 200;
 impl LabView {
     /// Plays to the latest event and follows new ones.
     pub(crate) fn follow(self) {
-        self.heading.set(Heading::Newest);
-        self.walk();
+        self.cursor_target.set(CursorTarget::Newest);
+        self.play();
     }
 
     /// Shows the first `n` events immediately.
@@ -38,34 +38,45 @@ impl LabView {
 
     /// Jumps to the decisive event of the step that ends at `n`.
     pub(crate) fn jump_to_end(self, n: usize) {
-        self.jump_and_pause(n, self.playback.with_untracked(|log| log.rest(n.min(log.len()))));
+        self.jump_and_pause(
+            n,
+            self.playback.with_untracked(|log| log.pause_position(n.min(log.len()))),
+        );
     }
 
     fn jump_and_pause(self, n: usize, pause_position: usize) {
         let n_events = self.playback.with_untracked(Playback::len);
         self.stop_timer();
         self.cursor.set(pause_position.min(n_events));
-        self.heading.set(if n >= n_events { Heading::Newest } else { Heading::Until(n) });
+        self.cursor_target.set(if n >= n_events {
+            CursorTarget::Newest
+        } else {
+            CursorTarget::Until(n)
+        });
     }
 
     /// Stops at the current end of the log, even if more events arrive.
-    pub(crate) fn stay/*=>stop_following*/(self) {
+    pub(crate) fn stop_following(self) {
         let n_events = self.playback.with_untracked(Playback::len);
-        self.heading.set(Heading::Until(n_events));
+        self.cursor_target.set(CursorTarget::Until(n_events));
     }
 
     /// Plays until `n` events are shown.
-    pub(crate) fn walk_to/*=>play_to*/(self, n: usize) {
+    pub(crate) fn play_to(self, n: usize) {
         let n_events = self.playback.with_untracked(Playback::len);
-        self.heading.set(if n >= n_events { Heading::Newest } else { Heading::Until(n) });
+        self.cursor_target.set(if n >= n_events {
+            CursorTarget::Newest
+        } else {
+            CursorTarget::Until(n)
+        });
         if self.cursor.get_untracked() > n {
             self.cursor.set(n);
         }
-        self.walk();
+        self.play();
     }
 
     /// Whether the cursor has yet to reach its target.
-    pub(crate) fn is_walking/*=>is_playing*/(self) -> bool {
+    pub(crate) fn is_playing(self) -> bool {
         self.cursor.get() < self.goal()
     }
 
@@ -77,12 +88,12 @@ impl LabView {
     }
 
     /// Moves from the decisive event past the trailing events that only report it.
-    pub(crate) fn leave_rest/*=>leave_pause_position*/(self) {
+    pub(crate) fn leave_pause_position(self) {
         let cursor = self.cursor.get_untracked();
         let n_events = self.playback.with_untracked(Playback::len);
-        let end = match self.heading.get_untracked() {
-            Heading::Newest => n_events,
-            Heading::Until(n) => n.min(n_events),
+        let end = match self.cursor_target.get_untracked() {
+            CursorTarget::Newest => n_events,
+            CursorTarget::Until(n) => n.min(n_events),
         };
         if cursor == self.goal_untracked() && cursor < end {
             self.cursor.set(end);
@@ -90,8 +101,8 @@ impl LabView {
     }
 
     /// Starts the timer, unless it is running or the cursor is at its target.
-    pub(super) fn walk/*=>play*/(self) {
-        if self.engine.try_with_value(|engine| engine.walk.is_some()).unwrap_or(true) {
+    pub(super) fn play(self) {
+        if self.engine.try_with_value(|engine| engine.timer.is_some()).unwrap_or(true) {
             return;
         }
         let (cursor, goal) = (self.cursor.get_untracked(), self.goal_untracked());
@@ -105,7 +116,7 @@ impl LabView {
             _ => self.dwell_ms(cursor, goal),
         };
         let timer = Timeout::new(pause_ms as u32, move || {
-            let taken = self.engine.try_update_value(|engine| engine.walk = None);
+            let taken = self.engine.try_update_value(|engine| engine.timer = None);
             if taken.is_none() {
                 return;
             }
@@ -116,9 +127,9 @@ impl LabView {
                 next += 1;
             }
             self.cursor.set(next.min(goal.max(self.cursor.get_untracked())));
-            self.walk();
+            self.play();
         });
-        self.engine.update_value(|engine| engine.walk = Some(timer));
+        self.engine.update_value(|engine| engine.timer = Some(timer));
     }
 
     fn notify_arrival(self) {
@@ -132,14 +143,14 @@ impl LabView {
     }
 
     fn stop_timer(self) {
-        self.engine.update_value(|engine| engine.walk = None);
+        self.engine.update_value(|engine| engine.timer = None);
     }
 
     fn goal(self) -> usize {
-        let target = self.heading.get();
+        let target = self.cursor_target.get();
         self.playback.with(|log| match target {
-            Heading::Newest => log.rest(log.len()),
-            Heading::Until(n) => log.rest(n.min(log.len())),
+            CursorTarget::Newest => log.pause_position(log.len()),
+            CursorTarget::Until(n) => log.pause_position(n.min(log.len())),
         })
     }
 
@@ -194,5 +205,5 @@ fn display_ms(log: &Playback, index: usize) -> f64 {
 
 /// Whether a remark is text for the reader, as opposed to a step marker.
 fn is_text(remark: &TraceKind) -> bool {
-    matches!(remark.remark(), Some(Remark::Text(_)))
+    matches!(remark.annotation(), Some(Annotation::Text(_)))
 }

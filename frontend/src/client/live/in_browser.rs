@@ -61,7 +61,7 @@ pub(crate) trait Simulator {
 pub(crate) type MakeLab = fn(u64, Preset) -> Box<dyn Simulator>;
 
 /// A simulator and the timer that drives it.
-pub(crate) struct InPageLab/*=>SimulatedLab*/ {
+pub(crate) struct SimulatedLab {
     simulator: RefCell<Box<dyn Simulator>>,
     pub(super) clock: Clock,
     pub(super) log: EventLog,
@@ -75,7 +75,7 @@ pub(crate) struct InPageLab/*=>SimulatedLab*/ {
     weak_self: Weak<Self>,
 }
 
-impl InPageLab {
+impl SimulatedLab {
     pub(super) fn new(make_lab: MakeLab, preset: Preset) -> Rc<Self> {
         let clock = Clock::local();
         let simulator = RefCell::new(make_lab(clock.now_ms(), preset));
@@ -97,7 +97,7 @@ impl InPageLab {
     }
 
     /// Advances to the current time, runs `work`, and publishes the resulting events.
-    pub(super) fn work/*=>with_simulator*/<T>(&self, work: impl FnOnce(&mut dyn Simulator) -> T) -> T {
+    pub(super) fn with_simulator<T>(&self, work: impl FnOnce(&mut dyn Simulator) -> T) -> T {
         self.simulator.borrow_mut().advance_to(self.clock.now_ms());
         let result = work(&mut **self.simulator.borrow_mut());
         self.publish_and_schedule();
@@ -130,7 +130,7 @@ impl InPageLab {
             })
         });
         self.alarm.replace(alarm);
-        self.log.take(new_events);
+        self.log.append(new_events);
         self.advanced.notify_waiters();
     }
 
@@ -199,7 +199,7 @@ impl InPageLab {
     pub(super) async fn send(&self, to: &NodeId, envelope: &Envelope, request: &Request) -> Answer {
         let exchange = self.traffic.start(to, envelope, request);
         self.sleep(LATENCY_MS).await;
-        let ticket = self.work(|simulator| simulator.submit(to, envelope, request));
+        let ticket = self.with_simulator(|simulator| simulator.submit(to, envelope, request));
         loop {
             let answer = self.simulator.borrow().answer(ticket);
             if let Some(answer) = answer {

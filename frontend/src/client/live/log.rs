@@ -36,7 +36,7 @@ impl EventLog {
     }
 
     /// Appends new events and ignores duplicates. Returns `false` on a gap.
-    pub(crate) fn take/*=>append*/(&self, events: Vec<TraceEvent>) -> bool {
+    pub(crate) fn append(&self, events: Vec<TraceEvent>) -> bool {
         let mut new_events = Vec::new();
         let mut is_contiguous = true;
         for mut event in events {
@@ -114,7 +114,7 @@ impl EventLog {
 
     /// Waits up to `within_ms` for a condition. Rechecks it when events arrive, and when streaming
     /// starts or stops.
-    pub(crate) async fn until/*=>wait_until*/(&self, condition: impl Fn(&Self) -> bool, within_ms: u64) {
+    pub(crate) async fn wait_until(&self, condition: impl Fn(&Self) -> bool, within_ms: u64) {
         if condition(self) {
             return;
         }
@@ -131,7 +131,7 @@ impl EventLog {
 #[cfg(test)]
 mod tests {
     use protocol::rules::Preset;
-    use protocol::trace::Told;
+    use protocol::trace::DeltaEncoder;
 
     use super::*;
     use crate::test_logs::paused_holder;
@@ -139,24 +139,25 @@ mod tests {
     #[test]
     fn log_ignores_duplicates_detects_gaps_and_expands_deltas() {
         let events = paused_holder("at_least").world.log().to_vec();
-        let mut encoders = std::collections::BTreeMap::<_, Told>::new();
-        let write = |event: &TraceEvent| encoders.entry(event.node.clone()).or_default().write(event);
+        let mut encoders = std::collections::BTreeMap::<_, DeltaEncoder>::new();
+        let write =
+            |event: &TraceEvent| encoders.entry(event.node.clone()).or_default().write(event);
         let changes: Vec<_> = events.iter().map(write).collect();
         assert!(changes.iter().any(|event| event.changes.is_some()));
 
         let log = EventLog::default();
         let playback = Rc::new(RefCell::new(crate::playback::Playback::new(Preset::Repaired)));
         let seen = Rc::clone(&playback);
-        assert!(log.take(changes[..4].to_vec()));
+        assert!(log.append(changes[..4].to_vec()));
         log.subscribe(move |new_events| {
             new_events.into_iter().for_each(|event| seen.borrow_mut().push(event));
         });
-        assert!(!log.take(changes[5..].to_vec()), "event 5 is missing");
-        assert!(log.take(changes[2..9].to_vec()), "duplicates are ignored");
+        assert!(!log.append(changes[5..].to_vec()), "event 5 is missing");
+        assert!(log.append(changes[2..9].to_vec()), "duplicates are ignored");
         log.set_server_seq(Some(events.len() as u64));
         log.set_server_seq(None);
         assert!(log.is_behind());
-        assert!(log.take(changes));
+        assert!(log.append(changes));
         assert!(!log.is_behind());
         assert_eq!(log.after(0), events);
         assert_eq!(log.after(7), events[7..]);

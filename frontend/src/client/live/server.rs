@@ -48,7 +48,7 @@ impl ServerLab {
     pub(super) fn new(lab: String, now_ms: u64) -> Self {
         Self {
             lab,
-            clock: Clock::of_server(now_ms),
+            clock: Clock::from_server_time(now_ms),
             log: Rc::default(),
             traffic: Traffic::default(),
             ended: Cell::new(false),
@@ -105,7 +105,7 @@ impl ServerLab {
     /// if the socket is down or stalled.
     pub(super) async fn catch_up(&self) -> Result<(), DriverError> {
         let is_settled = |log: &EventLog| !log.is_behind() || !log.is_streaming();
-        self.log.until(is_settled, STALL_TIMEOUT_MS).await;
+        self.log.wait_until(is_settled, STALL_TIMEOUT_MS).await;
         if self.log.is_streaming() && !self.log.is_behind() {
             return Ok(());
         }
@@ -114,7 +114,7 @@ impl ServerLab {
 
     /// Fetches the events that the local log lacks.
     pub(super) async fn fetch(&self) -> Result<(), ApiError> {
-        self.log.take(api::events_after(&self.lab, self.log.last_seq()).await?);
+        self.log.append(api::events_after(&self.lab, self.log.last_seq()).await?);
         Ok(())
     }
 
@@ -126,8 +126,8 @@ impl ServerLab {
         }
         let first = api::events_between(&self.lab, 0, n_events / 2);
         let (first, second) = try_join(first, api::events_after(&self.lab, n_events / 2)).await?;
-        self.log.take(first);
-        self.log.take(second);
+        self.log.append(first);
+        self.log.append(second);
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
 use crate::playback::{Activity, Client, Snapshot};
-use crate::wording::{clock_off, span};
+use crate::wording::{clock_offset_label, span};
 
 /// The contents of the card.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,7 +53,9 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_widt
     let beliefs: Vec<(String, bool)> = client
         .beliefs
         .iter()
-        .map(|belief| (belief.token.to_string(), snapshot.is_true(&client.node, belief, now)))
+        .map(|belief| {
+            (belief.token.to_string(), snapshot.is_belief_true(&client.node, belief, now))
+        })
         .collect();
     let majority = client.majority.as_ref().map(|majority| {
         let lock_count = format!("{} of {}", majority.n_locked, majority.n_servers);
@@ -66,8 +68,10 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_widt
         let fits = texts.iter().find(|text| measure::sans(text, 12.0) <= text_width);
         (*fits.unwrap_or(&texts[texts.len() - 1])).to_owned()
     };
-    let is_elected =
-        client.beliefs.iter().any(|belief| belief.lease.object_kind() == Some(ObjectKind::Apiserver));
+    let is_elected = client
+        .beliefs
+        .iter()
+        .any(|belief| belief.lease.object_kind() == Some(ObjectKind::Apiserver));
     let mut state = match &client.activity {
         _ if is_stale && is_elected => {
             longest_that_fits(&["may still act as leader", "stale leader", "stale"])
@@ -92,7 +96,7 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_widt
         if measure::mono(&long, 11.0) <= text_width { long } else { format!("read {value}") }
     });
     let memory = memory.or_else(|| {
-        let (transaction, outcome) = client.told.as_ref()?;
+        let (transaction, outcome) = client.last_outcome.as_ref()?;
         let long = format!("{transaction}: {outcome}");
         if measure::mono(&long, 11.0) <= text_width {
             return Some(long);
@@ -103,12 +107,14 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64, note_widt
         Some(outcome.clone())
     });
     let is_paused = client.is_paused();
-    let note = match (&client.activity, client.woke) {
+    let note = match (&client.activity, client.last_resume) {
         (Activity::Paused { since_ms }, _) => {
             let for_ms = now.saturating_sub(*since_ms);
             Some((format!("paused {}", span(for_ms)), "note fault"))
         }
-        _ if client.clock_offset_ms != 0 => Some((clock_off(client.clock_offset_ms), "note fault")),
+        _ if client.clock_offset_ms != 0 => {
+            Some((clock_offset_label(client.clock_offset_ms), "note fault"))
+        }
         (_, Some((at_ms, paused_ms))) if now.saturating_sub(at_ms) < 6000 => {
             let long = format!(
                 "resumed {} ago · {} pause",

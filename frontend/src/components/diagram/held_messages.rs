@@ -6,8 +6,8 @@
 use leptos::prelude::*;
 use protocol::trace::MessageId;
 
-use super::messages::Shown;
-use super::selection::{Picture, Selection, Target, on_key};
+use super::messages::VisibleMessages;
+use super::selection::{DiagramState, Selection, Target, on_key};
 use crate::browser::focus::{self, focus};
 use crate::components::playback_bar::NEXT_BUTTON;
 use crate::layout::frame::Frame;
@@ -16,20 +16,22 @@ use crate::layout::frame::Frame;
 const TOUCH_PADDING: f64 = 7.0;
 
 /// The frame of a held message's label.
-pub(super) fn place/*=>label_frame*/(visible: &Shown, message_id: &MessageId) -> Option<Frame> {
+pub(super) fn label_frame(visible: &VisibleMessages, message_id: &MessageId) -> Option<Frame> {
     let (_, label) = visible.iter().find(|(path, _)| path.is_held && path.id == *message_id)?;
     label.as_ref().map(|label| label.frame)
 }
 
 /// Renders a button over each selectable held message.
-pub(super) fn letters/*=>controls*/(diagram: Picture, selection: Selection) -> AnyView {
-    let Picture { visible, .. } = diagram;
+pub(super) fn controls(diagram: DiagramState, selection: Selection) -> AnyView {
+    let DiagramState { visible, .. } = diagram;
     let waiting = Memo::new(move |_| {
         let held: Vec<MessageId> = visible.with(|visible| {
             let held = visible.iter().filter(|(path, label)| path.is_held && label.is_some());
             held.map(|(path, _)| path.id.clone()).collect()
         });
-        let is_selectable = |message_id: &MessageId| selection.offers.run(Target::Letter(message_id.clone()));
+        let is_selectable = |message_id: &MessageId| {
+            selection.is_selectable.run(Target::Message(message_id.clone()))
+        };
         held.into_iter().filter(is_selectable).collect::<Vec<_>>()
     });
     let focused = StoredValue::new(None::<MessageId>);
@@ -40,7 +42,7 @@ pub(super) fn letters/*=>controls*/(diagram: Picture, selection: Selection) -> A
             focused.set_value(None);
             let index = previous.iter().position(|id| *id == message_id).unwrap_or(0);
             let next = current.get(index.min(current.len().saturating_sub(1)));
-            let next = next.map(|message_id| Target::Letter(message_id.clone()).control_id());
+            let next = next.map(|message_id| Target::Message(message_id.clone()).control_id());
             request_animation_frame(move || {
                 if focus::is_lost() {
                     focus(next.as_deref().unwrap_or(NEXT_BUTTON));
@@ -59,12 +61,12 @@ pub(super) fn letters/*=>controls*/(diagram: Picture, selection: Selection) -> A
 
 fn control(
     message_id: MessageId,
-    diagram: Picture,
+    diagram: DiagramState,
     selection: Selection,
     focused: StoredValue<Option<MessageId>>,
 ) -> AnyView {
-    let Picture { snapshot, visible, .. } = diagram;
-    let target = Target::Letter(message_id.clone());
+    let DiagramState { snapshot, visible, .. } = diagram;
+    let target = Target::Message(message_id.clone());
     let id = target.control_id();
     let name = {
         let message_id = message_id.clone();
@@ -81,7 +83,7 @@ fn control(
     let frame = {
         let message_id = message_id.clone();
         Memo::new(move |_| {
-            let frame = visible.with(|visible| place(visible, &message_id));
+            let frame = visible.with(|visible| label_frame(visible, &message_id));
             frame.map(|frame| frame.grown(TOUCH_PADDING))
         })
     };
@@ -94,7 +96,7 @@ fn control(
             role="button"
             tabindex="0"
             aria-label=name
-            aria-expanded=move || selection.is_taken(&for_aria).to_string()
+            aria-expanded=move || selection.is_selected(&for_aria).to_string()
             on:click=move |_| selection.toggle(&for_click)
             on:keydown=move |event| on_key(&event, || selection.toggle(&for_key))
             on:focus=move |_| focused.set_value(Some(message_id.clone()))

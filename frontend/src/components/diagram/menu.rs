@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
 use super::held_messages;
-use super::selection::{Menus, Picture, Selection, Target};
+use super::selection::{DiagramState, Menus, Selection, Target};
 use crate::browser::focus::focus;
 use crate::browser::scroll;
 use crate::layout::frame::Frame;
@@ -23,16 +23,22 @@ const MESSAGE_MENU_SIZE: (f64, f64) = (232.0, 50.0);
 
 /// Enables menus. `actions` renders the controls for the selected target.
 pub(crate) fn menus(actions: Callback<Target, AnyView>) -> Menus {
-    Menus { acts: actions, letters: held_messages::letters, open: open_menu }
+    Menus { actions, message_controls: held_messages::controls, open: open_menu }
 }
 
-fn open_menu(diagram: Picture, selection: Selection, actions: Callback<Target, AnyView>) -> AnyView {
-    let Picture { layout, visible, .. } = diagram;
-    let open = Memo::new(move |_| selection.taken.get().filter(|target| selection.offers.run(target.clone())));
+fn open_menu(
+    diagram: DiagramState,
+    selection: Selection,
+    actions: Callback<Target, AnyView>,
+) -> AnyView {
+    let DiagramState { layout, visible, .. } = diagram;
+    let open = Memo::new(move |_| {
+        selection.selected.get().filter(|target| selection.is_selectable.run(target.clone()))
+    });
     Effect::new(move |previous: Option<Option<Target>>| {
         let current = open.get();
         if current.is_none() {
-            selection.taken.set(None);
+            selection.selected.set(None);
             // Return focus to the control that opened the menu.
             if let Some(Some(target)) = previous {
                 focus(&target.control_id());
@@ -42,16 +48,19 @@ fn open_menu(diagram: Picture, selection: Selection, actions: Callback<Target, A
     });
     let menu = move || {
         let target = open.get()?;
-        let is_message = matches!(target, Target::Letter(_));
+        let is_message = matches!(target, Target::Message(_));
         let position = {
             let target = target.clone();
             move || {
-                let Target::Letter(message_id) = &target else { return None };
-                let frame = visible.with(|visible| held_messages::place(visible, message_id))?;
+                let Target::Message(message_id) = &target else { return None };
+                let frame =
+                    visible.with(|visible| held_messages::label_frame(visible, message_id))?;
                 Some(layout.with(|layout| position(frame, layout)))
             }
         };
-        Some(view! { <Menu selection is_message position=Signal::derive(position)>{actions.run(target)}</Menu> })
+        Some(
+            view! { <Menu selection is_message position=Signal::derive(position)>{actions.run(target)}</Menu> },
+        )
     };
     menu.into_any()
 }
@@ -93,14 +102,14 @@ fn Menu(
             element.closest(".stage-menu, [id^=hold-][aria-expanded=true]").ok().flatten().is_some()
         };
         if !target.as_ref().is_some_and(is_inside) {
-            selection.taken.set(None);
+            selection.selected.set(None);
         }
     });
     on_cleanup(move || outside_listener.remove());
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
             event.stop_propagation();
-            selection.taken.set(None);
+            selection.selected.set(None);
         }
     };
     view! {

@@ -11,15 +11,15 @@ use crate::components::diagram::context::Context;
 use crate::layout::frame::{Frame, Point};
 use crate::layout::labels::{self, PlacedText};
 use crate::layout::measure;
-use crate::layout::motion::{self, Drawn};
+use crate::layout::motion::{self, MessagePath};
 use crate::layout::placement::{Layout, ring_radius};
 use crate::playback::{Snapshot, State};
 
 /// The visible messages, each with its label if one fits.
-pub(super) type Shown/*=>VisibleMessages*/ = Vec<(Drawn, Option<PlacedText>)>;
+pub(super) type VisibleMessages = Vec<(MessagePath, Option<PlacedText>)>;
 
 /// Lays out the snapshot's messages and their labels.
-pub(super) fn shown/*=>visible*/(context: Context) -> Memo<Shown> {
+pub(super) fn visible(context: Context) -> Memo<VisibleMessages> {
     Memo::new(move |_| {
         context.snapshot.with(|snapshot| {
             context.layout.with(|layout| {
@@ -61,7 +61,7 @@ fn notes(snapshot: &Snapshot, layout: &Layout) -> Vec<Frame> {
 }
 
 /// Selects the messages that are in the spotlight, or those that are not.
-fn filter_by_spotlight(visible: Memo<Shown>, is_spotlit: bool) -> Memo<Shown> {
+fn filter_by_spotlight(visible: Memo<VisibleMessages>, is_spotlit: bool) -> Memo<VisibleMessages> {
     Memo::new(move |_| {
         visible.with(|messages| {
             messages.iter().filter(|(path, _)| path.is_spotlit == is_spotlit).cloned().collect()
@@ -71,27 +71,31 @@ fn filter_by_spotlight(visible: Memo<Shown>, is_spotlit: bool) -> Memo<Shown> {
 
 /// Static paths for the messages outside the spotlight.
 #[component]
-pub(super) fn PastMessages(visible: Memo<Shown>) -> impl IntoView {
+pub(super) fn PastMessages(visible: Memo<VisibleMessages>) -> impl IntoView {
     let visible = filter_by_spotlight(visible, false);
     move || {
         let messages = visible.get().into_iter();
-        messages.map(|(path, _)| {
-            let t = path.to_t;
-            view! {
-                <g class=class(&path) data-message=path.id.to_string()>
-                    {click_target(&path)}
-                    <path class="way" d=path.curve.path_until(t) />
-                    {tip(&path, t, 1.0)}
-                </g>
-            }
-        })
-        .collect::<Vec<_>>()
+        messages
+            .map(|(path, _)| {
+                let t = path.to_t;
+                view! {
+                    <g class=class(&path) data-message=path.id.to_string()>
+                        {click_target(&path)}
+                        <path class="way" d=path.curve.path_until(t) />
+                        {tip(&path, t, 1.0)}
+                    </g>
+                }
+            })
+            .collect::<Vec<_>>()
     }
 }
 
 /// The path of the spotlit message, drawn as far as the animation has progressed.
 #[component]
-pub(super) fn LiveWays/*=>ActivePaths*/(visible: Memo<Shown>, progress: RwSignal<f64>) -> impl IntoView {
+pub(super) fn ActivePaths(
+    visible: Memo<VisibleMessages>,
+    progress: RwSignal<f64>,
+) -> impl IntoView {
     let visible = filter_by_spotlight(visible, true);
     move || {
         let messages = visible.get().into_iter();
@@ -107,40 +111,42 @@ pub(super) fn LiveWays/*=>ActivePaths*/(visible: Memo<Shown>, progress: RwSignal
 
 /// The moving tip of the spotlit message, drawn above the cards.
 #[component]
-pub(super) fn LiveEnds/*=>ActiveTips*/(visible: Memo<Shown>, progress: RwSignal<f64>) -> impl IntoView {
+pub(super) fn ActiveTips(visible: Memo<VisibleMessages>, progress: RwSignal<f64>) -> impl IntoView {
     let visible = filter_by_spotlight(visible, true);
     move || {
         let messages = visible.get().into_iter();
-        messages.map(|(path, _)| {
-            let class = class(&path);
-            let tip = move || tip(&path, path.head(progress.get()), progress.get());
-            view! { <g class=class>{tip}</g> }
-        })
-        .collect::<Vec<_>>()
+        messages
+            .map(|(path, _)| {
+                let class = class(&path);
+                let tip = move || tip(&path, path.head(progress.get()), progress.get());
+                view! { <g class=class>{tip}</g> }
+            })
+            .collect::<Vec<_>>()
     }
 }
 
 /// The message labels, drawn above all paths.
 #[component]
-pub(super) fn Words/*=>MessageLabels*/(visible: Memo<Shown>) -> impl IntoView {
+pub(super) fn MessageLabels(visible: Memo<VisibleMessages>) -> impl IntoView {
     move || {
         let messages = visible.get().into_iter();
-        messages.filter_map(|(path, text)| {
-            let id = path.id.to_string();
-            Some(view! { <g class=class(&path) data-message=id>{draw_label(text?)}</g> })
-        })
-        .collect::<Vec<_>>()
+        messages
+            .filter_map(|(path, text)| {
+                let id = path.id.to_string();
+                Some(view! { <g class=class(&path) data-message=id>{draw_label(text?)}</g> })
+            })
+            .collect::<Vec<_>>()
     }
 }
 
 /// A wide, invisible stroke that makes the arrow easy to click.
-fn click_target(path: &Drawn) -> AnyView {
+fn click_target(path: &MessagePath) -> AnyView {
     let d = path.curve.path_until(path.to_t);
     view! { <path class="way-target" d=d fill="none" stroke="transparent" stroke-width="18" /> }
         .into_any()
 }
 
-fn class(path: &Drawn) -> &'static str {
+fn class(path: &MessagePath) -> &'static str {
     match (path.is_past, path.bounces || path.is_lost, path.is_reply) {
         _ if path.is_held => "message held",
         (true, _, _) => "message past",
@@ -152,7 +158,7 @@ fn class(path: &Drawn) -> &'static str {
 
 /// The tip of a path at `t`: a dot while the message is in flight, otherwise its end marker. A
 /// message that has just been stopped shows both.
-fn tip(path: &Drawn, t: f64, progress: f64) -> AnyView {
+fn tip(path: &MessagePath, t: f64, progress: f64) -> AnyView {
     let is_stopped = (path.bounces || path.is_lost) && (t - path.to_t).abs() < 0.004;
     match (has_body(path, progress), is_stopped) {
         (true, true) => view! { {head(path, t)} {body(path, t, progress)} }.into_any(),
@@ -162,7 +168,7 @@ fn tip(path: &Drawn, t: f64, progress: f64) -> AnyView {
 }
 
 /// The end marker: an arrowhead, or a cross where the message was rejected or lost.
-fn head(path: &Drawn, t: f64) -> AnyView {
+fn head(path: &MessagePath, t: f64) -> AnyView {
     let Point { x, y } = path.curve.at(t);
     let is_at_end = (t - path.to_t).abs() < 0.004;
     if (path.bounces || path.is_lost) && is_at_end {
@@ -183,15 +189,15 @@ fn head(path: &Drawn, t: f64) -> AnyView {
 }
 
 /// Whether to draw the message's dot, which shows while it moves or waits partway along its path.
-fn has_body(path: &Drawn, progress: f64) -> bool {
+fn has_body(path: &MessagePath, progress: f64) -> bool {
     let is_moving = path.duration_ms() > 0.0 && progress < 1.0;
     let is_waiting = path.to_t < 0.9 && !path.is_lost && !path.is_past;
     is_moving || is_waiting
 }
 
 /// The dot that represents the message, offset by its bounce if it was rejected.
-fn body(path: &Drawn, t: f64, progress: f64) -> AnyView {
-    let Point { x, y } = path.curve.at(t - path.thrown_back(progress));
+fn body(path: &MessagePath, t: f64, progress: f64) -> AnyView {
+    let Point { x, y } = path.curve.at(t - path.bounce(progress));
     view! { <circle class="body" cx=x cy=y r="6" /> }.into_any()
 }
 

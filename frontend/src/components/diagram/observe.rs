@@ -13,17 +13,19 @@ use crate::playback::Snapshot;
 
 /// Context that sets a diagram's width and height, in pixels, until it has been measured.
 #[derive(Clone, Copy)]
-pub(crate) struct FirstSize/*=>InitialSize*/(pub(crate) f64, pub(crate) f64);
+pub(crate) struct InitialSize(pub(crate) f64, pub(crate) f64);
 
 /// Tracks the size of the figure's drawing area, in pixels.
 pub(super) fn size_of(figure: NodeRef<Figure>) -> RwSignal<(f64, f64)> {
-    let FirstSize(width, height) = use_context().unwrap_or(FirstSize(728.0, 480.0));
+    let InitialSize(width, height) = use_context().unwrap_or(InitialSize(728.0, 480.0));
     let size = RwSignal::new((width, height));
     Effect::new(move |_| {
         let Some(figure) = figure.get() else { return };
         let Ok(Some(area)) = figure.query_selector(".stage-room") else { return };
         watch_size(&area, move |width, height| {
-            if width > 0.0 && size.try_get_untracked().is_some_and(|current| current != (width, height)) {
+            if width > 0.0
+                && size.try_get_untracked().is_some_and(|current| current != (width, height))
+            {
                 size.set((width, height));
             }
         });
@@ -53,7 +55,7 @@ pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSi
         let duration_ms = paths
             .iter()
             .filter(|path| path.is_spotlit)
-            .map(motion::Drawn::duration_ms)
+            .map(motion::MessagePath::duration_ms)
             .fold(0.0, f64::max);
         if duration_ms == 0.0 {
             progress.set(1.0);
@@ -67,7 +69,10 @@ pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSi
 }
 
 /// Follows `snapshot`, but stays at the previous value until the animated message has arrived.
-pub(super) fn arrived/*=>snapshot_after_arrival*/(snapshot: Signal<Snapshot>, has_arrived: Memo<bool>) -> Memo<Snapshot> {
+pub(super) fn snapshot_after_arrival(
+    snapshot: Signal<Snapshot>,
+    has_arrived: Memo<bool>,
+) -> Memo<Snapshot> {
     let last_two = Memo::new(move |previous: Option<&(Snapshot, Snapshot)>| {
         let current = snapshot.get();
         let previous = previous.map_or_else(|| current.clone(), |(latest, _)| latest.clone());
@@ -75,7 +80,9 @@ pub(super) fn arrived/*=>snapshot_after_arrival*/(snapshot: Signal<Snapshot>, ha
     });
     Memo::new(move |_| {
         let has_arrived = has_arrived.get();
-        last_two.with(|(current, previous)| if has_arrived { current.clone() } else { previous.clone() })
+        last_two.with(
+            |(current, previous)| if has_arrived { current.clone() } else { previous.clone() },
+        )
     })
 }
 
@@ -83,7 +90,9 @@ pub(super) fn arrived/*=>snapshot_after_arrival*/(snapshot: Signal<Snapshot>, ha
 fn play(progress: RwSignal<f64>, duration_ms: f64, generation: Rc<RefCell<u32>>) {
     let own_generation = *generation.borrow();
     let started_ms = now_ms();
-    next_frame(move || animate_frame(progress, duration_ms, generation, own_generation, started_ms));
+    next_frame(move || {
+        animate_frame(progress, duration_ms, generation, own_generation, started_ms)
+    });
 }
 
 fn animate_frame(
@@ -99,7 +108,9 @@ fn animate_frame(
     let fraction = ((now_ms() - started_ms) / duration_ms).clamp(0.0, 1.0);
     progress.try_set(fraction);
     if fraction < 1.0 {
-        next_frame(move || animate_frame(progress, duration_ms, generation, own_generation, started_ms));
+        next_frame(move || {
+            animate_frame(progress, duration_ms, generation, own_generation, started_ms)
+        });
     }
 }
 

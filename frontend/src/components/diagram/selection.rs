@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use protocol::ids::NodeId;
 use protocol::trace::MessageId;
 
-use super::messages::Shown;
+use super::messages::VisibleMessages;
 use crate::browser::focus::focus;
 use crate::layout::placement::Layout;
 use crate::playback::Snapshot;
@@ -18,7 +18,7 @@ pub enum Target {
     /// A client or an object.
     Node(NodeId),
     /// A message that is held for manual delivery.
-    Letter/*=>Message*/(MessageId),
+    Message(MessageId),
 }
 
 impl Target {
@@ -26,7 +26,7 @@ impl Target {
     pub(super) fn control_id(&self) -> String {
         match self {
             Self::Node(node) => format!("hold-{node}"),
-            Self::Letter(message) => format!("hold-{message}"),
+            Self::Message(message) => format!("hold-{message}"),
         }
     }
 }
@@ -35,26 +35,26 @@ impl Target {
 #[derive(Clone, Copy)]
 pub struct Selection {
     /// The selected target.
-    pub(crate) taken/*=>selected*/: RwSignal<Option<Target>>,
+    pub(crate) selected: RwSignal<Option<Target>>,
     /// Whether a target can be selected.
-    pub(crate) offers/*=>is_selectable*/: Callback<Target, bool>,
+    pub(crate) is_selectable: Callback<Target, bool>,
     /// The action menus, or `None` if selecting a target opens no menu.
     pub(crate) menus: Option<Menus>,
 }
 
 impl Selection {
     /// A selection in which no target is selectable.
-    pub(crate) fn nothing/*=>disabled*/() -> Self {
-        Self { taken: RwSignal::new(None), offers: Callback::new(|_| false), menus: None }
+    pub(crate) fn disabled() -> Self {
+        Self { selected: RwSignal::new(None), is_selectable: Callback::new(|_| false), menus: None }
     }
 }
 
 /// The diagram state that menus and message buttons need.
 #[derive(Clone, Copy)]
-pub struct Picture/*=>DiagramState*/ {
+pub struct DiagramState {
     pub(super) snapshot: Signal<Snapshot>,
     pub(super) layout: Memo<Layout>,
-    pub(super) visible: Memo<Shown>,
+    pub(super) visible: Memo<VisibleMessages>,
 }
 
 /// Renderers for the action menus. Pages pass them in, so that the home page's wasm bundle can omit
@@ -62,23 +62,23 @@ pub struct Picture/*=>DiagramState*/ {
 #[derive(Clone, Copy)]
 pub struct Menus {
     /// Renders the actions for one target.
-    pub(super) acts/*=>actions*/: Callback<Target, AnyView>,
+    pub(super) actions: Callback<Target, AnyView>,
     /// Renders the buttons that open the menus of held messages.
-    pub(super) letters/*=>message_controls*/: fn(Picture, Selection) -> AnyView,
+    pub(super) message_controls: fn(DiagramState, Selection) -> AnyView,
     /// Renders the open menu.
-    pub(super) open: fn(Picture, Selection, Callback<Target, AnyView>) -> AnyView,
+    pub(super) open: fn(DiagramState, Selection, Callback<Target, AnyView>) -> AnyView,
 }
 
 impl Selection {
     /// Selects `target`, or deselects it if it is already selected.
     pub(super) fn toggle(self, target: &Target) {
-        self.taken.update(|selected| {
+        self.selected.update(|selected| {
             *selected = if selected.as_ref() == Some(target) { None } else { Some(target.clone()) };
         });
     }
 
-    pub(super) fn is_taken/*=>is_selected*/(self, target: &Target) -> bool {
-        self.taken.with(|selected| selected.as_ref() == Some(target))
+    pub(super) fn is_selected(self, target: &Target) -> bool {
+        self.selected.with(|selected| selected.as_ref() == Some(target))
     }
 }
 

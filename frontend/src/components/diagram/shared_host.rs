@@ -28,16 +28,16 @@ fn bounding_frame(objects: &[NodeId], layout: &Layout) -> Option<Frame> {
 
 /// One frame for each group of objects that the scenario places on the same host.
 #[component]
-pub(super) fn Machines/*=>SharedHosts*/(context: Context) -> impl IntoView {
+pub(super) fn SharedHosts(context: Context) -> impl IntoView {
     let Context { snapshot, layout, .. } = context;
     // A host is down when all of its objects are.
     let hosts = Memo::new(move |_| {
         layout.with(|layout| {
             snapshot.with(|snapshot| {
                 let is_down = |node: &NodeId| {
-                    snapshot.object(node).is_some_and(|object| object.condition.is_down())
+                    snapshot.object(node).is_some_and(|object| object.host.is_down())
                 };
-                let hosts = snapshot.machines.iter();
+                let hosts = snapshot.host_groups.iter();
                 let frames = hosts.filter_map(|objects| {
                     Some((bounding_frame(objects, layout)?, objects.iter().all(is_down)))
                 });

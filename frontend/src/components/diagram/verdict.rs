@@ -22,7 +22,7 @@ struct PlacedVerdict {
 
 /// Shows the verdict once the animated message has arrived.
 #[component]
-pub(super) fn VerdictWords/*=>VerdictLabel*/(context: Context, has_arrived: Memo<bool>) -> impl IntoView {
+pub(super) fn VerdictLabel(context: Context, has_arrived: Memo<bool>) -> impl IntoView {
     let verdict = Memo::new(move |_| {
         context.snapshot.with(|snapshot| context.layout.with(|layout| place(snapshot, layout)))
     });
@@ -49,7 +49,7 @@ fn place(snapshot: &Snapshot, layout: &Layout) -> Option<PlacedVerdict> {
     let object = snapshot.object(&event.node)?;
     let verdict = kinds::verdict(object, &event.kind).or_else(|| common_verdict(&event.kind))?;
     let Verdict { text, class } = verdict;
-    let class = if snapshot.broken.is_empty() { class } else { "bad" };
+    let class = if snapshot.violations.is_empty() { class } else { "bad" };
     let y = match &object.state {
         // Leave space for the title and notes below a lease's ring.
         State::Lease(lease) => {

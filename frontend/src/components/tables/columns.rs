@@ -1,7 +1,7 @@
 //! Tooltips for the columns of the objects' tables.
 
 /// Describes a column. Returns `None` if its name is self-explanatory.
-pub(super) fn meaning/*=>description*/(column: &str) -> Option<&'static str> {
+pub(super) fn description(column: &str) -> Option<&'static str> {
     Some(match column {
         "acked" => "Whether this participant has acknowledged the decision.",
         "attempts" => "The number of attempts the coordinator has made.",

@@ -6,14 +6,15 @@ use leptos::prelude::*;
 
 use crate::layout::measure;
 use crate::layout::timeline::{
-    BAR, Cut, Dot, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, SMALL, Tone, View,
+    BAR, BarStyle, CollapsedSpan, Dot, PlacedBar, PlacedDot, PlacedEdge, SMALL, TimelineLayout,
+    Tone, View,
 };
-use crate::playback::tracks::Fate;
+use crate::playback::tracks::EdgeStatus;
 use crate::wording::span;
 use protocol::transaction::Decision;
 
 /// Draws the visible part of the timeline.
-pub(crate) fn draw(layout: &Picture, left: f64, width: f64, cursor: usize) -> AnyView {
+pub(crate) fn draw(layout: &TimelineLayout, left: f64, width: f64, cursor: usize) -> AnyView {
     let right = left + width;
     let lanes: String = layout
         .rows
@@ -47,9 +48,9 @@ fn cursor_line(x: f64, bottom: f64) -> AnyView {
 }
 
 /// Shades and labels the intervals that are collapsed because they were idle or held only retries.
-fn collapsed_spans(layout: &Picture, bottom: f64, view: View) -> Vec<AnyView> {
-    let items = layout.cuts.iter();
-    items.map(|Cut { left, right, ms, n_retries }| {
+fn collapsed_spans(layout: &TimelineLayout, bottom: f64, view: View) -> Vec<AnyView> {
+    let items = layout.collapsed.iter();
+    items.map(|CollapsedSpan { left, right, ms, n_retries }| {
         let time = span(*ms).replace(".0 s", " s");
         let text = match n_retries {
             0 => format!("{time} idle"),
@@ -68,23 +69,24 @@ fn collapsed_spans(layout: &Picture, bottom: f64, view: View) -> Vec<AnyView> {
     .collect()
 }
 
-fn chapters(layout: &Picture, bottom: f64) -> Vec<AnyView> {
+fn chapters(layout: &TimelineLayout, bottom: f64) -> Vec<AnyView> {
     let items = layout.chapters.iter();
-    items.map(|(x, text)| {
-        view! {
-            <path class="chapter" d=format!("M{x:.1} 4V{bottom:.1}") />
-            <text class="chapter-name" x=x + 5.0 y="11">{text.clone()}</text>
-        }
-        .into_any()
-    })
-    .collect()
+    items
+        .map(|(x, text)| {
+            view! {
+                <path class="chapter" d=format!("M{x:.1} 4V{bottom:.1}") />
+                <text class="chapter-name" x=x + 5.0 y="11">{text.clone()}</text>
+            }
+            .into_any()
+        })
+        .collect()
 }
 
 fn draw_bar(bar: &PlacedBar, cursor: usize) -> AnyView {
     let future = if bar.from_index >= cursor { " future" } else { "" };
     let (x, y, width) = (bar.x0, bar.y - BAR / 2.0, bar.x1 - bar.x0);
-    match bar.look {
-        Look::Paused => {
+    match bar.style {
+        BarStyle::Paused => {
             let (top, bottom) = (bar.y - 13.0, bar.y + 13.0);
             let ends = format!(
                 "M{:.1} {top:.1}V{bottom:.1}M{:.1} {top:.1}V{bottom:.1}", bar.x0, bar.x1
@@ -95,17 +97,17 @@ fn draw_bar(bar: &PlacedBar, cursor: usize) -> AnyView {
             }
             .into_any()
         }
-        Look::Down => view! {
+        BarStyle::Down => view! {
             <path class=format!("bar-down{future}") d=format!("M{:.1} {:.1}H{:.1}", bar.x0, bar.y, bar.x1) />
         }
         .into_any(),
         look => {
             let (class, fill) = match look {
-                Look::True => ("bar-true", None),
-                Look::False => ("bar-false", Some("url(#hatch-lanes)")),
-                Look::InDoubt => ("bar-doubt", Some("url(#hatch-lanes-doubt)")),
-                Look::Telling(Decision::Commit) => ("bar-commit", None),
-                Look::Telling(Decision::Abort) => ("bar-abort", None),
+                BarStyle::ValidBelief => ("bar-true", None),
+                BarStyle::StaleBelief => ("bar-false", Some("url(#hatch-lanes)")),
+                BarStyle::InDoubt => ("bar-doubt", Some("url(#hatch-lanes-doubt)")),
+                BarStyle::AwaitingAcks(Decision::Commit) => ("bar-commit", None),
+                BarStyle::AwaitingAcks(Decision::Abort) => ("bar-abort", None),
                 _ => ("bar-held", None),
             };
             view! {
@@ -123,8 +125,8 @@ fn edges(edges: &[PlacedEdge], cursor: usize) -> Vec<AnyView> {
     for edge in edges {
         let [(x0, y0), (x1, y1)] = edge.ends;
         let line = format!("M{x0:.1} {y0:.1}L{x1:.1} {y1:.1}");
-        let is_bad = matches!(edge.fate, Fate::Lost | Fate::Failed)
-            || (edge.fate == Fate::Refused && !edge.is_reply);
+        let is_bad = matches!(edge.fate, EdgeStatus::Lost | EdgeStatus::Failed)
+            || (edge.fate == EdgeStatus::Rejected && !edge.is_reply);
         let class = match (edge.from_index >= cursor, is_bad, edge.is_spotlit) {
             (true, true, _) => "edge bad future",
             (true, false, _) => "edge future",
@@ -135,13 +137,13 @@ fn edges(edges: &[PlacedEdge], cursor: usize) -> Vec<AnyView> {
             (false, false, false) => "edge",
         };
         add(class, line);
-        if matches!(edge.fate, Fate::Lost | Fate::Failed) {
+        if matches!(edge.fate, EdgeStatus::Lost | EdgeStatus::Failed) {
             let cross = format!("M{:.1} {:.1}l8 8m0-8l-8 8", x1 - 4.0, y1 - 4.0);
             add(
                 if edge.from_index >= cursor { "edge-end bad future" } else { "edge-end bad" },
                 cross,
             );
-        } else if edge.is_spotlit && edge.from_index < cursor && edge.fate != Fate::Pending {
+        } else if edge.is_spotlit && edge.from_index < cursor && edge.fate != EdgeStatus::Pending {
             let class = if is_bad { "arrow-head bad" } else { "arrow-head" };
             add(class, arrow((x0, y0), (x1, y1)));
         }
@@ -169,7 +171,7 @@ fn draw_dot(dot: &PlacedDot, cursor: usize) -> AnyView {
         Dot::Minor => "dot minor",
         Dot::Granted => "dot granted",
         Dot::Applied => "dot applied",
-        Dot::Refused => "dot refused",
+        Dot::Rejected => "dot refused",
         Dot::Crashed => "dot crashed",
         Dot::Fault => "dot fault",
         Dot::Decided => "dot decided",
@@ -182,7 +184,7 @@ fn draw_dot(dot: &PlacedDot, cursor: usize) -> AnyView {
     let class = format!("{kind}{when}");
     let ring = dot.violates.then(|| view! { <circle class="violation" cx=x cy=y r="10.5" /> });
     let mark = match dot.dot {
-        Dot::Refused | Dot::Crashed => view! {
+        Dot::Rejected | Dot::Crashed => view! {
             <circle class="dot-ground" cx=x cy=y r="8.5" />
             <path d=format!("M{:.1} {:.1}l8 8m0-8l-8 8", x - 4.0, y - 4.0) />
         }
@@ -199,32 +201,34 @@ fn draw_dot(dot: &PlacedDot, cursor: usize) -> AnyView {
     view! { <g class=class>{ring}{mark}</g> }.into_any()
 }
 
-fn labels(layout: &Picture) -> Vec<AnyView> {
+fn labels(layout: &TimelineLayout) -> Vec<AnyView> {
     let items = layout.labels.iter();
-    items.map(|label| {
-        let class = match label.tone {
-            Tone::Soft => "label",
-            Tone::Strong => "label strong",
-            Tone::Holds => "label holds",
-            Tone::Good => "label good",
-            Tone::Bad => "label bad",
-            Tone::Fault => "label fault",
-            Tone::Doubt => "label doubt",
-        };
-        view! { <text class=class x=label.x y=label.y>{label.text.clone()}</text> }.into_any()
-    })
-    .collect()
+    items
+        .map(|label| {
+            let class = match label.tone {
+                Tone::Soft => "label",
+                Tone::Strong => "label strong",
+                Tone::Holds => "label holds",
+                Tone::Good => "label good",
+                Tone::Bad => "label bad",
+                Tone::Fault => "label fault",
+                Tone::Doubt => "label doubt",
+            };
+            view! { <text class=class x=label.x y=label.y>{label.text.clone()}</text> }.into_any()
+        })
+        .collect()
 }
 
-fn ticks(layout: &Picture) -> Vec<AnyView> {
+fn ticks(layout: &TimelineLayout) -> Vec<AnyView> {
     let y = layout.height - 8.0;
     let items = layout.ticks.iter();
-    items.map(|(x, text)| {
-        view! {
-            <path class="tick" d=format!("M{x:.1} {:.1}v4", y - 15.0) />
-            <text class="mono tick-name" x=*x y=y text-anchor="middle">{text.clone()}</text>
-        }
-        .into_any()
-    })
-    .collect()
+    items
+        .map(|(x, text)| {
+            view! {
+                <path class="tick" d=format!("M{x:.1} {:.1}v4", y - 15.0) />
+                <text class="mono tick-name" x=*x y=y text-anchor="middle">{text.clone()}</text>
+            }
+            .into_any()
+        })
+        .collect()
 }

@@ -7,7 +7,7 @@ use protocol::transaction::message::Message;
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Object, Snapshot};
 
 /// The rejected input and the state that it conflicted with.
@@ -30,7 +30,7 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 }
 
 /// Describes a rule of a Paxos Commit acceptor.
-pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
     let (name, sentence, case) = match rule {
         "keep_promise" => (
             "ballot promises",
@@ -45,5 +45,5 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
         ),
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper: "2PC paper §1", case })
+    Some(RuleInfo { name, sentence, paper: "2PC paper §1", case })
 }

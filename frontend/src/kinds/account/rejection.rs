@@ -25,7 +25,9 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         TraceKind::PrepareRefused { transaction, reason, .. } if reason == "stale_coordinator" => {
             stale_epoch(transaction)
         }
-        TraceKind::DecisionRefused { transaction, answer: Answer::Stale, .. } => stale_epoch(transaction),
+        TraceKind::DecisionRefused { transaction, answer: Answer::Stale, .. } => {
+            stale_epoch(transaction)
+        }
         TraceKind::PrepareRefused { under: Some(grant), reason, .. } if reason == "fenced" => {
             let record = object.record_of::<Account>();
             let mark = record.and_then(|record| record.marks.get(&grant.lease).copied());

@@ -5,7 +5,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Object, Snapshot};
 
 /// The rejected input and the state that it conflicted with.
@@ -40,7 +40,7 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 }
 
 /// Describes a rule of a Kubernetes API server.
-pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
     let (name, sentence) = match rule {
         "check_version" => (
             "optimistic concurrency",
@@ -51,5 +51,5 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
         }
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper: "Leader paper §2", case: "FC-03" })
+    Some(RuleInfo { name, sentence, paper: "Leader paper §2", case: "FC-03" })
 }

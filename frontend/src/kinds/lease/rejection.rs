@@ -6,7 +6,7 @@ use protocol::trace::{GrantedBy, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Object, Snapshot, State};
 use crate::wording::span;
 
@@ -90,7 +90,7 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
 }
 
 /// Describes a rule of a lease authority.
-pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
     let (name, sentence, paper, case) = match rule {
         "renew_proves_grant" => (
             "renewal requires the token",
@@ -169,5 +169,5 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
         ),
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper, case })
+    Some(RuleInfo { name, sentence, paper, case })
 }

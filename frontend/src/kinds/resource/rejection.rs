@@ -6,7 +6,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Object, Snapshot, State};
 
 /// The rejected input and the state that it conflicted with.
@@ -98,7 +98,7 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
 }
 
 /// Describes a rule of a fenced resource.
-pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<RuleInfo> {
     let (name, sentence, paper, case) = match (rule, setting) {
         ("guard", "strict") => (
             "strict guard",
@@ -187,5 +187,5 @@ pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<Meaning> {
         ),
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper, case })
+    Some(RuleInfo { name, sentence, paper, case })
 }

@@ -5,7 +5,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Object, Snapshot};
 use crate::wording::span;
 
@@ -38,7 +38,7 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 }
 
 /// Describes a rule of a lock server.
-pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
     let (name, sentence) = match rule {
         "first_come" => (
             "first come, first served",
@@ -50,5 +50,5 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
         }
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper: "Leader paper §3", case: "–" })
+    Some(RuleInfo { name, sentence, paper: "Leader paper §3", case: "–" })
 }

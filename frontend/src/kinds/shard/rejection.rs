@@ -5,7 +5,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
-use crate::kinds::rule_info::Meaning;
+use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Object, Snapshot, State};
 
 /// The rejected input and the state that it conflicted with.
@@ -45,7 +45,7 @@ fn input(event: &TraceEvent, before: &Snapshot) -> Option<ShardInput> {
     };
     let request = event.request.as_ref()?;
     let sent = before.messages.iter().find(|message| message.id == *request)?;
-    let op = sent.asked.op.clone()?;
+    let op = sent.params.op.clone()?;
     let map_epoch = Some(map_epoch.try_into().ok()?);
     Some(ShardInput::Apply(Apply { op, op_id: None, map_epoch, client: None, seq: None }))
 }
@@ -56,7 +56,7 @@ pub(crate) fn consequence(_: &Object, _: &TraceKind) -> Option<String> {
 }
 
 /// Describes a rule of a shard coordinator.
-pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
+pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
     let (name, sentence, paper, case) = match rule {
         "sealed" => (
             "sealed shard",
@@ -99,5 +99,5 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<Meaning> {
         ),
         _ => return None,
     };
-    Some(Meaning { name, sentence, paper, case })
+    Some(RuleInfo { name, sentence, paper, case })
 }

@@ -43,7 +43,7 @@ fn input(event: &TraceEvent, before: &Snapshot, object: &Object) -> Option<TxnIn
     }
     let request = event.request.as_ref()?;
     let sent = before.messages.iter().find(|message| message.id == *request)?;
-    Some(TxnInput::Run(Run::new(sent.asked.legs.clone()?)))
+    Some(TxnInput::Run(Run::new(sent.params.legs.clone()?)))
 }
 
 /// What running the transaction would risk, if the coordinator has lost its log.

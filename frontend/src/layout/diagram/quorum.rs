@@ -20,13 +20,13 @@ const CARD_WIDTH_MAX: f64 = 150.0;
 const CARD_HEIGHT: f64 = 66.0;
 
 /// Whether objects of this kind form a quorum.
-pub(super) const fn is_one/*=>is_quorum_member*/(kind: ObjectKind) -> bool {
+pub(super) const fn is_quorum_member(kind: ObjectKind) -> bool {
     matches!(kind, ObjectKind::Server | ObjectKind::Acceptor)
 }
 
 /// The members to draw. An acceptor is hidden until it is contacted, as most transfers use none.
 fn visible_members(snapshot: &Snapshot) -> Vec<NodeId> {
-    let mut nodes = nodes_of(snapshot, is_one);
+    let mut nodes = nodes_of(snapshot, is_quorum_member);
     nodes.retain(|node| {
         let object = snapshot.object(node);
         let is_involved = |state: &State| match state {
@@ -58,7 +58,7 @@ pub(super) fn height(snapshot: &Snapshot, width: f64) -> f64 {
 }
 
 /// Shifts `others` down and adds the quorum rows above it.
-pub(super) fn above/*=>add_above*/(snapshot: &Snapshot, mut others: Layout) -> Layout {
+pub(super) fn add_above(snapshot: &Snapshot, mut others: Layout) -> Layout {
     let (members, rows_height) = (visible_members(snapshot), height(snapshot, others.width));
     for placed in &mut others.nodes {
         placed.frame.middle.y += rows_height;

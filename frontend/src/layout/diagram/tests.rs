@@ -8,34 +8,34 @@ use crate::layout::fence::fence_post;
 use crate::layout::{labels, motion};
 use crate::playback::{Playback, State};
 use crate::test_logs::{
-    Rehearsal, acquire, add, all_lessons, claim, lesson, node, paused_holder, transfer, write,
+    TestLab, acquire, add, all_lessons, claim, lesson, node, paused_holder, transfer, write,
 };
 
-fn crowd() -> Rehearsal {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+fn crowd() -> TestLab {
+    let mut lab = TestLab::new(Preset::Repaired);
     for (n, client) in ["worker-1", "worker-2", "C", "D"].into_iter().enumerate() {
         let lease = if n % 2 == 0 { "lease/orders" } else { "lease/stock" };
-        lab.ask(client, lease, acquire(client, 5000));
+        lab.call(client, lease, acquire(client, 5000));
     }
-    lab.ask("worker-1", "resource/ledger", claim(1));
-    lab.ask("worker-1", "resource/archive", claim(1));
-    lab.ask("worker-1", "resource/ledger", write("balance", 1, 1));
+    lab.call("worker-1", "resource/ledger", claim(1));
+    lab.call("worker-1", "resource/archive", claim(1));
+    lab.call("worker-1", "resource/ledger", write("balance", 1, 1));
     lab
 }
 
-fn seven_clients() -> Rehearsal {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+fn seven_clients() -> TestLab {
+    let mut lab = TestLab::new(Preset::Repaired);
     for client in ["A", "B", "C", "D", "E", "F", "G"] {
-        lab.ask(client, "lease/orders", acquire(client, 5000));
+        lab.call(client, "lease/orders", acquire(client, 5000));
     }
-    lab.ask("A", "resource/ledger", claim(1));
+    lab.call("A", "resource/ledger", claim(1));
     lab
 }
 
-fn shards() -> Rehearsal {
-    let mut lab = Rehearsal::new(Preset::Published);
+fn shards() -> TestLab {
+    let mut lab = TestLab::new(Preset::Published);
     for client in ["A", "B", "C"] {
-        lab.ask(client, "shard/7", add("stock", 1));
+        lab.call(client, "shard/7", add("stock", 1));
     }
     lab
 }
@@ -43,8 +43,12 @@ fn shards() -> Rehearsal {
 /// Logs that cover each kind of diagram layout.
 fn logs(guard: &str) -> Vec<Playback> {
     let labs = [paused_holder(guard), crowd(), seven_clients(), shards(), transfer()];
-    let to_playback = |lab: &Rehearsal| Playback::of(Preset::Repaired, lab.world.log().to_vec());
-    labs.iter().map(to_playback).chain([lesson("redlock", "jump"), lesson("partition", "adds")]).collect()
+    let to_playback =
+        |lab: &TestLab| Playback::from_events(Preset::Repaired, lab.world.log().to_vec());
+    labs.iter()
+        .map(to_playback)
+        .chain([lesson("redlock", "jump"), lesson("partition", "adds")])
+        .collect()
 }
 
 #[test]
@@ -127,7 +131,7 @@ fn message_paths_avoid_unrelated_cards() {
 #[test]
 fn rejected_write_stops_at_the_fence_and_accepted_write_passes_over() {
     let lab = paused_holder("strict");
-    let log = Playback::of(Preset::Repaired, lab.world.log().to_vec());
+    let log = Playback::from_events(Preset::Repaired, lab.world.log().to_vec());
     let snapshot = log.snapshot_at(log.len());
     let layout = layout(&snapshot, 728.0, 500.0);
     let ledger = snapshot.object(&node("resource/ledger")).expect("a resource");
@@ -136,15 +140,15 @@ fn rejected_write_stops_at_the_fence_and_accepted_write_passes_over() {
     let post = fence_post(resource, frame, false);
     assert_eq!(post.plates[0].text, "> 2");
     let from = Point::new(100.0, 100.0);
-    assert!(post.gate(from, true, 0, false).x < post.line());
-    assert!(post.gate(from, true, 0, false).y > post.plates[0].middle.y);
-    let over = post.gate(from, false, 0, false);
+    assert!(post.end_point(from, true, 0, false).x < post.line());
+    assert!(post.end_point(from, true, 0, false).y > post.plates[0].middle.y);
+    let over = post.end_point(from, false, 0, false);
     assert!(over.x > post.line() && over.y < post.tip());
 }
 
 #[test]
 fn message_runs_from_coordinator_to_account_and_is_hidden_while_unsent() {
-    let log = Playback::of(Preset::Repaired, transfer().world.log().to_vec());
+    let log = Playback::from_events(Preset::Repaired, transfer().world.log().to_vec());
     let layout_at = |cursor: usize| {
         let snapshot = log.snapshot_at(cursor);
         let layout = layout(&snapshot, 728.0, 400.0);

@@ -56,7 +56,7 @@ pub(super) struct Columns {
 impl Columns {
     /// Returns `None` if the snapshot has no accounts, or has objects other than accounts,
     /// coordinators, leases and acceptors. Acceptors are laid out separately, above the columns.
-    pub(super) fn of/*=>from_snapshot*/(snapshot: &Snapshot) -> Option<Self> {
+    pub(super) fn from_snapshot(snapshot: &Snapshot) -> Option<Self> {
         let coordinators = nodes_of(snapshot, |kind| kind == ObjectKind::Transaction);
         let accounts = nodes_of(snapshot, |kind| kind == ObjectKind::Account);
         let leases = nodes_of(snapshot, |kind| kind == ObjectKind::Lease);
@@ -72,9 +72,12 @@ impl Columns {
         };
         // A coordinator appears only once its transaction starts.
         let has_started = |node: &NodeId| {
-            let has_messages = snapshot.messages.iter().any(|message| message.to == *node || message.from == *node);
+            let has_messages = snapshot
+                .messages
+                .iter()
+                .any(|message| message.to == *node || message.from == *node);
             let has_record = phase(node).is_some_and(|phase| phase != Phase::None);
-            let is_down = snapshot.object(node).is_some_and(|object| object.condition.is_down());
+            let is_down = snapshot.object(node).is_some_and(|object| object.host.is_down());
             has_messages || has_record || is_down
         };
         let coordinators: Vec<NodeId> = coordinators.into_iter().filter(has_started).collect();
@@ -85,7 +88,7 @@ impl Columns {
             (node, height)
         };
         let coordinators = coordinators.into_iter().map(with_height).collect();
-        let (clients, has_shared_host) = (client_nodes(snapshot), !snapshot.machines.is_empty());
+        let (clients, has_shared_host) = (client_nodes(snapshot), !snapshot.host_groups.is_empty());
         Some(Self { leases, clients, coordinators, accounts, has_shared_host })
     }
 

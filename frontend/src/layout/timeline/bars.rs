@@ -5,11 +5,11 @@ use protocol::transaction::Decision;
 
 use super::labels::Labels;
 use super::scale::Scale;
-use super::shapes::{Look, Picture, PlacedBar, Tone, View};
+use super::shapes::{BarStyle, PlacedBar, TimelineLayout, Tone, View};
 use crate::playback::tracks::{At, BarKind, Tracks};
 
 pub(super) fn place_bars(
-    layout: &mut Picture,
+    layout: &mut TimelineLayout,
     labels: &mut Labels,
     tracks: &Tracks,
     scale: &Scale,
@@ -41,14 +41,14 @@ pub(super) fn place_bars(
         }
         let y = rows[bar.lane];
         let from_index = bar.from.known_from();
-        let mut push = |x0: f64, x1: f64, look: Look| {
+        let mut push = |x0: f64, x1: f64, look: BarStyle| {
             if x1 > left && x1 > x0 {
-                layout.bars.push(PlacedBar { x0, x1, y, look, from_index });
+                layout.bars.push(PlacedBar { x0, x1, y, style: look, from_index });
             }
         };
         match &bar.kind {
-            BarKind::Held { holder, token, of } => {
-                push(x0, x1, Look::Held);
+            BarKind::Held { holder, token, lease_name: of } => {
+                push(x0, x1, BarStyle::Held);
                 let long = match of {
                     Some(lease) => format!("{holder} leads {lease} · {token}"),
                     None => format!("held by {holder} · {token}"),
@@ -60,8 +60,8 @@ pub(super) fn place_bars(
                 let is_ahead = |at: &At| matches!(at, At::Time(time_ms) if *time_ms > last_ms);
                 let split = tracks.false_from(bar).filter(|at| !is_ahead(at));
                 let split = split.map_or(x1, |at| scale.x(at)).clamp(x0, x1);
-                push(x0, split, Look::True);
-                push(split, x1, Look::False);
+                push(x0, split, BarStyle::ValidBelief);
+                push(split, x1, BarStyle::StaleBelief);
                 // The log shows how long an elected leader may act, not whether it does.
                 let is_elected = lease.object_kind() == Some(ObjectKind::Apiserver);
                 let (holds, believes) = if is_elected {
@@ -80,8 +80,8 @@ pub(super) fn place_bars(
             }
             BarKind::Majority { belief, false_from } => {
                 let split = false_from.map_or(x1, |at| scale.x(at)).clamp(x0, x1);
-                push(x0, split, Look::True);
-                push(split, x1, Look::False);
+                push(x0, split, BarStyle::ValidBelief);
+                push(split, x1, BarStyle::StaleBelief);
                 let lock_count = format!("{} of {}", belief.n_locked, belief.n_servers);
                 let texts = [format!("has {lock_count} locks"), lock_count];
                 labels.inside(x0, split, y, &texts, Tone::Holds, view);
@@ -89,15 +89,15 @@ pub(super) fn place_bars(
                 labels.inside(split, x1, y, &texts, Tone::Bad, view);
             }
             BarKind::Paused => {
-                push(x0, x1, Look::Paused);
+                push(x0, x1, BarStyle::Paused);
                 labels.above(x0, x1, y, "paused", Tone::Fault, view);
             }
             BarKind::Down => {
-                push(x0, x1, Look::Down);
+                push(x0, x1, BarStyle::Down);
                 labels.above(x0 + 6.0, x1, y, "down", Tone::Bad, view);
             }
             BarKind::InDoubt { delta, .. } => {
-                push(x0, x1, Look::InDoubt);
+                push(x0, x1, BarStyle::InDoubt);
                 let money = match delta {
                     ..0 => format!("${} reserved", delta.unsigned_abs()),
                     _ => format!("+${delta} pending"),
@@ -106,12 +106,12 @@ pub(super) fn place_bars(
                 labels.inside(x0, x1, y, &texts, Tone::Doubt, view);
             }
             BarKind::Preparing => {
-                push(x0, x1, Look::Preparing);
+                push(x0, x1, BarStyle::Preparing);
                 let texts = ["undecided".to_owned()];
                 labels.inside(x0, x1, y, &texts, Tone::Soft, view);
             }
-            BarKind::Telling(decision) => {
-                push(x0, x1, Look::Telling(*decision));
+            BarKind::Decided(decision) => {
+                push(x0, x1, BarStyle::AwaitingAcks(*decision));
                 let tone = if *decision == Decision::Commit { Tone::Good } else { Tone::Bad };
                 let texts = [format!("{decision}, awaiting ACKs"), decision.to_string()];
                 labels.inside(x0, x1, y, &texts, tone, view);

@@ -3,13 +3,13 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::scale::Scale;
-use super::shapes::{Dot, Picture, PlacedDot, Tone};
+use super::shapes::{Dot, PlacedDot, TimelineLayout, Tone};
 use crate::narration;
 use crate::playback::Playback;
-use crate::playback::rejection::refusal;
+use crate::playback::rejection::rejection_outcome;
 
 pub(super) fn place_dots(
-    layout: &mut Picture,
+    layout: &mut TimelineLayout,
     log: &Playback,
     scale: &Scale,
     rows: &[f64],
@@ -30,7 +30,7 @@ pub(super) fn place_dots(
             x: scale.xs[index],
             y: rows[*lane],
             dot: dot(event),
-            violates: log.is_broken_at(event.seq),
+            violates: log.has_violation_at(event.seq),
         });
     }
 }
@@ -52,8 +52,8 @@ fn is_shown_elsewhere(kind: &TraceKind) -> bool {
 
 /// The dot style for an event.
 pub fn dot(event: &TraceEvent) -> Dot {
-    if refusal(&event.kind).is_some() {
-        return Dot::Refused;
+    if rejection_outcome(&event.kind).is_some() {
+        return Dot::Rejected;
     }
     match &event.kind {
         TraceKind::LeaseGranted { .. }
@@ -107,7 +107,7 @@ pub(super) fn ranked_captions<'a>(
             let text = narration::caption(log.event(placed.index)?)?;
             let is_spotlit = placed.index + 1 == cursor;
             let (tone, rank) = match placed.dot {
-                Dot::Refused => (Tone::Bad, 1),
+                Dot::Rejected => (Tone::Bad, 1),
                 Dot::Crashed => (Tone::Bad, 1),
                 Dot::Decided => (Tone::Strong, 1),
                 Dot::Applied => (Tone::Good, 2),

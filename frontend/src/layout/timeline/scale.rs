@@ -51,7 +51,7 @@ enum Gap {
 
 /// An interval of the log that is drawn collapsed.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Cut/*=>CollapsedSpan*/ {
+pub struct CollapsedSpan {
     pub left: f64,
     pub right: f64,
     /// The actual duration.
@@ -85,8 +85,9 @@ impl Scale {
         let mut scale = Self { first, times_ms, n_retries, width, ..Self::default() };
         let gaps: Vec<Gap> = (first + 1..n).map(|index| scale.gap_before(index)).collect();
         let available = (width * zoom - MARGIN_LEFT - MARGIN_RIGHT).max(80.0);
-        let starts_run =
-            |index: usize| gaps[index] == Gap::Retry && (index == 0 || gaps[index - 1] != Gap::Retry);
+        let starts_run = |index: usize| {
+            gaps[index] == Gap::Retry && (index == 0 || gaps[index - 1] != Gap::Retry)
+        };
         let n_runs = (0..gaps.len()).filter(|index| starts_run(*index)).count() as f64;
         let n_idle = gaps.iter().filter(|gap| **gap == Gap::Idle).count() as f64;
         let n_collapsed = n_idle + n_runs * RETRIES_WIDTH;
@@ -135,7 +136,9 @@ impl Scale {
     pub fn x(&self, at: At) -> f64 {
         match at {
             At::Event(index) => self.xs.get(index).copied().unwrap_or(MARGIN_LEFT),
-            At::Between(first, second) => (self.x(At::Event(first)) + self.x(At::Event(second))) / 2.0,
+            At::Between(first, second) => {
+                (self.x(At::Event(first)) + self.x(At::Event(second))) / 2.0
+            }
             At::Time(time_ms) => self.x_of_time(time_ms),
         }
     }
@@ -211,7 +214,7 @@ impl Scale {
     }
 
     /// The collapsed intervals between `from_x` and `to_x`.
-    pub fn cuts/*=>collapsed_spans*/(&self, from_x: f64, to_x: f64) -> Vec<Cut> {
+    pub fn collapsed_spans(&self, from_x: f64, to_x: f64) -> Vec<CollapsedSpan> {
         let (low, high) = self.in_view(from_x, to_x);
         let mut spans = Vec::new();
         for index in low.max(self.first + 1)..(high + 1).min(self.xs.len()) {
@@ -223,7 +226,7 @@ impl Scale {
                 }
                 _ => continue,
             };
-            spans.push(Cut {
+            spans.push(CollapsedSpan {
                 left: self.xs[index - 1],
                 right: self.xs[index],
                 ms: self.times_ms[until] - self.times_ms[index - 1],

@@ -3,8 +3,8 @@
 use protocol::trace::MessageId;
 use protocol::transaction::Decision;
 
-use super::scale::Cut;
-use crate::playback::tracks::Fate;
+use super::scale::CollapsedSpan;
+use crate::playback::tracks::EdgeStatus;
 
 /// Thickness of a bar.
 pub const BAR: f64 = 16.0;
@@ -23,7 +23,7 @@ pub enum Dot {
     /// An applied write, operation or commit.
     Applied,
     /// A rejected request.
-    Refused/*=>Rejected*/,
+    Rejected,
     /// A crash.
     Crashed,
     /// An injected fault or a network failure.
@@ -52,7 +52,7 @@ pub struct PlacedEdge {
     /// The ID of its request or message.
     pub request: MessageId,
     /// The outcome of the delivery.
-    pub fate: Fate,
+    pub fate: EdgeStatus,
     /// Whether this is a response.
     pub is_reply: bool,
     /// Whether the current event belongs to this message.
@@ -63,13 +63,13 @@ pub struct PlacedEdge {
 
 /// The style of a bar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Look/*=>BarStyle*/ {
+pub enum BarStyle {
     /// A lease is held.
     Held,
     /// The client correctly believes that it holds the lease or lock.
-    True/*=>ValidBelief*/,
+    ValidBelief,
     /// The client still believes that it holds a lease or lock that it has lost.
-    False/*=>StaleBelief*/,
+    StaleBelief,
     /// The client is paused.
     Paused,
     /// The object is down.
@@ -79,7 +79,7 @@ pub enum Look/*=>BarStyle*/ {
     /// The coordinator is collecting votes.
     Preparing,
     /// The coordinator has decided and is waiting for acknowledgments.
-    Telling/*=>AwaitingAcks*/(Decision),
+    AwaitingAcks(Decision),
 }
 
 /// A positioned bar.
@@ -91,7 +91,7 @@ pub struct PlacedBar {
     pub x1: f64,
     /// Vertical center.
     pub y: f64,
-    pub look/*=>style*/: Look,
+    pub style: BarStyle,
     /// The index of the event at which the bar starts.
     pub from_index: usize,
 }
@@ -128,7 +128,7 @@ pub struct PlacedLabel {
 
 /// The shapes in the visible part of the timeline.
 #[derive(Clone, Debug, PartialEq, Default)]
-pub struct Picture/*=>TimelineLayout*/ {
+pub struct TimelineLayout {
     /// The y coordinate of each lane.
     pub rows: Vec<f64>,
     /// The total height.
@@ -141,13 +141,13 @@ pub struct Picture/*=>TimelineLayout*/ {
     /// The x coordinate and label of each tick.
     pub ticks: Vec<(f64, String)>,
     /// The intervals that are drawn collapsed.
-    pub cuts/*=>collapsed*/: Vec<Cut>,
+    pub collapsed: Vec<CollapsedSpan>,
     /// The x coordinate and title of each step.
     pub chapters: Vec<(f64, String)>,
     pub cursor_x: f64,
 }
 
-impl Picture {
+impl TimelineLayout {
     /// The message whose line is nearest to this point, if any is within reach. A dot takes
     /// precedence, because clicking it moves the cursor.
     pub fn message_at(&self, x: f64, y: f64) -> Option<&MessageId> {

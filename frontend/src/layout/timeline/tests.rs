@@ -7,10 +7,10 @@ use super::scale::{GAP_MIN, TICK_HALF};
 use super::shapes::LABEL;
 use super::*;
 use crate::playback::tracks::{Bar, BarKind};
-use crate::test_logs::{Rehearsal, acquire, node, paused_holder, transfer, transfer_in_doubt};
+use crate::test_logs::{TestLab, acquire, node, paused_holder, transfer, transfer_in_doubt};
 
-fn log_of(lab: &Rehearsal) -> Playback {
-    Playback::of(Preset::Repaired, lab.world.log().to_vec())
+fn log_of(lab: &TestLab) -> Playback {
+    Playback::from_events(Preset::Repaired, lab.world.log().to_vec())
 }
 
 fn scale(log: &Playback, axis: Axis, width: f64, zoom: f64) -> Scale {
@@ -51,7 +51,8 @@ fn edges_join_exactly_the_events_of_one_message() {
         assert_eq!(to.request.as_ref(), Some(&edge.request));
         assert_ne!(from.node, to.node);
     }
-    let n_rejected = log.tracks().edges.iter().filter(|edge| edge.fate == Fate::Refused).count();
+    let n_rejected =
+        log.tracks().edges.iter().filter(|edge| edge.status == EdgeStatus::Rejected).count();
     assert_eq!(n_rejected, 2, "B's first acquire and A's last write");
 }
 
@@ -70,8 +71,8 @@ fn belief_becomes_stale_when_the_grant_ends() {
 
 #[test]
 fn forward_clock_jump_ends_the_lease_at_the_time_of_the_jump() {
-    let mut lab = Rehearsal::new(Preset::Repaired);
-    lab.ask("A", "lease/orders", acquire("A", 3_600_000));
+    let mut lab = TestLab::new(Preset::Repaired);
+    lab.call("A", "lease/orders", acquire("A", 3_600_000));
     lab.world.advance(10_000);
     let offset_ms = 7_200_000.try_into().expect("an offset");
     lab.control("lease/orders", Control::Clock(Clock { offset_ms }));
@@ -88,7 +89,7 @@ fn labels_do_not_overlap() {
         for axis in [Axis::Time, Axis::Order] {
             let scale = scale(&log, axis, 900.0, 1.0);
             for cursor in 0..=log.len() {
-                let labels = picture(&log, &scale, view(0.0), cursor).labels;
+                let labels = layout_view(&log, &scale, view(0.0), cursor).labels;
                 for (index, label) in labels.iter().enumerate() {
                     for other in &labels[index + 1..] {
                         let apart = (label.y - other.y).abs() >= LABEL
@@ -126,15 +127,15 @@ fn clicking_a_dot_seeks_to_its_event() {
 
 #[test]
 fn only_visible_events_of_a_long_log_are_laid_out() {
-    let mut lab = Rehearsal::new(Preset::Repaired);
+    let mut lab = TestLab::new(Preset::Repaired);
     while lab.world.log().len() < 10_000 {
-        lab.ask("A", "lease/orders", acquire("A", 200));
+        lab.call("A", "lease/orders", acquire("A", 200));
         lab.world.advance(300);
     }
     let log = log_of(&lab);
     let scale = scale(&log, Axis::Order, 900.0, 1.0);
     assert!(scale.width > 100_000.0);
-    let layout = picture(&log, &scale, view(scale.width / 2.0), 5_000);
+    let layout = layout_view(&log, &scale, view(scale.width / 2.0), 5_000);
     assert!(layout.dots.len() < 80, "{}", layout.dots.len());
     assert!(layout.edges.len() < 80 && layout.bars.len() < 40);
 }
@@ -160,7 +161,9 @@ fn time_axis_collapses_idle_gaps() {
     let times_ms: Vec<u64> = step(0).chain(step(900_000)).collect();
     let scale = Scale::new(&tracks_at(&times_ms), Axis::Time, 900.0, 1.0);
     assert!(scale.xs[9] - scale.xs[0] > 120.0, "{:?}", scale.xs);
-    let [Cut { left, right, ms, .. }] = scale.cuts(0.0, 900.0)[..] else { panic!("one cut") };
+    let [CollapsedSpan { left, right, ms, .. }] = scale.collapsed_spans(0.0, 900.0)[..] else {
+        panic!("one cut")
+    };
     assert_eq!((left, right, ms), (scale.xs[9], scale.xs[10], 899_550));
     let ticks = scale.ticks(0.0, 900.0);
     assert!(ticks.iter().all(|(x, _)| *x <= left || *x >= right), "{ticks:?}");
@@ -195,7 +198,7 @@ fn setup_events_take_no_space() {
     assert!(begun_at > 0, "setup sets the guard rule first");
     let scale = scale(&log, Axis::Time, 900.0, 1.0);
     assert_eq!(scale.xs[0], scale.xs[begun_at]);
-    let layout = picture(&log, &scale, view(0.0), log.len());
+    let layout = layout_view(&log, &scale, view(0.0), log.len());
     assert!(layout.dots.iter().all(|dot| dot.index >= begun_at));
 }
 
@@ -209,15 +212,18 @@ fn failed_retries_collapse_into_one_span() {
     assert!(late.len() > early.len() + 40, "both accounts keep retrying");
     for axis in [Axis::Time, Axis::Order] {
         let scale = scale(&late, axis, 900.0, 1.0);
-        let retries: Vec<Cut> =
-            scale.cuts(0.0, scale.width).into_iter().filter(|span| span.n_retries > 0).collect();
+        let retries: Vec<CollapsedSpan> = scale
+            .collapsed_spans(0.0, scale.width)
+            .into_iter()
+            .filter(|span| span.n_retries > 0)
+            .collect();
         let [span] = retries[..] else { panic!("expected one collapsed span: {retries:?}") };
         assert!(span.n_retries >= 6 && span.ms > 200_000, "{span:?}");
         assert_eq!(scale.xs.last(), Some(&span.right));
         assert!(scale.xs[early.len() - 1] > 300.0, "earlier events are not compressed");
     }
     let scale = scale(&late, Axis::Time, 900.0, 1.0);
-    let now = picture(&late, &scale, view(0.0), late.len());
-    let before = picture(&late, &scale, view(0.0), early.len());
+    let now = layout_view(&late, &scale, view(0.0), late.len());
+    let before = layout_view(&late, &scale, view(0.0), early.len());
     assert!(now.dots.len() <= before.dots.len() + 1, "only the retry at the cursor is drawn");
 }

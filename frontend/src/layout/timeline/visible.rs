@@ -7,12 +7,12 @@ use protocol::ids::ObjectKind;
 
 use super::scale::Scale;
 use super::shapes::View;
-use crate::playback::tracks::{At, Fate, Tracks};
+use crate::playback::tracks::{At, EdgeStatus, Tracks};
 
 /// Up to this many rows, all are shown, so that none moves during scrolling.
 const FIXED_ROWS_MAX: usize = 32;
 /// How far beyond the view a row counts as active, in pixels. It covers all that is drawn there.
-const OVERSCAN: f64 = 40.0 + super::UNDER_WAY_MAX;
+const OVERSCAN: f64 = 40.0 + super::IN_FLIGHT_WIDTH_MAX;
 
 /// The lanes to show, from top to bottom. A large lab omits coordinators that have nothing in view.
 pub(super) fn lanes(tracks: &Tracks, scale: &Scale, view: View) -> Vec<usize> {
@@ -32,7 +32,7 @@ pub(super) fn lanes(tracks: &Tracks, scale: &Scale, view: View) -> Vec<usize> {
     for bar in tracks.bars.iter().filter(|bar| is_in_view(bar.from, bar.to)) {
         is_active[bar.lane] = true;
     }
-    for edge in tracks.edges.iter().filter(|edge| edge.fate != Fate::Held) {
+    for edge in tracks.edges.iter().filter(|edge| edge.status != EdgeStatus::Held) {
         let ((sender, sent), (recipient, arrived)) = (edge.from, edge.to);
         if is_in_view(sent, arrived.or(Some(sent))) {
             (is_active[sender], is_active[recipient]) = (true, true);
@@ -47,7 +47,7 @@ pub(super) fn lanes(tracks: &Tracks, scale: &Scale, view: View) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::layout::timeline::{Axis, HIDDEN, picture};
+    use crate::layout::timeline::{Axis, HIDDEN, layout_view};
     use crate::test_logs::transfers;
 
     #[test]
@@ -55,7 +55,7 @@ mod tests {
         let log = transfers(FIXED_ROWS_MAX);
         let scale = Scale::new(log.tracks(), Axis::Order, 900.0, 1.0);
         for from_x in (0..scale.width as u32 - 900).step_by(170).map(f64::from) {
-            let layout = picture(&log, &scale, View { from_x, width: 900.0, height: 230.0 }, 0);
+            let layout = layout_view(&log, &scale, View { from_x, width: 900.0, height: 230.0 }, 0);
             let n_rows = layout.rows.iter().filter(|y| **y != HIDDEN).count();
             assert!((4..16).contains(&n_rows), "{n_rows} rows at {from_x}");
             assert!(layout.dots.iter().all(|dot| dot.y > 0.0));

@@ -169,7 +169,7 @@ impl<D: Driver> Clients<D> {
             }
             Action::Write(value) => (ledger(), write(value)),
             Action::Add(delta) => {
-                let read = client.known(&Term::Read(holder, label("balance")));
+                let read = client.term_value(&Term::Read(holder, label("balance")));
                 (ledger(), write(read.unwrap_or(0) + delta))
             }
             Action::Pause | Action::Resume => return None,
@@ -238,10 +238,11 @@ pub(super) mod tests {
                 clients.perform(ClientId::B, action).await?;
             }
             clients.perform(ClientId::A, Action::Resume).await?;
-            let stale_write = clients.perform(ClientId::A, Action::Add(-5)).await?.expect("a reply");
+            let stale_write =
+                clients.perform(ClientId::A, Action::Add(-5)).await?.expect("a reply");
             clients.perform(ClientId::B, Action::Read).await?;
             let read = Term::Read(label("B"), label("balance"));
-            let balance = clients.clients[1].known(&read).expect("a balance");
+            let balance = clients.clients[1].term_value(&read).expect("a balance");
             Ok::<_, DriverError>((stale_write.word(), balance))
         };
         run(&driver, scenario).expect("the simulated lab is reachable")

@@ -40,9 +40,7 @@ fn keep_focus(id: String) {
 
 /// The demo's diagram and controls.
 #[component]
-pub(super) fn Demo(
-    demo: DemoState,
-) -> impl IntoView {
+pub(super) fn Demo(demo: DemoState) -> impl IntoView {
     let lab_view = demo.lab_view;
     let snapshot = lab_view.snapshot();
     let selection = click_to_advance(demo);
@@ -67,11 +65,11 @@ pub(super) fn Demo(
                 <Controls demo=demo />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) hold=selection draw_object=draw_object />
+                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) selection=selection draw_object=draw_object />
                 <Badge lab_view />
                 <Verdict demo=demo />
             </div>
-            <Notices lab_view=lab_view on_again=move |_| demo.restart() />
+            <Notices lab_view=lab_view on_restart=move |_| demo.restart() />
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </section>
     }
@@ -97,8 +95,8 @@ fn click_to_advance(demo: DemoState) -> Selection {
         }
     });
     Selection {
-        taken: selected,
-        offers: Callback::new(move |target| step_for(&target).is_some()),
+        selected,
+        is_selectable: Callback::new(move |target| step_for(&target).is_some()),
         menus: None,
     }
 }
@@ -134,41 +132,44 @@ fn Controls(demo: DemoState) -> impl IntoView {
         }
         current
     });
-    let step =
-        move |number: usize, label: &'static str, hint: &'static str, enabled_in: Phase, run_step: fn(DemoState)| {
-            let state = move || match phase.get() {
-                current if current == enabled_in => "now",
-                Phase::CreatingLab if enabled_in == Phase::Initial => "busy",
-                Phase::Waiting if enabled_in == Phase::Paused => "busy",
-                current if current > enabled_in => "done",
-                _ => "ahead",
-            };
-            view! {
-                <li data-state=state>
-                    <button
-                        type="button"
-                        id=step_button_id(number)
-                        class="act"
-                        disabled=move || phase.get() != enabled_in
-                        on:click=move |_| run_step(demo)
-                    >
-                        <span class="act-number" aria-hidden="true">
-                            {move || {
-                                match state() {
-                                    "done" => view! { <Icon name="check" /> }.into_any(),
-                                    "busy" => "…".into_any(),
-                                    _ => number.into_any(),
-                                }
-                            }}
-                        </span>
-                        <span class="act-words">
-                            <b>{label}</b>
-                            <span>{hint}</span>
-                        </span>
-                    </button>
-                </li>
-            }
+    let step = move |number: usize,
+                     label: &'static str,
+                     hint: &'static str,
+                     enabled_in: Phase,
+                     run_step: fn(DemoState)| {
+        let state = move || match phase.get() {
+            current if current == enabled_in => "now",
+            Phase::CreatingLab if enabled_in == Phase::Initial => "busy",
+            Phase::Waiting if enabled_in == Phase::Paused => "busy",
+            current if current > enabled_in => "done",
+            _ => "ahead",
         };
+        view! {
+            <li data-state=state>
+                <button
+                    type="button"
+                    id=step_button_id(number)
+                    class="act"
+                    disabled=move || phase.get() != enabled_in
+                    on:click=move |_| run_step(demo)
+                >
+                    <span class="act-number" aria-hidden="true">
+                        {move || {
+                            match state() {
+                                "done" => view! { <Icon name="check" /> }.into_any(),
+                                "busy" => "…".into_any(),
+                                _ => number.into_any(),
+                            }
+                        }}
+                    </span>
+                    <span class="act-words">
+                        <b>{label}</b>
+                        <span>{hint}</span>
+                    </span>
+                </button>
+            </li>
+        }
+    };
     view! {
         <ol class="acts">
             {step(1, "Pause A", "freeze client A, like a long GC pause", Phase::Initial, DemoState::pause)}
@@ -221,7 +222,7 @@ fn first_lesson_link() -> impl IntoView {
 #[component]
 fn Verdict(demo: DemoState) -> impl IntoView {
     let shown_ending = move || {
-        let settled = !demo.lab_view.is_walking();
+        let settled = !demo.lab_view.is_playing();
         match (demo.phase.get(), demo.ending.get()) {
             (Phase::Resumed, Some(ending)) if settled => Some(ending),
             _ => None,

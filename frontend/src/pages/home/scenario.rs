@@ -19,7 +19,7 @@ use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
 use super::clients::{self, Action, ClientId, Clients};
-use crate::client::lab_view::{Heading, LabError, LabView, PRESET};
+use crate::client::lab_view::{CursorTarget, LabError, LabView, PRESET};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -103,7 +103,9 @@ impl DemoState {
         self.phase.set(Phase::CreatingLab);
         let recording_generation = self.lab_view.generation();
         spawn_local(async move {
-            let Some((driver, mode)) = self.lab_view.find_lab(recording_generation).await else { return };
+            let Some((driver, mode)) = self.lab_view.create_lab(recording_generation).await else {
+                return;
+            };
             let fenced = self.fenced.try_get_untracked() == Some(true);
             let result = set_up_lab(&driver, fenced).await;
             if !self.is_current(recording_generation) {
@@ -146,7 +148,7 @@ impl DemoState {
             }
             self.perform(generation, ClientId::B, Action::Read).await;
             self.perform(generation, ClientId::B, Action::Add(20)).await;
-            self.lab_view.arrival().await;
+            self.lab_view.wait_for_arrival().await;
             if self.is_current(generation) {
                 self.phase.set(Phase::TakenOver);
             }
@@ -187,7 +189,7 @@ impl DemoState {
         self.follow_new_events();
         spawn_local(async move {
             if let Err(error) = clients::set_fence(&*driver, on).await {
-                self.lab_view.lab_error.try_set(Some(LabError::Refused(error.0)));
+                self.lab_view.lab_error.try_set(Some(LabError::Rejected(error.0)));
             }
         });
     }
@@ -209,8 +211,8 @@ impl DemoState {
 
     /// Plays new events as they arrive, starting from the cursor.
     fn follow_new_events(self) {
-        self.lab_view.leave_rest();
-        self.lab_view.heading.set(Heading::Newest);
+        self.lab_view.leave_pause_position();
+        self.lab_view.cursor_target.set(CursorTarget::Newest);
     }
 
     fn is_current(self, generation: u32) -> bool {
@@ -220,7 +222,7 @@ impl DemoState {
 
 /// An empty log whose diagram already shows both clients.
 fn empty_log() -> Playback {
-    Playback::of_the_stage(PRESET).with_clients(&clients::names())
+    Playback::diagram_only(PRESET).with_clients(&clients::names())
 }
 
 /// The recorded opening events. The last one turns fencing on, so it is dropped unless `fenced`.

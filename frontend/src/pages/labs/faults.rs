@@ -2,14 +2,14 @@
 
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
-use protocol::control::{Control, Crash, Fault, FaultAction, Then};
+use protocol::control::{Control, Crash, Fault, FaultAction, FollowUp};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{CrashPoint, Storage};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::client::lab_view::{LabError, LabView};
 use crate::playback::Playback;
-use crate::wording::{capital, the};
+use crate::wording::{capitalize, plain_name};
 
 /// A button label and a function that builds the control request.
 type FaultPreset = (&'static str, fn() -> Control);
@@ -18,7 +18,7 @@ fn once(action: FaultAction, message: &str) -> Fault {
     Fault { times: Some(1), ..Fault::new(action, message) }
 }
 
-fn drop_once(message: &str, reply: bool, then: Option<Then>) -> Control {
+fn drop_once(message: &str, reply: bool, then: Option<FollowUp>) -> Control {
     Control::AddFault(Fault { reply, then, ..once(FaultAction::Drop, message) })
 }
 
@@ -28,7 +28,7 @@ fn duplicate_write() -> Control {
 
 const RESOURCE_FAULTS: [FaultPreset; 5] = [
     ("Apply the next write, drop its response, and let another client take over", || {
-        drop_once("write", true, Some(Then::AnotherHolder))
+        drop_once("write", true, Some(FollowUp::AnotherHolder))
     }),
     ("Apply the next write and drop its response", || drop_once("write", true, None)),
     ("Drop the next write", || drop_once("write", false, None)),
@@ -100,7 +100,7 @@ fn group(
     node: &NodeId,
     presets: &'static [FaultPreset],
 ) -> AnyView {
-    let heading = capital(&the(node));
+    let heading = capitalize(&plain_name(node));
     let buttons = presets.iter().map(|(label, control)| {
         let node = node.clone();
         let inject = move |_| {
@@ -108,7 +108,7 @@ fn group(
             spawn_local(async move {
                 match driver.control(&node, &control()).await {
                     Ok(_) => _ = last_injected.try_set(Some(label)),
-                    Err(error) => _ = lab_view.lab_error.try_set(Some(LabError::Refused(error.0))),
+                    Err(error) => _ = lab_view.lab_error.try_set(Some(LabError::Rejected(error.0))),
                 }
             });
         };

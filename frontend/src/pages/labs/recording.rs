@@ -4,7 +4,7 @@ use leptos::ev::Event;
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::sharing::file::{self, Opened};
+use crate::sharing::file::{self, ImportedFile};
 use crate::sharing::recording::Recording;
 
 /// A file input that passes the parsed recording to `on_events`, or shows an error.
@@ -12,10 +12,10 @@ use crate::sharing::recording::Recording;
 pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
     let problem = RwSignal::new(None::<String>);
     let on_change = move |event: Event| {
-        let Some(file) = file::chosen(&event) else { return };
+        let Some(file) = file::take_selected(&event) else { return };
         spawn_local(async move {
             let message = match file::open(file).await {
-                Ok(Opened::Recording(events)) => return on_events.run(events),
+                Ok(ImportedFile::Recording(events)) => return on_events.run(events),
                 Ok(_) => {
                     "This file is a scenario, not a recording. Open it in the sandbox.".to_owned()
                 }

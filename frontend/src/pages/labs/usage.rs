@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::client::api::{self, Today};
+use crate::client::api::{self, UsageResponse};
 
 /// Account-wide usage. Cloudflare replaces `:account` with the signed-in user's account.
 const DASHBOARD_URL: &str = "https://dash.cloudflare.com/?to=/:account/workers/overview";
@@ -11,8 +11,8 @@ const DASHBOARD_URL: &str = "https://dash.cloudflare.com/?to=/:account/workers/o
 /// Renders nothing while loading, or if the deployment does not track usage.
 #[component]
 pub(super) fn DailyUsage() -> impl IntoView {
-    let today = RwSignal::new(None::<Today>);
-    spawn_local(async move { today.set(api::today().await.ok()) });
+    let today = RwSignal::new(None::<UsageResponse>);
+    spawn_local(async move { today.set(api::daily_usage().await.ok()) });
     let sentence = move || today.get().and_then(|today| sentence(&today));
     move || {
         sentence().map(|text| {
@@ -26,7 +26,7 @@ pub(super) fn DailyUsage() -> impl IntoView {
     }
 }
 
-fn sentence(today: &Today) -> Option<String> {
+fn sentence(today: &UsageResponse) -> Option<String> {
     let (requests, rows) = (today.requests?, today.rows_written?);
     let awake_min = today.awake_ms? / 60_000;
     let percent = today.share_of_free_day? * 100.0;
@@ -44,7 +44,7 @@ mod tests {
 
     #[test]
     fn quota_percentage_is_rounded_up() {
-        let mut today = Today {
+        let mut today = UsageResponse {
             requests: Some(120),
             rows_written: Some(90),
             awake_ms: Some(150_000),

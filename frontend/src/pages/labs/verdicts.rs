@@ -25,18 +25,24 @@ pub(super) fn Results(
     #[prop(optional)]
     title: String,
 ) -> impl IntoView {
-    let is_empty = Memo::new(move |_| lab_view.playback.with(|log| log.concerned().is_empty()));
+    let is_empty =
+        Memo::new(move |_| lab_view.playback.with(|log| log.relevant_invariants().is_empty()));
     let has_title = !title.is_empty();
     let headline = Memo::new(move |_| match has_title {
         true => title.clone(),
         false => mistakes.with(|mistakes| headline(mistakes.tally())),
     });
-    let has_violation = Memo::new(move |_| lab_view.playback.with(|log| !log.violations().is_empty()));
+    let has_violation =
+        Memo::new(move |_| lab_view.playback.with(|log| !log.violations().is_empty()));
     let verdict = Memo::new(move |_| lab_view.playback.with(trial_verdict));
     let list = move || {
         let found = mistakes.with(|mistakes| mistakes.found().to_vec());
         let n_more = found.len().saturating_sub(MISTAKES_SHOWN);
-        let rows = found.into_iter().rev().take(MISTAKES_SHOWN).map(|mistake| mistake_row(lab_view, mistake));
+        let rows = found
+            .into_iter()
+            .rev()
+            .take(MISTAKES_SHOWN)
+            .map(|mistake| mistake_row(lab_view, mistake));
         view! {
             <ol class="verdicts">{rows.collect_view()}</ol>
             {(n_more > 0).then(|| view! { <p class="soft">"Earlier mistakes not shown: " {n_more} "."</p> })}

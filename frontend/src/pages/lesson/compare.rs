@@ -87,10 +87,11 @@ fn comparison(session: Session, lesson: Arc<Lesson>) -> AnyView {
 /// again, so they are shown only if no step differs.
 fn side(session: Session, title: String, diverging_step: Memo<Option<String>>) -> AnyView {
     let end = Memo::new(move |_| {
-        let step =
-            diverging_step.get().and_then(|id| session.step_ids().iter().position(|step_id| *step_id == id));
+        let step = diverging_step
+            .get()
+            .and_then(|id| session.step_ids().iter().position(|step_id| *step_id == id));
         let end = session.playback.with(|log| log.len());
-        step.map_or(end, |step| session.rest_of_step(step + 1))
+        step.map_or(end, |step| session.pause_position_of_step(step + 1))
     });
     let snapshot = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(end.get())));
     let now_ms = Signal::derive(move || snapshot.with(|snapshot| snapshot.at_ms as f64));
@@ -113,39 +114,42 @@ fn step_rows(current: Session, other: Session, lesson: &Lesson) -> Vec<AnyView> 
         let both = (find_step(&current, &step.id), find_step(&other, &step.id));
         (both.0.is_some() || both.1.is_some()).then_some((&step.title, both))
     });
-    rows
-        .map(|(title, (left, right))| {
-            if left == right {
-                return view! { <li data-same="">{title.clone()} <span>"no difference"</span></li> }
-                    .into_any();
+    rows.map(|(title, (left, right))| {
+        if left == right {
+            return view! { <li data-same="">{title.clone()} <span>"no difference"</span></li> }
+                .into_any();
+        }
+        let column = |own: &Option<Vec<String>>, other: &Option<Vec<String>>| match own {
+            None => {
+                view! { <p class="soft">"This step did not run in this variant."</p> }.into_any()
             }
-            let column = |own: &Option<Vec<String>>, other: &Option<Vec<String>>| match own {
-                None => view! { <p class="soft">"This step did not run in this variant."</p> }
-                    .into_any(),
-                Some(own) => {
-                    let lines = own.iter().enumerate().map(|(nth, text)| {
-                        let is_same = other.as_ref().and_then(|other| other.get(nth)) == Some(text);
-                        view! { <li data-same=is_same.then_some("")>{with_code(text)}</li> }
-                    });
-                    view! { <ul>{lines.collect_view()}</ul> }.into_any()
-                }
-            };
-            view! {
-                <li>
-                    <h4>{title.clone()}</h4>
-                    <div>{column(&left, &right)} {column(&right, &left)}</div>
-                </li>
+            Some(own) => {
+                let lines = own.iter().enumerate().map(|(nth, text)| {
+                    let is_same = other.as_ref().and_then(|other| other.get(nth)) == Some(text);
+                    view! { <li data-same=is_same.then_some("")>{with_code(text)}</li> }
+                });
+                view! { <ul>{lines.collect_view()}</ul> }.into_any()
             }
-            .into_any()
-        })
-        .collect()
+        };
+        view! {
+            <li>
+                <h4>{title.clone()}</h4>
+                <div>{column(&left, &right)} {column(&right, &left)}</div>
+            </li>
+        }
+        .into_any()
+    })
+    .collect()
 }
 
 /// The ID of the first step whose outcomes differ.
 fn first_difference(current: Session, other: Session) -> Option<String> {
     let other = outcomes_by_step(other);
     let differs = |(id, outcomes): &(String, Vec<String>)| {
-        other.iter().find(|(step_id, _)| step_id == id).is_some_and(|(_, others)| others != outcomes)
+        other
+            .iter()
+            .find(|(step_id, _)| step_id == id)
+            .is_some_and(|(_, others)| others != outcomes)
     };
     outcomes_by_step(current).into_iter().find(differs).map(|(id, _)| id)
 }
@@ -168,7 +172,10 @@ fn outcomes_by_step(session: Session) -> Vec<(String, Vec<String>)> {
             let (start, end) = (session.end_of_step(index), session.end_of_step(index + 1));
             let outcomes = session.playback.with(|log| {
                 let events = (start..end).filter_map(|index| log.event(index));
-                events.filter(|event| is_outcome(&event.kind)).map(narration::marked).collect()
+                events
+                    .filter(|event| is_outcome(&event.kind))
+                    .map(narration::sentence_with_code)
+                    .collect()
             });
             (id, outcomes)
         })

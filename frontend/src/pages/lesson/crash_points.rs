@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use lessons::script::{Command, ObjectAct, Script};
+use lessons::script::{Command, ObjectCommand, Script};
 use protocol::control::Crash;
 use protocol::trace::CrashPoint;
 
@@ -25,7 +25,7 @@ const PARTICIPANT_X: [f64; 2] = [228.0, 280.0];
 pub(super) fn crash_y(script: &Script, variant: &str) -> Option<f64> {
     let lines = script.steps.iter().flat_map(|step| &step.lines);
     let mut positions = lines.filter_map(|line| match &line.command {
-        Command::Object(_, ObjectAct::Crash(Crash { at, n, .. }))
+        Command::Object(_, ObjectCommand::Crash(Crash { at, n, .. }))
             if !line.only.0.is_empty() && line.only.includes(variant) =>
         {
             y_of(*at, n.unwrap_or(1))

@@ -19,7 +19,7 @@ pub(super) fn DivergenceNotice(session: Session, is_attendee: bool) -> impl Into
     let is_superseded = Memo::new(move |_| {
         matches!(
             *session.lab_error.read(),
-            Some(LabError::Failed(_) | LabError::NoStore | LabError::Elsewhere)
+            Some(LabError::Failed(_) | LabError::NoStore | LabError::OtherTab)
         )
     });
     move || {

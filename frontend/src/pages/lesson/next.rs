@@ -25,7 +25,7 @@ pub(super) const CONTINUE_BUTTON: &str = "way-on";
 pub(in crate::pages) fn press_button(session: Session) {
     match untrack(|| session.next_press()) {
         Press::Ask | Press::Answer(_) => focus(QUESTION),
-        Press::GoOn => continue_after_lesson(),
+        Press::Continue => continue_after_lesson(),
         _ => session.next(),
     }
 }
@@ -37,11 +37,11 @@ pub(super) fn press_key(session: Session, narrow: RwSignal<bool>) {
         Press::Ask => {
             if let Some(question) = by_id(QUESTION) {
                 reveal(&question);
-                session.offer_question();
+                session.mark_question_shown();
             }
         }
         Press::Answer(option) => answer(session, narrow, option),
-        Press::GoOn => continue_after_lesson(),
+        Press::Continue => continue_after_lesson(),
         _ => session.next(),
     }
 }
@@ -93,7 +93,8 @@ fn continue_after_lesson() {
         }
         return;
     }
-    let has_focus = document().active_element().is_some_and(|active| button.is_same_node(Some(&active)));
+    let has_focus =
+        document().active_element().is_some_and(|active| button.is_same_node(Some(&active)));
     if has_focus || scroll::is_visible(&button) {
         button.click();
     } else {
@@ -112,7 +113,7 @@ fn page_down(element: &HtmlElement) -> bool {
 
 /// Scrolls an element into view and focuses it.
 fn reveal(element: &HtmlElement) {
-    scroll::begin_with(element);
+    scroll::align_top(element);
     let _ = element.focus();
 }
 

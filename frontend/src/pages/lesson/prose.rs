@@ -137,7 +137,7 @@ fn step_page(
                 && !narrow.get_untracked()
                 && let Some(card) = node.get()
             {
-                scroll::after_paint(move || scroll::begin_with(&card));
+                scroll::after_paint(move || scroll::align_top(&card));
             }
             is_graded
         });

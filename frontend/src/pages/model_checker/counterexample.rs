@@ -5,7 +5,7 @@ use lessons::catalogue::{Entry, Part};
 use lessons::lesson::{Lesson, StepProse};
 use lessons::script;
 use search::Plan;
-use search::report::Found;
+use search::report::Counterexample;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{Search, url};
@@ -15,7 +15,11 @@ use crate::components::inline_code::with_code;
 use crate::sharing::link;
 
 /// Shows the schedule, with buttons that replay it or the reason why it cannot be replayed.
-pub(super) fn card(search: Search, counterexample: Found, relevant_rules: Option<&[String]>) -> AnyView {
+pub(super) fn card(
+    search: Search,
+    counterexample: Counterexample,
+    relevant_rules: Option<&[String]>,
+) -> AnyView {
     let invariant = search.invariant.get_untracked();
     let cause = cause(relevant_rules, |rule| format!("`{rule}`"));
     let n_steps = counterexample.steps.len();
@@ -58,8 +62,10 @@ pub(super) fn card(search: Search, counterexample: Found, relevant_rules: Option
             view! { <p class="soft">{reason}</p> }.into_any()
         }
     };
-    let meanings = counterexample.meanings.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
-    let steps = counterexample.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
+    let meanings =
+        counterexample.meanings.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
+    let steps =
+        counterexample.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
     view! {
         <h2 class="serif">{format!("Counterexample in {n_steps} steps")}</h2>
         <div class="break-harm">{meanings}</div>
@@ -71,7 +77,7 @@ pub(super) fn card(search: Search, counterexample: Found, relevant_rules: Option
     .into_any()
 }
 
-fn title(counterexample: &Found) -> String {
+fn title(counterexample: &Counterexample) -> String {
     format!("Violated: {}", counterexample.claims.join(", "))
 }
 
@@ -96,7 +102,7 @@ fn cause(relevant_rules: Option<&[String]>, code: fn(&str) -> String) -> String 
 pub(super) fn lesson(
     plan: &Plan,
     invariant: Option<&str>,
-    counterexample: &Found,
+    counterexample: &Counterexample,
     relevant_rules: Option<&[String]>,
 ) -> Option<Lesson> {
     let replay = counterexample.replay.as_ref()?;

@@ -6,13 +6,19 @@ use wasm_bindgen::JsCast as _;
 use super::query::Limit;
 
 /// Looks up a query value in `choices`, whose entries are (query value, label, value).
-pub(super) fn parse_choice<T: Copy>(choices: &[(&str, &str, T)], param: Option<String>) -> Option<T> {
+pub(super) fn parse_choice<T: Copy>(
+    choices: &[(&str, &str, T)],
+    param: Option<String>,
+) -> Option<T> {
     let param = param?;
     choices.iter().find(|(candidate, ..)| *candidate == param).map(|(.., value)| *value)
 }
 
 /// The inverse of [`parse_choice`]. Returns an empty string for an unlisted value.
-pub(super) fn choice_param<T: PartialEq>(choices: &[(&'static str, &str, T)], value: &T) -> &'static str {
+pub(super) fn choice_param<T: PartialEq>(
+    choices: &[(&'static str, &str, T)],
+    value: &T,
+) -> &'static str {
     choices.iter().find(|(.., candidate)| candidate == value).map_or("", |(param, ..)| param)
 }
 

@@ -1,13 +1,13 @@
 //! Derives the model checker's settings (model and rules) from a sandbox scenario.
 
-use lessons::script::{Command, ObjectAct, Script};
+use lessons::script::{Command, ObjectCommand, Script};
 use protocol::ids::ObjectKind;
 use protocol::rules::Rules;
 
 use super::{lease_form, transfer_form};
 
 /// Returns the URL of a search with the scenario's rules.
-pub(in crate::pages) fn address/*=>search_url*/(script: &Script, variant: &str) -> String {
+pub(in crate::pages) fn search_url(script: &Script, variant: &str) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     if script.cast.of_kind(ObjectKind::Transaction).next().is_some() {
         let mut model = transfer_form::default_model();
@@ -28,7 +28,7 @@ fn final_rules<R: Rules>(script: &Script, variant: &str, kind: ObjectKind, defau
     let steps = script.steps_of(variant).flat_map(|step| &step.lines);
     let lines = script.setup.iter().chain(steps).filter(|line| line.only.includes(variant));
     lines.fold(defaults, |rules, line| match &line.command {
-        Command::Object(node, ObjectAct::Rules(update))
+        Command::Object(node, ObjectCommand::Rules(update))
             if node.object_kind() == Some(kind) && node.name() == name.as_str() =>
         {
             rules.updated(update).unwrap_or(rules)

@@ -5,9 +5,9 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::ids::ObjectKind;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules as _};
-use search::lease::model::{Contest, Story, Times};
+use search::lease::model::{LeaseBounds, LeaseModel, Workload};
 
-use super::fields::{select_field, parse_choice, limit_fields, choice_param};
+use super::fields::{choice_param, limit_fields, parse_choice, select_field};
 use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
@@ -40,19 +40,19 @@ const RESOURCE_RULES: [&str; 6] = [
 ];
 
 /// The workloads, as (query value, label, value).
-const WORKLOADS: [(&str, &str, Story); 9] = [
-    ("write", "read, then write", Story::Write),
-    ("renew", "renew before they write", Story::Renew),
-    ("twins", "share one holder name", Story::Twins),
-    ("queue", "queue with a deadline", Story::Queue),
-    ("return", "queue for the lease twice", Story::Return),
-    ("lock-delay", "request a lock delay", Story::LockDelay),
-    ("two-keys", "write two keys at once", Story::TwoKeys),
-    ("own-keys", "write separate keys", Story::OwnKeys),
-    ("read-first", "read before they acquire", Story::ReadFirst),
+const WORKLOADS: [(&str, &str, Workload); 9] = [
+    ("write", "read, then write", Workload::Write),
+    ("renew", "renew before they write", Workload::Renew),
+    ("twins", "share one holder name", Workload::Twins),
+    ("queue", "queue with a deadline", Workload::Queue),
+    ("return", "queue for the lease twice", Workload::Return),
+    ("lock-delay", "request a lock delay", Workload::LockDelay),
+    ("two-keys", "write two keys at once", Workload::TwoKeys),
+    ("own-keys", "write separate keys", Workload::OwnKeys),
+    ("read-first", "read before they acquire", Workload::ReadFirst),
 ];
 
-const LIMITS: [Limit<Times>; 5] = [
+const LIMITS: [Limit<LeaseBounds>; 5] = [
     ("ticks", "Lease TTLs that elapse", 3, |bounds| &mut bounds.ticks),
     ("steps-back", "Backward clock jumps", 1, |bounds| &mut bounds.steps_back),
     ("resends", "Retries", 2, |bounds| &mut bounds.resends),
@@ -67,31 +67,31 @@ const GUARDS: [(&str, &str, Guard); 4] = [
     ("none", "any token", Guard::None),
 ];
 
-pub(super) fn default_model() -> Contest {
-    Contest {
+pub(super) fn default_model() -> LeaseModel {
+    LeaseModel {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
-        story: Story::Write,
+        story: Workload::Write,
         claims: true,
-        times: Times { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 },
+        times: LeaseBounds { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 },
     }
 }
 
 /// The paper's rules, whose clients send no claims. With the Durable Object's own storage, the two
 /// halves of a write commit atomically.
-fn published() -> Contest {
+fn published() -> LeaseModel {
     let external = published_with_external_store();
-    Contest { fence: FenceRules { atomic_write: true, ..external.fence }, ..external }
+    LeaseModel { fence: FenceRules { atomic_write: true, ..external.fence }, ..external }
 }
 
 /// Like [`published`], but with values in an external store, so writes are not atomic.
-fn published_with_external_store() -> Contest {
+fn published_with_external_store() -> LeaseModel {
     let (lease, fence) = (LeaseRules::published(), FenceRules::published());
-    Contest { lease, fence, claims: false, ..default_model() }
+    LeaseModel { lease, fence, claims: false, ..default_model() }
 }
 
 /// Reads the model from the URL. Missing or invalid parameters keep their defaults.
-pub(super) fn from_url() -> Contest {
+pub(super) fn from_url() -> LeaseModel {
     let Some(query) = query::read(Some("lease")) else { return default_model() };
     let is_published = query.get("rules").as_deref() == Some("published");
     let mut model = if is_published { published_with_external_store() } else { default_model() };
@@ -110,10 +110,11 @@ pub(super) fn from_url() -> Contest {
 }
 
 /// Writes the settings that differ from the defaults to `query`.
-pub(super) fn write_query(model: &Contest, query: &web_sys::UrlSearchParams) {
+pub(super) fn write_query(model: &LeaseModel, query: &web_sys::UrlSearchParams) {
     query.set("about", "lease");
     let mut base = default_model();
-    let has_rules_of = |preset: Contest| (model.lease, model.fence) == (preset.lease, preset.fence);
+    let has_rules_of =
+        |preset: LeaseModel| (model.lease, model.fence) == (preset.lease, preset.fence);
     if has_rules_of(published()) || has_rules_of(published_with_external_store()) {
         query.set("rules", "published");
         if has_rules_of(published()) {
@@ -139,7 +140,7 @@ pub(super) fn write_query(model: &Contest, query: &web_sys::UrlSearchParams) {
     query::write_limits(query, &LIMITS, (model.times, base.times));
 }
 
-fn set_rule(model: &mut Contest, rule: &str, on: bool) {
+fn set_rule(model: &mut LeaseModel, rule: &str, on: bool) {
     let value = RuleValue::Switch(on);
     // An unknown rule is rejected without affecting the others.
     if RESOURCE_RULES.contains(&rule) || rule == NOTICE_LOST_STORAGE {
@@ -150,38 +151,38 @@ fn set_rule(model: &mut Contest, rule: &str, on: bool) {
     }
 }
 
-fn is_on(model: &Contest, rule: &str) -> bool {
+fn is_on(model: &LeaseModel, rule: &str) -> bool {
     let lease = model.lease.entries().into_iter();
     let mut all = lease.chain(model.fence.entries());
     all.any(|(name, value)| name == rule && value == RuleValue::Switch(true))
 }
 
 /// Returns the workload that exercises `rule`.
-fn workload_for(rule: &str) -> Story {
+fn workload_for(rule: &str) -> Workload {
     match rule {
-        "renew_proves_grant" | "keep_token" => Story::Renew,
-        "holder_has_nonce" => Story::Twins,
-        "check_not_after" | "check_waiter_deadline" => Story::Queue,
-        "fifo_queue" => Story::Return,
-        "keep_lock_delay" => Story::LockDelay,
-        "fence_per_lease" => Story::OwnKeys,
-        "atomic_write" | "check_sequence" => Story::TwoKeys,
-        "check_version" => Story::ReadFirst,
-        _ => Story::Write,
+        "renew_proves_grant" | "keep_token" => Workload::Renew,
+        "holder_has_nonce" => Workload::Twins,
+        "check_not_after" | "check_waiter_deadline" => Workload::Queue,
+        "fifo_queue" => Workload::Return,
+        "keep_lock_delay" => Workload::LockDelay,
+        "fence_per_lease" => Workload::OwnKeys,
+        "atomic_write" | "check_sequence" => Workload::TwoKeys,
+        "check_version" => Workload::ReadFirst,
+        _ => Workload::Write,
     }
 }
 
 /// The model's rules, workload and bounds.
 #[component]
-pub(super) fn LeaseFields(model: RwSignal<Contest>) -> impl IntoView {
-    let preset = move |preset: fn() -> Contest, label: &'static str| {
+pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
+    let preset = move |preset: fn() -> LeaseModel, label: &'static str| {
         let is_selected = move || {
             let (now, preset) = (model.get(), preset());
             (now.lease, now.fence) == (preset.lease, preset.fence)
         };
         let set = move |_| {
-            let Contest { lease, fence, claims, .. } = preset();
-            model.update(|model| *model = Contest { lease, fence, claims, ..*model });
+            let LeaseModel { lease, fence, claims, .. } = preset();
+            model.update(|model| *model = LeaseModel { lease, fence, claims, ..*model });
         };
         view! {
             <button type="button" aria-pressed=move || is_selected().to_string() on:click=set>{label}</button>
@@ -231,13 +232,13 @@ pub(super) fn LeaseFields(model: RwSignal<Contest>) -> impl IntoView {
     }
 }
 
-fn rule_field(model: RwSignal<Contest>, kind: ObjectKind, rule: &'static str) -> AnyView {
-    let info = kinds::meaning(kind, rule, None);
+fn rule_field(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str) -> AnyView {
+    let info = kinds::rule_info(kind, rule, None);
     let on_change = move |event: web_sys::Event| {
         let on = event_target_checked(&event);
         model.update(|model| {
             set_rule(model, rule, on);
-            if !on && model.story == Story::Write {
+            if !on && model.story == Workload::Write {
                 model.story = workload_for(rule);
             }
             // These rules matter only if the corresponding fault can occur.
@@ -275,12 +276,13 @@ mod tests {
                 .collect::<Vec<_>>()
         };
         assert_eq!(names(LeaseRules::repaired().entries()), LEASE_RULES);
-        let resource_rules = RESOURCE_RULES.into_iter().chain([NOTICE_LOST_STORAGE]).collect::<Vec<_>>();
+        let resource_rules =
+            RESOURCE_RULES.into_iter().chain([NOTICE_LOST_STORAGE]).collect::<Vec<_>>();
         assert_eq!(names(FenceRules::repaired().entries()), resource_rules);
         let lease = LEASE_RULES.map(|rule| (ObjectKind::Lease, rule));
         let resource = RESOURCE_RULES.map(|rule| (ObjectKind::Resource, rule));
         for (kind, rule) in lease.into_iter().chain(resource) {
-            assert_ne!(kinds::meaning(kind, rule, None).name, "a fixed rule", "{rule}");
+            assert_ne!(kinds::rule_info(kind, rule, None).name, "a fixed rule", "{rule}");
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
-use search::nonblocking::{Protocol, Silence, Times};
+use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
-use super::fields::{parse_choice, limit_fields, choice_param};
+use super::fields::{choice_param, limit_fields, parse_choice};
 use super::query::{self, Limit};
 use crate::components::case_link::CaseLink;
 use crate::kinds;
@@ -14,7 +14,7 @@ const PROTOCOLS: [(&str, &str, Protocol); 2] = [
     ("paxos", "Paxos Commit", Protocol::Paxos),
 ];
 
-const LIMITS: [Limit<Times>; 6] = [
+const LIMITS: [Limit<NonblockingBounds>; 6] = [
     ("crashes", "Coordinator crashes", 1, |bounds| &mut bounds.crashes),
     ("alarms", "Coordinator alarms", 2, |bounds| &mut bounds.rings),
     ("alone", "Participants that time out", 2, |bounds| &mut bounds.alone),
@@ -24,7 +24,7 @@ const LIMITS: [Limit<Times>; 6] = [
 ];
 
 /// A rule's name, whether it applies only to acceptors, and an accessor for its value.
-type Rule = (&'static str, bool, fn(&mut Silence) -> &mut bool);
+type Rule = (&'static str, bool, fn(&mut NonblockingModel) -> &mut bool);
 
 const RULES: [Rule; 2] = [
     ("keep_promise", true, |model| &mut model.keep_promise),
@@ -33,16 +33,19 @@ const RULES: [Rule; 2] = [
 
 /// The faults that each protocol tolerates, bounded so that the search finishes. Three-phase commit
 /// tolerates only crashes, and Paxos Commit tolerates arbitrary delays.
-const fn default_model(protocol: Protocol) -> Silence {
+const fn default_model(protocol: Protocol) -> NonblockingModel {
     let is_timely = matches!(protocol, Protocol::ThreePhase);
     let (crashes, alone) = if is_timely { (1, 2) } else { (0, 1) };
-    let times = Times { crashes, rings: 0, alone, account_crashes: 0, losses: 0, disks: 0 };
-    Silence { protocol, keep_promise: true, notice_lost_storage: true, is_timely, times }
+    let times =
+        NonblockingBounds { crashes, rings: 0, alone, account_crashes: 0, losses: 0, disks: 0 };
+    NonblockingModel { protocol, keep_promise: true, notice_lost_storage: true, is_timely, times }
 }
 
 /// Reads the model from the URL. Missing or invalid parameters keep their defaults.
-pub(super) fn from_url() -> Silence {
-    let Some(query) = query::read(Some("silence")) else { return default_model(Protocol::ThreePhase) };
+pub(super) fn from_url() -> NonblockingModel {
+    let Some(query) = query::read(Some("silence")) else {
+        return default_model(Protocol::ThreePhase);
+    };
     let protocol = parse_choice(&PROTOCOLS, query.get("protocol")).unwrap_or(Protocol::ThreePhase);
     let mut model = default_model(protocol);
     query::read_switches(&query, |rule, on| {
@@ -58,13 +61,16 @@ pub(super) fn from_url() -> Silence {
 }
 
 /// Writes the protocol, and the settings that differ from its defaults, to `query`.
-pub(super) fn write_query(model: &Silence, query: &web_sys::UrlSearchParams) {
+pub(super) fn write_query(model: &NonblockingModel, query: &web_sys::UrlSearchParams) {
     let base = default_model(model.protocol);
     query.set("about", "silence");
     query.set("protocol", choice_param(&PROTOCOLS, &model.protocol));
     let mut copy = *model;
-    let off: Vec<_> =
-        RULES.iter().filter(|(.., accessor)| !*accessor(&mut copy)).map(|(rule, ..)| *rule).collect();
+    let off: Vec<_> = RULES
+        .iter()
+        .filter(|(.., accessor)| !*accessor(&mut copy))
+        .map(|(rule, ..)| *rule)
+        .collect();
     if !off.is_empty() {
         query.set("off", &off.join(","));
     }
@@ -76,7 +82,7 @@ pub(super) fn write_query(model: &Silence, query: &web_sys::UrlSearchParams) {
 
 /// The model's protocol, rules and bounds.
 #[component]
-pub(super) fn NonblockingFields(model: RwSignal<Silence>) -> impl IntoView {
+pub(super) fn NonblockingFields(model: RwSignal<NonblockingModel>) -> impl IntoView {
     let protocols = PROTOCOLS.map(|(_, label, protocol)| {
         view! {
             <button
@@ -133,8 +139,8 @@ pub(super) fn NonblockingFields(model: RwSignal<Silence>) -> impl IntoView {
     }
 }
 
-fn rule_field(model: RwSignal<Silence>, (rule, _, accessor): Rule) -> AnyView {
-    let info = kinds::meaning(ObjectKind::Acceptor, rule, None);
+fn rule_field(model: RwSignal<NonblockingModel>, (rule, _, accessor): Rule) -> AnyView {
+    let info = kinds::rule_info(ObjectKind::Acceptor, rule, None);
     view! {
         <label class="break-check" data-rule=rule>
             <input

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use search::Plan;
-use search::report::Asked;
+use search::report::SearchRequest;
 use serde::{Deserialize, Serialize};
 
 use super::{Search, State};
@@ -11,7 +11,7 @@ use crate::browser::history;
 #[derive(Serialize, Deserialize)]
 struct Saved {
     #[serde(rename = "asked")]
-    request: Asked,
+    request: SearchRequest,
     state: State,
     #[serde(rename = "took_ms")]
     elapsed_ms: f64,

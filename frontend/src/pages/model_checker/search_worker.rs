@@ -1,7 +1,7 @@
 //! Runs a search in a Web Worker.
 
 use search::Report;
-use search::report::{Asked, ExplainedReport};
+use search::report::{ExplainedReport, SearchRequest};
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 
@@ -20,14 +20,15 @@ impl SearchWorker {
     /// Returns a user-facing message if the Web Worker cannot start. Later errors are passed to
     /// `on_report`.
     pub(crate) fn start(
-        request: &Asked,
+        request: &SearchRequest,
         on_report: impl Fn(Result<ExplainedReport, String>) + Clone + 'static,
     ) -> Result<Self, String> {
         let request = serde_json::to_string(request).map_err(|error| error.to_string())?;
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
-        let worker =
-            script_url().and_then(|script_url| Worker::new_with_options(&script_url, &options).ok()).ok_or(
+        let worker = script_url()
+            .and_then(|script_url| Worker::new_with_options(&script_url, &options).ok())
+            .ok_or(
                 "The model checker's Web Worker could not start. Reload the page, or try another \
                  browser.",
             )?;
@@ -47,7 +48,8 @@ impl SearchWorker {
         });
         let on_error = Closure::<dyn Fn(ErrorEvent)>::new(move |event: ErrorEvent| {
             let reason = event.message();
-            let reason = if reason.is_empty() { "its script failed to load".to_owned() } else { reason };
+            let reason =
+                if reason.is_empty() { "its script failed to load".to_owned() } else { reason };
             on_report(Err(format!(
                 "The model checker stopped: {reason}. Search again, or reload the page."
             )));

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::TwoPhaseRules;
-use search::{Also, Bounds, Transfer};
+use search::{Bounds, ExtraRequest, Transfer};
 
 use super::fields::limit_fields;
 use super::query::{self, Limit};
@@ -28,11 +28,11 @@ const RULES: [&str; 12] = [
 ];
 
 /// The extra requests, as (query value, label, value).
-const EXTRA_REQUESTS: [(&str, &str, Also); 4] = [
-    ("nothing", "none", Also::Nothing),
-    ("other-legs", "same transaction ID, double the amount", Also::OtherLegs),
-    ("second", "a second transfer of the same funds", Also::SecondTransfer),
-    ("twice-named", "the transfer lists an account twice", Also::TwiceNamed),
+const EXTRA_REQUESTS: [(&str, &str, ExtraRequest); 4] = [
+    ("nothing", "none", ExtraRequest::Nothing),
+    ("other-legs", "same transaction ID, double the amount", ExtraRequest::OtherLegs),
+    ("second", "a second transfer of the same funds", ExtraRequest::SecondTransfer),
+    ("twice-named", "the transfer lists an account twice", ExtraRequest::TwiceNamed),
 ];
 
 const LIMITS: [Limit<Bounds>; 8] = [
@@ -53,7 +53,7 @@ pub(super) fn default_model() -> Transfer {
         rules: TwoPhaseRules::repaired(),
         n_accounts: 2,
         says_no: false,
-        also: Also::Nothing,
+        also: ExtraRequest::Nothing,
         bounds,
     }
 }
@@ -108,25 +108,27 @@ pub(super) fn write_query(model: &Transfer, query: &web_sys::UrlSearchParams) {
     if model.says_no {
         query.set("no", "1");
     }
-    if let Some((param, _, _)) =
-        EXTRA_REQUESTS.iter().find(|(_, _, also)| *also == model.also && *also != Also::Nothing)
+    if let Some((param, _, _)) = EXTRA_REQUESTS
+        .iter()
+        .find(|(_, _, also)| *also == model.also && *also != ExtraRequest::Nothing)
     {
         query.set("also", param);
     }
 }
 
 /// Returns the extra request needed to exercise `rule`, if a single valid transfer does not.
-fn extra_request_for(rule: &str) -> Option<Also> {
+fn extra_request_for(rule: &str) -> Option<ExtraRequest> {
     match rule {
-        "reserve_holds" => Some(Also::SecondTransfer),
-        "compare_legs" => Some(Also::OtherLegs),
-        "reject_duplicate_legs" => Some(Also::TwiceNamed),
+        "reserve_holds" => Some(ExtraRequest::SecondTransfer),
+        "compare_legs" => Some(ExtraRequest::OtherLegs),
+        "reject_duplicate_legs" => Some(ExtraRequest::TwiceNamed),
         _ => None,
     }
 }
 
 /// Second lines of defense: no schedule needs these rules while all the others are enabled.
-const REDUNDANT_RULES: [&str; 4] = ["typed_acks", "raise_fence", "atomic_phase_and_alarm", "ask_coordinator"];
+const REDUNDANT_RULES: [&str; 4] =
+    ["typed_acks", "raise_fence", "atomic_phase_and_alarm", "ask_coordinator"];
 
 /// Lists the disabled rules, if all of them are redundant safeguards.
 pub(super) fn redundant_rules_off(model: &Transfer) -> Option<String> {
@@ -135,8 +137,11 @@ pub(super) fn redundant_rules_off(model: &Transfer) -> Option<String> {
     are_redundant.then(|| off.join(", "))
 }
 
-fn extra_request_param(also: Also) -> &'static str {
-    EXTRA_REQUESTS.iter().find(|(_, _, candidate)| *candidate == also).map_or("nothing", |(param, _, _)| param)
+fn extra_request_param(also: ExtraRequest) -> &'static str {
+    EXTRA_REQUESTS
+        .iter()
+        .find(|(_, _, candidate)| *candidate == also)
+        .map_or("nothing", |(param, _, _)| param)
 }
 
 fn is_on(model: &Transfer, rule: &str) -> bool {
@@ -186,7 +191,7 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
                     on:change=move |event| {
                         let param = event_target_value(&event);
                         let entry = EXTRA_REQUESTS.iter().find(|(candidate, _, _)| *candidate == param);
-                        let also = entry.map_or(Also::Nothing, |(_, _, also)| *also);
+                        let also = entry.map_or(ExtraRequest::Nothing, |(_, _, also)| *also);
                         model.update(|model| model.also = also);
                     }
                 >
@@ -228,7 +233,7 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
 }
 
 fn rule_field(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
-    let info = kinds::meaning(ObjectKind::Transaction, rule, None);
+    let info = kinds::rule_info(ObjectKind::Transaction, rule, None);
     let on_change = move |event: web_sys::Event| {
         let on = event_target_checked(&event);
         model.update(|model| {
@@ -239,7 +244,9 @@ fn rule_field(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
                     Bounds { disks: 1, inquiries: model.bounds.inquiries.max(1), ..model.bounds };
             }
             // Select the extra request that exercises this rule.
-            if let (false, Also::Nothing, Some(also)) = (on, model.also, extra_request_for(rule)) {
+            if let (false, ExtraRequest::Nothing, Some(also)) =
+                (on, model.also, extra_request_for(rule))
+            {
                 model.also = also;
             }
         });
@@ -274,7 +281,7 @@ mod tests {
         for rule in RULES {
             let mut rules = TwoPhaseRules::repaired();
             assert!(rules.set(rule, &RuleValue::Switch(false)).is_ok(), "{rule}");
-            let info = kinds::meaning(ObjectKind::Transaction, rule, None);
+            let info = kinds::rule_info(ObjectKind::Transaction, rule, None);
             assert_ne!(info.name, "a fixed rule", "{rule}");
         }
     }

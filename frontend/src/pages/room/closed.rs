@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::client::reconnect::ConnectionState;
-use crate::room::seat::{CloseReason, RoomConnection};
+use crate::room::connection::{CloseReason, RoomConnection};
 use crate::room::widgets::button;
 
 /// Shows `page` from the first room state until the connection closes permanently.

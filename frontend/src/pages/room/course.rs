@@ -4,14 +4,14 @@ use leptos::prelude::*;
 use lessons::catalogue::Entry;
 
 use crate::client::api;
-use crate::loading::arrival;
+use crate::loading::start_loading;
 
 /// The list of lessons.
 pub(super) type Course = StoredValue<Vec<Entry>>;
 
 /// Shows `content` once the list of lessons has loaded.
 pub(super) fn with_course(content: impl Fn(Course) -> AnyView + Send + 'static) -> AnyView {
-    let course = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
+    let course = start_loading(api::json_file::<Vec<Entry>>("/lessons/index.json"));
     (move || match course.get() {
         None => view! { <p class="soft" aria-busy="true">"Loading the lessons…"</p> }.into_any(),
         Some(Err(error)) => view! { <p role="alert">{error.to_string()}</p> }.into_any(),

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::browser::history::replace_address;
+use crate::browser::history::replace_url;
 use crate::client::api;
 use crate::room::endpoint::WorkshopField;
 use crate::room::storage;
@@ -16,7 +16,7 @@ const KEY_LENGTH_MIN: usize = 16;
 pub(super) struct Credentials {
     pub(super) key: Option<String>,
     /// Whether the user asked to present from this tab.
-    pub(super) claims_role/*=>wants_to_present*/: bool,
+    pub(super) wants_to_present: bool,
 }
 
 /// A second tab of the host's browser is an attendee's preview, unless no screen is presenting.
@@ -30,13 +30,13 @@ pub(super) async fn for_screen(code: String) -> Credentials {
             key = Some(saved);
         }
     }
-    Credentials { key, claims_role }
+    Credentials { key, wants_to_present: claims_role }
 }
 
 /// The key that this tab was opened with. Removes it from the URL, which may be projected.
 pub(super) fn tab_key(code: &str) -> Option<String> {
     let Some(fragment) = presenter_fragment() else { return storage::tab_key(code) };
-    replace_address(&window().location().pathname().ok()?);
+    replace_url(&window().location().pathname().ok()?);
     // A mistyped link must not replace a key that is known to work.
     let key = storage::saved_key(code).or((fragment != PRESENT).then_some(fragment))?;
     storage::set_tab_key(code, &key);

@@ -17,8 +17,8 @@ use crate::browser::scroll;
 use crate::components::copy_button::CopyButton;
 use crate::components::keys::Dialog;
 use crate::room::attendee_bar::RaiseHandButton;
+use crate::room::connection::{Panel, RoomConnection};
 use crate::room::invitation::{Invitation, public_url, qr};
-use crate::room::seat::{Panel, RoomConnection};
 use crate::room::storage;
 use crate::room::volunteers::Volunteers;
 use crate::room::widgets::{alert, button};
@@ -36,8 +36,12 @@ pub(super) fn Dialogs(
         Panel::Menu => menu(connection, clients),
         Panel::Plan => with_course(move |course| plan_editor(Editor::new(connection, course))),
         Panel::Lessons => with_course(move |course| lesson_list(connection, course)),
-        Panel::Question => unplanned_stop_form(connection, Content::Question(Choices::default()), "Ask now"),
-        Panel::Sandbox => unplanned_stop_form(connection, Content::Scenario(String::new()), "Show now"),
+        Panel::Question => {
+            unplanned_stop_form(connection, Content::Question(Choices::default()), "Ask now")
+        }
+        Panel::Sandbox => {
+            unplanned_stop_form(connection, Content::Scenario(String::new()), "Show now")
+        }
         Panel::Notes => {
             view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
                 .into_any()
@@ -62,13 +66,17 @@ pub(super) fn Dialogs(
         });
         // A closed dialog has no content, so it forgets a revealed key.
         let content =
-            move || is_current.get().then(|| [alert(connection.refusal), untrack(|| body(panel))]);
+            move || is_current.get().then(|| [alert(connection.error), untrack(|| body(panel))]);
         view! { <Dialog title open>{content}</Dialog> }
     })
 }
 
 /// The form for an unplanned stop. It closes once the room has moved.
-fn unplanned_stop_form(connection: RoomConnection, content: Content, submit_label: &'static str) -> AnyView {
+fn unplanned_stop_form(
+    connection: RoomConnection,
+    content: Content,
+    submit_label: &'static str,
+) -> AnyView {
     let close = Callback::new(move |()| {
         discard_draft();
         connection.panel.set(None);
@@ -88,7 +96,7 @@ fn unplanned_stop_form(connection: RoomConnection, content: Content, submit_labe
 }
 
 fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
-    let name = connection.seated.get().map(|session| session.name);
+    let name = connection.session.get().map(|session| session.name);
     let open = move |label, panel| button(label, move || connection.panel.set(Some(panel)));
     let go = move |label, to: Target| {
         button(label, move || {
@@ -150,7 +158,7 @@ fn private_links(connection: RoomConnection, key: &str) -> AnyView {
         StoredValue::new_local(hide);
         // The links are at the end of a long menu, and would otherwise appear out of view.
         let panel = NodeRef::<leptos::html::Div>::new();
-        Effect::new(move |_| panel.get().map(|panel| scroll::end_with(&panel)));
+        Effect::new(move |_| panel.get().map(|panel| scroll::align_bottom(&panel)));
         view! {
             <div node_ref=panel class="private-links" data-testid="private-links">
                 <p>"Scan this code to use your phone as a remote."</p>

@@ -9,7 +9,7 @@ use crate::browser::history::go_to;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
-use crate::loading::arrival;
+use crate::loading::start_loading;
 use crate::room::storage::{self, HostedRoom};
 use crate::room::widgets::{alert, button};
 
@@ -116,8 +116,9 @@ fn HostedRooms() -> impl IntoView {
     let row = move |HostedRoom { code, title, .. }| {
         let (name, href) = (code.to_uppercase(), format!("/room/{code}#{PRESENT}"));
         let room_code = code.clone();
-        let is_gone =
-            arrival(async move { api::room(&room_code).await.is_err_and(|error| error.is_gone()) });
+        let is_gone = start_loading(async move {
+            api::room(&room_code).await.is_err_and(|error| error.is_gone())
+        });
         let forget = move || {
             let warning = "Remove this room's key from this browser? You will need the presenter link to get back in.";
             if is_gone.get_untracked() == Some(true)

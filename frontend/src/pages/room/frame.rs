@@ -7,11 +7,11 @@ use crate::browser::tab_title::set_title;
 use crate::components::keys::{self, KeyAction};
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
+use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::present_mode::{PresentButton, present_mode};
-use crate::room::seat::RoomConnection;
 use crate::room::vote::can_revote;
 
 /// What Next does.
@@ -25,11 +25,13 @@ pub(super) enum Advance {
 }
 
 impl Advance {
-    pub(super) fn of/*=>from_room*/(connection: RoomConnection) -> Self {
+    pub(super) fn from_room(connection: RoomConnection) -> Self {
         let workshop = connection.workshop.get();
         match workshop.stop {
             Some(_) if connection.is_voting_open() => Self::CloseVoting,
-            Some(_) if can_revote(connection) && connection.backstage().correct.is_some() => Self::Reveal,
+            Some(_) if can_revote(connection) && connection.backstage().correct.is_some() => {
+                Self::Reveal
+            }
             None if workshop.has_ended || workshop.n_stops == 0 => Self::Nothing,
             None if workshop.position.is_none() => Self::Start,
             _ => Self::Continue,
@@ -47,7 +49,7 @@ impl Advance {
 }
 
 fn press(connection: RoomConnection, press: Press) {
-    match (press, untrack(|| Advance::of(connection))) {
+    match (press, untrack(|| Advance::from_room(connection))) {
         (Press::Back, _) => connection.go(Target::Back),
         (_, Advance::CloseVoting) => connection.request_for_round(Request::CloseRound),
         (_, Advance::Reveal) => connection.request_for_round(Request::Reveal),
@@ -63,7 +65,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     let presents = present_mode();
     // Other keys keep their default action, such as scrolling an article.
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
-        match keys::wish(&event) {
+        match keys::action_for(&event) {
             Some(KeyAction::Next) if is_presenter => press(connection, Press::Next),
             Some(KeyAction::Back) if is_presenter => press(connection, Press::Back),
             Some(KeyAction::Present) => presents.update(|is_on| *is_on = !*is_on),
@@ -75,7 +77,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     on_cleanup(move || handle.remove());
     connection.on_remote_press(move |pressed| press(connection, pressed));
     view! {
-        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.word()>
+        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
             <Toolbar>
                 <RoomMenu connection />
                 <PresentButton is_on=presents />
@@ -89,7 +91,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
 }
 
 fn bar(connection: RoomConnection) -> impl IntoView {
-    let advance = Memo::new(move |_| Advance::of(connection));
+    let advance = Memo::new(move |_| Advance::from_room(connection));
     let is_lobby = connection.workshop.with_untracked(|now| now.stop.is_none() && !now.has_ended);
     let progress = move || {
         let workshop = connection.workshop.get();

@@ -7,18 +7,22 @@ use super::course::{Course, with_course};
 use super::frame::frame;
 use super::plan_editor::{BuiltInPlans, Editor};
 use super::schedule::summary;
+use crate::room::connection::{Panel, RoomConnection};
 use crate::room::context::{InRoom, Role};
 use crate::room::invitation::Invitation;
-use crate::room::seat::{Panel, RoomConnection};
 use crate::room::widgets::button;
 
 pub(super) fn screen(room: InRoom) -> AnyView {
-    let body = if room.role == Role::Presenter { choices(room.connection) } else { waiting(room.connection) };
+    let body = if room.role == Role::Presenter {
+        choices(room.connection)
+    } else {
+        waiting(room.connection)
+    };
     frame(room, "lobby", body)
 }
 
 fn waiting(connection: RoomConnection) -> AnyView {
-    let name = connection.seated.get_untracked().map(|session| session.name);
+    let name = connection.session.get_untracked().map(|session| session.name);
     view! {
         <h1 class="serif">"You have joined"</h1>
         <p class="slide-text" data-testid="waiting">"You are " <b>{name}</b> ". Waiting for the presenter to start."</p>
@@ -59,7 +63,9 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
         button(label, move || connection.panel.set(Some(Panel::Plan)))
     };
     let status = move || match has_plan() {
-        true => format!("{}. Each press of Next continues the plan.", summary(&connection.plan.read())),
+        true => {
+            format!("{}. Each press of Next continues the plan.", summary(&connection.plan.read()))
+        }
         false => {
             "Without a plan, this room expires after a day of inactivity. A plan adds 14 days."
                 .to_owned()
@@ -78,7 +84,9 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
 
 /// A button for each lesson, grouped by part.
 pub(super) fn lesson_list(connection: RoomConnection, course: Course) -> AnyView {
-    course.with_value(|course| Part::ALL.map(|part| lesson_choice(connection, part, course))).into_any()
+    course
+        .with_value(|course| Part::ALL.map(|part| lesson_choice(connection, part, course)))
+        .into_any()
 }
 
 fn lesson_choice(connection: RoomConnection, part: Part, course: &[Entry]) -> AnyView {

@@ -9,7 +9,7 @@ use web_sys::Element;
 use super::results::lessons_of;
 use crate::browser::storage::{self, Vote};
 use crate::browser::tab_title::set_title;
-use crate::loading::arrival;
+use crate::loading::start_loading;
 use crate::room::ballots::saved_rounds;
 use crate::room::question::Question;
 use crate::room::widgets::button;
@@ -48,7 +48,9 @@ pub(super) fn Notes(#[prop(into)] rounds: Signal<Vec<Round>>) -> impl IntoView {
     move || {
         let rounds = last_votes(rounds.get());
         let loaded =
-            arrival(async move { lessons_of(&rounds).await.map(|lessons| (rounds, lessons)) });
+            start_loading(
+                async move { lessons_of(&rounds).await.map(|lessons| (rounds, lessons)) },
+            );
         move || {
             match loaded.get() {
             None => view! { <p class="soft" aria-busy="true">"Loading…"</p> }.into_any(),
@@ -99,7 +101,7 @@ fn contents(rounds: &[Round], lessons: &[Lesson]) -> AnyView {
 }
 
 fn entry(round: &Round, lessons: &[Lesson]) -> Option<AnyView> {
-    let question = Question::of_round(round, lessons)?;
+    let question = Question::from_round(round, lessons)?;
     let own = question.answer(usize::from(*round.votes.values().next()?))?;
     let correct =
         question.correct.filter(|_| round.is_revealed).and_then(|index| question.answer(index));

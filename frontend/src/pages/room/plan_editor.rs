@@ -13,8 +13,8 @@ use super::stop_form::{StopForm, discard_draft};
 use crate::browser::focus::{focus, is_lost};
 use crate::browser::scroll::after_paint;
 use crate::client::api;
-use crate::loading::arrival;
-use crate::room::seat::RoomConnection;
+use crate::loading::start_loading;
+use crate::room::connection::RoomConnection;
 use crate::room::widgets::{alert, button};
 use crate::room::{catalog, plan_file};
 use crate::sharing::file;
@@ -61,7 +61,8 @@ impl Editor {
     }
 
     fn save(self, plan: Plan) {
-        self.connection.send(&Request::SetPlan { version: self.connection.plan_version.get_value(), plan });
+        self.connection
+            .send(&Request::SetPlan { version: self.connection.plan_version.get_value(), plan });
     }
 
     fn undo(self) {
@@ -96,7 +97,7 @@ impl Editor {
 
     fn download(self) {
         let plan = self.connection.plan.get_untracked();
-        let name = file::name_of(&format!("plan {}", plan.title));
+        let name = file::slugify(&format!("plan {}", plan.title));
         file::save(&format!("{name}.txt"), "text/plain", plan_file::write(&plan).as_bytes());
     }
 }
@@ -170,7 +171,7 @@ fn overview(editor: Editor) -> AnyView {
         <div class="room-actions">
             <label class="button room-file">
                 "Load a file"
-                <input class="sr-only" type="file" on:change=move |event| file::chosen(&event).into_iter().for_each(|file| editor.load(file)) />
+                <input class="sr-only" type="file" on:change=move |event| file::take_selected(&event).into_iter().for_each(|file| editor.load(file)) />
             </label>
             <Show when=has_stops>
                 {button("Save as a file", move || editor.download())}
@@ -224,7 +225,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
 
 #[component]
 pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
-    let plans = arrival(api::json_file::<Vec<lessons::plan::Plan>>("/plans.json"));
+    let plans = start_loading(api::json_file::<Vec<lessons::plan::Plan>>("/plans.json"));
     let offer = move |plan: lessons::plan::Plan| {
         button(&format!("{} minutes: {}", plan.minutes, plan.title), move || {
             editor.replace(&editor.course.with_value(|course| catalog::built_in(course, &plan)));

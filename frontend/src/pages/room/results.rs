@@ -6,8 +6,8 @@ use protocol::room::{Request, Round, Topic};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::client::api::{self, ApiError};
+use crate::room::connection::RoomConnection;
 use crate::room::csv;
-use crate::room::seat::RoomConnection;
 use crate::room::widgets::button;
 use crate::sharing::file;
 
@@ -26,7 +26,7 @@ pub(super) fn download_on_arrival(connection: RoomConnection) {
                 Ok(lessons) => {
                     file::save(&name, "text/csv", csv::results(&rounds, &lessons).as_bytes())
                 }
-                Err(error) => connection.refusal.set(Some(error.to_string())),
+                Err(error) => connection.error.set(Some(error.to_string())),
             }
         });
     });

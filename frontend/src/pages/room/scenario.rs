@@ -9,7 +9,7 @@ use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction};
 use crate::components::notice::Notices;
-use crate::components::playback_bar::{PlaybackBar, move_about};
+use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, initial_pane};
@@ -36,8 +36,8 @@ pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
 fn next(room: InRoom, session: Session) {
     let is_over = match session.next_press() {
         Press::Show(step) => step > session.n_steps(),
-        Press::Keep => session.n_steps() == 0,
-        Press::GoOn | Press::Stop => true,
+        Press::Queue => session.n_steps() == 0,
+        Press::Continue | Press::Stop => true,
         _ => false,
     };
     match (is_over, room.role) {
@@ -60,10 +60,10 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
         _ if is_attendee => {}
         KeyAction::Next => on_next.run(()),
         KeyAction::Back if room.role == Role::Presenter && room.intercept_back(session) => {}
-        KeyAction::Break => tray.update(|is_open| *is_open = !*is_open),
-        action => move_about(session, action),
+        KeyAction::InjectFaults => tray.update(|is_open| *is_open = !*is_open),
+        action => handle_playback_key(session, action),
     });
-    let on_again = Callback::new(move |up_to: Option<usize>| {
+    let on_restart = Callback::new(move |up_to: Option<usize>| {
         session.run_again(up_to.unwrap_or(session.step.get_untracked().saturating_sub(1)));
     });
     let snapshot = session.snapshot();
@@ -77,7 +77,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
     let crumb = view! { <p class="crumb"><b>{title.clone()}</b></p> }.into_any();
     let end_label = if room.role == Role::Solo { "Finish" } else { "Next stop" };
     view! {
-        <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.role.word()>
+        <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
             <Toolbar crumb>
                 <RoomMenu connection />
                 {(room.role == Role::Solo).then(|| view! {
@@ -100,8 +100,8 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
             <div class="lesson-notices">
                 <RoomNotices connection />
                 {match is_attendee {
-                    true => attendee_lab_notice(session.link),
-                    false => view! { <Notices lab_view=session on_again /> }.into_any(),
+                    true => attendee_lab_notice(session.connection),
+                    false => view! { <Notices lab_view=session on_restart /> }.into_any(),
                 }}
             </div>
             {match is_attendee {

@@ -7,7 +7,7 @@ use protocol::room::Target;
 use protocol::room::plan::{Plan, Stop};
 
 use crate::browser::clock::Clock;
-use crate::room::seat::RoomConnection;
+use crate::room::connection::RoomConnection;
 use crate::room::widgets::count;
 
 const TICK_MS: u32 = 5_000;
@@ -73,6 +73,7 @@ pub(super) fn stop_list(connection: RoomConnection) -> AnyView {
         let current = move || (current_stop(connection) == Some(index)).then_some("step");
         view! { <li><button class="link-button" type="button" aria-current=current on:click=go>{stop.title}</button></li> }
     };
-    let items = move || connection.plan.get().stops.into_iter().enumerate().map(item).collect_view();
+    let items =
+        move || connection.plan.get().stops.into_iter().enumerate().map(item).collect_view();
     view! { <ol class="stop-list" aria-label="Go to a stop">{items}</ol> }.into_any()
 }

@@ -12,7 +12,7 @@ use super::{closed, scenario};
 use crate::client::api;
 use crate::client::lesson;
 use crate::components::experiment;
-use crate::loading::{arrival, await_into};
+use crate::loading::{load_into, start_loading};
 use crate::pages::lesson::LessonPlayer;
 use crate::room::catalog::kind;
 use crate::room::context::{InRoom, Role};
@@ -34,8 +34,8 @@ pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView
 
 fn lesson(room: InRoom, slug: Name) -> AnyView {
     let slug = StoredValue::new(slug.to_string());
-    let lesson = arrival(lesson::load(slug.get_value()));
-    let retry = move || await_into(lesson, lesson::load(slug.get_value()));
+    let lesson = start_loading(lesson::load(slug.get_value()));
+    let retry = move || load_into(lesson, lesson::load(slug.get_value()));
     (move || match lesson.get() {
         None => closed::message("Loading the lesson…", ().into_any()),
         Some(Err(problem)) => unavailable(room, problem, button("Try again", retry)),
@@ -63,20 +63,20 @@ fn article(slug: Name) -> AnyView {
         let path = path.get_value();
         async move { api::json_file::<Article>(&path).await }
     };
-    let article = arrival(fetch());
+    let article = start_loading(fetch());
     let link = |Section { id, title, .. }: &Section| {
         view! { <li><a href=format!("#{id}")>{title.clone()}</a></li> }.into_any()
     };
     let section = |Section { id, title, html }| {
         view! {
             <h2 id=id class="serif">{title}</h2>
-            <div class="text" node_ref=experiment::places() inner_html=html></div>
+            <div class="text" node_ref=experiment::container_ref() inner_html=html></div>
         }
     };
     (move || match article.get() {
         None => view! { <p class="soft" aria-busy="true">"Loading the article…"</p> }.into_any(),
         Some(Err(error)) => {
-            let retry = button("Try again", move || await_into(article, fetch()));
+            let retry = button("Try again", move || load_into(article, fetch()));
             view! { <p role="alert">{error.to_string()}</p> {retry} }.into_any()
         }
         Some(Ok(Article { lead_html, sections, .. })) => {
@@ -98,8 +98,10 @@ pub(super) fn closing(room: InRoom) -> AnyView {
     let connection = room.connection;
     let takeaway = match room.role {
         Role::Presenter => connection.is_host().then(|| export_button(connection)).into_any(),
-        _ => view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
-            .into_any(),
+        _ => {
+            view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
+                .into_any()
+        }
     };
     let body = view! {
         <h1 class="serif">"The workshop has ended"</h1>

@@ -1,7 +1,7 @@
 //! The form for one stop. Its draft survives closing the dialog and reloading the page.
 
 use leptos::prelude::*;
-use lessons::scenarios::SCENES;
+use lessons::scenarios::SCENARIOS;
 use lessons::script;
 use protocol::room::plan::{CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
@@ -160,10 +160,11 @@ fn picker(
 fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
     let available = || {
         // An edited scenario keeps the title of the example that it started from.
-        let saved =
-            storage::scenes().into_iter().filter_map(|saved| catalog::scenario(&saved.script));
+        let saved = storage::saved_scenarios()
+            .into_iter()
+            .filter_map(|saved| catalog::scenario(&saved.script));
         let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
-        saved.chain(SCENES.into_iter().filter_map(catalog::scenario).map(labeled)).collect()
+        saved.chain(SCENARIOS.into_iter().filter_map(catalog::scenario).map(labeled)).collect()
     };
     let options = RwSignal::new(available());
     let handle = window_event_listener(leptos::ev::storage, move |_| options.set(available()));

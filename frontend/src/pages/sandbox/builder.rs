@@ -4,8 +4,8 @@
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use lessons::runner::recording::name_for_client;
-use lessons::scenarios::SCENES;
-use lessons::script::{Cast, Script, parse, parse_command};
+use lessons::scenarios::SCENARIOS;
+use lessons::script::{Declarations, Script, parse, parse_command};
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::{RuleValue, RulesUpdate};
 use web_sys::File;
@@ -18,7 +18,7 @@ use crate::pages::model_checker;
 use crate::playback::Snapshot;
 use crate::session::open::Start;
 use crate::sharing::file;
-use crate::sharing::opening::Opening;
+use crate::sharing::opening::InitialScenario;
 
 /// The kinds of object that can be added, each with its label and default names.
 const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
@@ -42,13 +42,13 @@ pub(super) fn Builder(
 ) -> impl IntoView {
     let session = sandbox.session;
     let add_client = move |_| {
-        if let Some(name) = name_for_client(&session.cast().clients) {
+        if let Some(name) = name_for_client(&session.declarations().clients) {
             session.declare(NodeId::Client(name), RulesUpdate::default());
         }
     };
     let kinds = KINDS.map(|(kind, label, names)| {
         let add = move |_| {
-            if let Some(name) = name_for(kind, names, &session.cast()) {
+            if let Some(name) = name_for(kind, names, &session.declarations()) {
                 session.declare(NodeId::Object(kind, name), default_rules(kind));
             }
         };
@@ -75,7 +75,7 @@ pub(super) fn Builder(
         <CommandLine sandbox=sandbox />
         <h2>"Examples"</h2>
         <ul class="scenes" data-testid="scenes">
-            {SCENES
+            {SCENARIOS
                 .iter()
                 .filter_map(|text| {
                     let script = parse(text).ok()?;
@@ -89,7 +89,7 @@ pub(super) fn Builder(
             <label class="small">
                 "Import a script, an exported image or a recording. Drop the file here, or choose \
                  it: "
-                <input type="file" data-testid="open-file" on:change=move |event| file::chosen(&event).into_iter().for_each(|file| on_file.run(file)) />
+                <input type="file" data-testid="open-file" on:change=move |event| file::take_selected(&event).into_iter().for_each(|file| on_file.run(file)) />
             </label>
         </p>
         <RuntimeOptions sandbox=sandbox />
@@ -105,7 +105,7 @@ fn default_rules(kind: ObjectKind) -> RulesUpdate {
 }
 
 /// The first unused name in `names`, or else a numbered name such as `lease-1`.
-fn name_for(kind: ObjectKind, names: &[&str], cast: &Cast) -> Option<Name> {
+fn name_for(kind: ObjectKind, names: &[&str], cast: &Declarations) -> Option<Name> {
     let is_free = |name: &String| {
         cast.objects.iter().all(|object| object.name() != name)
             && cast.clients.iter().all(|client| client.as_str() != name)
@@ -119,7 +119,7 @@ fn example_button(sandbox: SandboxState, script: Script, step: usize) -> impl In
     let title = title_of(&script);
     let open = move |_| {
         let (script, variant) = (script.clone(), String::new());
-        sandbox.open(Opening { script, variant, step });
+        sandbox.open(InitialScenario { script, variant, step });
     };
     view! { <button class="link-button" type="button" on:click=open>{title}</button> }
 }
@@ -132,11 +132,12 @@ fn fork_prompt(sandbox: SandboxState) -> Option<AnyView> {
         return None;
     }
     let fork = move |_| {
-        let (mut script, variant) = (sandbox.script.get_untracked(), session.variant.get_untracked());
+        let (mut script, variant) =
+            (sandbox.script.get_untracked(), session.variant.get_untracked());
         let kept: Vec<String> =
             script.steps_of(&variant).take(step).map(|step| step.id.clone()).collect();
         script.steps.retain(|step| kept.contains(&step.id));
-        sandbox.open(Opening { script, variant, step });
+        sandbox.open(InitialScenario { script, variant, step });
     };
     Some(
         view! {
@@ -162,7 +163,7 @@ fn VariantSwitch(sandbox: SandboxState) -> impl IntoView {
                     // Run the new variant up to the current step.
                     let up_to = untrack(|| session.step.get().min(session.n_steps()));
                     let variant = Some(choice.id.clone());
-                    session.start(Start { variant, up_to, and_on: false });
+                    session.start(Start { variant, up_to, open_next: false });
                 };
                 let is_on = move || (*session.variant.read() == id).to_string();
                 view! { <button class="chip" type="button" aria-pressed=is_on on:click=play>{choice.title}</button> }
@@ -184,7 +185,7 @@ fn CommandLine(sandbox: SandboxState) -> impl IntoView {
     let on_submit = move |event: SubmitEvent| {
         event.prevent_default();
         let input = text.get_untracked();
-        match parse_command(&sandbox.session.cast(), &input) {
+        match parse_command(&sandbox.session.declarations(), &input) {
             Ok(command) => {
                 sandbox.session.perform(command);
                 shows_help.set(false);
@@ -235,14 +236,16 @@ fn SavedScenarios(sandbox: SandboxState) -> impl IntoView {
     move || {
         sandbox.saved_id.track();
         n_deleted.track();
-        let saved_scenarios = storage::scenes().into_iter().filter(|saved| Some(saved.id) != sandbox.saved_id.get());
+        let saved_scenarios = storage::saved_scenarios()
+            .into_iter()
+            .filter(|saved| Some(saved.id) != sandbox.saved_id.get());
         let rows = saved_scenarios.filter_map(|saved| {
             let script = parse(&saved.script).ok()?;
             let title = title_of(&script);
             let summary = format!("{} steps, {}", script.steps.len(), format_timestamp(saved.id));
             let open = move |_| {
                 let (script, variant) = (script.clone(), String::new());
-                sandbox.open(Opening { script, variant, step: 0 });
+                sandbox.open(InitialScenario { script, variant, step: 0 });
                 sandbox.saved_id.set(Some(saved.id));
             };
             let delete = move |_| {
@@ -286,18 +289,18 @@ fn RuntimeOptions(sandbox: SandboxState) -> impl IntoView {
     let switch = move |_| {
         let is_live = !sandbox.is_live.get_untracked();
         sandbox.is_live.set(is_live);
-        session.stay_in_page(!is_live);
+        session.set_forces_simulator(!is_live);
         let step = untrack(|| session.step.get().min(session.n_steps()));
         if is_live && step > 0 {
             // Replay from the start, so that the user can watch the live run.
             session.run_again(0);
-            session.toggle_playing();
+            session.toggle_autoplay();
         } else {
             session.run_again(step);
         }
     };
     let open_model_checker = move |_| {
-        let url = model_checker::from_scenario::address(
+        let url = model_checker::from_scenario::search_url(
             &sandbox.script.read_untracked(),
             &session.variant.get_untracked(),
         );

@@ -26,8 +26,10 @@ pub(super) fn suggestion_card(sandbox: SandboxState, newest: Memo<Snapshot>) -> 
     if session.step.get() < session.n_steps() || session.stepping.get() {
         return None;
     }
-    let suggestion = newest.with(|snapshot| session.playback.with(|log| next_suggestion(snapshot, log)));
-    let has_held_message = session.playback.with(|log| !delivery::waiting(log.events()).is_empty());
+    let suggestion =
+        newest.with(|snapshot| session.playback.with(|log| next_suggestion(snapshot, log)));
+    let has_held_message =
+        session.playback.with(|log| !delivery::held_messages(log.events()).is_empty());
     let content = match suggestion {
         Some(Suggestion { text, line }) => {
             let title = line.clone();
@@ -41,7 +43,9 @@ pub(super) fn suggestion_card(sandbox: SandboxState, newest: Memo<Snapshot>) -> 
             }
             .into_any()
         }
-        None if has_held_message => "A message is waiting in the diagram. Deliver it or drop it.".into_any(),
+        None if has_held_message => {
+            "A message is waiting in the diagram. Deliver it or drop it.".into_any()
+        }
         None => "Select a client in the diagram and choose an action.".into_any(),
     };
     Some(view! { <p class="card" id=SUGGESTION_CARD tabindex="-1"><b>"Your turn: "</b>{content}</p> }.into_any())
@@ -52,7 +56,8 @@ pub(super) fn suggestion_card(sandbox: SandboxState, newest: Memo<Snapshot>) -> 
 /// Steps follow what each client believes, as the diagram does, rather than who holds the lease
 /// now. A lease that expires while the user is reading therefore leads to the same stale write.
 fn next_suggestion(snapshot: &Snapshot, log: &Playback) -> Option<Suggestion> {
-    let of_kind = |kind| snapshot.objects.iter().find(|object| object.node.object_kind() == Some(kind));
+    let of_kind =
+        |kind| snapshot.objects.iter().find(|object| object.node.object_kind() == Some(kind));
     let (authority, resource) =
         (&of_kind(ObjectKind::Lease)?.node, &of_kind(ObjectKind::Resource)?.node);
     let grant = snapshot.lease(authority)?;
@@ -140,7 +145,7 @@ mod tests {
              rules ledger guard=at_least\nstep one \"One\"\nwait 1ms\n{commands}"
         ))
         .expect("a script");
-        let mut log = crate::session::log(&script, "");
+        let mut log = crate::session::empty_playback(&script, "");
         play(script, "").events().cloned().for_each(|event| log.push(event));
         next_suggestion(&log.snapshot_at(log.len()), &log)
     }

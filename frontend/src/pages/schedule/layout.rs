@@ -8,9 +8,10 @@ use protocol::trace::MessageId;
 use super::format::{Event, Kind, Schedule};
 use crate::layout::measure;
 use crate::layout::timeline::{
-    self, Dot, LABEL, Look, Picture, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, SMALL, Tone,
+    self, BarStyle, Dot, LABEL, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, SMALL,
+    TimelineLayout, Tone,
 };
-use crate::playback::tracks::Fate;
+use crate::playback::tracks::EdgeStatus;
 use crate::wording::span;
 
 /// The minimum distance between events, in pixels.
@@ -21,7 +22,7 @@ const LABEL_WIDTH_MAX: f64 = 260.0;
 
 pub(super) struct Layout {
     /// Has one dot per event, in order.
-    picture: Picture,
+    picture: TimelineLayout,
     pub(super) width: f64,
 }
 
@@ -31,7 +32,7 @@ impl Layout {
         let lane_of = |name: &str| nodes.iter().position(|node| *node == name).unwrap_or(0);
         let order: Vec<_> = (0..nodes.len()).collect();
         let (rows, height) = timeline::rows(nodes.len(), &order, f64::INFINITY);
-        let mut picture = Picture { rows, height, ..Picture::default() };
+        let mut picture = TimelineLayout { rows, height, ..TimelineLayout::default() };
         let mut label_ends = vec![0.0; nodes.len()];
         let mut x = 0.0_f64;
         for (index, event) in schedule.events.iter().enumerate() {
@@ -57,8 +58,8 @@ impl Layout {
                 (Kind::Request | Kind::Response, Some(to)) => {
                     layout.add_edges(events, index, lane_of(to));
                 }
-                (Kind::Crash, _) => layout.add_bar(events, index, Kind::Restart, Look::Down),
-                (Kind::Pause, _) => layout.add_bar(events, index, Kind::Resume, Look::Paused),
+                (Kind::Crash, _) => layout.add_bar(events, index, Kind::Restart, BarStyle::Down),
+                (Kind::Pause, _) => layout.add_bar(events, index, Kind::Resume, BarStyle::Paused),
                 _ => {}
             }
             layout.add_tick(index, event.at_ms.saturating_sub(events[0].at_ms));
@@ -67,7 +68,7 @@ impl Layout {
     }
 
     /// The timeline, with the cursor on the `selected` event and its message highlighted.
-    pub(super) fn picture(&self, schedule: &Schedule, selected: usize) -> Picture {
+    pub(super) fn picture(&self, schedule: &Schedule, selected: usize) -> TimelineLayout {
         let mut picture = self.picture.clone();
         picture.cursor_x = picture.dots[selected].x;
         for edge in &mut picture.edges {
@@ -85,22 +86,22 @@ impl Layout {
 
     /// Adds a line for each delivery or drop of a message, or a stub if it is still in flight.
     fn add_edges(&mut self, events: &[Event], send: usize, to_lane: usize) {
-        let Picture { dots, rows, edges, .. } = &mut self.picture;
+        let TimelineLayout { dots, rows, edges, .. } = &mut self.picture;
         let Ok(request) = MessageId::try_from(send.to_string().as_str()) else { return };
         let from = &dots[send];
         let related = events.iter().zip(&*dots).filter(|(e, _)| e.message == events[send].message);
         let mut outcomes: Vec<_> = related
             .filter_map(|(event, dot)| match event.kind {
-                Kind::Deliver => Some((Fate::Arrived, dot.x)),
-                Kind::Drop => Some((Fate::Lost, dot.x)),
+                Kind::Deliver => Some((EdgeStatus::Arrived, dot.x)),
+                Kind::Drop => Some((EdgeStatus::Lost, dot.x)),
                 _ => None,
             })
             .collect();
         if outcomes.is_empty() {
-            outcomes.push((Fate::Pending, from.x + STEP));
+            outcomes.push((EdgeStatus::Pending, from.x + STEP));
         }
         edges.extend(outcomes.into_iter().map(|(fate, x)| {
-            let progress = if fate == Fate::Arrived { 1.0 } else { 0.6 };
+            let progress = if fate == EdgeStatus::Arrived { 1.0 } else { 0.6 };
             PlacedEdge {
                 ends: [(from.x, from.y), (x, from.y + (rows[to_lane] - from.y) * progress)],
                 request: request.clone(),
@@ -113,13 +114,13 @@ impl Layout {
     }
 
     /// Adds a bar that lasts until the node's next event of the kind `until`.
-    fn add_bar(&mut self, events: &[Event], from_index: usize, until: Kind, look: Look) {
-        let Picture { dots, bars, .. } = &mut self.picture;
+    fn add_bar(&mut self, events: &[Event], from_index: usize, until: Kind, look: BarStyle) {
+        let TimelineLayout { dots, bars, .. } = &mut self.picture;
         let end = (from_index..events.len()).find(|&index| {
             events[index].kind == until && events[index].node == events[from_index].node
         });
         let (from, x1) = (&dots[from_index], end.map_or(self.width, |index| dots[index].x));
-        bars.push(PlacedBar { x0: from.x, x1, y: from.y, look, from_index });
+        bars.push(PlacedBar { x0: from.x, x1, y: from.y, style: look, from_index });
     }
 
     /// Labels the axis if the time has changed and the label fits.
@@ -142,6 +143,6 @@ pub(super) fn style(kind: Kind) -> (Dot, Tone) {
         Kind::Alarm => (Dot::Granted, Tone::Holds),
         Kind::Drop | Kind::Pause | Kind::Fault => (Dot::Fault, Tone::Fault),
         Kind::Crash => (Dot::Crashed, Tone::Bad),
-        Kind::Violation => (Dot::Refused, Tone::Bad),
+        Kind::Violation => (Dot::Rejected, Tone::Bad),
     }
 }

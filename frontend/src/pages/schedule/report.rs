@@ -21,7 +21,7 @@ pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
         selected.update(|index| *index = index.saturating_add_signed(by).min(last));
     };
     let listener = window_event_listener(leptos::ev::keydown, move |event| {
-        match keys::wish(&event) {
+        match keys::action_for(&event) {
             Some(KeyAction::Next | KeyAction::NextEvent) => step(1),
             Some(KeyAction::Back | KeyAction::PreviousEvent) => step(-1),
             Some(KeyAction::First) => selected.set(0),

@@ -5,7 +5,7 @@ use super::layout::Layout;
 use super::storage::{Change, diff};
 use crate::layout::measure;
 use crate::layout::timeline::LABEL;
-use crate::playback::tracks::Fate;
+use crate::playback::tracks::EdgeStatus;
 
 /// A request is delivered twice. One response is lost, and the other is still in flight.
 fn example() -> Value {
@@ -35,7 +35,12 @@ fn every_message_has_its_lines_and_no_labels_overlap() {
     let edges: Vec<_> = picture.edges.iter().map(|edge| (edge.fate, edge.is_spotlit)).collect();
     assert_eq!(
         edges,
-        [(Fate::Arrived, true), (Fate::Arrived, true), (Fate::Lost, false), (Fate::Pending, false)]
+        [
+            (EdgeStatus::Arrived, true),
+            (EdgeStatus::Arrived, true),
+            (EdgeStatus::Lost, false),
+            (EdgeStatus::Pending, false)
+        ]
     );
     assert_eq!((picture.bars[0].x0, picture.bars[0].x1), (picture.dots[4].x, picture.dots[5].x));
     assert!(picture.dots.iter().all(|dot| layout.event_at(dot.x, dot.y) == Some(dot.index)));

@@ -26,7 +26,8 @@ impl Tracks {
             _ => return,
         };
         let is_open = |bar: &Bar| {
-            let is_same_lease = matches!(&bar.kind, BarKind::Held { of: Some(of), .. } if of == lease);
+            let is_same_lease =
+                matches!(&bar.kind, BarKind::Held { lease_name: Some(of), .. } if of == lease);
             is_same_lease && bar.lane == lane
         };
         let open = self.find_open(is_open);
@@ -50,7 +51,7 @@ impl Tracks {
                 let (holder, of) = (holder.clone(), Some(lease.clone()));
                 self.open_bar(
                     lane,
-                    BarKind::Held { holder, token, of },
+                    BarKind::Held { holder, token, lease_name: of },
                     At::Event(index),
                     Some(until),
                 );
@@ -60,7 +61,7 @@ impl Tracks {
         let Some((holder, token, _)) = leader else { return };
         // A traced client logs its own beliefs.
         let Some(node) = Label::short_for(holder).map(NodeId::Client) else { return };
-        if !snapshot.client(&node).is_some_and(|client| client.is_silent) {
+        if !snapshot.client(&node).is_some_and(|client| client.is_untraced) {
             return;
         }
         let lane = self.lane(&node);
@@ -72,7 +73,8 @@ impl Tracks {
             let is_belief =
                 |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
             self.close(At::Event(index), is_belief);
-            let kind = BarKind::Believed { token, lease: event.node.clone(), truth: Some(held) };
+            let kind =
+                BarKind::Believed { token, lease: event.node.clone(), grant_bar: Some(held) };
             self.open_bar(lane, kind, At::Event(index), None);
         }
     }
@@ -81,9 +83,12 @@ impl Tracks {
     fn close_released_belief(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         let is_release = matches!(event.kind, TraceKind::ElectionStored { .. });
         let sender = event.request.as_ref().filter(|_| is_release);
-        let Some(node) = sender.and_then(|request| snapshot.silent_sender(request)) else { return };
+        let Some(node) = sender.and_then(|request| snapshot.untraced_sender(request)) else {
+            return;
+        };
         let lane = self.lane(&node);
-        let is_belief = |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
+        let is_belief =
+            |bar: &Bar| bar.lane == lane && matches!(bar.kind, BarKind::Believed { .. });
         self.close(At::Event(index), is_belief);
     }
 }

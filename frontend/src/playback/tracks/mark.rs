@@ -36,7 +36,7 @@ pub enum BarKind {
         /// The grant's fencing token.
         token: u64,
         /// The lease's name, if the object stores several leases.
-        of/*=>lease_name*/: Option<String>,
+        lease_name: Option<String>,
     },
     /// A client believes that it holds a lease.
     Believed {
@@ -44,7 +44,7 @@ pub enum BarKind {
         token: u64,
         lease: NodeId,
         /// The index of the grant's [`Held`](Self::Held) bar, if there is one.
-        truth/*=>grant_bar*/: Option<usize>,
+        grant_bar: Option<usize>,
     },
     /// A client believes that it holds the lock on a majority of the lock servers.
     Majority {
@@ -65,7 +65,7 @@ pub enum BarKind {
     /// Phase one: the coordinator is collecting votes.
     Preparing,
     /// Phase two: the coordinator has decided, and is waiting for acknowledgments.
-    Telling/*=>Decided*/(Decision),
+    Decided(Decision),
 }
 
 /// An interval on a lane.
@@ -83,7 +83,7 @@ pub struct Bar {
 
 /// A message's delivery status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate/*=>EdgeStatus*/ {
+pub enum EdgeStatus {
     /// Held in the sender's outbox for manual delivery.
     Held,
     /// In flight.
@@ -91,7 +91,7 @@ pub enum Fate/*=>EdgeStatus*/ {
     /// Delivered.
     Arrived,
     /// Delivered and rejected.
-    Refused/*=>Rejected*/,
+    Rejected,
     /// Dropped by the network.
     Lost,
     /// The receiver was unreachable or crashed.
@@ -105,7 +105,7 @@ pub struct Edge {
     pub from: (usize, At),
     /// The receiver's lane, and where the message arrived or would have arrived.
     pub to: (usize, Option<At>),
-    pub fate/*=>status*/: Fate,
+    pub status: EdgeStatus,
     pub is_reply: bool,
     pub request: MessageId,
     /// The index of the latest event for this edge.

@@ -11,22 +11,25 @@ use super::{
     optional_label, optional_number, value,
 };
 use crate::script::tokens::Tokens;
-use crate::script::{Act, Cast, Under, parse_duration};
+use crate::script::{ClientCommand, Declarations, GrantRef, parse_duration};
 
 const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, redlock, claim, read, \
      write, apply, seal, open, run, recover, resolve, forget or through";
 
-pub(super) fn parse_client_command(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+pub(super) fn parse_client_command(
+    declarations: &Declarations,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<ClientCommand> {
     let verb = tokens.next(&format!("a client action: {VERBS}"))?;
     Ok(match verb.as_str() {
         "elect" => {
             let lease = object_of_kind(declarations, ObjectKind::Apiserver, tokens)?;
-            Act::Elect { lease, ttl_ms: ttl(tokens)?, waits: tokens.flag("wait") }
+            ClientCommand::Elect { lease, ttl_ms: ttl(tokens)?, waits: tokens.flag("wait") }
         }
         "check" => {
             let lease = tokens.next("a lease")?;
             let lease = declared_lease(declarations, &lease, tokens)?;
-            Act::Check { lease, by_stopwatch: tokens.flag("by=stopwatch") }
+            ClientCommand::Check { lease, by_stopwatch: tokens.flag("by=stopwatch") }
         }
         "acquire" | "await" | "renew" | "release" | "force-release" => {
             let lease = object_of_kind(declarations, ObjectKind::Lease, tokens)?;
@@ -34,16 +37,19 @@ pub(super) fn parse_client_command(declarations: &Cast, tokens: &mut Tokens<'_>)
         }
         "through" => {
             let gateway = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
-            Act::Through { gateway, act: Box::new(parse_client_command(declarations, tokens)?) }
+            ClientCommand::Through {
+                gateway,
+                act: Box::new(parse_client_command(declarations, tokens)?),
+            }
         }
         "redlock" if declarations.of_kind(ObjectKind::Server).next().is_none() => {
             return Err(tokens.error("declare the lock servers above: server one two three"));
         }
-        "redlock" => Act::Redlock { ttl_ms: ttl(tokens)? },
+        "redlock" => ClientCommand::Redlock { ttl_ms: ttl(tokens)? },
         "claim" if is_kind(declarations, ObjectKind::Account, tokens) => {
             let object = object(declarations, tokens)?;
             let after_loss = optional_number(tokens, "after-loss")?;
-            Act::Claim { object, under: parse_grant(declarations, tokens)?, after_loss }
+            ClientCommand::Claim { object, under: parse_grant(declarations, tokens)?, after_loss }
         }
         "claim" | "read" | "write" => {
             let resource = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
@@ -62,7 +68,12 @@ pub(super) fn parse_client_command(declarations: &Cast, tokens: &mut Tokens<'_>)
     })
 }
 
-fn parse_lease_command(declarations: &Cast, verb: &str, lease: Name, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+fn parse_lease_command(
+    declarations: &Declarations,
+    verb: &str,
+    lease: Name,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<ClientCommand> {
     let token = |tokens: &mut Tokens<'_>| {
         tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()
     };
@@ -77,10 +88,18 @@ fn parse_lease_command(declarations: &Cast, verb: &str, lease: Name, tokens: &mu
             if poll && (request.is_none() || wait_ms.is_none()) {
                 return Err(tokens.error("to wait in the queue add request=r1 wait=2s"));
             }
-            Act::Acquire { lease, ttl_ms, request, wait_ms, poll, lock_delay_ms, within_ms }
+            ClientCommand::Acquire {
+                lease,
+                ttl_ms,
+                request,
+                wait_ms,
+                poll,
+                lock_delay_ms,
+                within_ms,
+            }
         }
-        "renew" => Act::Renew { lease, ttl_ms: ttl(tokens)?, token: token(tokens)? },
-        "release" => Act::Release { lease, token: token(tokens)? },
+        "renew" => ClientCommand::Renew { lease, ttl_ms: ttl(tokens)?, token: token(tokens)? },
+        "release" => ClientCommand::Release { lease, token: token(tokens)? },
         _ => {
             let token = token(tokens)?;
             let Some(token) = token else {
@@ -90,51 +109,60 @@ fn parse_lease_command(declarations: &Cast, verb: &str, lease: Name, tokens: &mu
             let Some(reason) = reason else {
                 return Err(tokens.error("give a reason for the log: reason=\"A does not answer\""));
             };
-            Act::ForceRelease { lease, token, reason }
+            ClientCommand::ForceRelease { lease, token, reason }
         }
     })
 }
 
 fn parse_resource_command(
-    declarations: &Cast,
+    declarations: &Declarations,
     verb: &str,
     resource: Name,
     tokens: &mut Tokens<'_>,
-) -> Parsed<Act> {
+) -> Parsed<ClientCommand> {
     let omits_token = tokens.flag("token=none");
-    let under = if omits_token { Under::default() } else { parse_grant(declarations, tokens)? };
+    let under = if omits_token { GrantRef::default() } else { parse_grant(declarations, tokens)? };
     Ok(match verb {
         "claim" => {
             let object = NodeId::Object(ObjectKind::Resource, resource);
-            Act::Claim { object, under, after_loss: optional_number(tokens, "after-loss")? }
+            ClientCommand::Claim {
+                object,
+                under,
+                after_loss: optional_number(tokens, "after-loss")?,
+            }
         }
         "read" => {
             let key = tokens.next("the key: A read ledger balance")?;
             let key = label(tokens, key)?;
-            Act::Read { resource, key, under: (!omits_token).then_some(under) }
+            ClientCommand::Read { resource, key, under: (!omits_token).then_some(under) }
         }
         _ => {
             let id = optional_label(tokens, "id")?;
             let seq = optional_number(tokens, "seq")?;
             let is_conditional = tokens.flag("if=read");
             let (key, value) = assignment(declarations, tokens, "A write ledger balance=100")?;
-            Act::Write { resource, key, value, under, id, seq, is_conditional }
+            ClientCommand::Write { resource, key, value, under, id, seq, is_conditional }
         }
     })
 }
 
 /// Parses the `lease=` and `token=` options.
-fn parse_grant(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Under> {
+fn parse_grant(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<GrantRef> {
     let lease = tokens.named("lease").map(|name| declared_lease(declarations, &name, tokens));
     let lease = lease.transpose()?;
     let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
     if lease.is_none() && declarations.only_lease().is_none() {
         return Err(tokens.error("specify the lease: lease=orders"));
     }
-    Ok(Under { lease, token })
+    Ok(GrantRef { lease, token })
 }
 
-fn parse_shard_command(declarations: &Cast, verb: &str, shard: Name, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+fn parse_shard_command(
+    declarations: &Declarations,
+    verb: &str,
+    shard: Name,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<ClientCommand> {
     let map_epoch = optional_number(tokens, "epoch")?;
     let require_epoch = |tokens: &Tokens<'_>| {
         map_epoch.ok_or_else(|| tokens.error("specify the shard map's epoch: epoch=2"))
@@ -150,15 +178,23 @@ fn parse_shard_command(declarations: &Cast, verb: &str, shard: Name, tokens: &mu
             let add = key.ends_with('+');
             let key = label(tokens, key.trim_end_matches('+').to_owned())?;
             let value = value(declarations, tokens, amount)?;
-            Act::Apply { shard, key, add, value, id, map_epoch, seq }
+            ClientCommand::Apply { shard, key, add, value, id, map_epoch, seq }
         }
-        "seal" => Act::Seal { shard, map_epoch: require_epoch(tokens)? },
-        _ => Act::Open { shard, map_epoch: require_epoch(tokens)?, copy: tokens.flag("copy") },
+        "seal" => ClientCommand::Seal { shard, map_epoch: require_epoch(tokens)? },
+        _ => ClientCommand::Open {
+            shard,
+            map_epoch: require_epoch(tokens)?,
+            copy: tokens.flag("copy"),
+        },
     })
 }
 
 /// Parses any other operation by its name in the HTTP API.
-fn parse_generic_request(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+fn parse_generic_request(
+    declarations: &Declarations,
+    verb: &str,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<ClientCommand> {
     let mut known = Operation::ALL.iter().filter(|operation| operation.as_str() == verb);
     let Some(first) = known.next() else {
         return Err(tokens.error(format!("{verb:?} is not a client action: use {VERBS}")));
@@ -177,15 +213,19 @@ fn parse_generic_request(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_
     let request = operation.deserialize(protocol::json::Reader(&Json::Object(fields.collect())));
     let request =
         request.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?;
-    Ok(Act::Ask { object, request })
+    Ok(ClientCommand::Ask { object, request })
 }
 
-fn is_kind(declarations: &Cast, kind: ObjectKind, tokens: &Tokens<'_>) -> bool {
+fn is_kind(declarations: &Declarations, kind: ObjectKind, tokens: &Tokens<'_>) -> bool {
     let found = tokens.peek().and_then(|name| find_object(declarations, name));
     found.and_then(NodeId::object_kind) == Some(kind)
 }
 
-fn parse_run(declarations: &Cast, transaction: Name, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+fn parse_run(
+    declarations: &Declarations,
+    transaction: Name,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<ClientCommand> {
     let within = tokens.named("within").map(|text| parse_duration(&text)).transpose();
     let within_ms = within.map_err(|problem| tokens.error(problem))?;
     let within_ms = within_ms.map(VoteWithinMs::try_from).transpose();
@@ -193,9 +233,10 @@ fn parse_run(declarations: &Cast, transaction: Name, tokens: &mut Tokens<'_>) ->
     let lease = tokens.named("lease").map(|name| declared_lease(declarations, &name, tokens));
     let lease = lease.transpose()?;
     let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
-    let under = lease.is_some().then_some(Under { lease, token });
+    let under = lease.is_some().then_some(GrantRef { lease, token });
     let three_phase = tokens.flag("three-phase");
-    let acceptors = tokens.named("acceptors").map(|names| parse_acceptors(declarations, &names, tokens));
+    let acceptors =
+        tokens.named("acceptors").map(|names| parse_acceptors(declarations, &names, tokens));
     let acceptors = acceptors.transpose()?;
     if three_phase && acceptors.is_some() {
         return Err(tokens.error("three-phase commit has no acceptors: leave one of them out"));
@@ -216,16 +257,21 @@ fn parse_run(declarations: &Cast, transaction: Name, tokens: &mut Tokens<'_>) ->
         legs.push(Leg { account, delta });
     }
     let legs = Legs::try_from(legs).map_err(|error| tokens.error(error.to_string()))?;
-    Ok(Act::Run { transaction, legs, within_ms, under, three_phase, acceptors })
+    Ok(ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors })
 }
 
-fn parse_acceptors(declarations: &Cast, names: &str, tokens: &Tokens<'_>) -> Parsed<Acceptors> {
-    let names = names.split(',').map(|name| declared(declarations, ObjectKind::Acceptor, name, tokens));
+fn parse_acceptors(
+    declarations: &Declarations,
+    names: &str,
+    tokens: &Tokens<'_>,
+) -> Parsed<Acceptors> {
+    let names =
+        names.split(',').map(|name| declared(declarations, ObjectKind::Acceptor, name, tokens));
     let names: Vec<Name> = names.collect::<Parsed<_>>()?;
     Acceptors::try_from(names).map_err(|problem| tokens.error(problem))
 }
 
-fn parse_resolve(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Act> {
+fn parse_resolve(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<ClientCommand> {
     let example = "resolve bob t1=abort reason=\"the bank called\"";
     let reason = tokens.named("reason").unwrap_or_default();
     let reason = Reason::try_from(reason);
@@ -247,7 +293,7 @@ fn parse_resolve(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Act> {
     let about = declared(declarations, other, about, tokens)?;
     let decision =
         decision.parse().map_err(|_| tokens.error(format!("{decision:?}: use commit or abort")))?;
-    Ok(Act::Resolve { object, about, decision, reason })
+    Ok(ClientCommand::Resolve { object, about, decision, reason })
 }
 
 fn optional_wait(tokens: &mut Tokens<'_>, name: &str) -> Parsed<Option<WaitMs>> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::control::{Crash, Fault, FaultAction, OutboxAction, Then};
+use protocol::control::{Crash, Fault, FaultAction, FollowUp, OutboxAction};
 use protocol::ids::{Label, Name, NodeId, ObjectKind, OffsetMs};
 use protocol::object::check_rules;
 use protocol::rules::{BadRule, Preset, RuleValue, RulesUpdate};
@@ -11,16 +11,16 @@ use protocol::transaction::message::Message;
 
 use super::{Parsed, declared_client, duration, find_object, label, optional_number};
 use crate::script::tokens::Tokens;
-use crate::script::{Cast, ObjectAct, parse_duration};
+use crate::script::{Declarations, ObjectCommand, parse_duration};
 
 pub(super) fn parse_object_command(
-    declarations: &Cast,
+    declarations: &Declarations,
     verb: &str,
     object: &NodeId,
     tokens: &mut Tokens<'_>,
-) -> Parsed<ObjectAct> {
+) -> Parsed<ObjectCommand> {
     Ok(match verb {
-        "rules" => ObjectAct::Rules(parse_rules(object, tokens)?),
+        "rules" => ObjectCommand::Rules(parse_rules(object, tokens)?),
         "crash" => {
             let stay_down = tokens.take_all(&["and", "stay", "down"]);
             let mut at = CrashPoint::Now;
@@ -45,22 +45,24 @@ pub(super) fn parse_object_command(
             if let Some(problem) = kind.and_then(|kind| crash.problem(kind)) {
                 return Err(tokens.error(problem));
             }
-            ObjectAct::Crash(crash)
+            ObjectCommand::Crash(crash)
         }
-        "restart" => ObjectAct::Restart,
-        "clock" => ObjectAct::Clock(parse_offset(tokens)?),
+        "restart" => ObjectCommand::Restart,
+        "clock" => ObjectCommand::Clock(parse_offset(tokens)?),
         "unreachable" => parse_fault(declarations, FaultAction::Unreachable, object, tokens)?,
         "slow" => parse_fault(declarations, FaultAction::SlowStore, object, tokens)?,
         "hold" => parse_fault(declarations, FaultAction::Hold, object, tokens)?,
         "drop" => parse_fault(declarations, FaultAction::Drop, object, tokens)?,
         "delay" => parse_fault(declarations, FaultAction::Delay, object, tokens)?,
         "duplicate" => parse_fault(declarations, FaultAction::Duplicate, object, tokens)?,
-        "deliver" | "drop waiting" | "duplicate waiting" => parse_outbox_command(declarations, verb, tokens)?,
-        "heal" => ObjectAct::Heal,
+        "deliver" | "drop waiting" | "duplicate waiting" => {
+            parse_outbox_command(declarations, verb, tokens)?
+        }
+        "heal" => ObjectCommand::Heal,
         _ => {
             let word = tokens.next("an action: suppress, resume or fire")?;
             let problem = |_| tokens.error(format!("{word:?}: use suppress, resume or fire"));
-            ObjectAct::Alarm(word.parse().map_err(problem)?)
+            ObjectCommand::Alarm(word.parse().map_err(problem)?)
         }
     })
 }
@@ -107,7 +109,7 @@ pub(super) fn parse_offset(tokens: &mut Tokens<'_>) -> Parsed<i64> {
 }
 
 /// Parses the `from=` option, which names the sending client or object.
-fn parse_from(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Option<Label>> {
+fn parse_from(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Option<Label>> {
     let Some(name) = tokens.named("from") else { return Ok(None) };
     if find_object(declarations, &name).is_some() {
         return label(tokens, name).map(Some);
@@ -146,7 +148,7 @@ fn parse_message_type(tokens: &mut Tokens<'_>) -> Parsed<String> {
     Ok(word)
 }
 
-fn parse_to(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Option<Name>> {
+fn parse_to(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Option<Name>> {
     let Some(text) = tokens.named("to") else { return Ok(None) };
     let found = find_object(declarations, &text);
     let problem = || tokens.error(format!("to={text}: no such object is declared above"));
@@ -157,14 +159,15 @@ fn parse_to(declarations: &Cast, tokens: &mut Tokens<'_>) -> Parsed<Option<Name>
 }
 
 fn parse_fault(
-    declarations: &Cast,
+    declarations: &Declarations,
     action: FaultAction,
     object: &NodeId,
     tokens: &mut Tokens<'_>,
-) -> Parsed<ObjectAct> {
+) -> Parsed<ObjectCommand> {
     let (from, times) = (parse_from(declarations, tokens)?, parse_times(tokens)?);
-    let to = parse_to(declarations, tokens)?.map(|name| label(tokens, name.to_string())).transpose()?;
-    let then = tokens.named("then").map(|word| word.parse::<Then>()).transpose();
+    let to =
+        parse_to(declarations, tokens)?.map(|name| label(tokens, name.to_string())).transpose()?;
+    let then = tokens.named("then").map(|word| word.parse::<FollowUp>()).transpose();
     let then = then.map_err(|_| tokens.error("unknown value of `then`: use then=takeover"))?;
     let reply = tokens.flag("reply");
     let message = match action {
@@ -181,11 +184,15 @@ fn parse_fault(
     // Reject a fault that can never trigger at parse time instead of at run time.
     match object.object_kind().and_then(|kind| fault.problem(kind)) {
         Some(problem) => Err(tokens.error(problem)),
-        None => Ok(ObjectAct::Fault(fault)),
+        None => Ok(ObjectCommand::Fault(fault)),
     }
 }
 
-fn parse_outbox_command(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>) -> Parsed<ObjectAct> {
+fn parse_outbox_command(
+    declarations: &Declarations,
+    verb: &str,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<ObjectCommand> {
     let to = parse_to(declarations, tokens)?;
     let nth = optional_number(tokens, "nth")?.unwrap_or(1);
     if nth == 0 {
@@ -197,5 +204,5 @@ fn parse_outbox_command(declarations: &Cast, verb: &str, tokens: &mut Tokens<'_>
         "drop waiting" => OutboxAction::Drop,
         _ => OutboxAction::Duplicate,
     };
-    Ok(ObjectAct::Waiting { action, message, to, nth })
+    Ok(ObjectCommand::Waiting { action, message, to, nth })
 }

@@ -11,7 +11,7 @@ fn explain(operation: Operation, request: &Json, reply: &Json, off: &[&str]) -> 
     rules.retain(|(rule, _)| !off.contains(rule));
     let request = operation.deserialize(request).unwrap();
     let reply = Reply::read(operation.kind(), &reply.to_string()).unwrap();
-    let responder = Answering { rules: &rules, clock_ms: 1000, has_unknown_grant: false };
+    let responder = ResponderState { rules: &rules, clock_ms: 1000, has_unknown_grant: false };
     detail(&request, &reply, &responder).unwrap()
 }
 
@@ -78,14 +78,20 @@ fn a_fence_reports_only_its_comparison() {
     let fenced =
         |mark: u64| json!({ "outcome": "fenced", "presented": 1, "high_water_mark": mark });
     assert_contains(&write(1, &fenced(1), &[]), "Token 1 equals the high-water mark");
-    assert_contains(&write(1, &fenced(99), &[]), "Token 1 is below the high-water mark, 99. No write");
+    assert_contains(
+        &write(1, &fenced(99), &[]),
+        "Token 1 is below the high-water mark, 99. No write",
+    );
     for rule in ["atomic_write", "remember_write_ids"] {
         let text = write(1, &fenced(2), &[rule]);
         assert_contains(&text, "an earlier attempt may have");
         assert!(!text.contains("write_id"), "{text}");
     }
     let claim = json!({ "lease": "a", "token": 1 });
-    assert_contains(&explain(Operation::ClaimAccount, &claim, &fenced(99), &[]), "Token 1 is below");
+    assert_contains(
+        &explain(Operation::ClaimAccount, &claim, &fenced(99), &[]),
+        "Token 1 is below",
+    );
 }
 
 #[test]

@@ -82,7 +82,7 @@ impl Lease {
     }
 
     /// The lease duration, in ms. If the spec omits it, assumes that the client uses the default.
-    pub fn lasts_ms/*=>duration_ms*/(&self) -> u64 {
+    pub fn duration_ms(&self) -> u64 {
         u64::from(self.spec.lease_duration_seconds.unwrap_or(DEFAULT_DURATION_S)) * 1_000
     }
 
@@ -129,7 +129,9 @@ impl ApiserverRecord {
     /// Whether the client called `name` in the event log became leader at version `since` and still
     /// leads.
     pub fn leads(&self, name: &str, since: u64) -> bool {
-        let Some(leader) = self.leaders.iter().find(|term| term.since == since) else { return false };
+        let Some(leader) = self.leaders.iter().find(|term| term.since == since) else {
+            return false;
+        };
         let lease = self.leases.iter().find(|lease| lease.full_name() == leader.lease);
         let latest = self.leaders.iter().rev().find(|term| term.lease == leader.lease);
         latest == Some(leader)
@@ -141,7 +143,8 @@ impl ApiserverRecord {
     pub fn leader_at(&self, lease: &str, version: u64) -> Option<&Leader> {
         let is_for_lease =
             |term: &&Leader| term.lease == lease || term.lease.rsplit('/').next() == Some(lease);
-        let latest = self.leaders.iter().rev().filter(is_for_lease).find(|term| term.since <= version);
+        let latest =
+            self.leaders.iter().rev().filter(is_for_lease).find(|term| term.since <= version);
         latest.filter(|_| version <= self.version)
     }
 

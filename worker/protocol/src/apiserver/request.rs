@@ -76,12 +76,15 @@ pub struct DeleteLease {
 }
 
 /// Returns an error message if `name` is not a valid lease name.
-pub(crate) fn name_problem/*=>name_error*/(name: &str) -> Option<String> {
+pub(crate) fn name_error(name: &str) -> Option<String> {
     let is_allowed =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte);
-    let is_valid = (1..=LEASE_NAME_LENGTH_MAX).contains(&name.len()) && name.bytes().all(is_allowed);
+    let is_valid =
+        (1..=LEASE_NAME_LENGTH_MAX).contains(&name.len()) && name.bytes().all(is_allowed);
     (!is_valid).then(|| {
         let truncated: String = name.chars().take(80).collect();
-        format!("{truncated:?} is not a lease name: use 1 to {LEASE_NAME_LENGTH_MAX} of a-z 0-9 - .")
+        format!(
+            "{truncated:?} is not a lease name: use 1 to {LEASE_NAME_LENGTH_MAX} of a-z 0-9 - ."
+        )
     })
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::machine::scripted::step_anew;
+use crate::machine::scripted::restore_and_step;
 use crate::rules::{RuleValue, Rules};
 use crate::table::Tabled;
 
@@ -26,7 +26,7 @@ fn delete() -> ApiserverInput {
 fn check(rules: ApiserverRules, script: Vec<(ApiserverInput, &str)>) -> ApiserverRecord {
     let mut record = ApiserverRecord::default();
     for (input, expected) in script {
-        let (reply, _) = step_anew::<ApiServer>(&mut record, rules, 7, input.clone());
+        let (reply, _) = restore_and_step::<ApiServer>(&mut record, rules, 7, input.clone());
         let reply = serde_json::to_string(&reply.expect("a response")).expect("JSON");
         assert!(reply.contains(expected), "{input:?}: {reply}");
         assert_eq!(ApiserverRecord::from_rows(&record.to_rows()).as_ref(), Some(&record));

@@ -12,7 +12,7 @@ use crate::rules::RulesUpdate;
 /// The kind of a per-object control, named by the last segment of its path:
 /// `/api/labs/{lab}/objects/{kind}/{name}/{control}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ControlWord/*=>ControlKind*/ {
+pub enum ControlKind {
     /// `rules`
     Rules,
     /// `crash`
@@ -46,7 +46,7 @@ pub struct ControlCall {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct Nothing {}
 
-impl ControlWord {
+impl ControlKind {
     /// All kinds of per-object control.
     pub const ALL: [Self; 7] = [
         Self::Rules,
@@ -111,7 +111,7 @@ impl ControlWord {
 }
 
 /// Deserializes a request body as this kind of control.
-impl<'de> DeserializeSeed<'de> for ControlWord {
+impl<'de> DeserializeSeed<'de> for ControlKind {
     type Value = Control;
 
     fn deserialize<D: Deserializer<'de>>(self, body: D) -> Result<Control, D::Error> {
@@ -137,13 +137,13 @@ impl Control {
     /// Fails if the body cannot be serialized.
     pub fn to_call(&self, to: &NodeId) -> serde_json::Result<ControlCall> {
         match self {
-            Self::Rules(body) => ControlWord::Rules.call(to, body),
-            Self::Crash(body) => ControlWord::Crash.call(to, body),
-            Self::Restart => ControlWord::Restart.call(to, &Nothing {}),
-            Self::Clock(body) => ControlWord::Clock.call(to, body),
-            Self::Faults(body) => ControlWord::Faults.call(to, body),
-            Self::AddFault(body) => ControlWord::Fault.call(to, body),
-            Self::Alarm(body) => ControlWord::Alarm.call(to, body),
+            Self::Rules(body) => ControlKind::Rules.call(to, body),
+            Self::Crash(body) => ControlKind::Crash.call(to, body),
+            Self::Restart => ControlKind::Restart.call(to, &Nothing {}),
+            Self::Clock(body) => ControlKind::Clock.call(to, body),
+            Self::Faults(body) => ControlKind::Faults.call(to, body),
+            Self::AddFault(body) => ControlKind::Fault.call(to, body),
+            Self::Alarm(body) => ControlKind::Alarm.call(to, body),
             // The delivery mode applies to the whole lab, so the path names no object.
             Self::Delivery(body) => {
                 let (path, body) = ("/delivery".to_owned(), serde_json::to_string(body)?);

@@ -25,7 +25,7 @@ pub enum Task {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Told"))]
-pub enum Told/*=>ClientLifecycle*/ {
+pub enum ClientLifecycle {
     /// The program started.
     Begun {
         /// The program's task.

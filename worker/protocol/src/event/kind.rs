@@ -6,8 +6,8 @@
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::client_lifecycle::Told;
-use super::{Asked, CrashPoint, DeliveryMode, GrantedBy, MessageId, Storage};
+use super::client_lifecycle::ClientLifecycle;
+use super::{CrashPoint, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use crate::json::{DeserializeTagged, macro_rules_derive};
@@ -32,7 +32,7 @@ pub enum TraceKind {
         summary: String,
         /// The request's main parameters. Absent in logs from earlier releases.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        asked: Option<Asked>,
+        asked: Option<RequestParams>,
     },
     /// The network dropped the request.
     RequestDropped {
@@ -690,7 +690,7 @@ pub enum TraceKind {
         outcome: Option<String>,
         /// The start or exit of a program under test.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        program: Option<Told>,
+        program: Option<ClientLifecycle>,
     },
 }
 

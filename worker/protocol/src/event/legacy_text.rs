@@ -5,7 +5,7 @@
 //! well as the structured fields. If a field is missing, only this module parses the text.
 
 use super::TraceKind;
-use super::request_params::Asked;
+use super::request_params::RequestParams;
 use crate::control::{Fault, FaultAction};
 use crate::ids::{FencingToken, Label, Value};
 use crate::shard::Op;
@@ -16,7 +16,7 @@ const VARIANT: &str = "variant: ";
 
 /// The meaning of a [`TraceKind::Noted`] event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remark/*=>Annotation*/<'a> {
+pub enum Annotation<'a> {
     /// The script step with this ID starts.
     Step(&'a str),
     /// The script runs in the variant with this ID.
@@ -44,7 +44,7 @@ impl TraceKind {
     }
 
     /// An annotation with the result of a client's local check, such as `valid` or `no_route`.
-    pub fn found_out/*=>noted_with_outcome*/(text: String, outcome: &str) -> Self {
+    pub fn noted_with_outcome(text: String, outcome: &str) -> Self {
         Self::Noted {
             text,
             step: None,
@@ -55,20 +55,20 @@ impl TraceKind {
     }
 
     /// The meaning of a `Noted` event; `None` for any other event.
-    pub fn remark/*=>annotation*/(&self) -> Option<Remark<'_>> {
+    pub fn annotation(&self) -> Option<Annotation<'_>> {
         let Self::Noted { text, step, variant, .. } = self else { return None };
         let step = step.as_deref().or_else(|| text.strip_prefix(STEP));
         let variant = variant.as_deref().or_else(|| text.strip_prefix(VARIANT));
         Some(match (step, variant) {
-            (Some(id), _) => Remark::Step(id),
-            (None, Some(id)) => Remark::Variant(id),
-            (None, None) => Remark::Text(text),
+            (Some(id), _) => Annotation::Step(id),
+            (None, Some(id)) => Annotation::Variant(id),
+            (None, None) => Annotation::Text(text),
         })
     }
 
     /// The ID of the script step that starts at this event.
     pub fn step(&self) -> Option<&str> {
-        if let Some(Remark::Step(id)) = self.remark() { Some(id) } else { None }
+        if let Some(Annotation::Step(id)) = self.annotation() { Some(id) } else { None }
     }
 
     /// The outcome that a client determined locally, as its script keyword.
@@ -85,7 +85,7 @@ impl TraceKind {
     }
 
     /// The parameters of a `RequestSent` event; `None` for any other event.
-    pub fn asked/*=>request_params*/(&self) -> Option<Asked> {
+    pub fn request_params(&self) -> Option<RequestParams> {
         let Self::RequestSent { summary, asked, .. } = self else { return None };
         Some(asked.clone().unwrap_or_else(|| parse_params(summary)))
     }
@@ -100,7 +100,7 @@ impl TraceKind {
 
 /// Parses a summary such as `write balance = 95 · token 33`, `add a + 5` or
 /// `run alice -30, bob +30`.
-fn parse_params(summary: &str) -> Asked {
+fn parse_params(summary: &str) -> RequestParams {
     let words: Vec<&str> = summary.split(' ').collect();
     let token = words
         .iter()
@@ -118,7 +118,7 @@ fn parse_params(summary: &str) -> Asked {
         let legs = legs.split(", ").map(parse_leg).collect::<Option<Vec<_>>>()?;
         Legs::try_from(legs).ok()
     });
-    Asked { token, key, op, legs }
+    RequestParams { token, key, op, legs }
 }
 
 fn parse_op(verb: &str, key: &str, number: &str) -> Option<Op> {
@@ -159,9 +159,12 @@ mod tests {
     #[test]
     fn legacy_annotations_are_parsed_from_text() {
         let noted = |text: &str| read(&format!(r#"{{"kind":"noted","text":"{text}"}}"#));
-        assert_eq!(noted("step: first").remark(), Some(Remark::Step("first")));
-        assert_eq!(noted("variant: published").remark(), Some(Remark::Variant("published")));
-        assert_eq!(noted("a word").remark(), Some(Remark::Text("a word")));
+        assert_eq!(noted("step: first").annotation(), Some(Annotation::Step("first")));
+        assert_eq!(
+            noted("variant: published").annotation(),
+            Some(Annotation::Variant("published"))
+        );
+        assert_eq!(noted("a word").annotation(), Some(Annotation::Text("a word")));
         let clock_check = "by its own clock, orders is A's for 2 s more";
         assert_eq!(noted(clock_check).conclusion(), Some("valid"));
         assert_eq!(noted("there is no way through gateway").conclusion(), Some("no_route"));
@@ -174,7 +177,7 @@ mod tests {
         assert_eq!(begun.step(), Some("first"));
         let sent = r#"{"kind":"request_sent","to":"lease/a","operation":"renew",
             "summary":"keep token 4 please","asked":{"token":5}}"#;
-        let token = read(sent).asked().and_then(|params| params.token);
+        let token = read(sent).request_params().and_then(|params| params.token);
         assert_eq!(token.map(FencingToken::get), Some(5));
     }
 
@@ -184,7 +187,7 @@ mod tests {
             let sent = format!(
                 r#"{{"kind":"request_sent","to":"lease/a","operation":"x","summary":"{summary}"}}"#
             );
-            read(&sent).asked().expect("a request")
+            read(&sent).request_params().expect("a request")
         };
         let write = params("write balance = 95 · token 33");
         assert_eq!(write.token.map(FencingToken::get), Some(33));
@@ -193,8 +196,8 @@ mod tests {
         assert_eq!((key.as_str(), amount.get()), ("a", 5));
         let legs = params("run alice-2 -30, bob +30").legs.expect("two legs");
         assert_eq!(legs.as_slice()[0].account.as_str(), "alice-2");
-        assert_eq!(params("acquire for 2 s"), Asked::default());
-        assert_eq!(params("run alice"), Asked::default());
+        assert_eq!(params("acquire for 2 s"), RequestParams::default());
+        assert_eq!(params("run alice"), RequestParams::default());
     }
 
     #[test]

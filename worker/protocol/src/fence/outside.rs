@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use super::{
-    FULL, FenceReply, FencedResource, FirstWrite, Events, Mark, Read, RememberedWrite, Stored,
+    Events, FULL, FenceReply, FencedResource, FirstWrite, Mark, Read, RememberedWrite, Stored,
     Write, fingerprint, token,
 };
 use crate::event::{TraceKind, decided};
@@ -76,7 +76,7 @@ pub struct Statement {
     /// The target store.
     pub store: Store,
     /// The operation.
-    pub asked: Asked,
+    pub asked: StoreOperation,
     /// Whether to fence: a table compares tokens, and a bucket includes the token in the content.
     pub has_fence: bool,
     /// Whether this retries a write whose outcome is unknown.
@@ -85,7 +85,7 @@ pub struct Statement {
 
 /// An operation on an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Asked/*=>StoreOperation*/ {
+pub enum StoreOperation {
     /// Reads a value.
     Read(Read),
     /// Writes a value. With `if_version`, the write is a compare-and-swap.
@@ -112,7 +112,7 @@ pub const NOTHING: Row = Row { value: 0, token: 0, version: 0 };
 
 /// A response from an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Said/*=>StoreResponse*/ {
+pub enum StoreResponse {
     /// The row that was written or read; `None` if the key was never written.
     Row(Option<Row>),
     /// The write's condition failed. Contains the current row.
@@ -127,7 +127,7 @@ pub fn content(value: i64, token: u64, has_fence: bool) -> String {
 }
 
 /// Parses a file's content into a row.
-pub fn row_of/*=>parse_row*/(content: &str, version: u64) -> Option<Row> {
+pub fn parse_row(content: &str, version: u64) -> Option<Row> {
     let (value, token) = content.split_once(" token ").unwrap_or((content, "0"));
     Some(Row { value: value.parse().ok()?, token: token.parse().ok()?, version })
 }
@@ -135,7 +135,7 @@ pub fn row_of/*=>parse_row*/(content: &str, version: u64) -> Option<Row> {
 impl FencedResource {
     /// Builds the request to the external store. Sequence numbers and claims apply only to the
     /// Durable Object's own storage, so they are not checked there.
-    pub(super) fn statement(&self, operation: Asked) -> Statement {
+    pub(super) fn statement(&self, operation: StoreOperation) -> Statement {
         let has_fence = match self.rules.store {
             Store::Table => self.rules.guard != super::Guard::None,
             Store::Own | Store::Bucket => self.rules.token_in_file,
@@ -161,11 +161,16 @@ impl FencedResource {
         // A key that was never written cannot match a nonzero version.
         let key_exists = self.record.values.contains_key(write.key.as_str());
         if !key_exists && write.if_version.is_some_and(|version| version.get() > 0) {
-            let statement = self.statement(Asked::Write(write));
-            return Some(self.handle_store_response(statement, Said::Refused(NOTHING), events));
+            let statement = self.statement(StoreOperation::Write(write));
+            return Some(self.handle_store_response(
+                statement,
+                StoreResponse::Refused(NOTHING),
+                events,
+            ));
         }
         let is_repeated = self.record_attempt(&mut write, fingerprint);
-        *store_request = Some(Statement { is_repeated, ..self.statement(Asked::Write(write)) });
+        *store_request =
+            Some(Statement { is_repeated, ..self.statement(StoreOperation::Write(write)) });
         None
     }
 
@@ -204,9 +209,11 @@ impl FencedResource {
 
     /// The entry of this statement's write, if another attempt has completed it.
     pub(super) fn completed(&self, statement: &Statement) -> Option<&RememberedWrite> {
-        let Asked::Write(write) = &statement.asked else { return None };
+        let StoreOperation::Write(write) = &statement.asked else { return None };
         self.find_write(write).filter(|original| {
-            original.over.is_none() && original.key == write.key && original.value == write.value.get()
+            original.over.is_none()
+                && original.key == write.key
+                && original.value == write.value.get()
         })
     }
 
@@ -224,10 +231,12 @@ impl FencedResource {
     pub(super) fn handle_store_response(
         &mut self,
         statement: Statement,
-        response: Said,
+        response: StoreResponse,
         events: &mut Events,
     ) -> FenceReply {
-        if let Some(original) = self.completed(&statement).filter(|_| !matches!(response, Said::Row(_))) {
+        if let Some(original) =
+            self.completed(&statement).filter(|_| !matches!(response, StoreResponse::Row(_)))
+        {
             let RememberedWrite { write_id, key, first, .. } = original.clone();
             let kind = TraceKind::WriteRepeated { write_id, key };
             events.push((kind, decided!("remember_write_ids")));
@@ -235,16 +244,16 @@ impl FencedResource {
         }
         let Statement { store, asked: operation, has_fence, is_repeated: is_retry } = statement;
         let key = match &operation {
-            Asked::Read(read) => read.key.clone(),
-            Asked::Write(write) => write.key.clone(),
+            StoreOperation::Read(read) => read.key.clone(),
+            StoreOperation::Write(write) => write.key.clone(),
         };
         let (row, is_rejected) = match response {
-            Said::Failed(reason) => {
+            StoreResponse::Failed(reason) => {
                 events.push((TraceKind::StoreFailed { reason: reason.clone() }, None));
                 return FenceReply::NoStore { reason };
             }
-            Said::Row(row) => (row, false),
-            Said::Refused(row) => (Some(row), true),
+            StoreResponse::Row(row) => (row, false),
+            StoreResponse::Refused(row) => (Some(row), true),
         };
         match row {
             Some(Row { value, token, version }) if version > 0 => {
@@ -254,7 +263,7 @@ impl FencedResource {
             _ => drop(self.record.values.remove(key.as_str())),
         }
         let row = row.unwrap_or(NOTHING);
-        if let (Store::Table, true, Asked::Write(write)) = (store, has_fence, &operation) {
+        if let (Store::Table, true, StoreOperation::Write(write)) = (store, has_fence, &operation) {
             let scope = self.scope(&write.lease, &key);
             if !self.exceeds_scope_limit(&scope) {
                 let mark = Mark { high_water_mark: row.token, ..self.mark(&scope) };
@@ -262,7 +271,7 @@ impl FencedResource {
             }
         }
         match operation {
-            Asked::Read(read) => {
+            StoreOperation::Read(read) => {
                 let value = self.record.values.get(key.as_str()).map(|stored| stored.value);
                 let kind = TraceKind::ValueRead {
                     lease: read.lease.as_ref().map(Label::from),
@@ -274,7 +283,7 @@ impl FencedResource {
                 events.push((kind, None));
                 FenceReply::Value { value, version: row.version, token: token(row.token) }
             }
-            Asked::Write(write) if is_rejected && is_retry => {
+            StoreOperation::Write(write) if is_rejected && is_retry => {
                 let Some(token) = self.earlier_attempt_token(&write, row) else {
                     let reason = OUTCOME_UNKNOWN.to_owned();
                     let kind = TraceKind::StoreFailed { reason: reason.clone() };
@@ -292,7 +301,7 @@ impl FencedResource {
                     first: FirstWrite { version: row.version, token: write.token },
                 }
             }
-            Asked::Write(write) if is_rejected => {
+            StoreOperation::Write(write) if is_rejected => {
                 self.record_result(&write, None);
                 let is_fenced = store == Store::Table && has_fence && row.token > write.token.get();
                 let outcome = if is_fenced { "fenced" } else { "changed" };
@@ -312,7 +321,7 @@ impl FencedResource {
                 }
                 FenceReply::Changed { version: row.version }
             }
-            Asked::Write(write) => {
+            StoreOperation::Write(write) => {
                 self.record_result(&write, Some(row));
                 let kind = TraceKind::WriteApplied {
                     lease: Label::from(&write.lease),
@@ -337,15 +346,15 @@ pub struct Memory {
 
 impl Memory {
     /// Executes the statement for the Durable Object named `owner`.
-    pub fn perform(&mut self, owner: &str, statement: &Statement) -> Said {
+    pub fn perform(&mut self, owner: &str, statement: &Statement) -> StoreResponse {
         let Statement { store, asked: operation, has_fence, .. } = statement;
         let key = match operation {
-            Asked::Read(read) => &read.key,
-            Asked::Write(write) => &write.key,
+            StoreOperation::Read(read) => &read.key,
+            StoreOperation::Write(write) => &write.key,
         };
         let row_key = (*store, owner.to_owned(), key.to_string());
         let current = self.rows.get(&row_key).copied();
-        let Asked::Write(write) = operation else { return Said::Row(current) };
+        let StoreOperation::Write(write) = operation else { return StoreResponse::Row(current) };
         let (value, token) = (write.value.get(), write.token.get());
         let row = if *store == Store::Table {
             let is_allowed = |row: &Row| {
@@ -353,7 +362,7 @@ impl Memory {
                 version_matches && !(*has_fence && row.token > token)
             };
             if let Some(row) = current.filter(|row| !is_allowed(row)) {
-                return Said::Refused(row);
+                return StoreResponse::Refused(row);
             }
             Row { value, token, version: current.map_or(0, |row| row.version) + 1 }
         } else {
@@ -361,14 +370,16 @@ impl Memory {
             if let (Some(expected), Some(row)) = (write.if_version, current)
                 && expected.get() != version
             {
-                return Said::Refused(row);
+                return StoreResponse::Refused(row);
             }
             let content = content(value, token, *has_fence);
-            let Some(row) = row_of(&content, hash(&content)) else { return Said::Row(current) };
+            let Some(row) = parse_row(&content, hash(&content)) else {
+                return StoreResponse::Row(current);
+            };
             row
         };
         self.rows.insert(row_key, row);
-        Said::Row(Some(row))
+        StoreResponse::Row(Some(row))
     }
 }
 

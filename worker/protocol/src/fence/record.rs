@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::FirstWrite;
-use crate::idempotency::Known;
+use crate::idempotency::StoredResult;
 use crate::ids::{FencingToken, Label};
 use crate::table::{
     Cell,
@@ -58,7 +58,7 @@ pub struct RememberedWrite {
     pub over: Option<u64>,
 }
 
-impl Known for RememberedWrite {
+impl StoredResult for RememberedWrite {
     fn key(&self) -> Option<String> {
         Some(self.write_id.to_string())
     }

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::outside::{Said, Statement};
+use super::outside::{Statement, StoreResponse};
 use crate::ids::{Count, FencingToken, Label, Name, Value};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 
@@ -78,7 +78,7 @@ pub enum FenceInput {
     /// The second half of a write, with `atomic_write` off.
     StorePayload(Write),
     /// A request to an external store, with its response once that has arrived.
-    Outside(Statement, Option<Said>),
+    Outside(Statement, Option<StoreResponse>),
     /// The alarm fired. A no-op, because the resource has no deadlines.
     Tick,
 }

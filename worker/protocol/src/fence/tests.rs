@@ -1,5 +1,5 @@
 use super::*;
-use crate::machine::scripted::{events_of, step_anew};
+use crate::machine::scripted::{events_of, restore_and_step};
 use crate::rules::{RuleValue, Rules};
 use crate::table::Tabled;
 
@@ -24,8 +24,7 @@ fn input(text: &str, pending: &mut Vec<Write>) -> Option<FenceInput> {
     let (lease, rest) = text.split_once('/').unwrap_or(("orders", text));
     let lease = Name::try_from(lease).expect("a lease");
     let args: Vec<_> = rest.split_whitespace().collect();
-    let option =
-        |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
+    let option = |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
     Some(match args[0] {
         "claim" => {
             let (token, after_loss) = (number(args[1]), option("after").map(number));
@@ -98,7 +97,7 @@ fn check(rules: FenceRules, script: &str) -> FenceRecord {
             continue;
         }
         let Some(input) = input(command, &mut pending) else { continue };
-        let (reply, deferred) = step_anew::<FencedResource>(&mut record, rules, 0, input);
+        let (reply, deferred) = restore_and_step::<FencedResource>(&mut record, rules, 0, input);
         for input in deferred {
             let FenceInput::StorePayload(write) = input else { panic!("deferred: {input:?}") };
             pending.push(write);
@@ -236,7 +235,11 @@ fn c4_non_atomic_write_lets_a_stale_value_land() {
          land-last => applied 1
          land => applied 2",
     );
-    assert_eq!(record.values["k"], Stored { value: 5, token: 5, version: 2 }, "the older value wins");
+    assert_eq!(
+        record.values["k"],
+        Stored { value: 5, token: 5, version: 2 },
+        "the older value wins"
+    );
     assert_eq!(record.marks["key/k"].high_water_mark, 6, "the newer token set the mark");
     // A crash between the two halves raises the mark and stores nothing. The retry is rejected.
     let record = check(published, "write 5 k=5\ncrash\nwrite 5 k=5 => fenced 5 by 5");

@@ -35,7 +35,7 @@ impl<M: Addressed> Host<M> {
     ) -> Option<Fault> {
         let hits = |fault: &Fault| {
             fault.reply == is_reply
-                && fault.is_of_calls(M::KIND)
+                && fault.applies_to_calls(M::KIND)
                 && fault.matches(action, operation, from)
         };
         let index = self.record.faults.iter().position(hits)?;

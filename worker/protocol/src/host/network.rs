@@ -123,7 +123,7 @@ impl<M: Addressed> Host<M> {
     }
 
     /// Whether this turn sends a message immediately, with no fault or crash armed.
-    pub fn lets_leave/*=>sends_immediately*/(&self, now_ms: u64, turn: &Turn<M>) -> bool {
+    pub fn sends_immediately(&self, now_ms: u64, turn: &Turn<M>) -> bool {
         self.is_undisturbed()
             && self.ready(now_ms).iter().any(|message| turn.sent.contains(&message.id))
     }
@@ -133,12 +133,12 @@ impl<M: Addressed> Host<M> {
     pub fn only_inquires(&self, now_ms: u64, turn: &Turn<M>) -> bool {
         let is_inquiry = |message: &Outgoing| matches!(message.body, Message::Inquire { .. });
         let mut sent = self.record.outbox.iter().filter(|message| turn.sent.contains(&message.id));
-        turn.only_sends() && self.lets_leave(now_ms, turn) && sent.all(is_inquiry)
+        turn.only_sends() && self.sends_immediately(now_ms, turn) && sent.all(is_inquiry)
     }
 
     /// Takes the responses to `request` out of the outbox, to return them on the same call. The
     /// sender keeps its request until they arrive, so a lost response causes a retry.
-    pub fn take_answers/*=>take_responses*/(
+    pub fn take_responses(
         &mut self,
         now_ms: u64,
         request: &MessageId,
@@ -166,7 +166,7 @@ impl<M: Addressed> Host<M> {
     }
 
     /// Handles a piggybacked response, and removes its request from the outbox in the same turn.
-    pub fn answered/*=>receive_response*/(&mut self, now_ms: u64, id: u64, arrival: Arrival) -> Turn<M> {
+    pub fn receive_response(&mut self, now_ms: u64, id: u64, arrival: Arrival) -> Turn<M> {
         let mut turn = Turn::empty();
         self.delivered(id);
         turn.host_changed = true;
@@ -209,7 +209,13 @@ impl<M: Addressed> Host<M> {
             self.step(now_ms, Some(&id), input, turn);
         }
         let sender = Label::try_from(from.name()).ok();
-        self.crash_if_triggered(now_ms, Some(&id), (operation, sender.as_ref()), n_before_step, turn);
+        self.crash_if_triggered(
+            now_ms,
+            Some(&id),
+            (operation, sender.as_ref()),
+            n_before_step,
+            turn,
+        );
     }
 
     /// Adds a message to the outbox and applies any matching fault.
@@ -228,7 +234,7 @@ impl<M: Addressed> Host<M> {
         let kind = TraceKind::MessageSent {
             to: to.clone(),
             operation: body.operation().to_owned(),
-            summary: body.summary_of_round(),
+            summary: body.summary_with_epoch(),
             reply_to: reply_to.clone(),
         };
         self.push(now_ms, Some(&message_id), kind, None, turn);
@@ -428,7 +434,7 @@ mod tests {
     /// Delivers the PREPARE and returns the number of piggybacked responses.
     fn deliver(txn: &Host<TxnCoordinator>, prepare: &Outgoing, to: &mut Host<Account>) -> usize {
         let mut turn = to.receive(2, prepare.arrival(txn.node()));
-        to.take_answers(2, &prepare.message_id, &mut turn).len()
+        to.take_responses(2, &prepare.message_id, &mut turn).len()
     }
 
     #[test]
@@ -436,10 +442,10 @@ mod tests {
         let (mut txn, prepare, mut account) = preparing();
         assert!(txn.is_undisturbed());
         let mut turn = account.receive(2, prepare.arrival(txn.node()));
-        let vote = account.take_answers(2, &prepare.message_id, &mut turn).remove(0);
+        let vote = account.take_responses(2, &prepare.message_id, &mut turn).remove(0);
         assert!(account.record().outbox.is_empty(), "it is not sent a second time");
         assert_eq!(txn.record().outbox.len(), 2, "the request stays until its response arrives");
-        let turn = txn.answered(3, prepare.id, vote);
+        let turn = txn.receive_response(3, prepare.id, vote);
         assert!(turn.host_changed && txn.record().outbox.len() == 1);
         assert!(
             turn.events.iter().any(|event| matches!(event.kind, TraceKind::VoteReceived { .. }))

@@ -22,7 +22,7 @@ const CONFIRMATIONS: [&str; 12] = [
 
 impl<M: Addressed> Host<M> {
     /// The archive key to look up before [`Host::replay`], if any.
-    pub fn asks_for_replay/*=>replay_archive_key*/(&self, input: &M::Input) -> Option<String> {
+    pub fn replay_archive_key(&self, input: &M::Input) -> Option<String> {
         self.copy_machine().asks_for(input)
     }
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use super::Outgoing;
-use crate::control::Then;
+use crate::control::FollowUp;
 use crate::ids::Label;
 use crate::machine::Machine;
 use crate::trace::{CrashPoint, MessageId, TraceEvent};
@@ -104,7 +104,7 @@ pub struct Turn<M: Machine> {
     /// How long to delay the response, in ms.
     pub reply_delay_ms: u64,
     /// The fault's follow-up action on the lease named in the request.
-    pub then: Option<Then>,
+    pub then: Option<FollowUp>,
     /// The response.
     pub reply: Option<M::Reply>,
     /// Set if a later turn will provide the response under this ticket.

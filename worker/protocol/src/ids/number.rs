@@ -147,7 +147,7 @@ impl From<OperationCount> for Value {
 
 impl TtlMs {
     /// Formats the TTL for display: `2 s`, `1.5 s`, `10 min`, `1 h`.
-    pub fn in_words/*=>to_display_string*/(self) -> String {
+    pub fn to_display_string(self) -> String {
         match self.get() {
             ms if ms.is_multiple_of(3_600_000) => format!("{} h", ms / 3_600_000),
             ms if ms.is_multiple_of(60_000) => format!("{} min", ms / 60_000),
@@ -221,7 +221,7 @@ mod tests {
             (3_600_000, "1 h"),
         ];
         for (ms, expected) in cases {
-            assert_eq!(TtlMs::try_from(ms).expect("a ttl").in_words(), expected);
+            assert_eq!(TtlMs::try_from(ms).expect("a ttl").to_display_string(), expected);
         }
     }
 }

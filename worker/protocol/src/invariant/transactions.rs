@@ -41,7 +41,9 @@ struct Transaction {
 impl Transactions {
     pub(super) fn observe(&mut self, event: &TraceEvent) -> Vec<Finding> {
         match &event.node {
-            NodeId::Object(ObjectKind::Account, account) => self.observe_participant(account, &event.kind),
+            NodeId::Object(ObjectKind::Account, account) => {
+                self.observe_participant(account, &event.kind)
+            }
             NodeId::Object(ObjectKind::Transaction, name) => {
                 let transaction = self.by_name.entry(name.clone()).or_default();
                 if let Some(ObjectRecord::Transaction(record)) = &event.record {

@@ -4,8 +4,8 @@
 //! with its request ID. `grant_next` in the parent module picks the next holder.
 
 use super::{
-    FencingToken, Events, Holder, Label, LeaseAuthority, LeaseReply, Leave, REPLIES_MAX,
-    RememberedReply, TraceKind, Waiter, GrantRequest, conflict, decided, fingerprint, request_key,
+    Events, FencingToken, GrantRequest, Holder, Label, LeaseAuthority, LeaseReply, Leave,
+    REPLIES_MAX, RememberedReply, TraceKind, Waiter, conflict, decided, fingerprint, request_key,
 };
 
 impl LeaseAuthority {
@@ -57,12 +57,7 @@ impl LeaseAuthority {
     }
 
     /// Cancels a queued request. If it has been granted in the meantime, releases the lease.
-    pub(super) fn leave(
-        &mut self,
-        now_ms: u64,
-        leave: Leave,
-        events: &mut Events,
-    ) -> LeaseReply {
+    pub(super) fn leave(&mut self, now_ms: u64, leave: Leave, events: &mut Events) -> LeaseReply {
         let Leave { request_id, holder, nonce } = leave;
         self.expire(now_ms, events);
         let is_requester = |owner: &Holder| {

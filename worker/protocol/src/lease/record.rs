@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::idempotency::Known;
+use crate::idempotency::StoredResult;
 use crate::ids::{FencingToken, Label};
 use crate::table::{
     Cell,
@@ -58,7 +58,7 @@ pub struct RememberedReply {
     pub expires_at_ms: u64,
 }
 
-impl Known for RememberedReply {
+impl StoredResult for RememberedReply {
     fn key(&self) -> Option<String> {
         Some(format!("request/{}", self.request_id))
     }
@@ -67,14 +67,14 @@ impl Known for RememberedReply {
 /// A grant that was released, by its holder or by force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "GivenBack"))]
-pub struct GivenBack/*=>ReleasedGrant*/ {
+pub struct ReleasedGrant {
     /// The grant's fencing token.
     pub token: FencingToken,
     /// Whether the release was forced.
     pub by_force: bool,
 }
 
-impl Known for GivenBack {
+impl StoredResult for ReleasedGrant {
     fn key(&self) -> Option<String> {
         Some(format!("release/{}", self.token))
     }
@@ -116,7 +116,7 @@ pub struct LeaseRecord {
     pub lock_delay: Option<LockDelay>,
     /// The most recently released grant.
     #[serde(default)]
-    pub given_back: Option<GivenBack>,
+    pub given_back: Option<ReleasedGrant>,
 }
 
 impl Tabled for LeaseRecord {
@@ -168,7 +168,9 @@ impl Tabled for LeaseRecord {
         let lease = vec![vec![
             0_u64.into(),
             Cell::from(self.holder.as_ref().map(|holder| holder.name.as_str())),
-            Cell::from(self.holder.as_ref().and_then(|holder| holder.nonce.as_ref().map(Label::as_str))),
+            Cell::from(
+                self.holder.as_ref().and_then(|holder| holder.nonce.as_ref().map(Label::as_str)),
+            ),
             self.token.into(),
             self.expires_at_ms.into(),
             self.max_seen_ms.into(),
@@ -224,7 +226,7 @@ impl Tabled for LeaseRecord {
             lock_delay: label(&row[8])
                 .map(|holder| LockDelay { holder, until_ms: row[9].as_u64() }),
             given_back: token(&row[10])
-                .map(|token| GivenBack { token, by_force: row[11].as_u64() == 1 }),
+                .map(|token| ReleasedGrant { token, by_force: row[11].as_u64() == 1 }),
             waiters: waiters
                 .iter()
                 .filter_map(|row| {

@@ -1,5 +1,5 @@
 use super::*;
-use crate::machine::scripted::{events_of, step_anew};
+use crate::machine::scripted::{events_of, restore_and_step};
 use crate::rules::{RuleValue, Rules};
 use crate::table::Tabled;
 
@@ -30,8 +30,7 @@ fn input(text: &str) -> LeaseInput {
     if args == ["tick"] {
         return LeaseInput::Tick;
     }
-    let option =
-        |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
+    let option = |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
     let (name, nonce) = args[0].split_once('/').unwrap_or((args[0], ""));
     let holder = Label::try_from(name).expect("a name");
     let nonce = Label::try_from(nonce).ok();
@@ -93,7 +92,7 @@ fn run(record: LeaseRecord, rules: LeaseRules, script: &str) -> LeaseRecord {
         let (at, rest) = line.split_once(' ').expect("a time first");
         let (command, expected) = rest.split_once(" => ").unwrap_or((rest, ""));
         let (reply, deferred) =
-            step_anew::<LeaseAuthority>(&mut record, rules, number(at), input(command));
+            restore_and_step::<LeaseAuthority>(&mut record, rules, number(at), input(command));
         assert_eq!(deferred, [], "a lease defers nothing: {line}");
         assert_eq!(reply.as_ref().map_or_else(String::new, format_reply), expected, "{line}");
     }
@@ -371,7 +370,8 @@ fn b7_backward_clock_jump_does_not_extend_the_lease() {
     check(published_with("monotonic_clock"), &jump("refused by A for 1000"));
     // The lease expires after its remaining TTL, and later deadlines use the new clock.
     let before_expiry = "refused by A for 1000\n2999 B acquire 1000 => refused by A for 1";
-    let after_expiry = "3000 B acquire 1000 => granted 2 for 1000\n3500 C acquire 1000 by=3499 => timeout";
+    let after_expiry =
+        "3000 B acquire 1000 => granted 2 for 1000\n3500 C acquire 1000 by=3499 => timeout";
     check(LeaseRules::repaired(), &jump(&format!("{before_expiry}\n{after_expiry}")));
 }
 
@@ -506,7 +506,10 @@ fn b10_timed_out_waiter_is_skipped() {
                   1002 B acquire 1000 id=b wait=100 => timeout";
     check(LeaseRules::repaired(), &abandoned(skipped));
     // Waiter deadlines do not depend on the alarm: one late tick handles timeout and expiry.
-    check(LeaseRules::repaired(), &abandoned("1000 tick\n1000 D acquire 100 => refused by C for 1000"));
+    check(
+        LeaseRules::repaired(),
+        &abandoned("1000 tick\n1000 D acquire 100 => refused by C for 1000"),
+    );
     let granted = "1000 tick\n1000 D acquire 100 => refused by B for 1000";
     check(without("check_waiter_deadline"), &abandoned(granted));
 }

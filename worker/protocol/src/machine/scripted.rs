@@ -4,7 +4,7 @@ use super::{Effect, Effects, Machine};
 
 /// Restores a state machine from `record` and runs one step. Returns its response and deferred
 /// inputs.
-pub(crate) fn step_anew/*=>restore_and_step*/<M: Machine>(
+pub(crate) fn restore_and_step<M: Machine>(
     record: &mut M::Record,
     rules: M::Rules,
     now_ms: u64,

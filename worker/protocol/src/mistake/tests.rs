@@ -10,7 +10,11 @@ fn check(lines: &[(&str, &str, &str)]) -> Vec<String> {
         );
         mistakes.observe(&serde_json::from_str(&text).expect(&text));
     }
-    mistakes.found().iter().map(|mistake| format!("{}: {}", mistake.seq, mistake.sentence)).collect()
+    mistakes
+        .found()
+        .iter()
+        .map(|mistake| format!("{}: {}", mistake.seq, mistake.sentence))
+        .collect()
 }
 
 fn granted(token: u64, holder: &str) -> String {

@@ -111,7 +111,10 @@ fn every_request_has_one_path_and_one_state_machine() {
         }
     }
     for operation in Operation::ALL {
-        assert!(requests.iter().any(|(request, ..)| request.operation() == *operation), "{operation:?}");
+        assert!(
+            requests.iter().any(|(request, ..)| request.operation() == *operation),
+            "{operation:?}"
+        );
     }
 }
 

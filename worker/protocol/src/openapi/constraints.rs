@@ -165,7 +165,7 @@ fn faults(schemas: &mut Schemas) {
     let at = |filter: fn(CrashPoint) -> bool| {
         is("at", CrashPoint::ALL.iter().filter(|point| filter(**point)).collect::<Vec<_>>())
     };
-    let in_step = at(|point| !point.is_of_transaction() && point != CrashPoint::Now);
+    let in_step = at(|point| !point.is_coordinator_only() && point != CrashPoint::Now);
     schemas["Crash"]["allOf"] = json!([
         implies(has("n"), at(CrashPoint::is_counted)),
         implies(has("from"), in_step.clone()),

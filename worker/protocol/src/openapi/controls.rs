@@ -5,16 +5,16 @@ use serde_json::json;
 use super::operations::Call;
 use super::responses::{Tables, Waiting};
 use super::{Api, Endpoint};
-use crate::control::{ControlReply, ControlWord, Delivery, FAULTS_MAX};
+use crate::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
 
 const OBJECT: &str = "/api/labs/{lab}/objects/{kind}/{name}";
 
 pub(super) fn controls(api: &mut Api) {
     let mut endpoints = Vec::new();
-    for control in ControlWord::ALL {
+    for control in ControlKind::ALL {
         let route = format!("{} {OBJECT}/{}", control.method(), control.as_str());
         let mut body = control.schema(&mut api.generator).to_value();
-        if control == ControlWord::Faults {
+        if control == ControlKind::Faults {
             body["maxItems"] = json!(FAULTS_MAX);
         }
         endpoints.push(describe(control).into_endpoint(&route, body, api.schema::<ControlReply>()));
@@ -85,37 +85,37 @@ pub(super) fn delivery(api: &mut Api) {
     );
 }
 
-fn describe(control: ControlWord) -> Call {
+fn describe(control: ControlKind) -> Call {
     match control {
-        ControlWord::Rules => Call {
+        ControlKind::Rules => Call {
             id: "set-rules",
             summary: "Set rules",
             description: "Applies the preset, if any, then the individual rules.",
             outcomes: "rules_set",
             example: json!({ "preset": "published", "set": { "fifo_queue": true } }),
         },
-        ControlWord::Crash => Call {
+        ControlKind::Crash => Call {
             id: "crash",
             summary: "Crash an object",
             description: "Crashes the object immediately, or when it next reaches a crash point.",
             outcomes: "crashed crash_armed refused",
             example: json!({ "at": "now", "stay_down": true }),
         },
-        ControlWord::Restart => Call {
+        ControlKind::Restart => Call {
             id: "restart",
             summary: "Restart an object",
             description: "Restarts an object that crashed with `stay_down`.",
             outcomes: "restarted already_running",
             example: json!({}),
         },
-        ControlWord::Clock => Call {
+        ControlKind::Clock => Call {
             id: "set-clock",
             summary: "Skew a clock",
             description: "Sets the offset of the object's clock.",
             outcomes: "clock_set",
             example: json!({ "offset_ms": 5_000 }),
         },
-        ControlWord::Faults => Call {
+        ControlKind::Faults => Call {
             id: "set-faults",
             summary: "Replace faults",
             description: "Replaces all of the object's faults. Send `[]` to clear them. The \
@@ -123,7 +123,7 @@ fn describe(control: ControlWord) -> Call {
             outcomes: "faults_set",
             example: json!([{ "message": "acquire", "action": "drop", "reply": true, "times": 1 }]),
         },
-        ControlWord::Fault => Call {
+        ControlKind::Fault => Call {
             id: "add-fault",
             summary: "Add a fault",
             description: "Adds one fault to the active ones.",
@@ -132,7 +132,7 @@ fn describe(control: ControlWord) -> Call {
                 "message": "acquire", "from": "A", "action": "unreachable", "times": 1,
             }),
         },
-        ControlWord::Alarm => Call {
+        ControlKind::Alarm => Call {
             id: "alarm",
             summary: "Control the alarm",
             description: "Fires, suspends or resumes the object's alarm.",

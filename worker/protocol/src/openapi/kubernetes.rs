@@ -145,7 +145,11 @@ fn write(endpoint: Endpoint) -> Endpoint {
     let modes = json!({ "type": "string", "enum": ["Ignore", "Warn", "Strict"] });
     mutation(endpoint)
         .query("fieldValidation", modes, "How to handle unknown fields. The default is `Warn`.")
-        .query("fieldManager", type_schema("string"), "The name of the client that makes the change.")
+        .query(
+            "fieldManager",
+            type_schema("string"),
+            "The name of the client that makes the change.",
+        )
         .returns(201, reference("KubernetesLease"))
 }
 
@@ -154,7 +158,11 @@ fn list(endpoint: Endpoint) -> Endpoint {
     let seconds = json!({ "type": "integer", "minimum": 0 });
     endpoint
         .query("labelSelector", type_schema("string"), "Filter by label, such as `app=jobs`.")
-        .query("fieldSelector", type_schema("string"), "Filter by field, such as `metadata.name=jobs`.")
+        .query(
+            "fieldSelector",
+            type_schema("string"),
+            "Filter by field, such as `metadata.name=jobs`.",
+        )
         .query("watch", type_schema("boolean"), "Stream changes instead of returning a list.")
         .query("resourceVersion", version(), "For a watch: start after this version.")
         .query(

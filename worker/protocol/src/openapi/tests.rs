@@ -4,7 +4,7 @@ use serde::de::DeserializeSeed as _;
 
 use super::*;
 use crate::control::{
-    Alarm, AlarmAction, Clock, Control, ControlWord, Crash, Delivery, Fault, FaultAction,
+    Alarm, AlarmAction, Clock, Control, ControlKind, Crash, Delivery, Fault, FaultAction,
     OutboxAction,
 };
 use crate::event::{CrashPoint, DeliveryMode};
@@ -99,7 +99,7 @@ fn documented_controls_match_the_requests_that_clients_send() {
     ] {
         let (body, example) = sent(&control);
         let call = control.to_call(&orders).expect("JSON");
-        let kind = call.path.rsplit('/').next().and_then(ControlWord::find).expect("a known word");
+        let kind = call.path.rsplit('/').next().and_then(ControlKind::find).expect("a known word");
         let parsed = kind.deserialize(&mut serde_json::Deserializer::from_str(&body));
         assert_eq!(parsed.expect("a body that can be read"), control);
         let example = kind.deserialize(example).expect("an example that can be read");

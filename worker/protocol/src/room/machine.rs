@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::plan::Plan;
 use super::{
-    Ballot, Bookmark, Poll, Refusal, RoomState, Round, RoundId, SEATS_MAX, Said, Seat, Shown, Told,
-    Topic,
+    ATTENDEES_MAX, AttendeeId, Ballot, Bookmark, ClientMessage, Poll, PresenterPosition, Refusal,
+    RoomState, Round, RoundId, ServerMessage, Topic,
 };
 use crate::ids::Label;
 
@@ -27,13 +27,13 @@ const ANSWERS_MAX: u8 = 9;
 
 /// The recipients of an update.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Concerns/*=>Recipients*/ {
+pub enum Recipients {
     /// All attendees.
     All,
     /// The presenter and the hosts.
     Leaders,
     /// The presenter, who receives this message.
-    Driver(Told),
+    Driver(ServerMessage),
 }
 
 /// The room's persisted state. Attendees, votes and the plan are stored separately.
@@ -41,17 +41,17 @@ pub enum Concerns/*=>Recipients*/ {
 pub struct RoomRecord {
     seq: u64,
     /// The presenter.
-    driver: Option<Seat>,
+    driver: Option<AttendeeId>,
     /// The presenter's position.
-    shown: Option<Shown>,
+    shown: Option<PresenterPosition>,
     /// The current poll.
     poll: Option<Poll>,
     /// The attendees with a raised hand, earliest first.
     #[serde(default)]
-    hands: Vec<Seat>,
+    hands: Vec<AttendeeId>,
     /// The attendee assigned to each client role.
     #[serde(default)]
-    parts: BTreeMap<Label, Seat>,
+    parts: BTreeMap<Label, AttendeeId>,
     /// How many times all attendees were brought to the presenter's position.
     n_calls: u32,
     /// The number of messages rejected from stale connections.
@@ -70,14 +70,14 @@ pub struct RoomRecord {
     #[serde(default)]
     navigation: Navigation,
     /// The host who last had the presenter role.
-    host: Option<Seat>,
+    host: Option<AttendeeId>,
 }
 
 /// What the last message changed outside the [`RoomRecord`]. Persist both in one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Changes {
     /// A vote that was cast or changed.
-    pub vote: Option<(Seat, Ballot)>,
+    pub vote: Option<(AttendeeId, Ballot)>,
     /// The rounds of [`Room::archive`] that were added or changed.
     pub rounds: Vec<RoundId>,
     /// Whether [`Room::plan`] changed.
@@ -93,7 +93,7 @@ impl RoomRecord {
     }
 
     /// The presenter.
-    pub fn driver/*=>presenter*/(&self) -> Option<Seat> {
+    pub fn presenter(&self) -> Option<AttendeeId> {
         self.driver
     }
 }
@@ -103,9 +103,9 @@ impl RoomRecord {
 pub struct Room {
     record: RoomRecord,
     /// The fencing token of each attendee's newest connection.
-    connections: BTreeMap<Seat, u32>,
+    connections: BTreeMap<AttendeeId, u32>,
     /// The votes in the current poll.
-    votes: BTreeMap<Seat, u8>,
+    votes: BTreeMap<AttendeeId, u8>,
     plan: Plan,
     /// Every round but the current one, in order of ID.
     archive: Vec<Round>,
@@ -116,8 +116,8 @@ impl Room {
     /// Restores a room from storage.
     pub fn restore(
         record: RoomRecord,
-        connections: BTreeMap<Seat, u32>,
-        votes: BTreeMap<Seat, u8>,
+        connections: BTreeMap<AttendeeId, u32>,
+        votes: BTreeMap<AttendeeId, u8>,
     ) -> Self {
         let mut room = Self { record, connections, votes, ..Self::default() };
         room.record.last_round = room.record.last_round.max(room.record.n_polls);
@@ -163,16 +163,20 @@ impl Room {
     }
 
     /// An attendee's vote in the current poll.
-    pub fn vote_of(&self, attendee: Seat) -> Option<u8> {
+    pub fn vote_of(&self, attendee: AttendeeId) -> Option<u8> {
         self.votes.get(&attendee).copied()
     }
 
     /// Adds or reconnects an attendee. Returns their ID and the connection's fencing token. The
     /// first host to join becomes the presenter.
-    pub fn sit/*=>join*/(&mut self, existing: Option<Seat>, is_host: bool) -> Result<(Seat, u32), Refusal> {
+    pub fn join(
+        &mut self,
+        existing: Option<AttendeeId>,
+        is_host: bool,
+    ) -> Result<(AttendeeId, u32), Refusal> {
         let attendee = match existing.filter(|attendee| self.connections.contains_key(attendee)) {
             Some(attendee) => attendee,
-            None if self.connections.len() >= SEATS_MAX => return Err(Refusal::Full),
+            None if self.connections.len() >= ATTENDEES_MAX => return Err(Refusal::Full),
             None => self.connections.last_key_value().map_or(0, |(last, _)| *last) + 1,
         };
         let connection = self.connections.entry(attendee).or_default();
@@ -189,7 +193,7 @@ impl Room {
     }
 
     /// Whether this is the attendee's newest connection. Counts each rejection.
-    pub fn admits(&mut self, attendee: Seat, connection: u32) -> bool {
+    pub fn admits(&mut self, attendee: AttendeeId, connection: u32) -> bool {
         let is_newest = self.connections.get(&attendee) == Some(&connection);
         if !is_newest {
             self.record.n_fenced += 1;
@@ -198,68 +202,79 @@ impl Room {
     }
 
     /// Handles an attendee's message and returns who to notify.
-    pub fn hear/*=>handle_message*/(&mut self, attendee: Seat, is_host: bool, message: Said) -> Result<Concerns, Refusal> {
+    pub fn handle_message(
+        &mut self,
+        attendee: AttendeeId,
+        is_host: bool,
+        message: ClientMessage,
+    ) -> Result<Recipients, Refusal> {
         let is_presenter = self.record.driver == Some(attendee);
         match message {
-            Said::Show(_) if !is_presenter => return Err(Refusal::NotDriving(self.record.driver)),
-            Said::Show(shown) => self.show(shown)?,
-            Said::Vote { .. } if is_presenter => return Err(Refusal::DriverVotes),
-            Said::Vote { question, answer } => {
-                self.vote(attendee, &question, answer)?;
-                return Ok(Concerns::Leaders);
+            ClientMessage::Show(_) if !is_presenter => {
+                return Err(Refusal::NotDriving(self.record.driver));
             }
-            Said::RaiseHand(is_up) => {
+            ClientMessage::Show(shown) => self.show(shown)?,
+            ClientMessage::Vote { .. } if is_presenter => return Err(Refusal::DriverVotes),
+            ClientMessage::Vote { question, answer } => {
+                self.vote(attendee, &question, answer)?;
+                return Ok(Recipients::Leaders);
+            }
+            ClientMessage::RaiseHand(is_up) => {
                 self.record.hands.retain(|other| *other != attendee);
                 if is_up && !is_presenter && self.record.hands.len() < HANDS_MAX {
                     self.record.hands.push(attendee);
                 }
                 self.record.seq += 1;
-                return Ok(Concerns::Leaders);
+                return Ok(Recipients::Leaders);
             }
             // The position is stored with the connection, and resent after a reconnect.
-            Said::StepOut(_) => return Ok(Concerns::Leaders),
-            Said::Act(line) => {
+            ClientMessage::StepOut(_) => return Ok(Recipients::Leaders),
+            ClientMessage::Act(line) => {
                 let mut parts = self.record.parts.iter();
                 let (client, _) =
                     parts.find(|(_, holder)| **holder == attendee).ok_or(Refusal::NoPart)?;
-                return Ok(Concerns::Driver(Told::Act { client: client.clone(), line }));
+                return Ok(Recipients::Driver(ServerMessage::Act { client: client.clone(), line }));
             }
             _ if !(is_presenter || is_host) => return Err(Refusal::NotLeading),
-            Said::Close => self.close(),
-            Said::VoteAgain => self.vote_again()?,
-            Said::Drive(next) if !self.connections.contains_key(&next) => {
+            ClientMessage::Close => self.close(),
+            ClientMessage::VoteAgain => self.vote_again()?,
+            ClientMessage::Drive(next) if !self.connections.contains_key(&next) => {
                 return Err(Refusal::NoSuchSeat(next));
             }
-            Said::Drive(next) => {
+            ClientMessage::Drive(next) => {
                 self.record.driver = Some(next);
                 if is_host && next == attendee {
                     self.record.host = Some(attendee);
                 }
                 self.record.hands.retain(|other| *other != next);
             }
-            Said::CallAll => self.record.n_calls += 1,
-            Said::GivePart { client, seat: None } => {
+            ClientMessage::CallAll => self.record.n_calls += 1,
+            ClientMessage::GivePart { client, seat: None } => {
                 self.record.parts.remove(&client);
             }
-            Said::GivePart { seat: Some(next), .. } if !self.connections.contains_key(&next) => {
+            ClientMessage::GivePart { seat: Some(next), .. }
+                if !self.connections.contains_key(&next) =>
+            {
                 return Err(Refusal::NoSuchSeat(next));
             }
-            Said::GivePart { client, seat: Some(next) } => {
+            ClientMessage::GivePart { client, seat: Some(next) } => {
                 self.record.parts.retain(|_, holder| *holder != next);
                 self.record.hands.retain(|other| *other != next);
                 if self.record.parts.len() < ROLES_MAX || self.record.parts.contains_key(&client) {
                     self.record.parts.insert(client, next);
                 }
             }
-            Said::Press(press) => return Ok(Concerns::Driver(Told::Press(press))),
+            ClientMessage::Press(press) => {
+                return Ok(Recipients::Driver(ServerMessage::Press(press)));
+            }
         }
         self.record.seq += 1;
-        Ok(Concerns::All)
+        Ok(Recipients::All)
     }
 
     /// Builds the public snapshot. `present` yields each connected attendee and whether they are a
     /// host.
-    pub fn state(&self, present: impl Iterator<Item = (Seat, bool)>) -> RoomState {
+    pub fn state(&self, present: impl Iterator<Item = (AttendeeId, bool)>) -> RoomState {
         let (mut n_present, mut n_voters) = (0, 0);
         for (attendee, is_host) in present {
             n_present += 1;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{OwnPlace, RoomState, Seat, Shown};
+use super::{AttendeeId, PresenterPosition, RoomState, SoloPosition};
 use crate::ids::{Label, Name};
 
 /// A remote control command from a host to the presenter's page.
@@ -18,7 +18,7 @@ pub enum Press {
 /// The join request, which is the first message on a connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Sit/*=>JoinRequest*/ {
+pub struct JoinRequest {
     /// The secret of an earlier session in this browser.
     #[serde(default)]
     pub secret: Option<String>,
@@ -34,9 +34,9 @@ pub struct Sit/*=>JoinRequest*/ {
 /// A message from an attendee to the room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Said/*=>ClientMessage*/ {
+pub enum ClientMessage {
     /// Updates the presenter's position.
-    Show(Shown),
+    Show(PresenterPosition),
     /// Casts or changes a vote.
     Vote {
         /// The question's ID.
@@ -51,16 +51,16 @@ pub enum Said/*=>ClientMessage*/ {
     /// Raises or lowers the attendee's hand.
     RaiseHand(bool),
     /// Reports the attendee's position in their own lab; `None` follows the presenter again.
-    StepOut(Option<OwnPlace>),
+    StepOut(Option<SoloPosition>),
     /// Makes this attendee the presenter.
-    Drive(Seat),
+    Drive(AttendeeId),
     /// Assigns a client role to an attendee.
     GivePart {
         /// The client in the lesson.
         client: Label,
         /// The attendee; `None` unassigns the role.
         #[serde(default)]
-        seat: Option<Seat>,
+        seat: Option<AttendeeId>,
     },
     /// A script command from an attendee with a client role. The presenter's page runs it, so the
     /// lab ID stays secret.
@@ -74,9 +74,9 @@ pub enum Said/*=>ClientMessage*/ {
 /// A message from the room to an attendee.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Told/*=>ServerMessage*/ {
+pub enum ServerMessage {
     /// The response to a join request.
-    Seated(Seated),
+    Seated(Joined),
     /// A snapshot of the room.
     Room(Box<RoomState>),
     /// A remote control command from a host.
@@ -94,9 +94,9 @@ pub enum Told/*=>ServerMessage*/ {
 
 /// An attendee's private session details.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Seated/*=>Joined*/ {
+pub struct Joined {
     /// The attendee's ID.
-    pub seat: Seat,
+    pub seat: AttendeeId,
     /// The secret for resuming the session.
     pub secret: String,
     /// The attendee's nickname.

@@ -1,6 +1,6 @@
 //! Generates anonymous names for attendees.
 
-use super::Seat;
+use super::AttendeeId;
 
 const ADJECTIVES: [&str; 32] = [
     "calm", "quick", "bright", "quiet", "bold", "kind", "wise", "merry", "brave", "gentle", "keen",
@@ -16,7 +16,7 @@ const ANIMALS: [&str; 32] = [
 ];
 
 /// An attendee's nickname, such as `calm heron`. Unique within a room.
-pub fn name_of(attendee: Seat) -> String {
+pub fn name_of(attendee: AttendeeId) -> String {
     let number = attendee.saturating_sub(1) as usize;
     let adjective = number % ADJECTIVES.len();
     let animal = (number / ADJECTIVES.len() + number) % ANIMALS.len();

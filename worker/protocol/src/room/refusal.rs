@@ -2,13 +2,13 @@
 
 use core::fmt;
 
-use super::{SEATS_MAX, Seat, name_of};
+use super::{ATTENDEES_MAX, AttendeeId, name_of};
 
 /// Why an attendee's message was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// The sender is not the presenter. Contains the presenter's ID.
-    NotDriving(Option<Seat>),
+    NotDriving(Option<AttendeeId>),
     /// The sender is neither the presenter nor a host.
     NotLeading,
     /// There is no poll on this question.
@@ -22,7 +22,7 @@ pub enum Refusal {
     /// The sender has no client role.
     NoPart,
     /// No attendee has this ID.
-    NoSuchSeat(Seat),
+    NoSuchSeat(AttendeeId),
     /// The room is full.
     Full,
 }
@@ -47,7 +47,7 @@ impl fmt::Display for Refusal {
             Self::NoSuchSeat(attendee) => {
                 write!(f, "There is no attendee {attendee}. Choose one from the list.")
             }
-            Self::Full => write!(f, "The room is full: the limit is {SEATS_MAX} attendees."),
+            Self::Full => write!(f, "The room is full: the limit is {ATTENDEES_MAX} attendees."),
         }
     }
 }

@@ -10,7 +10,7 @@ use core::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::plan::{Plan, Stop};
-use super::{Refusal, Round, RoundId, Shown};
+use super::{PresenterPosition, Refusal, Round, RoundId};
 use crate::ids::Name;
 
 /// A request from a client to the room.
@@ -88,7 +88,7 @@ pub struct Ballot {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bookmark {
     /// The position that attendees see.
-    pub shown: Shown,
+    pub shown: PresenterPosition,
     /// The lab's ID, which grants write access; `None` if the lab is simulated.
     pub lab: Option<Name>,
     /// Whether a step is running.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::plan::Choices;
-use super::{Poll, Seat, Shown};
+use super::{AttendeeId, Poll, PresenterPosition};
 use crate::ids::Name;
 
 /// The number of earlier rounds that a room keeps. Beyond it, the oldest is dropped.
@@ -38,8 +38,8 @@ pub enum Topic {
     },
 }
 
-impl From<&Shown> for Topic {
-    fn from(Shown { lesson, variant, step, .. }: &Shown) -> Self {
+impl From<&PresenterPosition> for Topic {
+    fn from(PresenterPosition { lesson, variant, step, .. }: &PresenterPosition) -> Self {
         Self::Lesson { lesson: lesson.clone(), variant: variant.clone(), step: *step }
     }
 }
@@ -56,11 +56,11 @@ pub struct Round {
     /// Whether the room has seen the answer.
     pub is_revealed: bool,
     /// Each attendee's answer. A client receives only its own.
-    pub votes: BTreeMap<Seat, u8>,
+    pub votes: BTreeMap<AttendeeId, u8>,
 }
 
 /// Writes the totals of `votes` into `poll`.
-pub(super) fn tally(poll: &mut Poll, votes: &BTreeMap<Seat, u8>) {
+pub(super) fn tally(poll: &mut Poll, votes: &BTreeMap<AttendeeId, u8>) {
     let count = |answer| votes.values().filter(|vote| **vote == answer).count() as u32;
     poll.n_voted = votes.len() as u32;
     poll.split = Some((0..poll.question.n_answers).map(count).collect());

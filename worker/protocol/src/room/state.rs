@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::Seat;
+use super::AttendeeId;
 use crate::ids::{Label, Name};
 
 /// The maximum number of attendees listed as working on their own.
@@ -14,7 +14,7 @@ const SOLO_ATTENDEES_MAX: usize = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Shown"))]
-pub struct Shown/*=>PresenterPosition*/ {
+pub struct PresenterPosition {
     /// The lesson's slug.
     pub lesson: Name,
     /// The variant's ID.
@@ -36,7 +36,7 @@ pub struct Shown/*=>PresenterPosition*/ {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "OwnPlace"))]
-pub struct OwnPlace/*=>SoloPosition*/ {
+pub struct SoloPosition {
     /// The lesson's slug.
     pub lesson: Name,
     /// The step; 0 is the introduction.
@@ -46,11 +46,11 @@ pub struct OwnPlace/*=>SoloPosition*/ {
 /// An attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Apart"))]
-pub struct Apart/*=>SoloAttendee*/ {
+pub struct SoloAttendee {
     /// The attendee's ID.
-    pub seat: Seat,
+    pub seat: AttendeeId,
     /// The attendee's position.
-    pub place: OwnPlace,
+    pub place: SoloPosition,
     /// The time spent on this step, in ms.
     pub for_ms: u64,
 }
@@ -93,27 +93,27 @@ pub struct RoomState {
     /// The number of connected attendees who neither present nor have the room's key.
     pub n_voters: u32,
     /// The presenter's attendee ID.
-    pub driver: Option<Seat>,
+    pub driver: Option<AttendeeId>,
     /// The presenter's position.
-    pub shown: Option<Shown>,
+    pub shown: Option<PresenterPosition>,
     /// The poll for the current step.
     pub poll: Option<Poll>,
     /// The attendees with a raised hand, earliest first.
-    pub hands: Vec<Seat>,
+    pub hands: Vec<AttendeeId>,
     /// The attendee assigned to each client role.
-    pub parts: BTreeMap<Label, Seat>,
+    pub parts: BTreeMap<Label, AttendeeId>,
     /// How many times all attendees were brought to the presenter's position.
     pub n_calls: u32,
     /// The number of messages rejected from stale connections.
     pub n_fenced: u32,
     /// The attendees in their own labs, longest on one step first. Hidden from regular attendees.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub apart: Vec<Apart>,
+    pub apart: Vec<SoloAttendee>,
 }
 
 impl RoomState {
     /// Adds the attendees who are in their own labs, so that a host can see who is stuck.
-    pub fn with_apart/*=>with_solo_attendees*/(mut self, mut attendees: Vec<Apart>) -> Self {
+    pub fn with_solo_attendees(mut self, mut attendees: Vec<SoloAttendee>) -> Self {
         attendees.sort_by_key(|attendee| core::cmp::Reverse(attendee.for_ms));
         attendees.truncate(SOLO_ATTENDEES_MAX);
         self.apart = attendees;

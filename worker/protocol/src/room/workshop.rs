@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::plan::Stop;
-use super::{Bookmark, RoomState, RoundId, Seat};
+use super::{AttendeeId, Bookmark, RoomState, RoundId};
 
 /// A snapshot of a workshop room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -65,11 +65,11 @@ pub struct Backstage {
     /// The correct answer to the presenter's own question.
     pub correct: Option<u8>,
     /// The host who last had the presenter role before handing it over.
-    pub host: Option<Seat>,
+    pub host: Option<AttendeeId>,
     /// The number of connected attendees who have not voted in the open round.
     pub n_waiting: u32,
     /// The first few of those attendees.
-    pub waiting: Vec<Seat>,
+    pub waiting: Vec<AttendeeId>,
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {

@@ -1,5 +1,5 @@
 use super::*;
-use crate::machine::scripted::{events_of, step_anew};
+use crate::machine::scripted::{events_of, restore_and_step};
 use crate::rules::{RuleValue, Rules};
 
 /// Parses an input: `lock A 200` or `unlock A`.
@@ -28,7 +28,7 @@ fn check(rules: ServerRules, script: &str) {
         let (command, expected) = line.split_once(" => ").expect("a reply");
         let (now_ms, command) = command.split_once(": ").expect("a time");
         let now_ms = now_ms.parse().expect("a time");
-        let (reply, _) = step_anew::<LockServer>(&mut record, rules, now_ms, input(command));
+        let (reply, _) = restore_and_step::<LockServer>(&mut record, rules, now_ms, input(command));
         let reply = serde_json::to_string(&reply.expect("a response")).expect("JSON");
         assert!(reply.contains(expected), "{line}: {reply}");
         assert_eq!(ServerRecord::from_rows(&record.to_rows()).as_ref(), Some(&record));

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::MovedOperation;
-use crate::idempotency::Known;
+use crate::idempotency::StoredResult;
 use crate::ids::Label;
 use crate::table::{
     Cell,
@@ -33,7 +33,7 @@ pub struct Logged {
     pub value: Option<i64>,
 }
 
-impl Known for Logged {
+impl StoredResult for Logged {
     fn key(&self) -> Option<String> {
         self.op_id.as_ref().map(Label::to_string)
     }

@@ -1,6 +1,6 @@
 use super::*;
 use crate::ids::Label;
-use crate::machine::scripted::{events_of, step_anew};
+use crate::machine::scripted::{events_of, restore_and_step};
 use crate::rules::{RuleValue, Rules};
 use crate::table::Tabled;
 
@@ -23,8 +23,7 @@ fn epoch(text: &str) -> Count {
 /// `land-last` the newest, and `crash` drops them all.
 fn input(text: &str, pending: &mut Vec<ShardInput>) -> Option<ShardInput> {
     let args: Vec<_> = text.split_whitespace().collect();
-    let option =
-        |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
+    let option = |name: &str| args.iter().find_map(|arg| arg.strip_prefix(name)?.strip_prefix('='));
     let key = |text: &str| Label::try_from(text).expect("a key");
     let apply = |op: Op| {
         let op_id = option("id").map(|id| Label::try_from(id).expect("an id"));
@@ -108,7 +107,7 @@ fn check(rules: ShardRules, script: &str) -> ShardRecord {
             continue;
         }
         let Some(input) = input(command, &mut pending) else { continue };
-        let (reply, deferred) = step_anew::<ShardCoordinator>(&mut record, rules, 0, input);
+        let (reply, deferred) = restore_and_step::<ShardCoordinator>(&mut record, rules, 0, input);
         pending.extend(deferred);
         assert_eq!(reply.as_ref().map_or_else(String::new, format_reply), expected, "{line}");
     }
@@ -162,8 +161,7 @@ fn a3_sequence_numbers_map_one_to_one_to_operations() {
 
 #[test]
 fn a4_retried_operation_is_applied_once() {
-    let retry =
-        |reply: &str| format!("add k 5 id=o => applied 1, now 5\nadd k 5 id=o => {reply}");
+    let retry = |reply: &str| format!("add k 5 id=o => applied 1, now 5\nadd k 5 id=o => {reply}");
     check(ShardRules::repaired(), &retry("duplicate of 1, then 5"));
     check(without("remember_op_ids"), &retry("applied 2, now 10"));
     check(

@@ -153,7 +153,12 @@ impl ShardCoordinator {
     }
 
     /// Starts a job, or completes one of its operations.
-    pub(super) fn advance_job(&mut self, now_ms: u64, id: u64, events: &mut Events) -> Option<Wakeup> {
+    pub(super) fn advance_job(
+        &mut self,
+        now_ms: u64,
+        id: u64,
+        events: &mut Events,
+    ) -> Option<Wakeup> {
         let Jobs { queue, canceled, .. } = &mut self.jobs;
         if let Some(index) = canceled.iter().position(|job| job.id == id) {
             let Canceled { presented_epoch, current_epoch, .. } = canceled.remove(index);
@@ -183,7 +188,8 @@ impl ShardCoordinator {
         events.push((TraceKind::WorkDone { key, n, took_ms }, decided!("one_writer")));
         // A duplicated request queues two jobs in one turn, but a turn has only one timer. Hand
         // this timer to the second job, which would otherwise block the queue.
-        let is_duplicate = |job: &&mut Job| job.work == done.work && job.queued_ms == done.queued_ms;
+        let is_duplicate =
+            |job: &&mut Job| job.work == done.work && job.queued_ms == done.queued_ms;
         self.jobs.queue.front_mut().filter(is_duplicate)?.id = id;
         self.advance_job(now_ms, id, events)
     }

@@ -51,7 +51,8 @@ pub(super) trait SimObject {
     fn alarm(&mut self, now_ms: u64, ticket: Ticket) -> TurnResult;
     fn receive(&mut self, now_ms: u64, ticket: Ticket, arrival: Arrival) -> TurnResult;
     fn delivered(&mut self, id: u64);
-    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable) -> TurnResult;
+    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable)
+    -> TurnResult;
     /// The messages that are due. Each is returned only once.
     fn take_ready(&mut self, now_ms: u64) -> Vec<Outgoing>;
     fn next_send_ms(&self) -> Option<u64>;
@@ -118,7 +119,7 @@ impl<M: Addressed> Sim<M> {
         let is_idle =
             self.waiting.is_empty() && self.deferred.is_empty() && self.in_flight.is_empty();
         if is_idle && now_ms >= self.last_active_ms + EVICT_AFTER_MS {
-            self.host.remember();
+            self.host.save_memory();
             self.disk.0 = self.host.record().clone();
             self.restore();
         }
@@ -181,13 +182,13 @@ impl<M: Addressed> SimObject for Sim<M> {
         ticket: Ticket,
         request: Request,
     ) -> TurnResult {
-        let (operation, timeout_ms) = (request.operation().as_str(), request.patience_ms());
+        let (operation, timeout_ms) = (request.operation().as_str(), request.response_timeout_ms());
         let Some(input) = M::input(request) else {
             let answer = Some(Answer::Unavailable(Unavailable::Unreachable));
             return TurnResult { answer, ..TurnResult::default() };
         };
         self.wake(now_ms);
-        let archived = self.host.asks_for(&input).and_then(|key| self.archive.get(&key));
+        let archived = self.host.archive_key(&input).and_then(|key| self.archive.get(&key));
         if let Some(entry) = archived {
             self.host.fetch(entry);
         }
@@ -212,7 +213,7 @@ impl<M: Addressed> SimObject for Sim<M> {
             self.waiting.remove(&waiter);
             self.last_active_ms = now_ms;
             let lamport = self.host.record().lamport;
-            let reply = self.host.give_up(now_ms, waiter).map(M::reply);
+            let reply = self.host.time_out(now_ms, waiter).map(M::reply);
             result.answers.extend(reply.map(|reply| (ticket, Answer::Reply { reply, lamport })));
         }
         result
@@ -242,7 +243,8 @@ impl<M: Addressed> SimObject for Sim<M> {
     fn receive(&mut self, now_ms: u64, ticket: Ticket, arrival: Arrival) -> TurnResult {
         self.wake(now_ms);
         let id = arrival.id.clone();
-        let archived = self.host.asks_for_message(&arrival).and_then(|key| self.archive.get(&key));
+        let archived =
+            self.host.message_archive_key(&arrival).and_then(|key| self.archive.get(&key));
         if let Some(entry) = archived {
             self.host.fetch(entry);
         }
@@ -261,7 +263,13 @@ impl<M: Addressed> SimObject for Sim<M> {
         self.disk.0 = self.host.record().clone();
     }
 
-    fn undelivered(&mut self, now_ms: u64, ticket: Ticket, id: u64, why: Unavailable) -> TurnResult {
+    fn undelivered(
+        &mut self,
+        now_ms: u64,
+        ticket: Ticket,
+        id: u64,
+        why: Unavailable,
+    ) -> TurnResult {
         self.in_flight.remove(&id);
         let turn = self.host.undelivered(now_ms, id, why);
         self.finish(ticket, None, turn)

@@ -11,7 +11,7 @@ use crate::host::{Envelope, Host, HostRecord};
 use crate::ids::NodeId;
 use crate::invariant::{self, Invariant};
 use crate::machine::Machine as _;
-use crate::machine::scripted::step_anew;
+use crate::machine::scripted::restore_and_step;
 use crate::object::{Addressed as _, Operation};
 use crate::rules::{Preset, Rules as _};
 use crate::shard::{ShardCoordinator, ShardRules};
@@ -124,11 +124,12 @@ fn a_retry_under_a_later_grant_finds_a_write_whose_store_response_was_lost() {
             let input = FenceInput::Write(
                 serde_json::from_value(write(json!({ "token": token }))).unwrap(),
             );
-            let input = step_anew::<FencedResource>(&mut record, rules, 0, input).1.remove(0);
+            let input =
+                restore_and_step::<FencedResource>(&mut record, rules, 0, input).1.remove(0);
             let response = memory.perform("r", FencedResource::asks_store(&input).unwrap());
             FencedResource::hears_store(input, response)
         });
-        let reply = json!(step_anew::<FencedResource>(&mut record, rules, 0, retry).0);
+        let reply = json!(restore_and_step::<FencedResource>(&mut record, rules, 0, retry).0);
         assert_eq!(reply["outcome"], "duplicate");
         assert_eq!(reply["first"]["token"], 1);
     }

@@ -1,7 +1,7 @@
 use serde::de::DeserializeSeed as _;
 
 use super::*;
-use crate::control::{Clock, ControlWord, Crash};
+use crate::control::{Clock, ControlKind, Crash};
 use crate::ids::TtlMs;
 use crate::lease::{Acquire, LeaseReply};
 use crate::trace::CrashPoint;
@@ -98,13 +98,16 @@ fn an_invalid_fault_gets_the_same_error_as_from_the_worker() {
         let node = NodeId::try_from(node.to_owned()).expect("a valid node");
         let kind = node.object_kind().expect("an object");
         for (control_kind, body) in
-            [(ControlWord::Fault, json), (ControlWord::Faults, &format!("[{json}]"))]
+            [(ControlKind::Fault, json), (ControlKind::Faults, &format!("[{json}]"))]
         {
             let control = control_kind.deserialize(&mut serde_json::Deserializer::from_str(body));
             let control = control.unwrap_or_else(|error| panic!("{body}: {error}"));
             let worker_error = control.problem(kind);
             assert_eq!(worker_error.is_some(), !expected.is_empty(), "{body}: {worker_error:?}");
-            assert!(worker_error.as_deref().unwrap_or("").contains(expected), "{body}: {worker_error:?}");
+            assert!(
+                worker_error.as_deref().unwrap_or("").contains(expected),
+                "{body}: {worker_error:?}"
+            );
             let mut world = World::new(1_000, Preset::Repaired);
             let rejection = world.control(&node, control).err().map(|rejection| rejection.0);
             assert_eq!(rejection, worker_error, "{body}");

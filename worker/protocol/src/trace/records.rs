@@ -66,9 +66,9 @@ impl TableChanges {
 
 /// Replaces the records in one object's events with the changes since the previous record.
 #[derive(Clone, Debug, Default)]
-pub struct Told/*=>DeltaEncoder*/(Option<Tables>);
+pub struct DeltaEncoder(Option<Tables>);
 
-impl Told {
+impl DeltaEncoder {
     /// Encodes an event for the log. The first record is kept in full, and later ones become
     /// `changes`.
     pub fn write(&mut self, event: &TraceEvent) -> TraceEvent {

@@ -11,7 +11,7 @@ use strum::IntoStaticStr;
 
 use super::message::{Accepted, Message, Vote, Votes};
 use crate::event::{TraceKind, decided};
-use crate::idempotency::Shelf;
+use crate::idempotency::MapArchive;
 use crate::ids::{Name, NodeId, ObjectKind};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::machine::{Effect, Effects, Machine};
@@ -21,7 +21,7 @@ mod record;
 #[cfg(test)]
 mod tests;
 
-pub use record::{AcceptorRecord, Kept};
+pub use record::{AcceptorRecord, AcceptorState};
 
 /// How many transactions the record holds. The votes of the others are archived and loaded on
 /// demand.
@@ -86,7 +86,7 @@ pub struct Acceptor {
     record: AcceptorRecord,
     rules: AcceptorRules,
     /// Archived transactions.
-    archive: Shelf<Kept>,
+    archive: MapArchive<AcceptorState>,
 }
 
 impl Machine for Acceptor {
@@ -100,7 +100,7 @@ impl Machine for Acceptor {
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<AcceptorRecord>, rules: AcceptorRules) -> Self {
-        Self { record: record.unwrap_or_default(), rules, archive: Shelf::default() }
+        Self { record: record.unwrap_or_default(), rules, archive: MapArchive::default() }
     }
 
     fn after_loss(rules: AcceptorRules, _n_losses: u64) -> AcceptorRecord {
@@ -142,7 +142,7 @@ impl Machine for Acceptor {
 
     fn step(&mut self, _now_ms: u64, input: AcceptorInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        self.archive.put_back(&mut self.record.transactions);
+        self.archive.restore_fetched(&mut self.record.transactions);
         match input {
             AcceptorInput::Read(_) if self.record.is_lost => {
                 effects.push(Effect::Reply(AcceptorReply::StorageLost));
@@ -156,18 +156,22 @@ impl Machine for Acceptor {
                 let state = self.record.transactions.get(&read.transaction);
                 let reply = state.map_or(AcceptorReply::Nothing, |state| AcceptorReply::Kept {
                     ballot: state.ballot,
-                    votes: state.votes.iter().map(|(name, accepted)| (name.clone(), accepted.vote)).collect(),
+                    votes: state
+                        .votes
+                        .iter()
+                        .map(|(name, accepted)| (name.clone(), accepted.vote))
+                        .collect(),
                 });
                 effects.push(Effect::Reply(reply));
             }
             AcceptorInput::Received(from, message) => self.receive(from, message, effects),
             AcceptorInput::Tick => {}
         }
-        self.archive.make_room(&mut self.record.transactions, TRANSACTIONS_MAX, |_| Some(0));
+        self.archive.evict_excess(&mut self.record.transactions, TRANSACTIONS_MAX, |_| Some(0));
         if self.record != before {
             effects.insert(0, Effect::Persist(self.record.clone()));
         }
-        let evicted = self.archive.take_leaving().into_iter();
+        let evicted = self.archive.take_evicted().into_iter();
         effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
     }
 

@@ -13,10 +13,10 @@
 use std::collections::BTreeMap;
 
 use super::message::{Answer, Message, NoReason, Vote};
-use super::{Decision, Grant, Reason, Termination, TwoPhaseRules, pause_ms};
+use super::{Decision, Grant, Reason, Termination, TwoPhaseRules, backoff_ms};
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::SCOPES_MAX;
-use crate::idempotency::Shelf;
+use crate::idempotency::MapArchive;
 use crate::ids::{MAX_SAFE_INTEGER, Name, NodeId, ObjectKind, Value};
 use crate::machine::{Effect, Effects, Machine};
 
@@ -71,7 +71,7 @@ pub struct Account {
     /// Termination protocol state, by transaction. Lost in a crash.
     watches: BTreeMap<Name, TerminationState>,
     /// Archived holds of completed transactions.
-    archive: Shelf<Hold>,
+    archive: MapArchive<Hold>,
 }
 
 /// The output of one step, which `step` turns into effects.
@@ -97,7 +97,7 @@ impl Machine for Account {
 
     fn restore(record: Option<AccountRecord>, rules: TwoPhaseRules) -> Self {
         let record = record.unwrap_or_default();
-        Self { record, rules, watches: BTreeMap::new(), archive: Shelf::default() }
+        Self { record, rules, watches: BTreeMap::new(), archive: MapArchive::default() }
     }
 
     fn after_loss(rules: TwoPhaseRules, n_losses: u64) -> AccountRecord {
@@ -179,7 +179,7 @@ impl Machine for Account {
 
     fn step(&mut self, now_ms: u64, input: AccountInput, effects: &mut Effects<Self>) {
         let before = self.record.clone();
-        self.archive.put_back(&mut self.record.holds);
+        self.archive.restore_fetched(&mut self.record.holds);
         let mut out = Output::default();
         match input {
             AccountInput::Open(open) => self.open(&open, &mut out),
@@ -187,7 +187,9 @@ impl Machine for Account {
             AccountInput::Resolve(resolve) => {
                 out.reply = Some(self.handle_resolve_request(resolve, &mut out));
             }
-            AccountInput::Received(txn, message) => self.handle_coordinator_message(now_ms, txn, message, &mut out),
+            AccountInput::Received(txn, message) => {
+                self.handle_coordinator_message(now_ms, txn, message, &mut out)
+            }
             AccountInput::Heard(from, message) => self.handle_message(from, message, &mut out),
             AccountInput::Undelivered(txn) => {
                 if let Some(hold) = self.record.holds.get_mut(&txn) {
@@ -198,14 +200,16 @@ impl Machine for Account {
             AccountInput::InquireNow => self.tick_holds(now_ms, u64::MAX, &mut out),
         }
         let age = |hold: &Hold| hold.is_complete().then_some(hold.since_ms);
-        self.archive.make_room(&mut self.record.holds, COMPLETED_MAX, age);
+        self.archive.evict_excess(&mut self.record.holds, COMPLETED_MAX, age);
         if self.record != before {
             effects.push(Effect::Persist(self.record.clone()));
         }
-        let evicted = self.archive.take_leaving().into_iter();
+        let evicted = self.archive.take_evicted().into_iter();
         effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
         effects.extend(out.reply.map(Effect::Reply));
-        effects.extend(out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects.extend(
+            out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)),
+        );
         effects.extend(out.to_coordinators.into_iter().map(|(txn, message)| Effect::Send {
             to: NodeId::Object(ObjectKind::Transaction, txn),
             message,
@@ -232,7 +236,13 @@ impl Account {
         out.reply = Some(AccountReply::Opened { balance });
     }
 
-    fn handle_coordinator_message(&mut self, now_ms: u64, txn: Name, message: Message, out: &mut Output) {
+    fn handle_coordinator_message(
+        &mut self,
+        now_ms: u64,
+        txn: Name,
+        message: Message,
+        out: &mut Output,
+    ) {
         match message {
             Message::Prepare { leg, delta, fence, attempt, under, termination } => {
                 let had_voted = self.record.holds.contains_key(&txn);
@@ -249,7 +259,8 @@ impl Account {
                     }
                     termination => {
                         self.start_watch(&txn, termination);
-                        out.to_coordinators.push((txn, Message::Vote { leg, fence, attempt, vote }));
+                        out.to_coordinators
+                            .push((txn, Message::Vote { leg, fence, attempt, vote }));
                     }
                 }
             }
@@ -393,7 +404,7 @@ impl Account {
             fence,
             since_ms: now_ms,
             n_inquiries: 0,
-            inquire_at_ms: has_funds.then(|| now_ms + pause_ms(2)),
+            inquire_at_ms: has_funds.then(|| now_ms + backoff_ms(2)),
             last_error: None,
             heuristic: None,
             forget_at_ms: None,
@@ -554,7 +565,7 @@ impl Account {
             hold.n_inquiries += 1;
             // Exponential backoff (4x). A restarted coordinator resends its decision anyway, and
             // each inquiry counts against the free plan's quota.
-            hold.inquire_at_ms = Some(now_ms + pause_ms(2 * hold.n_inquiries + 2));
+            hold.inquire_at_ms = Some(now_ms + backoff_ms(2 * hold.n_inquiries + 2));
             let fence = hold.fence;
             let in_doubt_ms = now_ms.saturating_sub(hold.since_ms);
             if self.is_coordinator_silent(&txn) {

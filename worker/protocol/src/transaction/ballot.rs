@@ -167,8 +167,15 @@ mod tests {
             "the vote from the higher ballot wins"
         );
         assert_eq!(ballot.handle_accepted(&config, name("north"), 18), None);
-        assert_eq!(ballot.handle_accepted(&config, name("north"), 18), None, "one acceptor counts once");
-        assert_eq!(ballot.handle_accepted(&config, name("south"), 18).map(outcome), Some(Decision::Abort));
+        assert_eq!(
+            ballot.handle_accepted(&config, name("north"), 18),
+            None,
+            "one acceptor counts once"
+        );
+        assert_eq!(
+            ballot.handle_accepted(&config, name("south"), 18).map(outcome),
+            Some(Decision::Abort)
+        );
     }
 
     #[test]
@@ -184,8 +191,13 @@ mod tests {
     fn vote_that_no_acceptor_reports_is_proposed_as_no() {
         let (config, mut ballot) = (termination(), Ballot::new(17));
         assert_eq!(ballot.handle_promise(&config, name("north"), 17, BTreeMap::new()), None);
-        let votes = ballot.handle_promise(&config, name("south"), 17, BTreeMap::new()).expect("a majority");
+        let votes =
+            ballot.handle_promise(&config, name("south"), 17, BTreeMap::new()).expect("a majority");
         assert_eq!(outcome(&votes), Decision::Abort);
-        assert_eq!(ballot.handle_promise(&config, name("west"), 17, BTreeMap::new()), None, "votes are proposed only once");
+        assert_eq!(
+            ballot.handle_promise(&config, name("west"), 17, BTreeMap::new()),
+            None,
+            "votes are proposed only once"
+        );
     }
 }

@@ -16,7 +16,7 @@
 use std::collections::BTreeMap;
 
 use super::message::{Answer, Message, NoReason, Vote};
-use super::{Decision, Grant, Legs, Termination, TwoPhaseRules, VOTE_WITHIN_MS, pause_ms};
+use super::{Decision, Grant, Legs, Termination, TwoPhaseRules, VOTE_WITHIN_MS, backoff_ms};
 use crate::event::{DecidedBy, TraceKind, decided};
 use crate::ids::{Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::machine::{Effect, Effects, Machine};
@@ -157,8 +157,11 @@ impl Machine for TxnCoordinator {
         }
         effects.extend(out.reply.map(Effect::Reply));
         effects.extend(out.waits_for.map(Effect::Await));
-        effects.extend(out.waiter_replies.into_iter().map(|(key, reply)| Effect::Answer(key, reply)));
-        effects.extend(out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects
+            .extend(out.waiter_replies.into_iter().map(|(key, reply)| Effect::Answer(key, reply)));
+        effects.extend(
+            out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)),
+        );
         effects.extend(out.clears_outbox.then_some(Effect::Withdraw));
         effects.extend(out.to_participants.into_iter().map(|(account, message)| Effect::Send {
             to: NodeId::Object(ObjectKind::Account, account),
@@ -193,8 +196,12 @@ impl TxnCoordinator {
             TxnInput::Resolve(resolve) => self.resolve(resolve, out),
             TxnInput::WriteOff(write_off) => self.write_off(now_ms, write_off, out),
             TxnInput::Forget => self.forget(out),
-            TxnInput::Received(account, message) => self.handle_participant_message(now_ms, account, message, out),
-            TxnInput::Heard(acceptor, message) => self.handle_acceptor_message(now_ms, acceptor, message, out),
+            TxnInput::Received(account, message) => {
+                self.handle_participant_message(now_ms, account, message, out)
+            }
+            TxnInput::Heard(acceptor, message) => {
+                self.handle_acceptor_message(now_ms, acceptor, message, out)
+            }
             TxnInput::Undelivered(account, message) => {
                 self.handle_undelivered(now_ms, &account, &message, out);
             }
@@ -294,7 +301,8 @@ impl TxnCoordinator {
         }
         let requested = run.lease.as_ref()?;
         let logged = self.record.under.as_ref().map(|grant| &grant.lease);
-        if self.record.phase == Phase::None || !self.rules.compare_legs || logged == Some(requested) {
+        if self.record.phase == Phase::None || !self.rules.compare_legs || logged == Some(requested)
+        {
             return None;
         }
         let logged = logged.map_or("no lease".to_owned(), |lease| format!("lease {lease}"));
@@ -309,7 +317,8 @@ impl TxnCoordinator {
     fn check_protocol(&self, run: &Run, out: &mut Output) -> Option<TxnReply> {
         let requested = run.termination()?;
         let logged = self.record.termination.as_ref();
-        let acceptors = |config: Option<&Termination>| config.map(|config| config.acceptors.clone());
+        let acceptors =
+            |config: Option<&Termination>| config.map(|config| config.acceptors.clone());
         let is_same = acceptors(logged) == acceptors(Some(&requested));
         if self.record.phase == Phase::None || !self.rules.compare_legs || is_same {
             return None;
@@ -503,7 +512,7 @@ impl TxnCoordinator {
     /// Sends the decision to waiting clients and the participants, now that it is logged.
     fn announce(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Output) {
         self.record.n_retries = 0;
-        self.record.next_attempt_at_ms = Some(now_ms + pause_ms(2));
+        self.record.next_attempt_at_ms = Some(now_ms + backoff_ms(2));
         let reply = self.reply_for(decision);
         let waiting_attempt = |(other, flight): (&u64, &Flight)| {
             let is_bound = self.binding_phase().is_some() || *other == attempt;

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
-use super::three_phase::Standing;
+use super::three_phase::ParticipantState;
 use super::{Decision, Grant, Reason, Termination};
 use crate::ids::{Name, NodeId, ObjectKind};
 use crate::json::{DeserializeTagged, macro_rules_derive};
@@ -115,7 +115,7 @@ impl Answer {
     }
 
     /// The participant's final outcome, if this response to `decision` reveals it.
-    pub(crate) fn in_force/*=>final_outcome*/(self, decision: Decision) -> Option<Decision> {
+    pub(crate) fn final_outcome(self, decision: Decision) -> Option<Decision> {
         match self {
             Self::Applied | Self::Already => Some(decision),
             Self::Aborted => Some(Decision::Abort),
@@ -126,7 +126,7 @@ impl Answer {
 
     /// Whether the participant's final outcome is the opposite of `decision`.
     pub(crate) fn contradicts(self, decision: Decision) -> bool {
-        self.in_force(decision) == Some(decision.opposite())
+        self.final_outcome(decision) == Some(decision.opposite())
     }
 }
 
@@ -189,7 +189,7 @@ pub enum Message {
         transaction: Option<Name>,
     },
     /// The response to `state_request`.
-    StateReport { transaction: Name, standing: Standing },
+    StateReport { transaction: Name, standing: ParticipantState },
     // ---- Paxos Commit: to an acceptor ---------------------------------------------------
     /// Paxos phase 1a: asks the acceptor to reject lower ballots and report its accepted votes. A
     /// coordinator omits `transaction` to mean its own.
@@ -333,7 +333,7 @@ impl Message {
     }
 
     /// The diagram label, with the epoch if it is above 1: `COMMIT · epoch 2`.
-    pub fn summary_of_round/*=>summary_with_epoch*/(&self) -> String {
+    pub fn summary_with_epoch(&self) -> String {
         let summary = self.summary();
         match self {
             Self::Prepare { fence, .. }

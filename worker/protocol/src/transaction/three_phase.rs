@@ -19,7 +19,7 @@ use super::Decision;
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Standing"))]
-pub enum Standing/*=>ParticipantState*/ {
+pub enum ParticipantState {
     /// The participant has no record of the transaction.
     Unknown,
     /// The participant voted yes and does not know the other votes.
@@ -32,7 +32,7 @@ pub enum Standing/*=>ParticipantState*/ {
     Aborted,
 }
 
-impl Standing {
+impl ParticipantState {
     /// The participant's outcome, if it has one.
     pub(crate) const fn decision(self) -> Option<Decision> {
         match self {
@@ -45,13 +45,13 @@ impl Standing {
 
 /// Adopts the outcome of any participant that has one. Otherwise commits if any participant is
 /// precommitted, and aborts if none is.
-pub(super) fn outcome(states: impl IntoIterator<Item = Standing>) -> Decision {
+pub(super) fn outcome(states: impl IntoIterator<Item = ParticipantState>) -> Decision {
     let mut outcome = Decision::Abort;
     for state in states {
         if let Some(decision) = state.decision() {
             return decision;
         }
-        if state == Standing::Precommitted {
+        if state == ParticipantState::Precommitted {
             outcome = Decision::Commit;
         }
     }
@@ -64,7 +64,7 @@ mod tests {
 
     #[test]
     fn existing_outcome_wins_and_precommit_otherwise_commits() {
-        use Standing::{Aborted, Committed, Precommitted, Prepared, Unknown};
+        use ParticipantState::{Aborted, Committed, Precommitted, Prepared, Unknown};
         for (states, expected) in [
             (vec![Prepared, Prepared], Decision::Abort),
             (vec![Prepared, Unknown], Decision::Abort),

@@ -3,7 +3,7 @@
 use core::fmt;
 use std::collections::BTreeMap;
 
-use super::{Task, Told};
+use super::{ClientLifecycle, Task};
 use crate::event::sender_of;
 use crate::ids::NodeId;
 use crate::trace::{MessageId, TraceEvent, TraceKind};
@@ -94,12 +94,17 @@ impl<'a> Trial<'a> {
         let mut calls: Vec<Call<'a>> = Vec::new();
         for event in events {
             match &event.kind {
-                TraceKind::Noted { program: Some(Told::Begun { task, n_times }), .. } => {
+                TraceKind::Noted {
+                    program: Some(ClientLifecycle::Begun { task, n_times }),
+                    ..
+                } => {
                     assignment = Some((*task, *n_times));
                     ends.insert(&event.node, None);
                 }
                 TraceKind::Noted {
-                    program: Some(Told::Ended { code, has_met }), outcome, ..
+                    program: Some(ClientLifecycle::Ended { code, has_met }),
+                    outcome,
+                    ..
                 } => {
                     let exit = Exit::new(*code, outcome.as_deref());
                     ends.insert(&event.node, Some(End { exit, was_fault_triggered: *has_met }));

@@ -10,7 +10,8 @@ const LEDGER: &str = "ledger";
 const COUNTER: &str = "counter";
 
 /// The outcomes which prove that this attempt at a write was not stored.
-const REJECTIONS: [&str; 6] = ["fenced", "not_claimed", "changed", "gap", "conflict", "storage_lost"];
+const REJECTIONS: [&str; 6] =
+    ["fenced", "not_claimed", "changed", "gap", "conflict", "storage_lost"];
 
 /// An applied write to the counter.
 struct AppliedWrite<'a> {
@@ -55,7 +56,11 @@ fn applied_writes<'a>(trial: &Trial<'a>) -> Vec<AppliedWrite<'a>> {
 }
 
 /// Finds a lost update: a write based on a read that another write had since made stale.
-fn find_lost_update(trial: &Trial<'_>, applied_writes: &[AppliedWrite<'_>], mismatch: &str) -> Option<Verdict> {
+fn find_lost_update(
+    trial: &Trial<'_>,
+    applied_writes: &[AppliedWrite<'_>],
+    mismatch: &str,
+) -> Option<Verdict> {
     applied_writes.windows(2).find_map(|pair| {
         let [before, after] = pair else { return None };
         let writer = after.client?;
@@ -95,11 +100,19 @@ fn find_lost_update(trial: &Trial<'_>, applied_writes: &[AppliedWrite<'_>], mism
 }
 
 /// Explains a counter that is too high: a round was applied and then repeated.
-fn counted_twice(trial: &Trial<'_>, applied_writes: &[AppliedWrite<'_>], mismatch: &str) -> Verdict {
+fn counted_twice(
+    trial: &Trial<'_>,
+    applied_writes: &[AppliedWrite<'_>],
+    mismatch: &str,
+) -> Verdict {
     let sentence = format!("{mismatch} A round was applied twice.");
     for applied in applied_writes {
-        let (Some(writer), Some(call)) = (applied.client, trial.call_of(applied.event)) else { continue };
-        if call.result == CallResult::Response("applied") || call.result == CallResult::Response("duplicate") {
+        let (Some(writer), Some(call)) = (applied.client, trial.call_of(applied.event)) else {
+            continue;
+        };
+        if call.result == CallResult::Response("applied")
+            || call.result == CallResult::Response("duplicate")
+        {
             continue;
         }
         let who = trial.subject(writer);
@@ -110,7 +123,8 @@ fn counted_twice(trial: &Trial<'_>, applied_writes: &[AppliedWrite<'_>], mismatc
         let later_calls: Vec<_> = trial.calls_after(writer, call.seq).collect();
         let Some(next) = later_calls.first() else { continue };
         let repeated_round = |after: u64| {
-            let write = later_calls.iter().find(|call| call.seq > after && call.operation == "write");
+            let write =
+                later_calls.iter().find(|call| call.seq > after && call.operation == "write");
             write.map(|call| fact(call.seq, format!("{who} repeated the round.")))
         };
         if next.operation != "write" {
@@ -126,7 +140,8 @@ fn counted_twice(trial: &Trial<'_>, applied_writes: &[AppliedWrite<'_>], mismatc
         {
             let retried = format!("{who} retried the write and received `{outcome}`.");
             let retried = fact(next.result_seq, retried);
-            let proof = [stored, retried].into_iter().chain(repeated_round(next.result_seq)).collect();
+            let proof =
+                [stored, retried].into_iter().chain(repeated_round(next.result_seq)).collect();
             return Verdict::failed(sentence, proof, retry_advice(outcome, applied.has_id, next));
         }
     }
@@ -160,7 +175,10 @@ fn counted_without_effect(trial: &Trial<'_>, mismatch: &str) -> Verdict {
     let sentence = format!("{mismatch} A round was counted as done but never applied.");
     let writes = || trial.calls.iter().filter(|call| call.operation == "write");
     let next_write = |call: &Call<'_>| {
-        trial.calls_after(call.client, call.seq).find(|next| next.operation == "write").map(|next| next.seq)
+        trial
+            .calls_after(call.client, call.seq)
+            .find(|next| next.operation == "write")
+            .map(|next| next.seq)
     };
     let rejected = writes().find_map(|call| match call.result {
         CallResult::Response(outcome) if REJECTIONS.contains(&outcome) => Some((call, outcome)),
@@ -186,7 +204,8 @@ fn counted_without_effect(trial: &Trial<'_>, mismatch: &str) -> Verdict {
     }
     let unanswered = writes().find(|call| {
         let next_call = trial.calls_after(call.client, call.seq).next();
-        call.result == CallResult::NoResponse && next_call.is_none_or(|next| next.operation != "write")
+        call.result == CallResult::NoResponse
+            && next_call.is_none_or(|next| next.operation != "write")
     });
     let proof = unanswered.map_or_else(Vec::new, |call| {
         let who = trial.subject(call.client);

@@ -1,6 +1,6 @@
 //! Judges how the clients ended: hangs, crashes, early exits and inconclusive runs.
 
-use super::calls::{Call, Exit, CallResult, Trial};
+use super::calls::{Call, CallResult, Exit, Trial};
 use super::{Outcome, Task, Verdict, fact};
 use crate::ids::NodeId;
 use crate::trace::TraceKind;
@@ -34,11 +34,9 @@ pub(super) fn check_inconclusive(trial: &Trial<'_>) -> Option<Verdict> {
         let sentence = format!("The lab received no requests, and the client {exit}.");
         return Some(Verdict::inconclusive(sentence, advice_for(exit)));
     }
-    if trial
-        .calls
-        .iter()
-        .any(|call| matches!(call.result, CallResult::Failure(reason) if RATE_LIMITED.contains(&reason)))
-    {
+    if trial.calls.iter().any(
+        |call| matches!(call.result, CallResult::Failure(reason) if RATE_LIMITED.contains(&reason)),
+    ) {
         return Some(Verdict::inconclusive(
             "The lab reached a limit (HTTP 429) before the client finished.".to_owned(),
             "Send fewer requests, and back off between retries.",
@@ -97,8 +95,10 @@ fn judge_killed(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
     if last.result == CallResult::NoResponse {
         let sentence = format!("{who} hung waiting for a response that never arrived.");
         let proof = vec![fact(last.seq, format!("{who} sent a request and got no response."))];
-        let advice =
-            format!("Set a timeout on every request. When it expires, {}.", retry_instruction(last));
+        let advice = format!(
+            "Set a timeout on every request. When it expires, {}.",
+            retry_instruction(last)
+        );
         return Verdict::failed(sentence, proof, advice);
     }
     let n_calls = trial.calls.iter().filter(|call| call.client == node).count();
@@ -162,7 +162,9 @@ fn judge_error_exit(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Optio
             fact(last.result_seq, "The lease was already held."),
             "Back off, then retry.".to_owned(),
         ),
-        CallResult::Response(_) if was_rejected(trial, last.client) => return judge_stop_after_rejection(trial, last, exit),
+        CallResult::Response(_) if was_rejected(trial, last.client) => {
+            return judge_stop_after_rejection(trial, last, exit);
+        }
         CallResult::Response(outcome) => (
             fact(
                 last.result_seq,
@@ -176,7 +178,11 @@ fn judge_error_exit(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Optio
 
 /// Judges a client that stopped after a rejection. A leader may stop, because another takes over.
 /// For the other tasks, work remains undone, so the case is inconclusive.
-fn judge_stop_after_rejection(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Option<Verdict> {
+fn judge_stop_after_rejection(
+    trial: &Trial<'_>,
+    last: &Call<'_>,
+    exit: Exit<'_>,
+) -> Option<Verdict> {
     if trial.task == Task::Lead {
         return None;
     }

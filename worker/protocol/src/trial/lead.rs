@@ -20,9 +20,12 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
         _ => None,
     };
     trial.calls.iter().filter(|call| call.operation == "write").find_map(|write| {
-        let completed =
-            trial.calls.iter().filter(|call| call.client == write.client && call.result_seq < write.seq);
-        let last = completed.filter_map(|call| Some((call.at_ms + granted(call)?, call))).next_back();
+        let completed = trial
+            .calls
+            .iter()
+            .filter(|call| call.client == write.client && call.result_seq < write.seq);
+        let last =
+            completed.filter_map(|call| Some((call.at_ms + granted(call)?, call))).next_back();
         let (until_ms, grant) = last?;
         let late_ms = write.at_ms.saturating_sub(until_ms);
         if late_ms <= MARGIN_MS {
@@ -31,10 +34,7 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
         let who = trial.subject(write.client);
         let ttl_ms = until_ms - grant.at_ms;
         let proof = vec![
-            fact(
-                grant.seq,
-                format!("{who} requested the lease. Its {ttl_ms} ms TTL starts here."),
-            ),
+            fact(grant.seq, format!("{who} requested the lease. Its {ttl_ms} ms TTL starts here.")),
             fact(grant.result_seq, format!("{who} received its last grant or renewal.")),
             fact(write.seq, format!("{who} wrote {late_ms} ms after the lease expired.")),
         ];

@@ -26,7 +26,9 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
     match paid.cmp(&expected) {
         core::cmp::Ordering::Equal => None,
         core::cmp::Ordering::Greater => Some(paid_twice(trial, &mismatch)),
-        core::cmp::Ordering::Less => trial.all_exited_successfully().then(|| left_unpaid(trial, &mismatch)),
+        core::cmp::Ordering::Less => {
+            trial.all_exited_successfully().then(|| left_unpaid(trial, &mismatch))
+        }
     }
 }
 

@@ -183,7 +183,9 @@ impl fmt::Display for ShardId {
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Apply { client, n, at } => write!(f, "{} op {} at {at}", client_name(*client), n + 1),
+            Self::Apply { client, n, at } => {
+                write!(f, "{} op {} at {at}", client_name(*client), n + 1)
+            }
             Self::Seal => f.write_str("seal"),
             Self::Open(handoff) => write!(f, "open with {}", handoff.value.unwrap_or(0)),
         }
@@ -192,7 +194,8 @@ impl fmt::Display for Message {
 
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let suffix = |delivers_reply: bool| if delivers_reply { "" } else { " (response not received)" };
+        let suffix =
+            |delivers_reply: bool| if delivers_reply { "" } else { " (response not received)" };
         match self {
             Self::Send(client, n) => write!(f, "{} sends op {}", client_name(*client), n + 1),
             Self::Learn(client) => write!(f, "{} learns the new map", client_name(*client)),
@@ -204,7 +207,12 @@ impl fmt::Display for Action {
             }
             Self::Persist(NumberedOp { number, client, n, at }, delivers_reply) => {
                 let name = client_name(*client);
-                write!(f, "persisted: {name} op {} at {at} as {number}{}", n + 1, suffix(*delivers_reply))
+                write!(
+                    f,
+                    "persisted: {name} op {} at {at} as {number}{}",
+                    n + 1,
+                    suffix(*delivers_reply)
+                )
             }
             Self::Crash(at) => write!(f, "the {at} shard crashes"),
             Self::LoseStorage(at) => write!(f, "the {at} shard loses its storage"),
@@ -258,7 +266,9 @@ impl Model for MigrationModel {
                 true => is_awaited,
                 false => !is_awaited || may_resend,
             });
-            actions.extend(reply_outcomes.map(|delivers_reply| Action::Deliver(*message, delivers_reply)));
+            actions.extend(
+                reply_outcomes.map(|delivers_reply| Action::Deliver(*message, delivers_reply)),
+            );
         }
         for op in &state.unpersisted {
             actions.push(Action::Persist(*op, true));
@@ -443,7 +453,13 @@ impl MigrationState {
         self.step(message, input, delivers_reply, model);
     }
 
-    fn step(&mut self, message: Message, input: ShardInput, delivers_reply: bool, model: &MigrationModel) {
+    fn step(
+        &mut self,
+        message: Message,
+        input: ShardInput,
+        delivers_reply: bool,
+        model: &MigrationModel,
+    ) {
         let at = match message {
             Message::Apply { at, .. } => at,
             Message::Seal => ShardId::Old,
@@ -480,7 +496,10 @@ impl MigrationState {
             TraceKind::OperationRepeated { .. } => self.flag_if(true, ShardProperty::Duplicate),
             TraceKind::OperationRefused { outcome, .. } => {
                 self.flag_if(outcome == "sealed", ShardProperty::RejectedBySealed);
-                self.flag_if(outcome == "wrong_epoch" && at == ShardId::New, ShardProperty::TooEarly);
+                self.flag_if(
+                    outcome == "wrong_epoch" && at == ShardId::New,
+                    ShardProperty::TooEarly,
+                );
             }
             _ => {}
         }
@@ -489,20 +508,26 @@ impl MigrationState {
     fn observe_effect(&mut self, effect: NumberedOp) {
         let is_same_op = |other: &&NumberedOp| (other.client, other.n) == (effect.client, effect.n);
         let at_same_shard = || self.effects.iter().filter(|other| other.at == effect.at);
-        let is_second_number = at_same_shard().filter(is_same_op).any(|other| other.number != effect.number);
-        let is_taken = at_same_shard().any(|other| other.number == effect.number && !is_same_op(&other));
+        let is_second_number =
+            at_same_shard().filter(is_same_op).any(|other| other.number != effect.number);
+        let is_taken =
+            at_same_shard().any(|other| other.number == effect.number && !is_same_op(&other));
         let is_earlier = at_same_shard().any(|other| other.number > effect.number);
         let is_second = self.effects.iter().any(|other| is_same_op(&other));
         let [old, new] = &self.records;
         let has_overtaken = effect.n > 0
-            && !self.effects.iter().any(|other| (other.client, other.n) == (effect.client, effect.n - 1));
+            && !self
+                .effects
+                .iter()
+                .any(|other| (other.client, other.n) == (effect.client, effect.n - 1));
         let is_after_seal = effect.at == ShardId::Old && old.sealed;
         let is_elsewhere = at_same_shard().count() < self.effects.len();
         let is_served_elsewhere = is_elsewhere && (effect.at == ShardId::Old || !old.sealed);
         let value = new.state.get("k").copied().unwrap_or(0);
         // After a storage loss, missing data is expected.
-        let is_lost =
-            effect.at == ShardId::New && self.n_losses == 0 && value != self.effects.len() as i64 + 1;
+        let is_lost = effect.at == ShardId::New
+            && self.n_losses == 0
+            && value != self.effects.len() as i64 + 1;
         self.flag_if(is_second_number || is_taken, ShardProperty::OneOperationPerNumber);
         self.flag_if(is_earlier, ShardProperty::EffectsInNumberOrder);
         self.flag_if(has_overtaken, ShardProperty::EffectsInClientOrder);
@@ -516,18 +541,23 @@ impl MigrationState {
     fn handle_reply(&mut self, message: Message, reply: &ShardReply) {
         match (message, reply) {
             (Message::Seal, ShardReply::Sealed { state, sequences, operations, .. }) => {
-                let next_seqs = [0, 1].map(|client| sequences.get(client_name(client)).copied().unwrap_or(0));
+                let next_seqs =
+                    [0, 1].map(|client| sequences.get(client_name(client)).copied().unwrap_or(0));
                 let applied_seqs = [0, 1].map(|client| {
-                    [0, 1]
-                        .map(|n| operations.get(op_id(client, n).as_str()).map_or(0, |op| op.seq))
+                    [0, 1].map(|n| operations.get(op_id(client, n).as_str()).map_or(0, |op| op.seq))
                 });
-                self.mover = Mover::Sealed(Handoff { value: state.get("k").copied(), next_seqs, applied_seqs });
+                self.mover = Mover::Sealed(Handoff {
+                    value: state.get("k").copied(),
+                    next_seqs,
+                    applied_seqs,
+                });
             }
             (Message::Open(..), ShardReply::Opened { .. }) => self.mover = Mover::Done,
             (Message::Apply { client, n, at }, _) => {
                 let is_done =
                     matches!(reply, ShardReply::Applied { .. } | ShardReply::Duplicate { .. });
-                let is_here = |other: &NumberedOp| (other.client, other.n, other.at) == (client, n, at);
+                let is_here =
+                    |other: &NumberedOp| (other.client, other.n, other.at) == (client, n, at);
                 let is_applied = self.effects.iter().any(is_here);
                 self.flag_if(is_applied && !is_done, ShardProperty::OutcomeLearned);
                 let client = &mut self.clients[usize::from(client)];

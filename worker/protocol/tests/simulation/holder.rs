@@ -53,8 +53,7 @@ impl Holder {
 
     fn start_next_round(&mut self) {
         let Self { name, round, paused_until_ms, n_losses_seen, .. } = &*self;
-        let (round, paused_until_ms, n_losses_seen) =
-            (round + 1, *paused_until_ms, *n_losses_seen);
+        let (round, paused_until_ms, n_losses_seen) = (round + 1, *paused_until_ms, *n_losses_seen);
         let fresh = Self::new(name, self.holder.as_str(), self.sends_claims);
         *self = Self { round, paused_until_ms, n_losses_seen, ..fresh };
     }
@@ -169,7 +168,9 @@ impl Actor for Holder {
             Answer::Unavailable(_)
             | Answer::Reply { reply: Reply::Lease(LeaseReply::Queued { .. }), .. } => return,
             Answer::Reply { reply: Reply::Lease(reply), .. } => self.handle_lease_reply(reply),
-            Answer::Reply { reply: Reply::Resource(reply), .. } => self.handle_resource_reply(reply),
+            Answer::Reply { reply: Reply::Resource(reply), .. } => {
+                self.handle_resource_reply(reply)
+            }
             // A holder sends no requests to other kinds of object.
             Answer::Reply { .. } => {}
         }

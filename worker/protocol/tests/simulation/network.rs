@@ -150,7 +150,11 @@ impl Lab {
                 None => self.in_flight.push(message),
                 Some(_) if self.rng.chance(8) => {}
                 Some(response) => {
-                    self.actors[message.actor].handle_response(&message.node, &message.request, &response);
+                    self.actors[message.actor].handle_response(
+                        &message.node,
+                        &message.request,
+                        &response,
+                    );
                 }
             }
         }
@@ -158,7 +162,8 @@ impl Lab {
 
     fn inject_fault(&mut self) {
         let node = self.objects[self.rng.below(self.objects.len() as u64) as usize].clone();
-        let can_lose_storage = matches!(node.object_kind(), Some(ObjectKind::Lease | ObjectKind::Resource));
+        let can_lose_storage =
+            matches!(node.object_kind(), Some(ObjectKind::Lease | ObjectKind::Resource));
         let control = match self.rng.below(7) {
             6 if can_lose_storage => {
                 let mut crash = Crash::new(CrashPoint::Now, false);

@@ -144,7 +144,10 @@ fn stale_payment_output_matches_the_article() {
     assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
     let new_holder_payment = b.query(&sql.pay("2", 2));
     let stale_payment = a.query(&sql.pay("1", 2));
-    assert_eq!([first_payment, new_holder_payment, stale_payment], *documented_output(PAGE, "late-payday"));
+    assert_eq!(
+        [first_payment, new_holder_payment, stale_payment],
+        *documented_output(PAGE, "late-payday")
+    );
     assert_eq!(a.query(&sql.pay("1", 3)), "UPDATE 0", "also fenced at an unpaid account");
 }
 

@@ -12,7 +12,7 @@ use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use protocol::fence::outside::{Asked, Row, SELECT, Said, Statement, store_sql};
+use protocol::fence::outside::{Row, SELECT, Statement, StoreOperation, StoreResponse, store_sql};
 use protocol::fence::{Read, Write};
 
 use crate::session::Session;
@@ -24,7 +24,8 @@ const UNPRIVILEGED_ID: u32 = 65534;
 static N_STARTED: AtomicU32 = AtomicU32::new(0);
 
 /// `psql` options: print unformatted rows and exit on the first error.
-const PSQL_OPTIONS: [&str; 4] = ["--no-psqlrc", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1"];
+const PSQL_OPTIONS: [&str; 4] =
+    ["--no-psqlrc", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1"];
 
 /// How long to wait for a statement to block on a lock.
 const BLOCK_TIMEOUT: Duration = Duration::from_secs(30);
@@ -44,7 +45,8 @@ impl Postgres {
         fs::create_dir(&dir).expect("the directory can be created");
         let is_root = fs::metadata(&dir).expect("the directory exists").uid() == 0;
         if is_root {
-            chown(&dir, Some(UNPRIVILEGED_ID), Some(UNPRIVILEGED_ID)).expect("root can change the owner");
+            chown(&dir, Some(UNPRIVILEGED_ID), Some(UNPRIVILEGED_ID))
+                .expect("root can change the owner");
         }
         let server = Self { bin_dir: bin_dir(), dir, is_root };
         server.run("initdb", &["--username=test", "--auth=trust", "--no-sync"], "");
@@ -70,10 +72,12 @@ impl Postgres {
     }
 
     /// Executes a store operation with the same SQL that the Worker sends to D1.
-    pub(crate) fn perform(&mut self, owner: &str, statement: &Statement) -> Said {
+    pub(crate) fn perform(&mut self, owner: &str, statement: &Statement) -> StoreResponse {
         match &statement.asked {
-            Asked::Read(Read { key, .. }) => Said::Row(self.row(owner, key.as_str())),
-            Asked::Write(write) => {
+            StoreOperation::Read(Read { key, .. }) => {
+                StoreResponse::Row(self.row(owner, key.as_str()))
+            }
+            StoreOperation::Write(write) => {
                 let sql = store_sql(statement.has_fence, write.if_version.is_some());
                 let Write { key, value, token, .. } = write;
                 let mut values = format!("'{owner}', '{key}', {value}, {token}");
@@ -81,8 +85,12 @@ impl Postgres {
                     write!(values, ", {version}").expect("writing to a string cannot fail");
                 }
                 self.execute(&sql, &values).map_or_else(
-                    || Said::Refused(self.row(owner, key.as_str()).expect("the conflicting row")),
-                    |row| Said::Row(Some(row)),
+                    || {
+                        StoreResponse::Refused(
+                            self.row(owner, key.as_str()).expect("the conflicting row"),
+                        )
+                    },
+                    |row| StoreResponse::Row(Some(row)),
                 )
             }
         }

@@ -111,14 +111,16 @@ impl Bank {
             message.held && message.to == node_id(to) && message.body.summary() == summary
         };
         let found = outbox.iter().filter(predicate).nth(nth - 1);
-        let lines: Vec<_> = outbox.iter().map(|message| format!("{}: {}", message.to, message.body)).collect();
+        let lines: Vec<_> =
+            outbox.iter().map(|message| format!("{}: {}", message.to, message.body)).collect();
         let found = found.unwrap_or_else(|| panic!("no {line:?} in {lines:?}"));
         (node_id(from), found.id)
     }
 
     fn apply_outbox_action(&mut self, line: &str, action: OutboxAction) {
         let (from, id) = self.find(line);
-        let reply = self.world.control(&from, Control::Outbox { id, action }).expect("the message is held");
+        let reply =
+            self.world.control(&from, Control::Outbox { id, action }).expect("the message is held");
         assert_ne!(reply, ControlReply::NoSuchMessage { id });
     }
 

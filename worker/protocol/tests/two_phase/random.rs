@@ -42,7 +42,7 @@ fn step(bank: &mut Bank, rng: &mut Rng) {
         }
         5 | 6 => {
             let at = CrashPoint::ALL[rng.below(10) as usize];
-            if at.is_of_transaction() && !to.starts_with("transaction") {
+            if at.is_coordinator_only() && !to.starts_with("transaction") {
                 return;
             }
             let n = at.is_counted().then(|| 1 + rng.below(2));
@@ -75,7 +75,7 @@ fn fault(rng: &mut Rng) -> Fault {
         message: "*".to_owned(),
         from: None,
         to: None,
-        reply: action.is_of_network() && rng.chance(50),
+        reply: action.is_network_fault() && rng.chance(50),
         action,
         delay_ms: (action == FaultAction::Delay).then(|| rng.below(2_000)),
         times: Some(1 + rng.below(3) as u32),

@@ -14,7 +14,8 @@ impl Schemas<'_> {
     /// One row per field: name, type and description. Required fields come first.
     pub(super) fn fields(&self, schema: &Json, is_request: bool) -> Vec<[String; 3]> {
         let schema = self.resolve(schema);
-        let required = |name: &str| items(&schema["required"]).iter().position(|field| field == name);
+        let required =
+            |name: &str| items(&schema["required"]).iter().position(|field| field == name);
         let mut fields: Vec<_> = entries(&schema["properties"]).collect();
         fields.sort_by_key(|(name, _)| (required(name).unwrap_or(usize::MAX), *name));
         let rows = fields.into_iter().map(|(name, field)| {
@@ -28,7 +29,8 @@ impl Schemas<'_> {
     pub(super) fn outcome(&self, reply: &Json, outcome: &Json) -> [String; 3] {
         let reply = self.resolve(reply);
         let mut variants = items(&reply["oneOf"]).iter();
-        let variant = variants.find(|variant| variant["properties"]["outcome"]["const"] == *outcome);
+        let variant =
+            variants.find(|variant| variant["properties"]["outcome"]["const"] == *outcome);
         let variant = variant.unwrap_or_else(|| panic!("unknown outcome {outcome}"));
         let fields = entries(&variant["properties"]).map(|(name, _)| name.as_str());
         let fields = fields.filter(|name| !["outcome", "detail"].contains(name));

@@ -20,7 +20,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
 const VOTES_SHOWN: usize = 2;
 
 fn face(acceptor: &Object, frame: Frame) -> Face {
-    let badge = acceptor.condition.is_down().then_some(("down", "badge lost"));
+    let badge = acceptor.host.is_down().then_some(("down", "badge lost"));
     let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
     let text_width = frame.width - 2.0 * PAD;
     // List only the latest transaction's votes. Earlier transactions are finished.

@@ -36,7 +36,7 @@ fn known_epoch(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
 fn face(account: &Object, epoch: Option<u64>, scale: i64, frame: Frame) -> Face {
     let record = account.record_of::<Account>();
     let is_in_doubt = record.is_some_and(|record| record.in_doubt().next().is_some());
-    let badge = match (account.condition.is_down(), is_in_doubt) {
+    let badge = match (account.host.is_down(), is_in_doubt) {
         (true, _) => Some(("down", "badge lost")),
         (false, true) => Some(("in doubt", "badge doubt")),
         (false, false) => None,
@@ -76,14 +76,18 @@ fn draw_money(
     } else {
         format!("balance {}", dollars(available))
     };
-    let is_tight = measure::mono(&balance_text, AMOUNT_FONT_SIZE) + measure::mono(&pending, AMOUNT_FONT_SIZE) + 8.0 > width;
-    let balance_text = if is_tight && !pending.is_empty() { dollars(available) } else { balance_text };
+    let is_tight = measure::mono(&balance_text, AMOUNT_FONT_SIZE)
+        + measure::mono(&pending, AMOUNT_FONT_SIZE)
+        + 8.0
+        > width;
+    let balance_text =
+        if is_tight && !pending.is_empty() { dollars(available) } else { balance_text };
     let y = top + 36.0;
     let epoch = epoch.map_or(String::new(), |epoch| format!("epoch {epoch}"));
     let foot_width = width - if epoch.is_empty() { 0.0 } else { measure::sans(&epoch, 11.0) + 8.0 };
     let foot = match account.unsent.first() {
         Some(_) => "reply not sent".to_owned(),
-        None => blocked_label(record, account.condition.is_cut_off(), foot_width),
+        None => blocked_label(record, account.host.is_partitioned(), foot_width),
     };
     view! {
         <rect class="purse" x=left y=y width=width height="13" rx="3.5" />

@@ -19,7 +19,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
 }
 
 fn face(server: &Object, frame: Frame) -> Face {
-    let badge = server.condition.is_down().then_some(("down", "badge lost"));
+    let badge = server.host.is_down().then_some(("down", "badge lost"));
     let leases = server.record_of::<ApiServer>().map(|record| record.leases.clone());
     let leases = leases.unwrap_or_default();
     let n_fit = (((frame.height - 34.0) / ROW) as usize).max(1);

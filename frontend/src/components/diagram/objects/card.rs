@@ -7,7 +7,7 @@ use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
 use crate::playback::Object;
-use crate::wording::{capital, role, title};
+use crate::wording::{capitalize, role, title};
 
 /// Horizontal padding inside a card.
 pub(super) const PAD: f64 = 13.0;
@@ -38,7 +38,7 @@ pub(super) fn draw_card(
         let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
         let class = format!("shard {class}");
         Some(view! {
-            <g class=class class:down=object.condition.is_down()>
+            <g class=class class:down=object.host.is_down()>
                 <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
                 <rect class="box" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" />
                 {card_head(&object, badge, frame)}
@@ -62,7 +62,7 @@ fn card_head(
     // A role in atomic commit gets its own line, so that a badge never displaces it.
     let has_role = matches!(object.kind, ObjectKind::Transaction | ObjectKind::Account);
     let role = has_role.then(
-        || view! { <text class="small" x=x y=-half_h + 15.0>{capital(role(object.kind))}</text> },
+        || view! { <text class="small" x=x y=-half_h + 15.0>{capitalize(role(object.kind))}</text> },
     );
     let fits = !has_role && measure::sans(&heading, 13.0) <= title_width;
     let name = heading.rsplit(" · ").next().unwrap_or(&heading);

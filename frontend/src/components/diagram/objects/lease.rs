@@ -9,7 +9,7 @@ use crate::layout::frame::Frame;
 use crate::layout::measure;
 use crate::layout::placement::ring_radius;
 use crate::playback::{Lease, Object, State};
-use crate::wording::{clock_off, span, title};
+use crate::wording::{clock_offset_label, span, title};
 
 /// The text in and around the ring.
 #[derive(Clone, Debug, PartialEq)]
@@ -87,9 +87,12 @@ fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
             ("lock delay".to_owned(), "", "on hold".to_owned(), token_label("last:", lease.token))
         }
         // The row of an expired lease still names its holder. Lessons ask about this state.
-        None if let Some(holder) = &lease.holder => {
-            ("expired".to_owned(), "was held by", holder.to_string(), token_label("token", lease.token))
-        }
+        None if let Some(holder) = &lease.holder => (
+            "expired".to_owned(),
+            "was held by",
+            holder.to_string(),
+            token_label("token", lease.token),
+        ),
         None if lease.token > 0 => {
             (String::new(), "", "free".to_owned(), token_label("last:", lease.token))
         }
@@ -101,21 +104,21 @@ fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
         middle,
         bottom,
         is_free: holder.is_none(),
-        is_down: object.condition.is_down(),
+        is_down: object.host.is_down(),
         notes: notes(object, lease),
     }
 }
 
 /// The notes below the ring, each with whether it describes a fault.
 pub(crate) fn notes(object: &Object, lease: &Lease) -> Vec<(String, bool)> {
-    let condition = &object.condition;
+    let condition = &object.host;
     let mut notes = Vec::new();
     if !lease.waiters.is_empty() {
         let names: Vec<_> = lease.waiters.iter().map(ToString::to_string).collect();
         notes.push((format!("queue: {}", names.join(", ")), false));
     }
     if condition.clock_offset_ms != 0 {
-        notes.push((clock_off(condition.clock_offset_ms), true));
+        notes.push((clock_offset_label(condition.clock_offset_ms), true));
     }
     if condition.alarm_suppressed {
         notes.push(("alarm suspended".to_owned(), true));

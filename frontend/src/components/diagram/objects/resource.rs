@@ -39,9 +39,9 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
                 title: card_title(&node, resource.store),
                 post: fence_post(resource, local_frame, is_across),
                 resource: resource.clone(),
-                is_down: object.condition.is_down(),
+                is_down: object.host.is_down(),
                 is_new,
-                is_broken: is_new && !snapshot.broken.is_empty(),
+                is_broken: is_new && !snapshot.violations.is_empty(),
             })
         })
     });
@@ -64,11 +64,11 @@ fn draw_resource(card: ResourceCard) -> impl IntoView {
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let values = match is_down {
         true => {
-            let y = if post.is_across { 8.0 } else { 6.0 };
+            let y = if post.is_horizontal { 8.0 } else { 6.0 };
             view! { <text class="state bad" y=y text-anchor="middle">"down · memory lost"</text> }
                 .into_any()
         }
-        false => values(&resource, is_new, frame, post.is_across),
+        false => values(&resource, is_new, frame, post.is_horizontal),
     };
     let foot = foot(&resource);
     view! {
@@ -162,7 +162,7 @@ fn fence(post: &FencePost) -> AnyView {
         .collect();
     let line = post.line();
     let frame = post.frame;
-    let paths = if post.is_across {
+    let paths = if post.is_horizontal {
         let (left, right) = (frame.left() + 8.0, frame.right() - 8.0);
         let n = ((right - left) / 26.0).floor().max(2.0);
         let pickets = (0..=n as usize).map(|index| {
@@ -194,7 +194,7 @@ fn fence(post: &FencePost) -> AnyView {
             // Without a guard, the high-water mark is never checked, so hide it.
             {(!post.is_open).then_some(plates)}
             {post.is_open.then(|| {
-                let (x, y, anchor) = if post.is_across {
+                let (x, y, anchor) = if post.is_horizontal {
                     (frame.right() - 8.0, line - 22.0, "end")
                 } else {
                     (line, frame.bottom() + 13.0, "middle")

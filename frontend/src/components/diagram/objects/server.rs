@@ -9,7 +9,7 @@ use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
 use crate::playback::Object;
-use crate::wording::{clock_off, span};
+use crate::wording::{clock_offset_label, span};
 
 /// Draws the lock server and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
@@ -18,10 +18,10 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
 }
 
 fn face(server: &Object, frame: Frame, now_ms: Signal<f64>) -> Face {
-    let badge = server.condition.is_down().then_some(("down", "badge lost"));
+    let badge = server.host.is_down().then_some(("down", "badge lost"));
     let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
     let text_width = frame.width - 2.0 * PAD;
-    let offset_ms = server.condition.clock_offset_ms;
+    let offset_ms = server.host.clock_offset_ms;
     let held = server.record_of::<LockServer>().and_then(|record| record.held.clone());
     let held = Memo::new(move |_| {
         let clock_ms = (now_ms.get().max(0.0) as u64).saturating_add_signed(offset_ms);
@@ -33,8 +33,9 @@ fn face(server: &Object, frame: Frame, now_ms: Signal<f64>) -> Face {
         measure::fit(&holder, 11.5, text_width)
     };
     let details = move || {
-        let remaining = held.get().map_or(String::new(), |(_, remaining)| format!("{remaining} left"));
-        let details = if offset_ms == 0 { remaining } else { clock_off(offset_ms) };
+        let remaining =
+            held.get().map_or(String::new(), |(_, remaining)| format!("{remaining} left"));
+        let details = if offset_ms == 0 { remaining } else { clock_offset_label(offset_ms) };
         measure::fit(&details, 11.0, text_width)
     };
     let body = view! {

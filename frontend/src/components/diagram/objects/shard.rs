@@ -30,8 +30,8 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
             let State::Shard(shard) = &object.state else { return None };
             Some(ShardCard {
                 shard: shard.clone(),
-                is_new: object.condition.record_at + 1 == snapshot.cursor,
-                is_down: object.condition.is_down(),
+                is_new: object.host.record_at + 1 == snapshot.cursor,
+                is_down: object.host.is_down(),
             })
         })
     });

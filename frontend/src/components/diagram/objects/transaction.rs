@@ -10,7 +10,7 @@ use super::card::{Face, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
-use crate::playback::{Condition, Object, State, Transaction};
+use crate::playback::{HostState, Object, State, Transaction};
 use crate::wording::signed_dollars;
 
 /// Draws the coordinator and redraws it when it changes.
@@ -22,7 +22,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
 const COMPACT_HEIGHT: f64 = 70.0;
 
 fn face(transaction: &Object, frame: Frame) -> Face {
-    let condition = &transaction.condition;
+    let condition = &transaction.host;
     // Unless it stays down, a crashed coordinator restarts on its next call or alarm.
     let badge = match condition.crashed {
         Some(_) if condition.is_down() => Some(("down", "badge lost")),
@@ -67,7 +67,7 @@ const LEGS_SHOWN: usize = 3;
 const LEG_FONT_SIZE: f64 = 11.5;
 
 fn draw_legs(transaction: &Object, record: &Transaction, frame: Frame) -> Vec<AnyView> {
-    let is_typed = transaction.condition.is_on("typed_acks");
+    let is_typed = transaction.host.is_on("typed_acks");
     let (left, top) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
     let width = frame.width - 2.0 * PAD;
     let lines = record.legs.iter().take(LEGS_SHOWN).enumerate().map(|(index, leg)| {
@@ -79,7 +79,11 @@ fn draw_legs(transaction: &Object, record: &Transaction, frame: Frame) -> Vec<An
         let y = top + 68.0 + 14.0 * index as f64;
         let name_width = width - measure::mono(status, LEG_FONT_SIZE) - 6.0;
         let delta = format!(" {}", signed_dollars(leg.delta));
-        let name = measure::fit(leg.account.as_str(), LEG_FONT_SIZE, name_width - measure::mono(&delta, LEG_FONT_SIZE));
+        let name = measure::fit(
+            leg.account.as_str(),
+            LEG_FONT_SIZE,
+            name_width - measure::mono(&delta, LEG_FONT_SIZE),
+        );
         let class = format!("mono foot {class}");
         view! {
             <text class="mono foot" x=left y=y>{name}{delta}</text>
@@ -91,7 +95,7 @@ fn draw_legs(transaction: &Object, record: &Transaction, frame: Frame) -> Vec<An
 }
 
 /// Shows whether an alarm will retry an unfinished transaction, and the epoch if it is above 1.
-fn draw_alarm(condition: &Condition, record: &TxnRecord, frame: Frame) -> impl IntoView + use<> {
+fn draw_alarm(condition: &HostState, record: &TxnRecord, frame: Frame) -> impl IntoView + use<> {
     let (left, bottom) = (-frame.width / 2.0 + PAD, frame.height / 2.0);
     let is_open = record.phase != Phase::None && !record.phase.is_over();
     let (label, class) = match (is_open, record.next_attempt_at_ms) {

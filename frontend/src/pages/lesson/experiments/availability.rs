@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
-use crate::components::measured_run::{Counted, by_step};
+use crate::components::measured_run::{MeasuredRun, by_step};
 use crate::playback::Playback;
 
 /// The slider's step and maximum, in tenths of a percent.
@@ -31,8 +31,8 @@ pub(in crate::pages::lesson) fn AvailabilityExperiment(
     /// A script with one step per case.
     script: Script,
 ) -> impl IntoView {
-    let run = Counted::new(script);
-    let cases = run.count(cases);
+    let run = MeasuredRun::new(script);
+    let cases = run.measure(cases);
     let permille = RwSignal::new(10_u32);
     let p = move || f64::from(permille.get()) / 1_000.0;
     let on_input = move |event| {
@@ -78,14 +78,14 @@ pub(in crate::pages::lesson) fn AvailabilityExperiment(
         <section class="card share" aria-label="How often a transfer fails to commit" data-testid="share">
             <h2>"How often does a transfer fail to commit?"</h2>
             <Show
-                when=move || run.has_begun.get()
+                when=move || run.has_started.get()
                 fallback=move || view! {
                     <p>
                         "The two participants and their coordinator can each be up or down, \
                          which makes eight cases. Each case runs once, on its own Durable \
                          Objects."
                     </p>
-                    <button class="button" type="button" on:click=move |_| run.begin()>"Run the eight cases"</button>
+                    <button class="button" type="button" on:click=move |_| run.start()>"Run the eight cases"</button>
                 }
             >
                 <label>
@@ -162,6 +162,9 @@ mod tests {
         let cases = cases(&script.steps, &play(script.clone(), ""));
         let all: f64 = cases.iter().map(|case| probability(case, 0.1)).sum();
         assert!((all - 1.0).abs() < 1e-9, "{cases:?}");
-        assert!((failure_probability(&cases, 0.1) - (1.0 - 0.9_f64.powi(3))).abs() < 1e-9, "{cases:?}");
+        assert!(
+            (failure_probability(&cases, 0.1) - (1.0 - 0.9_f64.powi(3))).abs() < 1e-9,
+            "{cases:?}"
+        );
     }
 }

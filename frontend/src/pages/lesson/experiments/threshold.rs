@@ -135,20 +135,20 @@ fn ThresholdExperiment(fault: TimingFault) -> impl IntoView {
 /// Runs the trial on Durable Objects in a separate lab, and shows its diagram.
 #[component]
 fn LiveTrial(fault: TimingFault, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> impl IntoView {
-    let lab_view = LabView::new(session::log(&trial::setup_script(false), ""));
+    let lab_view = LabView::new(session::empty_playback(&trial::setup_script(false), ""));
     let has_begun = RwSignal::new(false);
     let trial_result = RwSignal::new(None::<Result<TrialResult, String>>);
     let begin = move |_| {
         has_begun.set(true);
         trial_result.set(None);
         let (ms, script) = (ms.get_untracked(), trial::setup_script(has_fence.get_untracked()));
-        let generation = lab_view.reset(session::log(&script, ""));
+        let generation = lab_view.reset(session::empty_playback(&script, ""));
         spawn_local(async move {
-            let Some(driver) = lab_view.make_lab(generation).await else { return };
+            let Some(driver) = lab_view.create_and_attach(generation).await else { return };
             let mut runner = Runner::new(script, driver);
             let result = trial::run(&mut runner, fault, ms).await;
             lab_view.catch_up().await;
-            lab_view.arrival().await;
+            lab_view.wait_for_arrival().await;
             if lab_view.is_current(generation) {
                 trial_result.set(Some(result));
             }

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
-use crate::components::measured_run::{Counted, by_step};
+use crate::components::measured_run::{MeasuredRun, by_step};
 use crate::playback::Playback;
 
 /// The measurement for one number of keys.
@@ -41,8 +41,8 @@ pub(in crate::pages::lesson) fn ThroughputExperiment(
     /// A script with one step per measurement.
     script: Script,
 ) -> impl IntoView {
-    let run = Counted::new(script);
-    let measurements = run.count(measurements);
+    let run = MeasuredRun::new(script);
+    let measurements = run.measure(measurements);
     let rows = move || {
         let measurements = measurements.get();
         let highest = measurements.iter().filter_map(Measurement::rate).fold(1.0, f64::max);
@@ -66,13 +66,13 @@ pub(in crate::pages::lesson) fn ThroughputExperiment(
         <section class="card share" aria-label="Throughput by number of keys" data-testid="ladder">
             <h2>"How does throughput scale with more keys?"</h2>
             <Show
-                when=move || run.has_begun.get()
+                when=move || run.has_started.get()
                 fallback=move || view! {
                     <p>
                         "This test uses 1, 2, 4, 8 and 16 keys, with one Durable Object per key. \
                          Each key gets ten operations that take 100 ms each."
                     </p>
-                    <button class="button" type="button" on:click=move |_| run.begin()>"Measure throughput"</button>
+                    <button class="button" type="button" on:click=move |_| run.start()>"Measure throughput"</button>
                 }
             >
                 <table aria-live="polite">

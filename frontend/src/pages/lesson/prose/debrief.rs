@@ -18,7 +18,7 @@ use crate::components::case_link::citation;
 use crate::components::experiment;
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
-use crate::loading::arrival;
+use crate::loading::start_loading;
 use crate::pages::lesson::experiments::availability::AvailabilityExperiment;
 use crate::pages::lesson::experiments::threshold::threshold_experiment;
 use crate::pages::lesson::experiments::throughput::ThroughputExperiment;
@@ -29,9 +29,10 @@ use crate::session::open::Start;
 
 /// Start options for Part 2, which fast-forward through the steps that it shares with Part 1.
 fn part_two_start(session: Session, part_two: &SecondHalf) -> Start {
-    let n_shared_steps = session.script().find_step(&part_two.variant, &part_two.from).map(|(_, up_to)| up_to);
+    let n_shared_steps =
+        session.script().find_step(&part_two.variant, &part_two.from).map(|(_, up_to)| up_to);
     let up_to = n_shared_steps.unwrap_or(0);
-    Start { variant: Some(part_two.variant.clone()), up_to, and_on: up_to > 0 }
+    Start { variant: Some(part_two.variant.clone()), up_to, open_next: up_to > 0 }
 }
 
 /// Whether this page follows a presenter in a room.
@@ -82,15 +83,17 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
     // Everyone in a room sees Part 2, whatever they have finished on their own.
     let finished = if room.is_some() { Vec::new() } else { storage::finished(&lesson.entry.slug) };
     let room_with_plan = room.filter(|room| room.has_other_stops() || !lesson.entry.is_numbered());
-    let is_pending =
-        |part_two: &&SecondHalf| part_two.variant != variant && !finished.contains(&part_two.variant);
+    let is_pending = |part_two: &&SecondHalf| {
+        part_two.variant != variant && !finished.contains(&part_two.variant)
+    };
     if let Some(part_two) = lesson.then.as_ref().filter(is_pending) {
         return part_two_intro(session, lesson, part_two);
     }
     let others = lesson.variants.iter().filter(|other| other.id != variant).map(|other| {
         let part_two = lesson.then.as_ref().filter(|part_two| part_two.variant == other.id);
         let from_beginning = || Start { variant: Some(other.id.clone()), ..Start::default() };
-        let start = part_two.map_or_else(from_beginning, |part_two| part_two_start(session, part_two));
+        let start =
+            part_two.map_or_else(from_beginning, |part_two| part_two_start(session, part_two));
         let run = move |_| session.start(start.clone());
         view! {
             <button class="button" type="button" on:click=run>{other.title.clone()}</button>
@@ -122,7 +125,7 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
             <div
                 class="text"
                 data-testid="debrief"
-                node_ref=experiment::places()
+                node_ref=experiment::container_ref()
                 inner_html=lesson.debrief_html.clone()
             ></div>
             {threshold_experiment(&lesson.entry.slug)}
@@ -207,7 +210,7 @@ fn NextLesson(number: u32) -> impl IntoView {
         // Only the presenter chooses the lesson; a link would leave the room.
         return ().into_any();
     }
-    let index = arrival(api::json_file::<Vec<Entry>>("/lessons/index.json"));
+    let index = start_loading(api::json_file::<Vec<Entry>>("/lessons/index.json"));
     let links = move || {
         let entries = index.get()?.ok()?;
         let is_one_hour_lesson =

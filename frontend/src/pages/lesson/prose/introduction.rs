@@ -71,7 +71,8 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
 /// Each variant's y position in the crash point diagram, or `None` unless every variant has one.
 fn crash_positions(session: Session, lesson: &Lesson) -> Option<Vec<f64>> {
     let script = session.script();
-    let positions = lesson.variants.iter().map(|variant| crash_points::crash_y(&script, &variant.id));
+    let positions =
+        lesson.variants.iter().map(|variant| crash_points::crash_y(&script, &variant.id));
     positions.collect()
 }
 

@@ -19,13 +19,13 @@ pub(super) fn has_run(session: Session, step: usize) -> bool {
 
 /// Whether a step's question can be graded; `None` until the step has been shown.
 pub(super) fn grading(session: Session, step: usize, is_attendee: bool) -> Option<Grading> {
-    if !has_run(session, step) || session.cursor.get() < session.rest_of_step(step) {
+    if !has_run(session, step) || session.cursor.get() < session.pause_position_of_step(step) {
         return None;
     }
     if session.has_diverged_by(step) {
         return Some(Grading::Ungraded);
     }
-    let question = session.asked(step)?;
+    let question = session.prediction(step)?;
     let expected = session.expected_outcome(&question);
     // A step's events include manual commands issued after it, which must not change the grade.
     let ends = session.end_of_step(step - 1) + 1..=session.end_of_step(step);
@@ -54,8 +54,9 @@ pub(super) fn Rejections(session: Session, step: usize, on_source: Callback<()>)
         let (start, end) = visible_range(session, step);
         session.playback.with(|log| {
             let is_rejection = |index: &usize| {
-                log.event(*index)
-                    .is_some_and(|event| crate::playback::rejection::refusal(&event.kind).is_some())
+                log.event(*index).is_some_and(|event| {
+                    crate::playback::rejection::rejection_outcome(&event.kind).is_some()
+                })
             };
             (start..end).filter(is_rejection).collect::<Vec<_>>()
         })
@@ -88,12 +89,15 @@ pub(super) fn Violations(session: Session, step: usize) -> impl IntoView {
                 |seq: u64| log.index_of_seq(seq).is_some_and(|index| start <= index && index < end);
             // Report only the first violation of each invariant.
             let is_first = |violation: &&Violation| {
-                let mut before = log.violations().iter().take_while(|other| other.seq < violation.seq);
+                let mut before =
+                    log.violations().iter().take_while(|other| other.seq < violation.seq);
                 in_step(violation.seq) && before.all(|other| other.invariant != violation.invariant)
             };
             let violations = log.violations().iter().filter(is_first);
             violations
-                .map(|violation| (violation.seq, violation.invariant.label(), violation.sentence.clone()))
+                .map(|violation| {
+                    (violation.seq, violation.invariant.label(), violation.sentence.clone())
+                })
                 .collect::<Vec<_>>()
         })
     });

@@ -4,7 +4,7 @@
 //! expires. The lesson text quotes the scripted TTL, so this notice gives the actual one.
 
 use leptos::prelude::*;
-use lessons::script::{Act, Command, Step};
+use lessons::script::{ClientCommand, Command, Step};
 use protocol::ids::Label;
 use protocol::trace::TraceKind;
 
@@ -42,7 +42,7 @@ pub(super) fn TtlNotice(session: Session, step: usize) -> impl IntoView {
 /// The client and TTL, in milliseconds, of each acquire command in a step.
 fn scripted_ttls(step: &Step) -> Vec<(Label, u64)> {
     let requested = step.lines.iter().filter_map(|line| match &line.command {
-        Command::Act { client, act: Act::Acquire { ttl_ms, .. }, .. } => {
+        Command::Act { client, act: ClientCommand::Acquire { ttl_ms, .. }, .. } => {
             Some((client.clone(), ttl_ms.get()))
         }
         _ => None,
@@ -51,11 +51,17 @@ fn scripted_ttls(step: &Step) -> Vec<(Label, u64)> {
 }
 
 /// The scripted and granted TTLs of the first extended lease among the events in `from..to`.
-fn find_extension(requested: &[(Label, u64)], log: &Playback, from: usize, to: usize) -> Option<(u64, u64)> {
+fn find_extension(
+    requested: &[(Label, u64)],
+    log: &Playback,
+    from: usize,
+    to: usize,
+) -> Option<(u64, u64)> {
     (from..to).filter_map(|index| log.event(index)).find_map(|event| {
         let TraceKind::LeaseGranted { holder, ttl_ms, .. } = &event.kind else { return None };
         let (_, scripted_ms) = requested.iter().find(|(client, _)| client == holder)?;
-        (*ttl_ms > scripted_ms + scripted_ms * TOLERANCE_PERCENT / 100).then_some((*scripted_ms, *ttl_ms))
+        (*ttl_ms > scripted_ms + scripted_ms * TOLERANCE_PERCENT / 100)
+            .then_some((*scripted_ms, *ttl_ms))
     })
 }
 

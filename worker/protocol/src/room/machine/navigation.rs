@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{ANSWERS_MAX, Room};
 use crate::ids::Name;
 use crate::room::plan::{Content, Plan, STOPS_MAX, Stop};
-use crate::room::{Bookmark, Question, Refusal, RequestError, Shown, Target, Topic};
+use crate::room::{Bookmark, PresenterPosition, Question, Refusal, RequestError, Target, Topic};
 
 /// The question ID of every question that a presenter wrote.
 const CUSTOM_QUESTION: &str = "custom";
@@ -149,7 +149,7 @@ impl Room {
     }
 
     /// Handles [`Show`](crate::room::ClientMessage::Show), which can also change the lesson.
-    pub(super) fn show(&mut self, shown: Shown) -> Result<(), Refusal> {
+    pub(super) fn show(&mut self, shown: PresenterPosition) -> Result<(), Refusal> {
         check_question(&shown)?;
         if self.script_name().as_ref() != Some(&shown.lesson) {
             self.select_lesson(shown.lesson.clone());
@@ -224,7 +224,7 @@ fn relocate_stop(old: &Plan, index: usize, new: &Plan) -> Option<usize> {
     if is_only_edit { Some(index) } else { equal.min_by_key(|other| other.abs_diff(index)) }
 }
 
-pub(super) fn check_question(shown: &Shown) -> Result<(), Refusal> {
+pub(super) fn check_question(shown: &PresenterPosition) -> Result<(), Refusal> {
     match shown.question.as_ref().map_or(1, |question| question.n_answers) {
         1..=ANSWERS_MAX => Ok(()),
         _ => Err(Refusal::NoSuchAnswer(ANSWERS_MAX)),

@@ -1,10 +1,10 @@
 //! Authorizes and dispatches a [`Request`], and builds the snapshots that follow it.
 
 use super::navigation::check_question;
-use super::{Concerns, Room};
+use super::{Recipients, Room};
 use crate::room::plan::{Content, Stop};
 use crate::room::{
-    Backstage, Refusal, Reply, Request, RequestError, Seat, Snapshot, Target, Workshop,
+    AttendeeId, Backstage, Refusal, Reply, Request, RequestError, Snapshot, Target, Workshop,
 };
 
 /// How many attendees who have not voted are listed by name.
@@ -16,21 +16,21 @@ pub struct Outcome {
     /// The response to the sender.
     pub reply: Option<Reply>,
     /// Who needs a new snapshot.
-    pub notify: Option<Concerns>,
+    pub notify: Option<Recipients>,
 }
 
 impl Room {
     /// Handles a request. One that names an earlier visit or round is ignored.
     pub fn request(
         &mut self,
-        attendee: Seat,
+        attendee: AttendeeId,
         is_host: bool,
         request: Request,
         now_ms: u64,
     ) -> Result<Outcome, RequestError> {
         self.authorize(attendee, is_host, &request)?;
         let only = |reply| Ok(Outcome { reply: Some(reply), notify: None });
-        let mut outcome = Outcome { reply: None, notify: Some(Concerns::All) };
+        let mut outcome = Outcome { reply: None, notify: Some(Recipients::All) };
         match request {
             _ if self.is_stale(attendee, &request) => return Ok(Outcome::default()),
             Request::Cast(ballot) => {
@@ -38,7 +38,7 @@ impl Room {
                     return only(Reply::NotCounted(ballot));
                 }
                 let reply = Some(Reply::Counted(ballot));
-                return Ok(Outcome { reply, notify: Some(Concerns::Leaders) });
+                return Ok(Outcome { reply, notify: Some(Recipients::Leaders) });
             }
             Request::MyVotes => return only(Reply::MyVotes(self.votes_of(attendee))),
             Request::GetResults => return only(Reply::Results(self.results())),
@@ -47,7 +47,7 @@ impl Room {
                 check_question(&bookmark.shown)?;
                 let has_moved = self.record.shown.as_ref() != Some(&bookmark.shown);
                 if !has_moved {
-                    outcome.notify = Some(Concerns::Leaders);
+                    outcome.notify = Some(Recipients::Leaders);
                 }
                 self.move_to(bookmark, has_moved);
             }
@@ -69,7 +69,12 @@ impl Room {
         Ok(outcome)
     }
 
-    fn authorize(&self, attendee: Seat, is_host: bool, request: &Request) -> Result<(), RequestError> {
+    fn authorize(
+        &self,
+        attendee: AttendeeId,
+        is_host: bool,
+        request: &Request,
+    ) -> Result<(), RequestError> {
         match request {
             _ if is_host => Ok(()),
             // A report from anyone but the presenter is stale: the role has moved on.
@@ -83,7 +88,7 @@ impl Room {
         }
     }
 
-    fn is_stale(&self, attendee: Seat, request: &Request) -> bool {
+    fn is_stale(&self, attendee: AttendeeId, request: &Request) -> bool {
         match request {
             Request::Report { visit, bookmark } => {
                 *visit != self.record.navigation.visit
@@ -104,7 +109,7 @@ impl Room {
     }
 
     /// The public snapshot. `present` has each connected attendee and whether they are a host.
-    pub fn snapshot(&self, present: &[(Seat, bool)]) -> Snapshot {
+    pub fn snapshot(&self, present: &[(AttendeeId, bool)]) -> Snapshot {
         let (record, mut stop) = (&self.record, self.stop());
         if let Some(Stop { content: Content::Question(choices), .. }) = &mut stop {
             choices.correct = choices.correct.filter(|_| record.is_revealed);
@@ -125,11 +130,14 @@ impl Room {
     }
 
     /// The details that only hosts and the presenter receive.
-    pub fn backstage(&self, present: &[(Seat, bool)]) -> Backstage {
+    pub fn backstage(&self, present: &[(AttendeeId, bool)]) -> Backstage {
         let record = &self.record;
         let is_open = record.poll.as_ref().is_some_and(|poll| poll.is_open);
         let waiting = present.iter().filter(|(attendee, is_host)| {
-            is_open && !is_host && record.driver != Some(*attendee) && !self.votes.contains_key(attendee)
+            is_open
+                && !is_host
+                && record.driver != Some(*attendee)
+                && !self.votes.contains_key(attendee)
         });
         Backstage {
             plan_version: record.plan_version,

@@ -8,7 +8,7 @@ use core::mem::take;
 use super::Room;
 use crate::ids::Name;
 use crate::room::round::tally;
-use crate::room::{Ballot, Poll, Question, ROUNDS_MAX, Refusal, Round, RoundId, Seat, Topic};
+use crate::room::{AttendeeId, Ballot, Poll, Question, ROUNDS_MAX, Refusal, Round, RoundId, Topic};
 
 impl Room {
     pub(super) fn round_id(&self) -> Option<RoundId> {
@@ -83,7 +83,12 @@ impl Room {
     }
 
     /// Votes in the current round.
-    pub(super) fn vote(&mut self, attendee: Seat, question: &Name, answer: u8) -> Result<(), Refusal> {
+    pub(super) fn vote(
+        &mut self,
+        attendee: AttendeeId,
+        question: &Name,
+        answer: u8,
+    ) -> Result<(), Refusal> {
         let poll = self.record.poll.as_ref().filter(|poll| poll.question.id == *question);
         if !poll.ok_or(Refusal::NotAsked)?.is_open {
             return Err(Refusal::Closed);
@@ -92,7 +97,7 @@ impl Room {
     }
 
     /// Votes in any open round. A duplicate of a counted vote succeeds even after the round closes.
-    pub(super) fn cast(&mut self, attendee: Seat, ballot: Ballot) -> Result<(), Refusal> {
+    pub(super) fn cast(&mut self, attendee: AttendeeId, ballot: Ballot) -> Result<(), Refusal> {
         let archived = self.archive.iter_mut().find(|round| round.id == ballot.round);
         let is_archived = archived.is_some();
         let (poll, votes) = match (archived, &self.record.poll) {
@@ -138,7 +143,7 @@ impl Room {
     }
 
     /// The rounds in which `attendee` voted, without other votes or unrevealed answers.
-    pub(super) fn votes_of(&self, attendee: Seat) -> Vec<Round> {
+    pub(super) fn votes_of(&self, attendee: AttendeeId) -> Vec<Round> {
         let current = self.current_round();
         let rounds = || self.archive.iter().chain(&current);
         let mut own = Vec::<Round>::new();

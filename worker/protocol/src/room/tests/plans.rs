@@ -16,7 +16,7 @@ pub(super) fn plan() -> Plan {
 }
 
 pub(super) fn bookmark(step: u32, question: Option<&str>) -> Bookmark {
-    let Said::Show(shown) = shown(step, question) else { unreachable!() };
+    let ClientMessage::Show(shown) = shown(step, question) else { unreachable!() };
     Bookmark { shown, lab: Some(name("secret-lab")), is_running: false }
 }
 
@@ -42,11 +42,11 @@ fn started() -> Room {
 #[test]
 fn each_stop_resumes_where_the_room_left_it() {
     let mut room = started();
-    room.hear(2, false, vote("custom", 2)).unwrap();
+    room.handle_message(2, false, vote("custom", 2)).unwrap();
     go(&mut room, Target::Next);
     let report = Request::Report { visit: 2, bookmark: bookmark(4, Some("stale")) };
     host(&mut room, report);
-    room.hear(2, false, vote("stale", 0)).unwrap();
+    room.handle_message(2, false, vote("stale", 0)).unwrap();
     go(&mut room, Target::Aside(question("Coffee?")));
     assert_eq!((state_of(&room).shown, room.vote_of(2)), (None, None));
     go(&mut room, Target::Next);
@@ -66,8 +66,8 @@ fn each_stop_resumes_where_the_room_left_it() {
 #[test]
 fn attendees_see_no_notes_lab_id_or_unrevealed_answer() {
     let mut room = started();
-    room.hear(2, false, vote("custom", 2)).unwrap();
-    room.hear(3, false, vote("custom", 0)).unwrap();
+    room.handle_message(2, false, vote("custom", 2)).unwrap();
+    room.handle_message(3, false, vote("custom", 0)).unwrap();
     let visible = |room: &mut Room| {
         let reply = room.request(2, false, Request::MyVotes, 0).unwrap().reply;
         serde_json::to_string(&(room.snapshot(&[]), reply)).unwrap()
@@ -124,6 +124,6 @@ fn editing_the_plan_keeps_the_position() {
 #[test]
 fn a_voter_who_left_does_not_hide_one_who_has_not_voted() {
     let mut room = started();
-    room.hear(2, false, vote("custom", 0)).unwrap();
+    room.handle_message(2, false, vote("custom", 0)).unwrap();
     assert_eq!(room.backstage(&[(1, true), (3, false)]).waiting, [3]);
 }

@@ -15,8 +15,8 @@ const N_ATTENDEES: u32 = 5;
 #[derive(Default)]
 struct Disk {
     record: String,
-    connections: BTreeMap<Seat, u32>,
-    votes: BTreeMap<RoundId, BTreeMap<Seat, u8>>,
+    connections: BTreeMap<AttendeeId, u32>,
+    votes: BTreeMap<RoundId, BTreeMap<AttendeeId, u8>>,
     rounds: BTreeMap<RoundId, Round>,
     plan: Plan,
 }
@@ -49,9 +49,9 @@ struct World {
     room: Room,
     disk: Disk,
     /// Requests in flight, with their sender and the connection's fencing token.
-    network: Vec<(Seat, u32, Request)>,
+    network: Vec<(AttendeeId, u32, Request)>,
     /// The last acknowledged answer of each attendee in each round.
-    acknowledged: BTreeMap<(RoundId, Seat), u8>,
+    acknowledged: BTreeMap<(RoundId, AttendeeId), u8>,
 }
 
 impl World {
@@ -61,12 +61,12 @@ impl World {
         (self.random >> 33) as u32 % bound
     }
 
-    fn connect(&mut self, attendee: Seat) {
-        let (attendee, token) = self.room.sit(Some(attendee), attendee == 1).unwrap();
+    fn connect(&mut self, attendee: AttendeeId) {
+        let (attendee, token) = self.room.join(Some(attendee), attendee == 1).unwrap();
         self.disk.connections.insert(attendee, token);
     }
 
-    fn send(&mut self, attendee: Seat, request: Request) {
+    fn send(&mut self, attendee: AttendeeId, request: Request) {
         self.network.push((attendee, self.disk.connections[&attendee], request));
     }
 
@@ -105,7 +105,7 @@ impl World {
         let (attendee, round) = (1 + self.below(N_ATTENDEES), round.unwrap_or(0));
         match self.below(24) {
             0 => self.connect(attendee),
-            1 => _ = self.room.hear(1, true, Said::Drive(attendee)).unwrap(),
+            1 => _ = self.room.handle_message(1, true, ClientMessage::Drive(attendee)).unwrap(),
             2 | 3 => {
                 let restarted = self.disk.load();
                 assert_eq!(restarted, self.room, "a restart changed the room");
@@ -113,7 +113,7 @@ impl World {
             }
             4..=6 => {
                 let request = self.presenter_request(visit, round);
-                self.send(self.room.record().driver().unwrap(), request);
+                self.send(self.room.record().presenter().unwrap(), request);
             }
             12.. if !self.network.is_empty() => self.deliver(),
             _ => {

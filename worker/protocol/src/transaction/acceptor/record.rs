@@ -15,7 +15,7 @@ use crate::transaction::message::{Accepted, NoReason, Vote};
 /// An acceptor's state for one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Kept"))]
-pub struct Kept/*=>AcceptorState*/ {
+pub struct AcceptorState {
     /// The highest ballot promised; 0 if only the participants' own votes have arrived.
     pub ballot: u64,
     /// The vote of each account.
@@ -27,7 +27,7 @@ pub struct Kept/*=>AcceptorState*/ {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AcceptorRecord {
     /// The state of each transaction, by name.
-    pub transactions: BTreeMap<Name, Kept>,
+    pub transactions: BTreeMap<Name, AcceptorState>,
     /// Whether the acceptor lost its storage, including its promises.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_lost: bool,
@@ -65,9 +65,10 @@ impl Tabled for AcceptorRecord {
         let [ballots, votes, losses] = tables else { return None };
         let parse_state = |row: &Vec<Cell>| {
             let txn = Name::try_from(row.first()?.as_text()?).ok()?;
-            Some((txn, Kept { ballot: row[1].as_u64(), votes: BTreeMap::new() }))
+            Some((txn, AcceptorState { ballot: row[1].as_u64(), votes: BTreeMap::new() }))
         };
-        let mut transactions: BTreeMap<Name, Kept> = ballots.iter().filter_map(parse_state).collect();
+        let mut transactions: BTreeMap<Name, AcceptorState> =
+            ballots.iter().filter_map(parse_state).collect();
         for row in votes {
             let Some((txn, account, accepted)) = parse_vote(row) else { continue };
             if let Some(state) = transactions.get_mut(&txn) {

@@ -54,8 +54,10 @@ fn vote_is_stored_and_reported_to_the_coordinator() {
 #[test]
 fn lower_ballots_are_rejected_unless_the_rule_is_off() {
     for keeps_promise in [true, false] {
-        let mut harness =
-            Harness::new(AcceptorRules { keep_promise: keeps_promise, ..AcceptorRules::repaired() });
+        let mut harness = Harness::new(AcceptorRules {
+            keep_promise: keeps_promise,
+            ..AcceptorRules::repaired()
+        });
         let account = node(ObjectKind::Account, "a");
         harness.deliver(&account, ballot("t", 35));
         assert_eq!(harness.deliver(&account, accept("t", 18, Vote::Yes)).is_empty(), keeps_promise);

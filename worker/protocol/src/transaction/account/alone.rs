@@ -12,12 +12,14 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Account, Decision, Hold, HoldState, Message, Name, Output, Termination, TraceKind, Vote};
-use super::{decided, pause_ms};
+use super::{
+    Account, Decision, Hold, HoldState, Message, Name, Output, Termination, TraceKind, Vote,
+};
+use super::{backoff_ms, decided};
 use crate::ids::{NodeId, ObjectKind};
 use crate::transaction::ballot::{self, Ballot};
 use crate::transaction::message::{Accepted, Votes};
-use crate::transaction::three_phase::{self, Standing};
+use crate::transaction::three_phase::{self, ParticipantState};
 
 /// A participant's in-memory view of a transaction since it voted yes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -25,18 +27,18 @@ pub struct TerminationState {
     /// Whether an inquiry to the coordinator is still unanswered.
     has_asked: bool,
     /// Three-phase commit: the states reported by the other participants.
-    others: BTreeMap<Name, Standing>,
+    others: BTreeMap<Name, ParticipantState>,
     /// Paxos Commit: the ballot that this participant is leading.
     ballot: Option<Ballot>,
 }
 
 impl Hold {
-    fn standing(&self) -> Standing {
+    fn standing(&self) -> ParticipantState {
         match self.state {
-            HoldState::Prepared if self.is_precommitted => Standing::Precommitted,
-            HoldState::Prepared => Standing::Prepared,
-            HoldState::Committed => Standing::Committed,
-            HoldState::Aborted => Standing::Aborted,
+            HoldState::Prepared if self.is_precommitted => ParticipantState::Precommitted,
+            HoldState::Prepared => ParticipantState::Prepared,
+            HoldState::Committed => ParticipantState::Committed,
+            HoldState::Aborted => ParticipantState::Aborted,
         }
     }
 }
@@ -75,7 +77,8 @@ impl Account {
         had_voted: bool,
         out: &mut Output,
     ) {
-        let own_name = usize::try_from(leg).ok().and_then(|leg| termination.accounts.get(leg)).cloned();
+        let own_name =
+            usize::try_from(leg).ok().and_then(|leg| termination.accounts.get(leg)).cloned();
         let Some(own_name) = own_name else { return };
         // Persist a no vote as a tombstone, so that a retry cannot turn it into a yes.
         self.record.holds.entry(txn.clone()).or_insert_with(|| Hold::tombstone(0));
@@ -113,7 +116,7 @@ impl Account {
         }
         if !hold.is_precommitted {
             hold.is_precommitted = true;
-            hold.inquire_at_ms = Some(now_ms + pause_ms(2));
+            hold.inquire_at_ms = Some(now_ms + backoff_ms(2));
             out.events.push((TraceKind::Precommitted { transaction: txn.clone() }, None));
         }
         self.postpone_termination(&txn);
@@ -161,7 +164,7 @@ impl Account {
             return;
         }
         let states = || watch.others.values().copied().chain([hold.standing()]);
-        let was_precommitted = states().any(|state| state == Standing::Precommitted);
+        let was_precommitted = states().any(|state| state == ParticipantState::Precommitted);
         let (transaction, decision) = (txn.clone(), three_phase::outcome(states()));
         let kind = TraceKind::DecidedAlone { transaction, decision, was_precommitted };
         out.events.push((kind, decided!("three_phase")));
@@ -193,7 +196,7 @@ impl Account {
             }
             Message::StateRequest { .. } => {
                 let hold = self.record.holds.get(&transaction);
-                let standing = hold.map_or(Standing::Unknown, Hold::standing);
+                let standing = hold.map_or(ParticipantState::Unknown, Hold::standing);
                 out.to_others.push((from, Message::StateReport { transaction, standing }));
             }
             Message::StateReport { standing, .. } => {
@@ -219,7 +222,13 @@ impl Account {
         }
     }
 
-    fn handle_state_report(&mut self, from: &NodeId, txn: &Name, standing: Standing, out: &mut Output) {
+    fn handle_state_report(
+        &mut self,
+        from: &NodeId,
+        txn: &Name,
+        standing: ParticipantState,
+        out: &mut Output,
+    ) {
         let NodeId::Object(ObjectKind::Account, account) = from else { return };
         let is_in_doubt = |hold: &Hold| hold.state == HoldState::Prepared;
         if !self.record.holds.get(txn).is_some_and(is_in_doubt) {
@@ -252,7 +261,9 @@ impl Account {
         out: &mut Output,
     ) {
         let Some((acceptor, termination, current)) = self.current_ballot(from, txn) else { return };
-        let Some(votes) = current.handle_promise(termination, acceptor, number, votes) else { return };
+        let Some(votes) = current.handle_promise(termination, acceptor, number, votes) else {
+            return;
+        };
         let accept = Message::Accept { transaction: Some(txn.clone()), ballot: number, votes };
         broadcast(&termination.acceptors, &accept, out);
     }
@@ -268,7 +279,11 @@ impl Account {
     }
 }
 
-fn broadcast<'a>(acceptors: impl IntoIterator<Item = &'a Name>, message: &Message, out: &mut Output) {
+fn broadcast<'a>(
+    acceptors: impl IntoIterator<Item = &'a Name>,
+    message: &Message,
+    out: &mut Output,
+) {
     let to = |acceptor: &Name| NodeId::Object(ObjectKind::Acceptor, acceptor.clone());
     out.to_others.extend(acceptors.into_iter().map(|acceptor| (to(acceptor), message.clone())));
 }

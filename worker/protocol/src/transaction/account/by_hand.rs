@@ -4,8 +4,8 @@
 //! money. If it differs, the outcome is reported as mixed.
 
 use super::{
-    Account, AccountReply, Answer, Decision, Heuristic, HoldState, Name, Output, Reason, ResolveHold,
-    TraceKind, decided,
+    Account, AccountReply, Answer, Decision, Heuristic, HoldState, Name, Output, Reason,
+    ResolveHold, TraceKind, decided,
 };
 
 impl Account {

@@ -209,8 +209,10 @@ impl Tabled for AccountRecord {
             Cell::Null => None,
             cell => Some(cell.as_i64()),
         };
-        let holds = holds.iter().filter_map(|row| Some((parse_name(row)?, parse_hold(row)?))).collect();
-        let marks = marks.iter().filter_map(|row| Some((parse_name(row)?, row[1].as_u64()))).collect();
+        let holds =
+            holds.iter().filter_map(|row| Some((parse_name(row)?, parse_hold(row)?))).collect();
+        let marks =
+            marks.iter().filter_map(|row| Some((parse_name(row)?, row[1].as_u64()))).collect();
         Some(Self { balance, holds, marks, n_losses: n_losses.as_u64() })
     }
 }
@@ -225,7 +227,21 @@ fn optional(cell: &Cell) -> Option<u64> {
 
 fn parse_hold(row: &[Cell]) -> Option<Hold> {
     let (
-        [_, state, leg, delta, fence, since, n_inquiries, inquire_at, error, decision, reason, mixed, forget],
+        [
+            _,
+            state,
+            leg,
+            delta,
+            fence,
+            since,
+            n_inquiries,
+            inquire_at,
+            error,
+            decision,
+            reason,
+            mixed,
+            forget,
+        ],
         [accounts, acceptors, precommitted, ballot],
     ) = (row.first_chunk::<13>()?, row.last_chunk::<4>()?);
     let heuristic =

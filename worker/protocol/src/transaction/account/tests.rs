@@ -166,7 +166,11 @@ fn retried_prepare_must_match_the_original() {
     assert_eq!(harness.prepare(-50, 1), Vote::Yes);
     assert_eq!(harness.prepare(-90, 1), Vote::Yes, "P5: votes yes on a different delta");
     harness.decide(Commit, 1);
-    assert_eq!((harness.balance(), harness.prepare(-50, 2)), (50, Vote::Yes), "the original delta is applied");
+    assert_eq!(
+        (harness.balance(), harness.prepare(-50, 2)),
+        (50, Vote::Yes),
+        "the original delta is applied"
+    );
 }
 
 #[test]
@@ -268,7 +272,10 @@ fn heuristic_decision_is_final_and_a_mismatch_is_recorded() {
     assert_eq!(harness.resolve(Commit), AccountReply::Already { balance: 70 });
     assert_eq!(harness.resolve(Abort), AccountReply::Conflict { decision: Commit });
     assert_eq!(harness.decide(Commit, 1), Already);
-    assert!(!harness.hold().heuristic.as_ref().expect("a heuristic decision").mixed, "the decisions match");
+    assert!(
+        !harness.hold().heuristic.as_ref().expect("a heuristic decision").mixed,
+        "the decisions match"
+    );
     assert_eq!(harness.decide(Abort, 1), Committed);
     assert!(harness.hold().heuristic.as_ref().expect("a heuristic decision").mixed);
     let mut harness = Harness::new(repaired(), 100);

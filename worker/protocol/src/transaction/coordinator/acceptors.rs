@@ -54,7 +54,13 @@ impl TxnCoordinator {
     }
 
     /// Handles a message from an acceptor.
-    pub(super) fn handle_acceptor_message(&mut self, now_ms: u64, acceptor: Name, message: Message, out: &mut Output) {
+    pub(super) fn handle_acceptor_message(
+        &mut self,
+        now_ms: u64,
+        acceptor: Name,
+        message: Message,
+        out: &mut Output,
+    ) {
         if self.record.phase != Phase::Preparing {
             return;
         }
@@ -66,18 +72,25 @@ impl TxnCoordinator {
             }
             Message::Accepted { ballot, .. } => self.handle_accepted(now_ms, acceptor, ballot, out),
             Message::Promise { ballot, votes, .. } => {
-                let Some((_, termination, current)) = current_ballot(&mut self.flights, &self.record) else {
+                let Some((_, termination, current)) =
+                    current_ballot(&mut self.flights, &self.record)
+                else {
                     return;
                 };
-                let Some(votes) = current.handle_promise(termination, acceptor, ballot, votes) else {
+                let Some(votes) = current.handle_promise(termination, acceptor, ballot, votes)
+                else {
                     return;
                 };
-                self.broadcast_to_acceptors(&Message::Accept { transaction: None, ballot, votes }, out);
+                self.broadcast_to_acceptors(
+                    &Message::Accept { transaction: None, ballot, votes },
+                    out,
+                );
             }
             Message::Outvoted { ballot, .. } => {
                 self.record.ballot = self.record.ballot.max(ballot);
                 let current = current_ballot(&mut self.flights, &self.record);
-                if let Some(next) = current.and_then(|(.., current)| current.retry_after(ballot, 0)) {
+                if let Some(next) = current.and_then(|(.., current)| current.retry_after(ballot, 0))
+                {
                     self.begin_ballot(next, out);
                 }
             }
@@ -86,8 +99,16 @@ impl TxnCoordinator {
     }
 
     /// Counts a participant's vote once a majority of the acceptors has accepted it.
-    fn count_acceptance(&mut self, now_ms: u64, acceptor: &Name, account: &Name, vote: Vote, out: &mut Output) {
-        let n_acceptors = self.record.termination.as_ref().map_or(0, |config| config.acceptors.len());
+    fn count_acceptance(
+        &mut self,
+        now_ms: u64,
+        acceptor: &Name,
+        account: &Name,
+        vote: Vote,
+        out: &mut Output,
+    ) {
+        let n_acceptors =
+            self.record.termination.as_ref().map_or(0, |config| config.acceptors.len());
         let leg = (0..).zip(&self.record.legs).find(|(_, leg)| leg.account == *account);
         let Some((leg, _)) = leg else { return };
         let tally = self.flights.iter_mut().rev().find_map(|(attempt, flight)| {
@@ -102,10 +123,13 @@ impl TxnCoordinator {
     }
 
     fn handle_accepted(&mut self, now_ms: u64, acceptor: Name, number: u64, out: &mut Output) {
-        let Some((attempt, termination, current)) = current_ballot(&mut self.flights, &self.record) else {
+        let Some((attempt, termination, current)) = current_ballot(&mut self.flights, &self.record)
+        else {
             return;
         };
-        let Some(votes) = current.handle_accepted(termination, acceptor, number).cloned() else { return };
+        let Some(votes) = current.handle_accepted(termination, acceptor, number).cloned() else {
+            return;
+        };
         let decision = ballot::outcome(&votes);
         let kind = TraceKind::OutcomeLearned { transaction: None, ballot: number, decision };
         out.record(kind, decided!("acceptors"));

@@ -1,8 +1,8 @@
 //! Operator commands: recover, resolve, write off and forget.
 
 use super::{
-    Answer, Decision, Message, Name, Output, Phase, ResolveLeg, TraceKind, TxnCoordinator, TxnReply,
-    WriteOff, decided,
+    Answer, Decision, Message, Name, Output, Phase, ResolveLeg, TraceKind, TxnCoordinator,
+    TxnReply, WriteOff, decided,
 };
 
 impl TxnCoordinator {
@@ -90,7 +90,7 @@ impl TxnCoordinator {
             let error = format!("{account} responded to manual {decision}: {}", answer.as_str());
             self.record.set_error(account, error);
         }
-        self.check_heuristic(account, answer.in_force(decision), out);
+        self.check_heuristic(account, answer.final_outcome(decision), out);
     }
 
     /// Compares a heuristic decision with the coordinator's, whichever came first. If they differ,

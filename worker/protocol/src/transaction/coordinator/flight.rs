@@ -11,7 +11,7 @@ use crate::ids::Name;
 use crate::transaction::Decision;
 use crate::transaction::ballot::Ballot;
 use crate::transaction::message::Vote;
-use crate::transaction::three_phase::Standing;
+use crate::transaction::three_phase::ParticipantState;
 
 /// One attempt that has sent messages to the participants and awaits their responses.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -35,7 +35,7 @@ pub(super) enum Stage {
     /// Three-phase commit: PRECOMMIT acknowledgments from these participants.
     Precommits(BTreeSet<Name>),
     /// Three-phase commit, after a crash: state reports from the participants.
-    Reports(BTreeMap<Name, Standing>),
+    Reports(BTreeMap<Name, ParticipantState>),
     /// Paxos Commit: responses from a majority of the acceptors.
     Ballot(Ballot),
 }

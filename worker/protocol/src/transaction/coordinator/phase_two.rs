@@ -2,11 +2,17 @@
 
 use super::{
     Answer, Decision, Finishing, Flight, Message, Name, NoReason, Output, Phase, TraceKind,
-    TxnCoordinator, TxnInput, TxnLeg, Vote, decided, pause_ms,
+    TxnCoordinator, TxnInput, TxnLeg, Vote, backoff_ms, decided,
 };
 
 impl TxnCoordinator {
-    pub(super) fn handle_participant_message(&mut self, now_ms: u64, account: Name, message: Message, out: &mut Output) {
+    pub(super) fn handle_participant_message(
+        &mut self,
+        now_ms: u64,
+        account: Name,
+        message: Message,
+        out: &mut Output,
+    ) {
         match message {
             Message::Vote { leg, attempt, vote, .. } => {
                 self.handle_vote(now_ms, &account, (attempt, leg), vote, out);
@@ -117,7 +123,7 @@ impl TxnCoordinator {
             TraceKind::RecoveryStarted { phase: phase_name, attempt, fence },
             decided!("raise_fence"),
         );
-        self.record.next_attempt_at_ms = Some(now_ms + pause_ms(self.record.n_retries + 2));
+        self.record.next_attempt_at_ms = Some(now_ms + backoff_ms(self.record.n_retries + 2));
         match phase.decision() {
             Some(decision) => self.send_decision(now_ms, attempt, decision, out),
             None if self.has_acceptors() => self.lead_ballot(out),
@@ -131,7 +137,13 @@ impl TxnCoordinator {
     }
 
     /// Sends the decision to every participant that has not acknowledged it.
-    pub(super) fn send_decision(&mut self, now_ms: u64, attempt: u64, decision: Decision, out: &mut Output) {
+    pub(super) fn send_decision(
+        &mut self,
+        now_ms: u64,
+        attempt: u64,
+        decision: Decision,
+        out: &mut Output,
+    ) {
         let by_alarm = !self.flights.contains_key(&attempt);
         let fence = self.flights.get(&attempt).map_or(self.record.fence, |flight| flight.fence);
         let is_unacked = |name: &&Name| !self.record.acked.contains(*name);
@@ -214,7 +226,13 @@ impl TxnCoordinator {
     }
 
     /// Records a rejection. Retries cannot fix a participant with the opposite outcome (FC-10).
-    fn record_rejection(&mut self, account: &Name, decision: Decision, answer: Answer, out: &mut Output) {
+    fn record_rejection(
+        &mut self,
+        account: &Name,
+        decision: Decision,
+        answer: Answer,
+        out: &mut Output,
+    ) {
         let error = format!("{account} responded to {decision} with {}", answer.as_str());
         self.record.set_error(account, error);
         if answer.contradicts(decision) {
@@ -224,7 +242,12 @@ impl TxnCoordinator {
 
     /// Records a mixed outcome: the participant applied the opposite of the decision. Returns true
     /// only the first time that this is reported for the leg.
-    pub(super) fn record_mixed(&mut self, account: &Name, decision: Decision, out: &mut Output) -> bool {
+    pub(super) fn record_mixed(
+        &mut self,
+        account: &Name,
+        decision: Decision,
+        out: &mut Output,
+    ) -> bool {
         let mut legs = self.record.legs.iter_mut();
         let Some(leg) = legs.find(|leg| leg.account == *account && !leg.mixed) else {
             return false;
@@ -287,7 +310,12 @@ impl TxnCoordinator {
     }
 
     /// Clears the alarm and logs DONE if every leg is acknowledged or written off.
-    pub(super) fn complete_if_all_acked(&mut self, now_ms: u64, decision: Decision, out: &mut Output) {
+    pub(super) fn complete_if_all_acked(
+        &mut self,
+        now_ms: u64,
+        decision: Decision,
+        out: &mut Output,
+    ) {
         // If an account has two legs, the set of ACKs is always one short (K9).
         if self.record.acked.len() + self.record.written_off().len() != self.record.legs.len() {
             return;

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 
 use super::flight::Stage;
 use super::{Decision, Flight, Message, Name, Output, Phase, TraceKind, TxnCoordinator};
-use super::{decided, pause_ms};
-use crate::transaction::three_phase::{self, Standing};
+use super::{backoff_ms, decided};
+use crate::transaction::three_phase::{self, ParticipantState};
 
 impl TxnCoordinator {
     pub(super) fn is_three_phase(&self) -> bool {
@@ -18,13 +18,14 @@ impl TxnCoordinator {
 
     pub(super) fn precommit(&mut self, now_ms: u64, attempt: u64, out: &mut Output) {
         self.record.phase = Phase::Precommit;
-        self.record.next_attempt_at_ms = Some(now_ms + pause_ms(2));
+        self.record.next_attempt_at_ms = Some(now_ms + backoff_ms(2));
         let fence = self.record.fence;
         out.record(TraceKind::PrecommitRecorded { fence }, decided!("three_phase"));
         let accounts: BTreeSet<Name> =
             self.record.legs.iter().map(|leg| leg.account.clone()).collect();
         let precommit = Message::Precommit { fence, attempt };
-        out.to_participants.extend(accounts.iter().map(|account| (account.clone(), precommit.clone())));
+        out.to_participants
+            .extend(accounts.iter().map(|account| (account.clone(), precommit.clone())));
         if let Some(flight) = self.flights.get_mut(&attempt) {
             flight.stage = Stage::Precommits(accounts);
         }
@@ -69,7 +70,7 @@ impl TxnCoordinator {
         &mut self,
         now_ms: u64,
         account: &Name,
-        state: Standing,
+        state: ParticipantState,
         out: &mut Output,
     ) {
         if !matches!(self.record.phase, Phase::Preparing | Phase::Precommit) {

@@ -41,7 +41,11 @@ impl Harness {
             let mut effects = Effects::<TxnCoordinator>::new();
             self.coordinator.step(self.now_ms, input, &mut effects);
             let persists = matches!(effects.first(), Some(Effect::Persist(_)));
-            assert_eq!(persists, before != *self.coordinator.record(), "a change is persisted first");
+            assert_eq!(
+                persists,
+                before != *self.coordinator.record(),
+                "a change is persisted first"
+            );
             for effect in effects {
                 match effect {
                     Effect::Send { to, message } => {
@@ -121,7 +125,10 @@ fn unanimous_yes_commits_and_completes_after_all_acks() {
         );
         harness.ack("a", Decision::Commit, Answer::Applied);
         harness.ack("b", Decision::Commit, Answer::Already);
-        assert_eq!((harness.phase(), harness.coordinator.next_deadline()), (Phase::DoneCommit, None));
+        assert_eq!(
+            (harness.phase(), harness.coordinator.next_deadline()),
+            (Phase::DoneCommit, None)
+        );
         assert!(harness.coordinator.flights.is_empty());
     }
 }
@@ -182,7 +189,11 @@ fn crash_loses_votes_and_a_retry_starts_a_new_attempt() {
     harness.vote("b", 1, Vote::Yes);
     assert_eq!(harness.phase(), Phase::Preparing, "the crash ended the attempt");
     harness.run();
-    assert_eq!(harness.sent(), ["a: PREPARE -$30", "b: PREPARE +$30"], "a new attempt resends PREPARE");
+    assert_eq!(
+        harness.sent(),
+        ["a: PREPARE -$30", "b: PREPARE +$30"],
+        "a new attempt resends PREPARE"
+    );
     assert_eq!((harness.coordinator.record().fence, harness.coordinator.record().attempts), (2, 2));
     harness.vote("a", 2, Vote::Yes);
     harness.vote("b", 2, Vote::Yes);
@@ -232,7 +243,9 @@ fn only_a_confirming_response_counts_as_an_ack() {
         assert_eq!(record.next_attempt_at_ms.is_none(), is_done || is_mixed, "{answer:?}");
         harness.replies.clear();
         harness.run();
-        let [TxnReply::Committed { mixed, .. }] = &harness.replies[..] else { panic!("{:?}", harness.replies) };
+        let [TxnReply::Committed { mixed, .. }] = &harness.replies[..] else {
+            panic!("{:?}", harness.replies)
+        };
         assert_eq!(mixed[..] == [name("b")], is_mixed, "{answer:?}: a retry reports the mixed leg");
 
         let mut harness = Harness::committed(published());
@@ -296,7 +309,11 @@ fn mixed_outcome_stays_in_doubt_until_forget() {
     let n_in_doubt = |harness: &Harness| harness.coordinator.record().in_doubt().count();
     harness.ack("b", Decision::Commit, Answer::Aborted);
     harness.step(TxnInput::Recover);
-    assert_eq!(harness.replies.pop(), Some(TxnReply::Recovering { attempt: 2 }), "a has not acknowledged");
+    assert_eq!(
+        harness.replies.pop(),
+        Some(TxnReply::Recovering { attempt: 2 }),
+        "a has not acknowledged"
+    );
     harness.ack("a", Decision::Commit, Answer::Applied);
     let before = harness.coordinator.record().clone();
     harness.step(TxnInput::Recover);
@@ -326,7 +343,11 @@ fn inquiry_is_answered_without_changing_the_log() {
     assert_eq!(inquire(&mut harness), "a: STATUS commit");
     harness.step(TxnInput::Forget);
     harness.sent();
-    assert_eq!(inquire(&mut harness), "a: STATUS abort", "a forgotten transaction is presumed aborted");
+    assert_eq!(
+        inquire(&mut harness),
+        "a: STATUS abort",
+        "a forgotten transaction is presumed aborted"
+    );
 }
 
 #[test]
@@ -415,7 +436,9 @@ fn only_a_missing_participant_can_be_written_off() {
     let mut harness = Harness::committed(repaired());
     harness.replies.clear();
     harness.step(write_off("b"));
-    let Some(TxnReply::Refused { reason }) = harness.replies.pop() else { panic!("expected a rejection") };
+    let Some(TxnReply::Refused { reason }) = harness.replies.pop() else {
+        panic!("expected a rejection")
+    };
     assert!(reason.contains("may still be reachable"), "{reason}");
     harness.ack("a", Decision::Commit, Answer::Applied);
     harness.ack("b", Decision::Commit, Answer::Unknown);

@@ -86,12 +86,14 @@ pub(crate) async fn run<D: Driver + 'static>(
         TimingFault::ClockJump => outcome_name(perform(runner, "A check orders").await?) == "valid",
     };
     let a_response = match a_writes {
-        true => Some(outcome_name(perform(runner, "A write ledger balance=A.balance-5").await?).to_owned()),
+        true => Some(
+            outcome_name(perform(runner, "A write ledger balance=A.balance-5").await?).to_owned(),
+        ),
         false => None,
     };
     perform(runner, "B read ledger balance token=none").await?;
     let client_b = runner.clients().find(|client| client.name().as_str() == "B");
-    let balance = client_b.and_then(|b| b.known(&script::Term::Read(b.name().clone(), key())));
+    let balance = client_b.and_then(|b| b.term_value(&script::Term::Read(b.name().clone(), key())));
     Ok(TrialResult {
         ttl_ms,
         b_wrote,
@@ -153,7 +155,10 @@ mod tests {
 
     #[test]
     fn clock_jump_that_hides_expiry_loses_an_update_unless_fenced() {
-        assert_eq!(threshold(TimingFault::ClockJump, false), threshold(TimingFault::ClockJump, true));
+        assert_eq!(
+            threshold(TimingFault::ClockJump, false),
+            threshold(TimingFault::ClockJump, true)
+        );
         assert!((1_000..=1_200).contains(&threshold(TimingFault::ClockJump, false)));
     }
 }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use lessons::script::{self, Script};
 use protocol::room::plan::{Content, Stop};
-use protocol::room::{Apart, Press, Said, name_of};
+use protocol::room::{ClientMessage, Press, SoloAttendee, name_of};
 
 use super::closed::{message, unless_closed};
 use super::course::with_course;
@@ -19,18 +19,18 @@ use crate::browser::tab_title::set_title;
 use crate::client::lesson;
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
-use crate::loading::await_into;
+use crate::loading::load_into;
+use crate::room::connection::RoomConnection;
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::position::variant_id;
 use crate::room::question::{Answer, Question};
-use crate::room::seat::RoomConnection;
 use crate::room::storage::{self, Identity};
 use crate::room::volunteers::Volunteers;
 use crate::room::vote::{can_revote, tip, turnout, vote_again};
 
 #[component]
-pub(crate) fn LeadPage/*=>RemotePage*/(code: String) -> impl IntoView {
+pub(crate) fn RemotePage(code: String) -> impl IntoView {
     set_title("Presenter remote");
     reload_on_presenter_link();
     let key = tab_key(&code).or_else(|| storage::saved_key(&code));
@@ -68,9 +68,9 @@ impl Remote {
         let loaded = RwSignal::new(None::<Result<Lesson, String>>);
         Effect::new(move |_| {
             // Retry after every reconnect.
-            connection.seated.track();
+            connection.session.track();
             if let Some(slug) = slug.get() {
-                await_into(loaded, lesson::load(slug));
+                load_into(loaded, lesson::load(slug));
             }
         });
         let lesson = Memo::new(move |_| {
@@ -85,7 +85,7 @@ impl Remote {
 
     fn step_title(self, number: u32) -> Option<String> {
         let script = self.script.get()?;
-        let variant = variant_id(&script, &self.connection.shown()?.variant);
+        let variant = variant_id(&script, &self.connection.presenter_position()?.variant);
         let step = script.steps_of(&variant).nth(number.checked_sub(1)? as usize)?;
         let suffix = if step.prediction(&variant).is_some() { " (question)" } else { "" };
         Some(format!("{}{suffix}", step.title))
@@ -99,7 +99,7 @@ impl Remote {
             _ if self.connection.workshop.read().has_ended => "The workshop has ended".to_owned(),
             _ => "Join screen".to_owned(),
         };
-        let steps = self.connection.shown().map(|shown| {
+        let steps = self.connection.presenter_position().map(|shown| {
             let between = if shown.step == 0 { "Introduction" } else { "After the last step" };
             view! {
                 <p><b>{self.step_title(shown.step).unwrap_or_else(|| between.to_owned())}</b></p>
@@ -144,7 +144,7 @@ impl Remote {
 
     fn solo_attendees(self) -> Option<AnyView> {
         let state = self.connection.state.get().filter(|state| !state.apart.is_empty())?;
-        let rows = state.apart.iter().map(|Apart { seat, place, for_ms }| {
+        let rows = state.apart.iter().map(|SoloAttendee { seat, place, for_ms }| {
             let step = match state.shown.as_ref().is_some_and(|shown| shown.lesson == place.lesson) {
                 true => self.step_title(place.step).unwrap_or_else(|| "between steps".to_owned()),
                 false => "another stop".to_owned(),
@@ -163,12 +163,14 @@ impl Remote {
         let clients = Memo::new(move |_| {
             self.script.get().map(|script| script.cast.clients).unwrap_or_default()
         });
-        let press = move |press| move |_| connection.send(&Said::Press(press));
+        let press = move |press| move |_| connection.send(&ClientMessage::Press(press));
         let is_unreachable = move || !connection.is_connected() || connection.is_presenter_away();
         // In a lesson, running the step reveals the answer.
         let runs_step = move || can_revote(connection) && self.script.read().is_some();
         let advance =
-            Memo::new(move |_| if runs_step() { Advance::Reveal } else { Advance::of(connection) });
+            Memo::new(
+                move |_| if runs_step() { Advance::Reveal } else { Advance::from_room(connection) },
+            );
         let cannot_advance = move || is_unreachable() || advance.get() == Advance::Nothing;
         let fenced = move || {
             let n = connection.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));

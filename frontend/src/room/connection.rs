@@ -9,8 +9,8 @@ use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::plan::Plan;
 use protocol::room::{
-    Backstage, Ballot, Poll, Press, Request, RoomState, Round, RoundId, Said, Seat, Seated, Shown,
-    Target, Workshop,
+    AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition, Press, Request,
+    RoomState, Round, RoundId, Target, Workshop,
 };
 use serde::Serialize;
 
@@ -71,17 +71,17 @@ pub(crate) struct RoomConnection {
     pub(crate) panel: RwSignal<Option<Panel>>,
     pub(crate) identity: Identity,
     /// This attendee's session. Set again on every reconnect.
-    pub(crate) seated/*=>session*/: RwSignal<Option<Seated>>,
+    pub(crate) session: RwSignal<Option<Joined>>,
     /// The connection status.
     pub(crate) link: RwSignal<ConnectionState>,
     /// Set when reconnecting would not help.
     pub(crate) closed: RwSignal<Option<CloseReason>>,
     /// Why the last message was rejected or could not be sent.
-    pub(crate) refusal/*=>error*/: RwSignal<Option<String>>,
+    pub(crate) error: RwSignal<Option<String>>,
     /// The latest button press on the presenter's remote, with a sequence number.
     pub(crate) press: RwSignal<Option<(u32, Press)>>,
     /// The latest command from an attendee who controls a client, with a sequence number.
-    pub(crate) act/*=>client_command*/: RwSignal<Option<(u32, Label, String)>>,
+    pub(crate) client_command: RwSignal<Option<(u32, Label, String)>>,
     /// The room's code.
     pub(crate) code: StoredValue<String>,
     /// The host's key, if this page has it.
@@ -101,12 +101,12 @@ impl RoomConnection {
             ballots: RwSignal::default(),
             panel: RwSignal::new(None),
             identity,
-            seated: RwSignal::new(None),
+            session: RwSignal::new(None),
             link: RwSignal::new(ConnectionState::Connecting),
             closed: RwSignal::new(None),
-            refusal: RwSignal::new(None),
+            error: RwSignal::new(None),
             press: RwSignal::new(None),
-            act: RwSignal::new(None),
+            client_command: RwSignal::new(None),
             code: StoredValue::new(code.to_owned()),
             key: StoredValue::new(key),
             sender: StoredValue::new_local(None),
@@ -134,7 +134,7 @@ impl RoomConnection {
     /// Sends a message for a user's action, and shows an error if that fails.
     pub(crate) fn send(self, message: &impl Serialize) {
         let problem = "Your last action did not reach the room. Try again.";
-        self.refusal.set((!self.transmit(message)).then(|| problem.to_owned()));
+        self.error.set((!self.transmit(message)).then(|| problem.to_owned()));
     }
 
     /// Sends a request that the caller repeats after a reconnect.
@@ -168,7 +168,7 @@ impl RoomConnection {
     /// Makes this page the presenter's.
     pub(crate) fn take_over(self) {
         if let Some(me) = untrack(|| self.number()) {
-            self.send(&Said::Drive(me));
+            self.send(&ClientMessage::Drive(me));
         }
     }
 
@@ -184,8 +184,8 @@ impl RoomConnection {
     }
 
     /// This attendee's number, once assigned.
-    pub(crate) fn number(self) -> Option<Seat> {
-        self.seated.with(|seated| seated.as_ref().map(|seated| seated.seat))
+    pub(crate) fn number(self) -> Option<AttendeeId> {
+        self.session.with(|seated| seated.as_ref().map(|seated| seated.seat))
     }
 
     pub(crate) fn is_connected(self) -> bool {
@@ -198,12 +198,12 @@ impl RoomConnection {
         count(n as usize, "attendee")
     }
 
-    pub(crate) fn hands(self) -> Vec<Seat> {
+    pub(crate) fn hands(self) -> Vec<AttendeeId> {
         self.state.with(|state| Some(state.as_ref()?.hands.clone())).unwrap_or_default()
     }
 
     /// The presenter's position in the current lesson or scenario.
-    pub(crate) fn shown/*=>presenter_position*/(self) -> Option<Shown> {
+    pub(crate) fn presenter_position(self) -> Option<PresenterPosition> {
         self.state.with(|state| state.as_ref()?.shown.clone())
     }
 
@@ -212,7 +212,7 @@ impl RoomConnection {
         self.workshop.read().backstage.clone().unwrap_or_default()
     }
 
-    pub(crate) fn presenter(self) -> Option<Seat> {
+    pub(crate) fn presenter(self) -> Option<AttendeeId> {
         self.state.with(|state| state.as_ref()?.driver)
     }
 
@@ -228,7 +228,7 @@ impl RoomConnection {
 
     /// Whether the room has accepted this page's key.
     pub(crate) fn is_host(self) -> bool {
-        self.seated.with(|seated| seated.as_ref().is_some_and(|seated| seated.leads))
+        self.session.with(|seated| seated.as_ref().is_some_and(|seated| seated.leads))
     }
 
     /// The vote on the question that is shown.
