@@ -44,7 +44,7 @@ pub(crate) fn Figure(
         actions::selection(session, newest, waiting)
     };
     let caption = Signal::derive(move || step_caption(session));
-    let on_command = Callback::new(move |text: String| session.perform_line(&text));
+    let on_command = Callback::new(move |text: String| session.run_command(&text));
     let has_manual_delivery = session
         .script()
         .steps

@@ -8,5 +8,5 @@ pub(crate) mod file;
 pub(crate) mod link;
 pub(crate) mod mermaid;
 pub(crate) mod image;
-pub(crate) mod opening;
+pub(crate) mod initial_scenario;
 pub(crate) mod recording;

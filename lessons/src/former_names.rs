@@ -59,3 +59,11 @@ pub fn current_slug(name: &str) -> &str {
 pub fn former_slug(slug: &str) -> Option<&'static str> {
     all().find(|(_, current)| *current == slug).map(|(former, _)| former)
 }
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `current_slug`")]
+pub use self::current_slug as today;
+
+#[deprecated(note = "renamed to `former_slug`")]
+pub use self::former_slug as before;

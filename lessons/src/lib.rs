@@ -35,3 +35,8 @@ pub mod former_names;
 pub mod highlight;
 #[cfg(feature = "publish")]
 pub mod publish;
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `scenarios`")]
+pub use self::scenarios as scene;

@@ -11,6 +11,11 @@ pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/empty.txt"),
 ];
 
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `SCENARIOS`")]
+pub use self::SCENARIOS as SCENES;
+
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;

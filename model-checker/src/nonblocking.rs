@@ -102,10 +102,20 @@ impl NonblockingModel {
             delta: Value::try_from(delta).expect("a small number"),
         };
         let legs = vec![leg(ACCOUNTS[0], -10), leg(ACCOUNTS[1], 10)];
-        let mut run = Run::new(Legs::try_from(legs).expect("they add up"));
+        let mut run = Run::new(Legs::try_from(legs).expect("the legs sum to zero"));
         let acceptors: Vec<Name> = self.acceptors().iter().map(|text| name(text)).collect();
         run.three_phase = acceptors.is_empty();
         run.acceptors = Acceptors::try_from(acceptors).ok();
         run
     }
 }
+
+// Deprecated aliases of released names.
+
+/// The former name of [`NonblockingBounds`].
+#[deprecated(note = "renamed to `NonblockingBounds`")]
+pub type Times = NonblockingBounds;
+
+/// The former name of [`NonblockingModel`].
+#[deprecated(note = "renamed to `NonblockingModel`")]
+pub type Silence = NonblockingModel;

@@ -266,7 +266,18 @@ impl Transfer {
             legs.insert(0, leg(0, amount / 2));
         }
         legs.push(leg(payer, -amount * self.n_payees()));
-        let legs = Legs::try_from(legs).expect("they add up");
+        let legs = Legs::try_from(legs).expect("the legs sum to zero");
         Run::new(legs)
     }
 }
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `ExtraRequest`")]
+pub use self::ExtraRequest as Also;
+
+#[deprecated(note = "renamed to `InFlight`")]
+pub use self::InFlight as Wire;
+
+#[deprecated(note = "renamed to `ClientRequest`")]
+pub use self::ClientRequest as Ask;

@@ -1,5 +1,5 @@
 //! A workshop room's Durable Object: connections, storage and broadcasts. The rules are in
-//! [`protocol::room`], where a `Seat` identifies an attendee and the `driver` is the presenter. An
+//! [`protocol::room`], where an `AttendeeId` identifies an attendee and `driver` means presenter. An
 //! attendee who has shown the room's key is a host (`leads`).
 //!
 //! Invariant: attendees, votes and the presenter's position are persisted before they are

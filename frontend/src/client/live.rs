@@ -20,7 +20,7 @@ use protocol::trace::TraceEvent;
 use crate::client::api::{self, ApiError, LabStatus};
 use crate::client::traffic::Traffic;
 
-pub(crate) use in_browser::{MakeLab, SimulatedLab, Simulator};
+pub(crate) use in_browser::{SimulatedLab, Simulator, SimulatorFactory};
 use log::EventLog;
 pub(crate) use server::ServerLab;
 
@@ -53,7 +53,7 @@ impl LabDriver {
     }
 
     /// Creates a simulated lab. New objects start with the preset's rules.
-    pub(crate) fn simulated(make_lab: MakeLab, preset: Preset) -> Self {
+    pub(crate) fn simulated(make_lab: SimulatorFactory, preset: Preset) -> Self {
         Self::Simulated(SimulatedLab::new(make_lab, preset))
     }
 

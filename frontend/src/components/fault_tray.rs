@@ -30,7 +30,7 @@ pub(crate) fn FaultTray(
         session.script_changed.track();
         scenario(session)
     });
-    let on_command = Callback::new(move |text: String| session.perform_line(&text));
+    let on_command = Callback::new(move |text: String| session.run_command(&text));
     let close = move || {
         open.set(false);
         crate::browser::focus::focus("tray-button");

@@ -72,10 +72,10 @@ fn verdict(money: &Money) -> (&'static str, String) {
 mod tests {
     use super::*;
 
-    fn money(balances: [i64; 2], under_way: i64) -> Money {
+    fn money(balances: [i64; 2], in_flight: i64) -> Money {
         let [alice, bob] = balances;
         let accounts = vec![("alice".to_owned(), alice), ("bob".to_owned(), bob)];
-        Money { accounts, opening_total: 200, unapplied: under_way, is_in_doubt: false }
+        Money { accounts, opening_total: 200, unapplied: in_flight, is_in_doubt: false }
     }
 
     #[test]

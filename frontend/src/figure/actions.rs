@@ -31,7 +31,7 @@ pub(super) fn selection(
     });
     let on_command = Callback::new(move |text: String| {
         selected.set(None);
-        session.perform_line(&text);
+        session.run_command(&text);
     });
     let actions = Callback::new(move |target: Target| match target {
         Target::Node(node) => {

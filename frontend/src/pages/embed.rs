@@ -17,12 +17,12 @@ use crate::figure::step_caption;
 use crate::loading::start_loading;
 use crate::session::Session;
 use crate::session::open::Start;
-use crate::sharing::opening::{self, InitialScenario};
+use crate::sharing::initial_scenario::{self, InitialScenario};
 
 /// `/embed`
 #[component]
 pub(crate) fn EmbedPage() -> impl IntoView {
-    let loaded = start_loading(opening::from_url());
+    let loaded = start_loading(initial_scenario::from_url());
     move || match loaded.get() {
         None => view! { <main id="main" class="embedded" aria-busy="true"></main> }.into_any(),
         Some(Err(problem)) => {

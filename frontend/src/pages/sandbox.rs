@@ -41,7 +41,7 @@ use crate::sharing::file::{self, ImportedFile as OpenedFile};
 use crate::sharing::link;
 use crate::sharing::recording::Recording;
 
-use crate::sharing::opening::{self, InitialScenario};
+use crate::sharing::initial_scenario::{self, InitialScenario};
 use builder::Builder;
 use editor::Editor;
 use suggestions::SUGGESTION_CARD;
@@ -63,7 +63,7 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     on_cleanup(move || handle.remove());
     history::reload_on_traversal();
     let recording = RwSignal::new(None::<Recording>);
-    let loaded = start_loading(opening::from_url());
+    let loaded = start_loading(initial_scenario::from_url());
     move || match (recording.get(), loaded.get()) {
         (Some(events), _) => view! { <RecordingPage recording=events /> }.into_any(),
         (None, None) => loading_view(),

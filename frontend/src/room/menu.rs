@@ -7,7 +7,7 @@ use super::connection::{Panel, RoomConnection};
 use super::context::{InRoom, Role};
 use super::widgets::count;
 
-/// Opens the Room menu. It shows counts only to moderators, who are told about every join.
+/// Opens the Room menu. It shows counts only to moderators, who receive an update for every join.
 #[component]
 pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
     let attendees =

@@ -257,7 +257,7 @@ impl Session {
     }
 
     /// Parses a line of the script language and passes it to [`Self::perform`].
-    pub(crate) fn perform_line(self, text: &str) {
+    pub(crate) fn run_command(self, text: &str) {
         match parse_command(&self.declarations(), text) {
             Ok(command) => self.perform(command),
             Err(error) => self.lab_error.set(Some(LabError::Rejected(error.problem))),

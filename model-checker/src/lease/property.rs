@@ -119,3 +119,8 @@ properties! {
     ReadFenced: sometimes "a read is fenced"
         "",
 }
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `LeaseProperty`")]
+pub use self::LeaseProperty as Claim;

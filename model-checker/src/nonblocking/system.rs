@@ -112,7 +112,7 @@ impl Node {
     fn from_node_id(node_id: &NodeId) -> Self {
         let index_in = |names: &[&str]| {
             let index = names.iter().position(|name| *name == node_id.name());
-            index.expect("nobody knows anybody else") as u8
+            index.expect("messages name only modeled nodes") as u8
         };
         match node_id.object_kind() {
             Some(ObjectKind::Account) => Self::Account(index_in(&ACCOUNTS)),
@@ -435,3 +435,12 @@ impl Protocol {
         }
     }
 }
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `Node`")]
+pub use self::Node as Party;
+
+/// The former name of [`Envelope`].
+#[deprecated(note = "renamed to `Envelope`")]
+pub type Letter = Envelope;

@@ -278,7 +278,7 @@ impl TransferState {
                     |in_flight| !matches!(in_flight, InFlight::To(index, ..) if *index == txn),
                 ),
                 Effect::Await(key) => {
-                    let legs = requested_legs.clone().expect("only a caller waits");
+                    let legs = requested_legs.clone().expect("a reply follows a client request");
                     self.node_mut(txn).waiting.push((key, legs));
                 }
                 Effect::Answer(key, reply) => {
@@ -438,5 +438,19 @@ impl TransferState {
 impl CoordinatorNode {
     fn phase(&self) -> Phase {
         self.coordinator.record().phase
+    }
+}
+
+// Deprecated aliases of released names.
+
+/// The former name of [`TransferState`].
+#[deprecated(note = "renamed to `TransferState`")]
+pub type Bank = TransferState;
+
+impl TransferState {
+    /// The former name of [`Self::is_flagged`].
+    #[deprecated(note = "renamed to `is_flagged`")]
+    pub fn told(&self, property: TransferProperty) -> bool {
+        self.is_flagged(property)
     }
 }

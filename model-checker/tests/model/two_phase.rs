@@ -20,6 +20,11 @@
 //! to a single transaction with well-behaved clients. `replay/transfer.rs` finds violations for
 //! three of them by adding extra requests, and the protocol crate's `tests/two_phase.rs` has a
 //! schedule for each.
+//!
+//! K1, N7 and the other case numbers are defined in `lessons/cases.toml`. The released variants of
+//! [`TransferProperty`] map to the table as follows: `NobodyStuck` is termination, `SameTold` is
+//! consistent responses, and `NothingLeft` means that no hold is left. In [`Bounds`], `runs` counts
+//! client requests, `rings` alarms, `failures` failed calls and `disks` storage losses.
 
 use std::collections::BTreeSet;
 

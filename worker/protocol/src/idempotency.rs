@@ -94,7 +94,7 @@ impl<T: StoredResult> ResultArchive<T> {
         for entry in std::mem::take(&mut self.evicted) {
             let Some(key) = entry.key() else { continue };
             self.fetched.take_if(|fetched| fetched.key().as_ref() == Some(&key));
-            let mut fields = serde_json::to_value(&entry).expect("its fields have plain names");
+            let mut fields = serde_json::to_value(&entry).expect("map keys are strings");
             if let Some(fingerprint) = self.fingerprints.remove(&key) {
                 fields[FINGERPRINT] = fingerprint.into();
             }
@@ -168,7 +168,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
     }
 
     fn evict(&mut self, name: &Name, entry: &T) {
-        let text = serde_json::to_string(&(name, entry)).expect("its members have plain names");
+        let text = serde_json::to_string(&(name, entry)).expect("map keys are strings");
         self.evicted.push((name.to_string(), text));
     }
 
@@ -177,3 +177,14 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
         std::mem::take(&mut self.evicted)
     }
 }
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `StoredResult`")]
+pub use self::StoredResult as Known;
+
+#[deprecated(note = "renamed to `ResultArchive`")]
+pub use self::ResultArchive as KnownIds;
+
+#[deprecated(note = "renamed to `MapArchive`")]
+pub use self::MapArchive as Shelf;

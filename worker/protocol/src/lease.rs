@@ -559,7 +559,7 @@ impl LeaseAuthority {
     /// The highest token ever granted. `grant` keeps it within the safe integer range.
     fn current_token(&self) -> FencingToken {
         FencingToken::try_from(self.record.token.min(MAX_SAFE_INTEGER))
-            .expect("the token is within the safe range: it was cut to it just now")
+            .expect("the token was clamped to the safe range")
     }
 }
 
@@ -583,3 +583,9 @@ fn conflict(request_id: &Label, events: &mut Events) -> LeaseReply {
     events.push((kind, decided!("remember_requests")));
     LeaseReply::Conflict { request_id }
 }
+
+// Deprecated aliases of released names.
+
+/// The former name of [`ReleasedGrant`].
+#[deprecated(note = "renamed to `ReleasedGrant`")]
+pub type GivenBack = ReleasedGrant;

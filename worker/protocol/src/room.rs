@@ -38,3 +38,41 @@ pub const ATTENDEES_MAX: usize = 1_024;
 
 /// An attendee's ID (`seat` on the wire), starting at 1.
 pub type AttendeeId = u32;
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `ATTENDEES_MAX`")]
+pub use self::ATTENDEES_MAX as SEATS_MAX;
+
+/// The former name of [`AttendeeId`].
+#[deprecated(note = "renamed to `AttendeeId`")]
+pub type Seat = AttendeeId;
+
+#[deprecated(note = "renamed to `Recipients`")]
+pub use self::Recipients as Concerns;
+
+/// The former name of [`JoinRequest`].
+#[deprecated(note = "renamed to `JoinRequest`")]
+pub type Sit = JoinRequest;
+
+#[deprecated(note = "renamed to `ClientMessage`")]
+pub use self::ClientMessage as Said;
+
+#[deprecated(note = "renamed to `ServerMessage`")]
+pub use self::ServerMessage as Told;
+
+/// The former name of [`Joined`].
+#[deprecated(note = "renamed to `Joined`")]
+pub type Seated = Joined;
+
+/// The former name of [`PresenterPosition`].
+#[deprecated(note = "renamed to `PresenterPosition`")]
+pub type Shown = PresenterPosition;
+
+/// The former name of [`SoloPosition`].
+#[deprecated(note = "renamed to `SoloPosition`")]
+pub type OwnPlace = SoloPosition;
+
+/// The former name of [`SoloAttendee`].
+#[deprecated(note = "renamed to `SoloAttendee`")]
+pub type Apart = SoloAttendee;

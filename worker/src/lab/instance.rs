@@ -19,7 +19,9 @@ pub(crate) struct LabObject {
     pub(super) state: State,
     pub(super) env: Env,
     pub(super) stored: RefCell<Option<StoredLab>>,
+    /// The idle time after which the lab is deleted.
     pub(super) idle_ms: u64,
+    /// The idle time after which its objects suspend their alarms.
     pub(super) dormant_after_ms: u64,
     pub(super) touch_every_ms: u64,
     pub(super) is_deleting: Cell<bool>,

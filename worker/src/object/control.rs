@@ -92,7 +92,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         control: Control,
     ) -> Result<(Turn<M>, ControlReply), Problem> {
         stored.check_lab_limits()?;
-        self.n_heals.update(|n| n + u64::from(control.heals()));
+        self.n_fault_resets.update(|n| n + u64::from(control.heals()));
         let result = stored.host.control(now_ms(), control);
         result.map_err(|rejected| Problem::Malformed(rejected.0))
     }

@@ -34,14 +34,14 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let ordinal = self.with_stored(|stored| Ok(stored.unsent.last_ordinal()))?;
         self.report_to_lab(ordinal).await?;
         if point == CrashPoint::AfterSend {
-            self.send_before_crash(&turn.parting).await?;
+            self.send_before_crash(&turn.final_messages).await?;
             abort_after_reply(self.state.as_raw(), INJECTED);
             return Ok(());
         }
         if point == CrashPoint::BeforePersist {
             // Write and abort in the same event loop turn, so the runtime really discards the
             // write.
-            self.with_stored(|stored| stored.write_and_lose(&self.state, turn))?;
+            self.with_stored(|stored| stored.write_uncommitted(&self.state, turn))?;
         }
         abort_soon(self.state.as_raw(), INJECTED);
         // The runtime rejects this call and every other open call.
@@ -50,8 +50,8 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     /// Simulates a slow store. Waits for `delay_ms`, or until the faults are cleared.
     pub(super) async fn inject_store_delay(&self, delay_ms: u64) {
-        let (end_ms, n_heals) = (now_ms() + delay_ms, self.n_heals.get());
-        while self.n_heals.get() == n_heals {
+        let (end_ms, n_fault_resets) = (now_ms() + delay_ms, self.n_fault_resets.get());
+        while self.n_fault_resets.get() == n_fault_resets {
             let left_ms = end_ms.saturating_sub(now_ms());
             if left_ms == 0 {
                 return;
@@ -82,7 +82,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
     }
 
     /// Applies a fault's `then` action before the client gets its response: force-releases the
-    /// request's lease and, for [`Then::AnotherHolder`], lets another holder claim this object.
+    /// request's lease and, for [`FollowUp::AnotherHolder`], lets another holder claim this object.
     pub(super) async fn inject_takeover(
         &self,
         request: &Request,

@@ -33,7 +33,7 @@ pub(crate) struct MachineObject<M: Machine> {
     /// The object is about to abort, so no new turn may start.
     pub(super) is_crashing: Cell<bool>,
     /// Counts how often all faults were cleared.
-    pub(super) n_heals: Cell<u64>,
+    pub(super) n_fault_resets: Cell<u64>,
     /// While in use, the object reports to the lab at least this often.
     pub(super) touch_every_ms: u64,
     pub(super) is_metered: bool,
@@ -53,7 +53,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             grants: RefCell::default(),
             generation: Cell::new(0),
             is_crashing: Cell::new(false),
-            n_heals: Cell::new(0),
+            n_fault_resets: Cell::new(0),
             touch_every_ms,
             is_metered,
             awake: AwakeTimer::default(),

@@ -354,7 +354,11 @@ impl<M: Addressed> StoredObject<M> {
 
     /// Issues the writes of a step that a crash will lose. The caller must abort the object in the
     /// same event loop turn, before they become durable.
-    pub(super) fn write_and_lose(&mut self, state: &State, turn: &Turn<M>) -> Result<(), Problem> {
+    pub(super) fn write_uncommitted(
+        &mut self,
+        state: &State,
+        turn: &Turn<M>,
+    ) -> Result<(), Problem> {
         let mut writes = Writes::default();
         self.stage_record(turn.record.as_ref());
         self.stage_row(&mut writes)?;

@@ -81,7 +81,7 @@ impl StoredRoom {
     }
 }
 
-/// Encodes a snapshot so that it also parses as [`Told::Room`].
+/// Encodes a snapshot so that it also parses as [`ServerMessage::Room`].
 fn encode(snapshot: &Snapshot) -> Result<String, Problem> {
     Ok(format!(r#"{{"room":{}}}"#, serde_json::to_string(snapshot)?))
 }

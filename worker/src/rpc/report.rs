@@ -11,7 +11,7 @@ use crate::storage::usage::Usage;
 /// The node ID of the lab's own events and of clients' notes.
 pub(crate) const LAB_NODE: &str = "lab";
 
-/// A serialized event. On its way to the log, only its node and counters are parsed.
+/// A serialized event. Before it reaches the log, only its node and counters are parsed.
 pub(crate) type RawEvent = Box<RawValue>;
 
 /// An object's unreported events and usage.

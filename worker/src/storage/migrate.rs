@@ -98,6 +98,8 @@ mod tests {
         assert_eq!(tables.collect::<Vec<_>>().join("\n"), TABLES);
     }
 
+    /// Stored names never change. `given_back` is a released grant, `by_hand` a heuristic decision,
+    /// and `over` the version that a write to an external store replaces.
     const TABLES: &str = "\
 lease: id holder nonce token expires_at_ms max_seen_ms counter \
      lock_delay_ms delayed_after delayed_until_ms given_back by_force

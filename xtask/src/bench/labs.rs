@@ -3,7 +3,7 @@
 use anyhow::{Context as _, Result, bail};
 use serde_json::{Value, json};
 
-use crate::bench::load::{Client, Clients, fixed};
+use crate::bench::load::{Client, ClientFactory, fixed};
 
 /// One initialized lab per client, as in a workshop. This keeps each log well below the event
 /// limit.
@@ -22,7 +22,7 @@ impl Labs {
         Ok(Self { urls: urls.collect::<Result<_>>()? })
     }
 
-    pub(super) fn clients(&self, plural: &str, operation: &str, body: &str) -> Clients {
+    pub(super) fn clients(&self, plural: &str, operation: &str, body: &str) -> ClientFactory {
         let url = |lab: &String| format!("{lab}/{plural}/bench/{operation}");
         fixed(self.urls.iter().map(|lab| Client::new(url(lab), body)).collect())
     }

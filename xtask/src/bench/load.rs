@@ -12,7 +12,7 @@ pub(crate) struct Target {
     /// Whether the targets that follow, up to the next baseline, are compared with this one.
     pub(crate) is_baseline: bool,
     /// Called before each turn, because a turn can exhaust a lab's limits.
-    pub(crate) clients: Clients,
+    pub(crate) clients: ClientFactory,
     /// Text that every response must contain, so that fast errors do not count.
     pub(crate) expected: &'static str,
     /// Whether to restart the servers after each turn. A turn of transfers leaves hundreds of
@@ -21,7 +21,7 @@ pub(crate) struct Target {
 }
 
 /// Creates the clients for a turn. This setup is not timed.
-pub(crate) type Clients = Box<dyn Fn() -> Result<Vec<Client>>>;
+pub(crate) type ClientFactory = Box<dyn Fn() -> Result<Vec<Client>>>;
 
 /// One client's workload.
 #[derive(Clone)]
@@ -42,7 +42,7 @@ impl Client {
 }
 
 /// The same clients in every turn.
-pub(crate) fn fixed(clients: Vec<Client>) -> Clients {
+pub(crate) fn fixed(clients: Vec<Client>) -> ClientFactory {
     Box::new(move || Ok(clients.clone()))
 }
 
@@ -81,12 +81,12 @@ pub(crate) fn drive(target: &Target, duration: Duration) -> Result<Measurement> 
 }
 
 /// One client's samples.
-struct Turn {
+struct ClientSamples {
     latencies_ms: Vec<f64>,
     elapsed: Duration,
 }
 
-fn run_client(client: &Client, expected: &str, until: Instant) -> Result<Turn> {
+fn run_client(client: &Client, expected: &str, until: Instant) -> Result<ClientSamples> {
     let agent: ureq::Agent =
         ureq::Agent::config_builder().timeout_global(Some(Duration::from_secs(30))).build().into();
     let mut latencies_ms = Vec::new();
@@ -107,11 +107,11 @@ fn run_client(client: &Client, expected: &str, until: Instant) -> Result<Turn> {
             bail!("POST {url} {body} answered {text}, without {expected}");
         }
     }
-    Ok(Turn { latencies_ms, elapsed: started_at.elapsed() })
+    Ok(ClientSamples { latencies_ms, elapsed: started_at.elapsed() })
 }
 
 /// Sums per-client throughput, because clients may finish at different times.
-fn summarize(turns: Vec<Turn>) -> Result<Measurement> {
+fn summarize(turns: Vec<ClientSamples>) -> Result<Measurement> {
     let per_second =
         turns.iter().map(|turn| turn.latencies_ms.len() as f64 / turn.elapsed.as_secs_f64()).sum();
     let mut latencies_ms: Vec<f64> = turns.into_iter().flat_map(|turn| turn.latencies_ms).collect();
@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn percentiles_cover_the_latencies_of_all_clients() {
-        let turn = |latencies_ms| Turn { latencies_ms, elapsed: Duration::from_secs(2) };
+        let turn = |latencies_ms| ClientSamples { latencies_ms, elapsed: Duration::from_secs(2) };
         let (low, high) = ((1..=50).map(f64::from).collect(), (51..=100).map(f64::from).collect());
         let measured = summarize(vec![turn(high), turn(low)]).expect("not empty");
         assert_eq!((measured.per_second, measured.p50_ms, measured.p99_ms), (50.0, 50.0, 99.0));

@@ -8,7 +8,7 @@ use anyhow::{Result, bail};
 use serde_json::{Value, json};
 
 use crate::bench::labs::post;
-use crate::bench::load::{Client, Clients, Target, fixed};
+use crate::bench::load::{Client, ClientFactory, Target, fixed};
 
 const ACCOUNTS: [&str; 5] = ["a", "b", "c", "d", "e"];
 const BALANCE: u64 = 1_000_000_000;
@@ -77,7 +77,7 @@ fn legs(n_legs: usize) -> Value {
     legs.map(|(index, account)| json!({"account": account, "delta": delta(index)})).collect()
 }
 
-fn baseline_clients(baseline: &str, n_clients: usize, n_legs: usize) -> Clients {
+fn baseline_clients(baseline: &str, n_clients: usize, n_legs: usize) -> ClientFactory {
     let body = json!({"txn": "t{n}", "legs": legs(n_legs)}).to_string();
     let url = |n: usize| format!("{baseline}/bench-{n}/transfer");
     fixed((0..n_clients).map(|n| Client::new(url(n), &body)).collect())
@@ -89,7 +89,7 @@ fn labs(
     preset: &'static str,
     n_clients: usize,
     n_legs: usize,
-) -> Clients {
+) -> ClientFactory {
     let server = server.to_owned();
     Box::new(move || {
         let client = |_| {

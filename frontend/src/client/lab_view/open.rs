@@ -10,7 +10,7 @@ use super::{CursorTarget, LabError, LabView, Mode};
 use crate::browser::storage;
 use crate::chunks::load;
 use crate::client::api::{self, ApiError};
-use crate::client::live::{LabDriver, MakeLab};
+use crate::client::live::{LabDriver, SimulatorFactory};
 use crate::client::simulated;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
 use crate::playback::Playback;
@@ -65,7 +65,7 @@ impl LabView {
                 (LabDriver::live(created.lab.clone(), created.now_ms), Mode::Live(created.lab))
             }
             _ => {
-                let make_lab = load!(simulator, simulated::lab => MakeLab).await;
+                let make_lab = load!(simulator, simulated::lab => SimulatorFactory).await;
                 let notice = match make_lab {
                     Ok(_) => live.and_then(|live| fallback_notice(&live.err()?)),
                     Err(_) => Some(LabError::Failed(SIMULATOR_FAILED.to_owned())),

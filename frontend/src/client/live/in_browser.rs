@@ -58,7 +58,7 @@ pub(crate) trait Simulator {
 }
 
 /// Creates an empty simulator from a start time and a preset.
-pub(crate) type MakeLab = fn(u64, Preset) -> Box<dyn Simulator>;
+pub(crate) type SimulatorFactory = fn(u64, Preset) -> Box<dyn Simulator>;
 
 /// A simulator and the timer that drives it.
 pub(crate) struct SimulatedLab {
@@ -76,7 +76,7 @@ pub(crate) struct SimulatedLab {
 }
 
 impl SimulatedLab {
-    pub(super) fn new(make_lab: MakeLab, preset: Preset) -> Rc<Self> {
+    pub(super) fn new(make_lab: SimulatorFactory, preset: Preset) -> Rc<Self> {
         let clock = Clock::local();
         let simulator = RefCell::new(make_lab(clock.now_ms(), preset));
         let log = EventLog::default();

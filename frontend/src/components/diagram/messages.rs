@@ -160,7 +160,7 @@ fn class(path: &MessagePath) -> &'static str {
 /// message that has just been stopped shows both.
 fn tip(path: &MessagePath, t: f64, progress: f64) -> AnyView {
     let is_stopped = (path.bounces || path.is_lost) && (t - path.to_t).abs() < 0.004;
-    match (has_body(path, progress), is_stopped) {
+    match (has_dot(path, progress), is_stopped) {
         (true, true) => view! { {head(path, t)} {body(path, t, progress)} }.into_any(),
         (true, false) => body(path, t, progress),
         (false, _) => head(path, t),
@@ -189,7 +189,7 @@ fn head(path: &MessagePath, t: f64) -> AnyView {
 }
 
 /// Whether to draw the message's dot, which shows while it moves or waits partway along its path.
-fn has_body(path: &MessagePath, progress: f64) -> bool {
+fn has_dot(path: &MessagePath, progress: f64) -> bool {
     let is_moving = path.duration_ms() > 0.0 && progress < 1.0;
     let is_waiting = path.to_t < 0.9 && !path.is_lost && !path.is_past;
     is_moving || is_waiting

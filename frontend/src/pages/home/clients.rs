@@ -186,11 +186,11 @@ fn ledger() -> NodeId {
 }
 
 fn name(text: &str) -> Name {
-    text.try_into().expect("a name of the scene")
+    text.try_into().expect("a valid name")
 }
 
 fn label(text: &str) -> Label {
-    text.try_into().expect("a word of the scene")
+    text.try_into().expect("a valid label")
 }
 
 #[cfg(test)]

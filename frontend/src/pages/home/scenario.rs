@@ -228,7 +228,7 @@ fn empty_log() -> Playback {
 /// The recorded opening events. The last one turns fencing on, so it is dropped unless `fenced`.
 fn recording(fenced: bool) -> Vec<TraceEvent> {
     let recorded = serde_json::from_str(include_str!("recording.json"));
-    let mut events: Vec<TraceEvent> = recorded.expect("a test has read it");
+    let mut events: Vec<TraceEvent> = recorded.expect("a test parses the recording");
     if !fenced {
         events.pop();
     }

@@ -18,7 +18,7 @@ use crate::pages::model_checker;
 use crate::playback::Snapshot;
 use crate::session::open::Start;
 use crate::sharing::file;
-use crate::sharing::opening::InitialScenario;
+use crate::sharing::initial_scenario::InitialScenario;
 
 /// The kinds of object that can be added, each with its label and default names.
 const KINDS: [(ObjectKind, &str, &[&str]); 8] = [

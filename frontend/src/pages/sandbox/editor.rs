@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use lessons::script::{ScriptError, parse};
 
 use super::{SandboxState, reference};
-use crate::sharing::opening::without_questions;
+use crate::sharing::initial_scenario::without_predictions;
 
 /// The Script tab.
 #[component]
@@ -25,7 +25,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     });
     let play = move |to_end: bool| match parse(&text.get_untracked()) {
         Ok(script) => {
-            let script = without_questions(script);
+            let script = without_predictions(script);
             let n_steps = script.steps_of(&sandbox.session.variant.get_untracked()).count();
             is_changed.set(false);
             problem.set(None);

@@ -33,7 +33,7 @@ pub(super) fn suggestion_card(sandbox: SandboxState, newest: Memo<Snapshot>) -> 
     let content = match suggestion {
         Some(Suggestion { text, line }) => {
             let title = line.clone();
-            let perform = move |_| session.perform_line(&line);
+            let perform = move |_| session.run_command(&line);
             view! {
                 {with_code(&text)}
                 " "

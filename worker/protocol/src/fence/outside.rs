@@ -389,3 +389,14 @@ fn hash(content: &str) -> u64 {
         |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3) & 0xffff_ffff;
     content.bytes().fold(0xcbf2_9ce4, fnv)
 }
+
+// Deprecated aliases of released names.
+
+#[deprecated(note = "renamed to `StoreOperation`")]
+pub use self::StoreOperation as Asked;
+
+#[deprecated(note = "renamed to `StoreResponse`")]
+pub use self::StoreResponse as Said;
+
+#[deprecated(note = "renamed to `parse_row`")]
+pub use self::parse_row as row_of;

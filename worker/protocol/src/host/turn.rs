@@ -42,7 +42,7 @@ impl Envelope {
     /// Encodes the envelope as ASCII-only JSON for an HTTP header. Other characters occur only
     /// inside strings, where they can be escaped.
     pub fn to_header(&self) -> String {
-        let json = serde_json::to_string(self).expect("its maps have texts as keys");
+        let json = serde_json::to_string(self).expect("map keys are strings");
         let mut header = String::with_capacity(json.len());
         for unit in json.encode_utf16() {
             match u8::try_from(unit) {

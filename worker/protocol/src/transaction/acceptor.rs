@@ -247,3 +247,9 @@ impl Acceptor {
         effects.push(Effect::Send { to, message });
     }
 }
+
+// Deprecated aliases of released names.
+
+/// The former name of [`AcceptorState`].
+#[deprecated(note = "renamed to `AcceptorState`")]
+pub type Kept = AcceptorState;

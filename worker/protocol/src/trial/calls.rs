@@ -1,4 +1,5 @@
-//! Reconstructs a trial from its log: each client's requests, responses and exit status.
+//! Reconstructs a trial (a user's client run under injected faults) from its log: each client's
+//! requests, responses and exit status.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -102,12 +103,12 @@ impl<'a> Trial<'a> {
                     ends.insert(&event.node, None);
                 }
                 TraceKind::Noted {
-                    program: Some(ClientLifecycle::Ended { code, has_met }),
+                    program: Some(ClientLifecycle::Ended { code, hit_fault }),
                     outcome,
                     ..
                 } => {
                     let exit = Exit::new(*code, outcome.as_deref());
-                    ends.insert(&event.node, Some(End { exit, was_fault_triggered: *has_met }));
+                    ends.insert(&event.node, Some(End { exit, was_fault_triggered: *hit_fault }));
                 }
                 TraceKind::RequestSent { to, operation, .. } => {
                     let Some(request) = &event.request else { continue };

@@ -5,7 +5,7 @@ use protocol::ids::NodeId;
 use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::message::Vote;
 
-use super::card::{Face, PAD, draw_card};
+use super::card::{CardContent, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
@@ -13,13 +13,13 @@ use crate::playback::{Object, State};
 
 /// Draws the acceptor and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    draw_card(node, context, frame, face)
+    draw_card(node, context, frame, content)
 }
 
 /// The maximum number of votes listed.
 const VOTES_SHOWN: usize = 2;
 
-fn face(acceptor: &Object, frame: Frame) -> Face {
+fn content(acceptor: &Object, frame: Frame) -> CardContent {
     let badge = acceptor.host.is_down().then_some(("down", "badge lost"));
     let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
     let text_width = frame.width - 2.0 * PAD;
@@ -50,5 +50,5 @@ fn face(acceptor: &Object, frame: Frame) -> Face {
     let placeholder = votes.is_empty().then(|| {
         view! { <text class="foot" x=x y=y + 39.0>"no votes yet"</text> }
     });
-    Face { class: "acceptor", badge, body: view! { {votes} {placeholder} }.into_any() }
+    CardContent { class: "acceptor", badge, body: view! { {votes} {placeholder} }.into_any() }
 }

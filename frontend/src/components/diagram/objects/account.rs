@@ -5,7 +5,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::account::{Account, AccountRecord};
 use protocol::transaction::coordinator::TxnCoordinator;
 
-use super::card::{Face, PAD, draw_card};
+use super::card::{CardContent, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
@@ -18,7 +18,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
     let epoch = Memo::new(move |_| snapshot.with(|snapshot| known_epoch(snapshot, &account)));
     let scale = Memo::new(move |_| snapshot.with(bar_scale));
     draw_card(node, context, frame, move |account, frame| {
-        face(account, epoch.get(), scale.get(), frame)
+        content(account, epoch.get(), scale.get(), frame)
     })
 }
 
@@ -33,7 +33,7 @@ fn known_epoch(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
     (latest_epoch > 1).then_some(hold.fence)
 }
 
-fn face(account: &Object, epoch: Option<u64>, scale: i64, frame: Frame) -> Face {
+fn content(account: &Object, epoch: Option<u64>, scale: i64, frame: Frame) -> CardContent {
     let record = account.record_of::<Account>();
     let is_in_doubt = record.is_some_and(|record| record.in_doubt().next().is_some());
     let badge = match (account.host.is_down(), is_in_doubt) {
@@ -48,7 +48,7 @@ fn face(account: &Object, epoch: Option<u64>, scale: i64, frame: Frame) -> Face 
             view! { <text class="mono foot" x=x y=y>"not opened yet"</text> }.into_any()
         }
     };
-    Face { class: if is_in_doubt { "account doubtful" } else { "account" }, badge, body }
+    CardContent { class: if is_in_doubt { "account doubtful" } else { "account" }, badge, body }
 }
 
 /// Draws the available, reserved and incoming funds as a bar. Without `reserve_holds`, the bar is
@@ -85,7 +85,7 @@ fn draw_money(
     let y = top + 36.0;
     let epoch = epoch.map_or(String::new(), |epoch| format!("epoch {epoch}"));
     let foot_width = width - if epoch.is_empty() { 0.0 } else { measure::sans(&epoch, 11.0) + 8.0 };
-    let foot = match account.unsent.first() {
+    let footer = match account.unsent.first() {
         Some(_) => "reply not sent".to_owned(),
         None => blocked_label(record, account.host.is_partitioned(), foot_width),
     };
@@ -96,7 +96,7 @@ fn draw_money(
         <rect class="expected" x=left + free + held y=y width=incoming height="13" rx="2" />
         <text class="mono money-free" class:overdrawn=available < 0 x=left y=y + 28.0>{balance_text}</text>
         <text class="mono doubt" x=left + width y=y + 28.0 text-anchor="end">{pending}</text>
-        <text class="foot" x=left y=y + 44.0>{foot}</text>
+        <text class="foot" x=left y=y + 44.0>{footer}</text>
         <text class="foot" x=left + width y=y + 44.0 text-anchor="end">{epoch}</text>
     }
 }

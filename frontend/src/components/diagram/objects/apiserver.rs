@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use protocol::apiserver::{ApiServer, Lease};
 use protocol::ids::NodeId;
 
-use super::card::{Face, PAD, draw_card};
+use super::card::{CardContent, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
@@ -15,10 +15,10 @@ const ROW: f64 = 36.0;
 
 /// Draws the API server and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    draw_card(node, context, frame, face)
+    draw_card(node, context, frame, content)
 }
 
-fn face(server: &Object, frame: Frame) -> Face {
+fn content(server: &Object, frame: Frame) -> CardContent {
     let badge = server.host.is_down().then_some(("down", "badge lost"));
     let leases = server.record_of::<ApiServer>().map(|record| record.leases.clone());
     let leases = leases.unwrap_or_default();
@@ -52,5 +52,5 @@ fn face(server: &Object, frame: Frame) -> Face {
     let placeholder = rows.is_empty().then(|| {
         view! { <text class="foot" x=x y=y + 44.0>"no leases yet"</text> }
     });
-    Face { class: "apiserver", badge, body: view! { {rows} {placeholder} }.into_any() }
+    CardContent { class: "apiserver", badge, body: view! { {rows} {placeholder} }.into_any() }
 }

@@ -13,7 +13,7 @@ use crate::wording::{capitalize, role, title};
 pub(super) const PAD: f64 = 13.0;
 
 /// The kind-specific parts of a card.
-pub(super) struct Face {
+pub(super) struct CardContent {
     /// CSS classes in addition to those of every card.
     pub(super) class: &'static str,
     /// The text and CSS class of the status badge beside the title.
@@ -27,14 +27,14 @@ pub(super) fn draw_card(
     node: NodeId,
     context: Context,
     frame: Memo<Option<Frame>>,
-    face: impl Fn(&Object, Frame) -> Face + Send + 'static,
+    content: impl Fn(&Object, Frame) -> CardContent + Send + 'static,
 ) -> AnyView {
     let snapshot = context.snapshot;
 
     let object = Memo::new(move |_| snapshot.with(|snapshot| snapshot.object(&node).cloned()));
     let drawing = move || {
         let (object, frame) = (object.get()?, frame.get()?);
-        let Face { class, badge, body } = face(&object, frame);
+        let CardContent { class, badge, body } = content(&object, frame);
         let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
         let class = format!("shard {class}");
         Some(view! {

@@ -13,7 +13,7 @@ use crate::wording::{clock_offset_label, span, title};
 
 /// The text in and around the ring.
 #[derive(Clone, Debug, PartialEq)]
-struct Face {
+struct CardContent {
     above: String,
     top: &'static str,
     middle: String,
@@ -28,11 +28,11 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
     let Context { snapshot, now_ms, layout, .. } = context;
     let heading = title(&node);
     let object = Memo::new(move |_| snapshot.with(|snapshot| snapshot.object(&node).cloned()));
-    let face = Memo::new(move |_| {
+    let content = Memo::new(move |_| {
         let now_ms = now_ms.get();
         object.with(|object| {
             let object = object.as_ref()?;
-            Some(face(object, lease_of(object)?, now_ms))
+            Some(content(object, lease_of(object)?, now_ms))
         })
     });
     let radius = Memo::new(move |_| layout.with(ring_radius));
@@ -55,7 +55,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
                 <circle class="halo" r=r + 8.0 />
                 <circle class="ground" r=r />
                 <circle class=arc_class r=r pathLength="1" stroke-dasharray=dash transform="rotate(-90)" />
-                {move || face.get().map(|face| draw_face(face, r))}
+                {move || content.get().map(|content| draw_face(content, r))}
                 <text class="title" y=r + 26.0 text-anchor="middle">{heading}</text>
             </g>
         })
@@ -72,7 +72,7 @@ fn lease_of(object: &Object) -> Option<&Lease> {
     if let State::Lease(lease) = &object.state { Some(lease) } else { None }
 }
 
-fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
+fn content(object: &Object, lease: &Lease, now_ms: f64) -> CardContent {
     let now = now_ms.max(0.0) as u64;
     let holder = lease.holder_at(now);
     let remaining_ms = lease.remaining_ms(now_ms) as u64;
@@ -98,7 +98,7 @@ fn face(object: &Object, lease: &Lease, now_ms: f64) -> Face {
         }
         None => (String::new(), "", "free".to_owned(), String::new()),
     };
-    Face {
+    CardContent {
         above,
         top,
         middle,
@@ -143,17 +143,18 @@ pub(crate) fn notes(object: &Object, lease: &Lease) -> Vec<(String, bool)> {
     notes
 }
 
-fn draw_face(face: Face, r: f64) -> impl IntoView {
-    let class = match (face.is_down, face.is_free) {
+fn draw_face(content: CardContent, r: f64) -> impl IntoView {
+    let class = match (content.is_down, content.is_free) {
         (true, _) => "face down",
         (false, true) => "face free",
         (false, false) => "face",
     };
     // A long name gets a smaller font before it is truncated.
-    let is_long = measure::sans(&face.middle, 22.0) > r * 1.55;
+    let is_long = measure::sans(&content.middle, 22.0) > r * 1.55;
     let holder = if is_long { "holder long" } else { "holder" };
-    let middle = if is_long { measure::fit(&face.middle, 15.0, r * 1.62) } else { face.middle };
-    let notes: Vec<_> = face
+    let middle =
+        if is_long { measure::fit(&content.middle, 15.0, r * 1.62) } else { content.middle };
+    let notes: Vec<_> = content
         .notes
         .into_iter()
         .enumerate()
@@ -164,13 +165,13 @@ fn draw_face(face: Face, r: f64) -> impl IntoView {
         .collect();
     view! {
         <g class=class>
-            {face.is_down.then(|| view! { <circle class="outage" r=r /> })}
+            {content.is_down.then(|| view! { <circle class="outage" r=r /> })}
             <text class="mono above" y=-r - 14.0 text-anchor="middle">
-                {if face.is_down { "down".to_owned() } else { face.above }}
+                {if content.is_down { "down".to_owned() } else { content.above }}
             </text>
-            <text class="small" y="-13" text-anchor="middle">{face.top}</text>
+            <text class="small" y="-13" text-anchor="middle">{content.top}</text>
             <text class=holder y="9" text-anchor="middle">{middle}</text>
-            <text class="mono token" y="28" text-anchor="middle">{face.bottom}</text>
+            <text class="mono token" y="28" text-anchor="middle">{content.bottom}</text>
             {notes}
         </g>
     }

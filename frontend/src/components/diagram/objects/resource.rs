@@ -70,14 +70,14 @@ fn draw_resource(card: ResourceCard) -> impl IntoView {
         }
         false => values(&resource, is_new, frame, post.is_horizontal),
     };
-    let foot = foot(&resource);
+    let footer = footer(&resource);
     view! {
         <g class="resource" class:down=is_down class:broken=is_broken>
             <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
             <rect class="box" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" />
             <text class="title" y=-half_h + 24.0 text-anchor="middle">{title}</text>
             {values}
-            <text class="mono foot" y=half_h - 13.0 text-anchor="middle">{foot}</text>
+            <text class="mono foot" y=half_h - 13.0 text-anchor="middle">{footer}</text>
             {fence(&post)}
         </g>
     }
@@ -121,7 +121,7 @@ fn values(resource: &Resource, is_new: bool, frame: Frame, is_across: bool) -> A
 }
 
 /// Describes the latest write or claim. The high-water mark is shown on the fence instead.
-fn foot(resource: &Resource) -> String {
+fn footer(resource: &Resource) -> String {
     if let Some((_, summary)) = resource.admitted.last() {
         return format!("admitted {summary} …");
     }

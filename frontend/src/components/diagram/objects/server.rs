@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use protocol::ids::NodeId;
 use protocol::server::LockServer;
 
-use super::card::{Face, PAD, draw_card};
+use super::card::{CardContent, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
@@ -14,10 +14,10 @@ use crate::wording::{clock_offset_label, span};
 /// Draws the lock server and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let now_ms = context.now_ms;
-    draw_card(node, context, frame, move |server, frame| face(server, frame, now_ms))
+    draw_card(node, context, frame, move |server, frame| content(server, frame, now_ms))
 }
 
-fn face(server: &Object, frame: Frame, now_ms: Signal<f64>) -> Face {
+fn content(server: &Object, frame: Frame, now_ms: Signal<f64>) -> CardContent {
     let badge = server.host.is_down().then_some(("down", "badge lost"));
     let (x, y) = (-frame.width / 2.0 + PAD, -frame.height / 2.0);
     let text_width = frame.width - 2.0 * PAD;
@@ -42,5 +42,5 @@ fn face(server: &Object, frame: Frame, now_ms: Signal<f64>) -> Face {
         <text class="mono foot" x=x y=y + 39.0>{holder}</text>
         <text class="foot" class:fault=offset_ms != 0 x=x y=y + 55.0>{details}</text>
     };
-    Face { class: "server", badge, body: body.into_any() }
+    CardContent { class: "server", badge, body: body.into_any() }
 }

@@ -6,7 +6,7 @@ use protocol::transaction::Decision;
 use protocol::transaction::coordinator::{Phase, TxnLeg, TxnRecord};
 use protocol::transaction::message::Vote;
 
-use super::card::{Face, PAD, draw_card};
+use super::card::{CardContent, PAD, draw_card};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure;
@@ -15,13 +15,13 @@ use crate::wording::signed_dollars;
 
 /// Draws the coordinator and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
-    draw_card(node, context, frame, face)
+    draw_card(node, context, frame, content)
 }
 
 /// A card of at most this height shows only the decision.
 const COMPACT_HEIGHT: f64 = 70.0;
 
-fn face(transaction: &Object, frame: Frame) -> Face {
+fn content(transaction: &Object, frame: Frame) -> CardContent {
     let condition = &transaction.host;
     // Unless it stays down, a crashed coordinator restarts on its next call or alarm.
     let badge = match condition.crashed {
@@ -37,7 +37,7 @@ fn face(transaction: &Object, frame: Frame) -> Face {
         .into_any(),
         _ => ().into_any(),
     };
-    Face { class: "transaction", badge, body }
+    CardContent { class: "transaction", badge, body }
 }
 
 /// Draws the persisted phase as a stamp, so a decision appears exactly when it is durable.

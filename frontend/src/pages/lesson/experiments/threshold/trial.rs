@@ -47,7 +47,7 @@ pub(crate) fn setup_script(has_fence: bool) -> Script {
         "clients A B\nlease orders\nresource ledger\nrules orders repaired\n\
          rules ledger published guard={guard} atomic_write=on\n"
     );
-    script::parse(&text).expect("a test has read it")
+    script::parse(&text).expect("a test parses this script")
 }
 
 /// Runs a trial in which `fault` has a duration of `ms` milliseconds.

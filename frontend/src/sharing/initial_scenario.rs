@@ -46,7 +46,7 @@ impl InitialScenario {
     pub(crate) fn from_text(text: &str) -> Result<Self, String> {
         let script = parse(text).map_err(|error| format!("This script is invalid: {error}."))?;
         let variant = script.default_variant().to_owned();
-        Ok(Self { script: without_questions(script), variant, step: 0 })
+        Ok(Self { script: without_predictions(script), variant, step: 0 })
     }
 
     /// Selects a variant and a step. Ignores an unknown variant, and clamps the step.
@@ -59,7 +59,7 @@ impl InitialScenario {
 }
 
 /// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.
-pub(crate) fn without_questions(mut script: Script) -> Script {
+pub(crate) fn without_predictions(mut script: Script) -> Script {
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
 }
