@@ -2,13 +2,12 @@
 //!
 //! It contains no protocol logic. Events and what-if results come from the `protocol` crate.
 //!
-//! Start with `playback`, which derives the state at a cursor from the log. Like `diagram`,
+//! Start with `playback`, which derives the state at a cursor from the log. Like `layout`,
 //! `narration` and `explain`, it is plain Rust. `kinds` has one file per object kind. `client`
-//! connects to a lab, `client::watch` holds its reactive state, and `session` adds a lesson's
-//! state. `browser` wraps browser APIs. `pages` and `components` render.
+//! connects to a lab, `client::lab_view` holds its reactive state, and `session` adds a lesson's
+//! state. `pages`, `figure` and `components` render.
 //!
-//! `app` chooses the page, and `chunks` loads its code on demand. `player` is the part that the
-//! command-line package runs in Node.
+//! `docs/frontend.md` has the module layers and the code behind each screen.
 #![allow(
     unreachable_pub,
     reason = "the component macro makes a public struct of properties for every component"

@@ -103,12 +103,12 @@ impl<'a> Trial<'a> {
                     ends.insert(&event.node, None);
                 }
                 TraceKind::Noted {
-                    program: Some(ClientLifecycle::Ended { code, hit_fault }),
+                    program: Some(ClientLifecycle::Ended { code, has_met }),
                     outcome,
                     ..
                 } => {
                     let exit = Exit::new(*code, outcome.as_deref());
-                    ends.insert(&event.node, Some(End { exit, was_fault_triggered: *hit_fault }));
+                    ends.insert(&event.node, Some(End { exit, was_fault_triggered: *has_met }));
                 }
                 TraceKind::RequestSent { to, operation, .. } => {
                     let Some(request) = &event.request else { continue };
