@@ -19,7 +19,7 @@
 //! applies only to that variant. The same script runs in the simulator, in the browser and against
 //! a deployment.
 //!
-//! Invariant: `Display` and [`parse`] round-trip, so the sandbox can save a recorded script.
+//! Invariant: `Display` and [`parse()`] round-trip, so the sandbox can save a recorded script.
 //! Comments are not preserved.
 
 mod client_command;

@@ -11,12 +11,12 @@ use protocol::rules::Rules;
 use crate::explorer::fingerprint;
 use crate::lease::client::{Message, Request};
 use crate::lease::model::LeaseModel;
-use crate::model::{Model, Property as _};
+use crate::model::{Property as _, World};
 use crate::nonblocking::NonblockingModel;
 use crate::transfer::{InFlight, Transfer};
 
 /// A model whose schedules can be rerun under different rules.
-pub(crate) trait Repairable: Model + Copy {
+pub(crate) trait Repairable: World + Copy {
     /// The rules that differ from the fixed preset.
     fn disabled_rules(&self) -> Vec<&'static str>;
 

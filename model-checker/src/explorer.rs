@@ -8,7 +8,7 @@ use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{Model, Property as _, always, properties_in};
+use crate::model::{Property as _, World, always, properties_in};
 
 /// A search's progress so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,7 +37,7 @@ pub enum Verdict<P, A> {
 
 /// An incremental breadth-first search of a model.
 #[derive(Debug)]
-pub struct Explorer<M: Model> {
+pub struct Explorer<M: World> {
     model: M,
     /// The bits of the invariants to check.
     checked_bits: u32,
@@ -52,7 +52,7 @@ pub struct Explorer<M: Model> {
     first_violation: Option<u64>,
 }
 
-impl<M: Model> Explorer<M> {
+impl<M: World> Explorer<M> {
     /// Creates a search that checks every invariant.
     pub fn new(model: M) -> Self {
         let start = model.start();
@@ -174,7 +174,7 @@ impl Hasher for IdentityHasher {
 
 // Deprecated aliases of released names.
 
-impl<M: Model> Explorer<M> {
+impl<M: World> Explorer<M> {
     /// The former name of [`Self::for_invariant`].
     #[deprecated(note = "renamed to `for_invariant`")]
     pub fn that_breaks(self, invariant: M::Claim) -> Self {

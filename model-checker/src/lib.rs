@@ -29,7 +29,7 @@ pub mod transfer;
 pub mod model;
 
 pub use explorer::{Explorer, Progress, Verdict};
-pub use model::{Model, Property};
+pub use model::{Property, World};
 pub use property::TransferProperty;
 pub use report::{Plan, Report};
 pub use transfer::{Action, Bounds, ClientRequest, ExtraRequest, Transfer};
@@ -38,9 +38,6 @@ pub use transfer::{Action, Bounds, ClientRequest, ExtraRequest, Transfer};
 
 #[deprecated(note = "renamed to `Property`")]
 pub use self::Property as Claims;
-
-#[deprecated(note = "renamed to `Model`")]
-pub use self::Model as World;
 
 #[deprecated(note = "renamed to `TransferProperty`")]
 pub use self::TransferProperty as Claim;

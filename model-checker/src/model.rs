@@ -17,12 +17,12 @@ pub trait Property: Copy + PartialEq + 'static {
     /// Whether this is an invariant (true in every state) rather than a reachability property.
     fn is_always(self) -> bool;
 
-    /// This property's mask in [`Model::told_bits`].
+    /// This property's mask in [`World::told_bits`].
     fn bit(self) -> u32;
 }
 
 /// A transition system that can be explored.
-pub trait Model {
+pub trait World {
     /// A global state.
     type State: Hash;
     /// A transition between states.
@@ -58,9 +58,6 @@ pub fn always<P: Property>() -> impl Iterator<Item = P> {
 
 #[deprecated(note = "renamed to `Property`")]
 pub use self::Property as Claims;
-
-#[deprecated(note = "renamed to `Model`")]
-pub use self::Model as World;
 
 #[deprecated(note = "renamed to `properties_in`")]
 pub use self::properties_in as told;

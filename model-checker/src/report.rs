@@ -6,7 +6,7 @@ use crate::cause;
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
 use crate::lease::model::LeaseModel;
-use crate::model::{Model, Property as _, always};
+use crate::model::{Property as _, World, always};
 use crate::names::stable_name;
 use crate::nonblocking::{self, NonblockingModel};
 use crate::replay::{Replay, Unplayable, capitalized};
@@ -39,7 +39,7 @@ pub struct SearchRequest {
 impl Plan {
     /// Returns the labels of the model's invariants.
     pub fn invariants(&self) -> Vec<&'static str> {
-        fn labels<M: Model>(_: &M) -> Vec<&'static str> {
+        fn labels<M: World>(_: &M) -> Vec<&'static str> {
             always::<M::Claim>().map(M::Claim::words).collect()
         }
         match self {
@@ -52,7 +52,7 @@ impl Plan {
 
 /// Creates a search for the named invariant, or for all of them if `invariant` is `None` or
 /// unknown.
-pub fn explorer<M: Model>(model: M, invariant: Option<&str>) -> Explorer<M> {
+pub fn explorer<M: World>(model: M, invariant: Option<&str>) -> Explorer<M> {
     let explorer = Explorer::new(model);
     match always::<M::Claim>()
         .find(|property| Some(stable_name(property.words())) == invariant.map(stable_name))
@@ -63,7 +63,7 @@ pub fn explorer<M: Model>(model: M, invariant: Option<&str>) -> Explorer<M> {
 }
 
 /// A model whose schedules can be replayed on Durable Objects.
-pub trait Replayable: Model {
+pub trait Replayable: World {
     /// A minimal set of disabled rules that this counterexample needs, if the model can compute it.
     fn relevant_rules(
         &self,

@@ -17,6 +17,7 @@
 //!
 //! Input must never cause a panic, because a panic resets every Durable Object in the isolate.
 //! Return a `Result`, avoid indexing, and never hold a borrow across an `await`.
+#![allow(rustdoc::private_intra_doc_links, reason = "this crate has no public API")]
 
 mod classes;
 mod gateway;

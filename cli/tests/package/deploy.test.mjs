@@ -134,7 +134,9 @@ test(
       hostname: "old.example.test",
       service: "fencepost",
     });
-    cpSync(join(import.meta.dirname, "../../../worker/tests/stored/format-8"), cloudflare.storage("fencepost"), { recursive: true });
+    cpSync(join(import.meta.dirname, "../../../worker/tests/stored/format-8"), cloudflare.storage("fencepost"), {
+      recursive: true,
+    });
 
     const { stdout } = await computer.run("deploy");
     assert.match(stdout, /Upgrading deployment "fencepost"\. Existing labs are kept[^]*Smoke test passed/);

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::client::Plan;
 use super::property::LeaseProperty;
 use super::system::{Action, LeaseState, LeaseStateSpace};
-use crate::model::Model;
+use crate::model::World;
 
 /// What the two clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,7 +97,7 @@ impl LeaseModel {
     }
 }
 
-impl Model for LeaseModel {
+impl World for LeaseModel {
     type State = LeaseState;
     type Action = Action;
     type Claim = LeaseProperty;

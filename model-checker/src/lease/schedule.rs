@@ -12,7 +12,7 @@ use super::client::{Message, Request};
 use super::model::{LeaseModel, Workload};
 use super::property::LeaseProperty;
 use super::system::{Action, LeaseState, START_MS};
-use crate::model::Model as _;
+use crate::model::World as _;
 use crate::replay::{Replay, Unplayable, capitalized};
 
 /// Builds the script that replays `schedule`.

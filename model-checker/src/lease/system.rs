@@ -22,7 +22,7 @@ use super::TICK_MS;
 use super::client::{Client, ClientPhase, Message, Plan, Request};
 use super::property::LeaseProperty;
 use crate::machine::{StepOutput, step};
-use crate::model::{Model, Property as _};
+use crate::model::{Property as _, World};
 
 /// The clock's initial value.
 pub(super) const START_MS: u64 = 1_000;
@@ -183,7 +183,7 @@ fn lease_name() -> Name {
     "orders".try_into().expect("a valid name")
 }
 
-impl Model for LeaseStateSpace {
+impl World for LeaseStateSpace {
     type State = LeaseState;
     type Action = Action;
     type Claim = LeaseProperty;

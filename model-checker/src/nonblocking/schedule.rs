@@ -6,7 +6,7 @@ use protocol::transaction::coordinator::Phase;
 
 use super::system::{Action, Deliveries, Delivery, Envelope, State};
 use super::{ACCOUNTS, NonblockingModel, Protocol, TRANSACTION};
-use crate::model::Model as _;
+use crate::model::World as _;
 use crate::property::TransferProperty;
 use crate::replay::{Replay, Unplayable, capitalized};
 

@@ -12,7 +12,7 @@ use protocol::transaction::message::Message;
 
 use super::{ACCOUNTS, NonblockingBounds, NonblockingModel, Protocol, TRANSACTION, name};
 use crate::hashed_arc::HashedArc;
-use crate::model::Model;
+use crate::model::World;
 use crate::property::TransferProperty;
 
 /// A participant asks the coordinator on its first timeout, and runs the termination protocol on
@@ -265,7 +265,7 @@ fn step<M: Machine>(machine: &mut M, input: M::Input) -> Vec<(NodeId, Message)> 
     sent.collect()
 }
 
-impl Model for NonblockingModel {
+impl World for NonblockingModel {
     type State = State;
     type Action = Action;
     type Claim = TransferProperty;

@@ -4,12 +4,12 @@ use protocol::machine::Machine as _;
 use protocol::transaction::account::AccountInput;
 use protocol::transaction::coordinator::{Phase, TxnInput};
 
-use crate::model::Model;
+use crate::model::World;
 use crate::property::TransferProperty;
 use crate::transfer::system::TransferState;
 use crate::transfer::{self, Action, ClientRequest, ExtraRequest, InFlight, Transfer, name};
 
-impl Model for Transfer {
+impl World for Transfer {
     type State = TransferState;
     type Action = Action;
     type Claim = TransferProperty;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
-use search::{Explorer, Model, Property};
+use search::{Explorer, Property, World};
 use stateright::{Checker, Model as _};
 
 /// The largest state space that stateright explores again. Cross-checking the few larger models
@@ -11,14 +11,14 @@ use stateright::{Checker, Model as _};
 const CROSS_CHECK_STATES_MAX: usize = 110_000;
 
 /// Adapts a model, and the properties to check, to stateright.
-struct StaterightAdapter<M: Model> {
+struct StaterightAdapter<M: World> {
     model: M,
     properties: Vec<M::Claim>,
 }
 
 impl<M> stateright::Model for StaterightAdapter<M>
 where
-    M: Model + 'static,
+    M: World + 'static,
     M::State: Clone + Debug + PartialEq,
     M::Action: Clone + Debug + PartialEq,
 {
@@ -46,7 +46,7 @@ where
 /// property's bit, so the macro generates a closure for each bit.
 fn to_stateright<M>(property: M::Claim) -> stateright::Property<StaterightAdapter<M>>
 where
-    M: Model + 'static,
+    M: World + 'static,
     M::State: Clone + Debug + PartialEq,
     M::Action: Clone + Debug + PartialEq,
 {
@@ -75,7 +75,7 @@ where
 /// Explores every state. Returns the violated or witnessed properties and the number of states.
 pub fn explore<M>(model: M) -> (BTreeSet<M::Claim>, usize)
 where
-    M: Model + Copy + Send + Sync + 'static,
+    M: World + Copy + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
     M::Claim: Debug + Ord + Send + Sync,
@@ -90,7 +90,7 @@ where
 
 fn explore_with_stateright<M>(model: M) -> (BTreeSet<M::Claim>, usize)
 where
-    M: Model + Send + Sync + 'static,
+    M: World + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
     M::Claim: Ord + Send + Sync,
@@ -109,7 +109,7 @@ where
 /// the first. Uses one thread, because only then is the first path the shortest.
 pub fn shortest_counterexample<M>(model: M, property: M::Claim) -> Option<Vec<String>>
 where
-    M: Model + Send + Sync + 'static,
+    M: World + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
     M::Claim: Send + Sync,

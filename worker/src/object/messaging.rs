@@ -107,13 +107,10 @@ impl<M: Addressed + 'static> MachineObject<M> {
     }
 
     /// Sends a turn's messages just before an `after_send` crash, and ignores the results.
-    pub(super) async fn send_before_crash(
-        &self,
-        final_messages: &[Outgoing],
-    ) -> Result<(), Problem> {
+    pub(super) async fn send_before_crash(&self, parting: &[Outgoing]) -> Result<(), Problem> {
         let (lab, from) =
             self.with_stored(|stored| Ok((stored.lab.clone(), stored.host.node().clone())))?;
-        for message in final_messages {
+        for message in parting {
             _ = self.transmit(&lab, &from, message, false).await?;
         }
         Ok(())

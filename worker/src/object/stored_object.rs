@@ -261,7 +261,7 @@ impl<M: Addressed> StoredObject<M> {
     /// `sender_events` go before the object's, to keep the log in causal order.
     ///
     /// For a turn that crashes before persisting, this writes the crash but not the record.
-    /// [`StoredObject::write_and_lose`] then issues the write that gets lost.
+    /// [`StoredObject::write_uncommitted`] then issues the write that gets lost.
     pub(super) fn write(
         &mut self,
         state: &State,

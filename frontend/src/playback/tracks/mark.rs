@@ -71,7 +71,7 @@ pub enum BarKind {
 /// An interval on a lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bar {
-    /// Index into [`Tracks::lanes`].
+    /// Index into [`super::Tracks::lanes`].
     pub lane: usize,
     pub kind: BarKind,
     pub from: At,

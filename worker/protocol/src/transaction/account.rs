@@ -5,7 +5,7 @@
 //! coordinator, or an operator makes a heuristic decision and any mismatch is recorded.
 //!
 //! With three-phase commit or Paxos Commit, a participant can finish without the coordinator: see
-//! the termination protocols in [`alone`].
+//! the termination protocols in `alone`.
 //!
 //! Reads are not isolated. Between the commits of two legs, a reader can see money missing (N11).
 //! [`crate::invariant`] accounts for money in flight.

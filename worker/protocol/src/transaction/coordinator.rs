@@ -10,7 +10,7 @@
 //! or ACK then counts only for the attempt (`Flight`) that requested it, and a crash ends every
 //! attempt.
 //!
-//! Three-phase commit ([`precommit`]) and Paxos Commit ([`acceptors`]) differ in how they get from
+//! Three-phase commit (`precommit`) and Paxos Commit (`acceptors`) differ in how they get from
 //! the votes to the decision. After the decision, all three protocols share the same code.
 
 use std::collections::BTreeMap;
