@@ -539,8 +539,8 @@ fn replies_are_bounded_and_the_oldest_is_evicted() {
     assert_eq!(check(LeaseRules::repaired(), &script).replies.len(), REPLIES_MAX);
 }
 
-/// The alarm only cleans up. Firing early, twice or never changes no response. Its time is derived
-/// from the record that the grant stored.
+/// N2, N3: the alarm only cleans up. Firing early, twice or never changes no response. Its time is
+/// derived from the record that the grant stored.
 #[test]
 fn n2_n3_responses_do_not_depend_on_the_alarm() {
     for rules in [LeaseRules::published(), LeaseRules::repaired()] {
