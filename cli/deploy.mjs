@@ -12,7 +12,7 @@ import { TemporaryAccount } from "./deploy/temporary.mjs";
 import { verify } from "./deploy/verify.mjs";
 import { upload } from "./deploy/wrangler.mjs";
 import { parseName } from "./flags.mjs";
-import { refuse } from "./refuse.mjs";
+import { failWith, refuse } from "./refuse.mjs";
 
 /**
  * @typedef {import("./deploy/settings.mjs").Changes} Changes
@@ -21,8 +21,6 @@ import { refuse } from "./refuse.mjs";
 
 const DEFAULT_NAME = "fencepost";
 
-/** @type {(outcome: string) => (error: Error) => never} */
-const failWith = (outcome) => (error) => refuse(`${outcome}\n${error.message}`);
 const failUnchanged = failWith("The deploy stopped, and nothing was changed.");
 
 /** @param {Record<string, any>} flags */

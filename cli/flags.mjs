@@ -1,4 +1,4 @@
-// Validates flag values. Each parser returns the normalized value, or exits with an error.
+// Validates flag values. Each parser returns the normalized value, or ends the command.
 
 import { domainToASCII } from "node:url";
 

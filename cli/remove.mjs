@@ -4,24 +4,19 @@ import { bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
 import { logIn } from "./deploy/login.mjs";
 import { confirm } from "./deploy/prompt.mjs";
 import { parseName } from "./flags.mjs";
-import { refuse } from "./refuse.mjs";
+import { failWith, refuse } from "./refuse.mjs";
 
 /** @param {{ name: string, "dry-run"?: boolean }} flags */
 export async function remove(flags) {
   const name = parseName(flags.name);
-  const { account, database, summary } = await plan(name).catch((error) =>
-    refuse(`Nothing was deleted.\n${error.message}`),
-  );
+  const { account, database, summary } = await plan(name).catch(failWith("Nothing was deleted."));
   console.log(summary);
   if (flags["dry-run"]) return console.log("Dry run: nothing was changed.");
   if (!(await confirm("This cannot be undone. Continue?"))) refuse("Canceled. Nothing was deleted.");
-  await account.deleteWorker(name).catch((error) => refuse(`Could not delete deployment "${name}".\n${error.message}`));
+  await account.deleteWorker(name).catch(failWith(`Could not delete deployment "${name}".`));
   if (database) {
-    await account.deleteDatabase(database).catch((error) => {
-      refuse(
-        `The Worker was deleted, but its database was not. To delete it, run: npx wrangler d1 delete ${name}\n${error.message}`,
-      );
-    });
+    const outcome = `The Worker was deleted, but its database was not. To delete it, run: npx wrangler d1 delete ${name}`;
+    await account.deleteDatabase(database).catch(failWith(outcome));
   }
   console.log(`Removed deployment "${name}".`);
 }

@@ -36,7 +36,7 @@ export function readFiles(folder, prefix = "") {
 }
 
 /**
- * Writes all of the files, or leaves the folder as it was and exits with an error.
+ * Writes all of the files, or leaves the folder as it was and ends the command.
  *
  * @param {string} folder created if it does not exist
  * @param {Files} files

@@ -12,6 +12,7 @@ import { refuse } from "./refuse.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
 import { FolderInUse, lockFolder } from "./serve/lock.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
+import { shutDown } from "./shutdown.mjs";
 
 const here = import.meta.dirname;
 
@@ -93,11 +94,12 @@ export async function serve(args) {
   const { port, url, end: stop } = await start({ port: chosen, host: args.host, data: args.data, vars });
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
   if (vars.ACCESS_CODE) console.log(`New labs and rooms need the access code. For an invitation link, enter it at ${url}/status`);
+  if (vars.DAILY_BUDGET) console.log(`The daily budget is ${Number(vars.DAILY_BUDGET).toLocaleString("en-US")} requests. It resets at 00:00 UTC.`);
   if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
   const end = async () => {
     await stop();
-    process.exit(0);
+    shutDown(0);
   };
   process.on("SIGINT", end);
   process.on("SIGTERM", end);

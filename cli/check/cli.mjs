@@ -1,18 +1,11 @@
-// Parses the arguments of `fencepost exercise` and `fencepost check`.
+// The commands `fencepost exercise` and `fencepost check`.
 
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 
-import { release } from "../about.mjs";
-import { refuse } from "../refuse.mjs";
 import { scaffold } from "../scaffold.mjs";
 import { EXIT } from "../trial/exit.mjs";
 import { launcher, quote } from "../trial/replay.mjs";
 import { ENTRY, exercises, findExercise, projectFiles } from "./exercises.mjs";
-
-const SWITCH = /** @type {const} */ ({ type: "boolean" });
-const HELP = { help: SWITCH, version: SWITCH };
-const CHECK = /** @type {const} */ ({ ...HELP, watch: SWITCH, "no-open": SWITCH, junit: { type: "string" } });
 
 /**
  * @param {string[]} args
@@ -25,7 +18,7 @@ function onlyFolder([folder, extra], usage) {
 }
 
 /** @param {string[]} positionals */
-function writeExercise([name, ...rest]) {
+export function writeExercise([name, ...rest]) {
   if (name === undefined) {
     const lines = exercises.map((exercise) => `  ${exercise.name.padEnd(20)}${exercise.summary}`);
     return console.log(`Usage: fencepost exercise NAME FOLDER\n\n${lines.join("\n")}`);
@@ -41,18 +34,10 @@ function writeExercise([name, ...rest]) {
 }
 
 /**
- * @param {"exercise" | "check"} command
- * @param {string[]} args
- * @param {string} usage
+ * @param {string[]} positionals
+ * @param {import("./check.mjs").Options} options
  */
-export async function main(command, args, usage) {
-  // Node's default exit code for an uncaught error is 1, which would mean that the class failed.
-  process.on("uncaughtException", (error) => refuse(error.message, EXIT.error));
-  const options = /** @type {typeof CHECK} */ (command === "check" ? CHECK : HELP);
-  const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-  if (values.help) return console.log(usage);
-  if (values.version) return console.log(`fencepost ${release}`);
-  if (command === "exercise") return writeExercise(positionals);
-  const folder = onlyFolder(positionals, "check FOLDER [--watch]");
-  await (await import("./check.mjs")).check(folder, values);
+export async function checkFolder(positionals, options) {
+  const folder = onlyFolder(positionals.length > 0 ? positionals : ["."], "check [FOLDER]");
+  await (await import("./check.mjs")).check(folder, options);
 }

@@ -10,7 +10,8 @@ import { join } from "node:path";
 
 import { takeAccessCode } from "../flags.mjs";
 import { judgeOf } from "../player/player.js";
-import { refuse } from "../refuse.mjs";
+import { Refusal, refuse } from "../refuse.mjs";
+import { shutDown } from "../shutdown.mjs";
 import { TASKS, casesOf, fitted, picker, settings, timesOf } from "./cases.mjs";
 import { Door } from "./door.mjs";
 import { EXIT, STOP_SIGNALS, describeExit, signalCode } from "./exit.mjs";
@@ -45,7 +46,7 @@ ROUNDS, ORDERS, TTL and SECONDS are environment variables. Your client also gets
   NAME         The client's name, to send as \`holder\`.
   KUBECONFIG   A kubeconfig for the lab, so a Kubernetes elector runs unchanged.
 
-For starter clients, run fencepost without a command and open /trial. For options, use --help.`;
+For starter clients, run fencepost without a command and open /trial. For options, use trial --help.`;
 
 /** The Fencepost that is played at: the one that is named, one of this version that runs here, or a new one. */
 async function playground(asked, version, folder, accessCode) {
@@ -179,6 +180,7 @@ export async function trial([name, ...more], options, command, version) {
       for await (const result of inOrder(rest, (next) => session.play(next), AT_ONCE)) take(result);
     }
   } catch (error) {
+    if (error instanceof Refusal) throw error;
     const isSpawn = error.syscall?.startsWith("spawn");
     if (isSpawn && error.code === "ENOENT") fail(`Cannot start ${command[0]}: command not found.`);
     if (isSpawn && error.code === "EACCES") fail(`Cannot start ${command[0]}: permission denied. Check that it is executable (chmod +x).`);
@@ -203,12 +205,12 @@ export async function trial([name, ...more], options, command, version) {
   }
   console.log(summary(session.task, results, seconds));
   if (first?.verdict.outcome === "broke" && process.env.GITHUB_ACTIONS) console.log(annotation(first));
-  process.exitCode = EXIT[first?.verdict.outcome ?? "held"];
+  const exitCode = EXIT[first?.verdict.outcome ?? "held"];
   if (place.isOwn && first && staysOpen) {
     console.log("\nThe server is still running so that you can view the lab. Press Ctrl+C to stop.");
     process.removeAllListeners("SIGINT");
     await new Promise((resolve) => process.on("SIGINT", resolve));
   }
   await place.end();
-  process.exit();
+  shutDown(exitCode);
 }

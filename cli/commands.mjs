@@ -1,0 +1,126 @@
+// The commands and their options. The argument parser and `--help` both read this table.
+
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+import { EXIT } from "./trial/exit.mjs";
+
+/**
+ * @typedef {object} Option
+ * @property {string} help
+ * @property {string} [value] the placeholder for its value; a switch has none
+ * @property {string} [default]
+ * @property {boolean} [canUndo] whether it has a `--no-` form
+ *
+ * @typedef {object} Command
+ * @property {string} [arguments] the placeholders for its positional arguments
+ * @property {string} summary
+ * @property {string} [details]
+ * @property {Record<string, Option>} options
+ * @property {string} example the arguments after the command's name
+ * @property {number} errorCode the exit code if it cannot run
+ */
+
+const SECRECY = `To keep the access code out of your shell history and npm's log, set
+FENCEPOST_ACCESS_CODE instead of the flag.`;
+
+const USAGE_CONTROLS = `A lab is one learner's private set of Durable Objects, and a room is one
+workshop. Forty learners make up to about 40,000 requests in an hour, so
+--budget 50000 covers such a workshop.
+
+${SECRECY}`;
+
+const ACCESS_CODE = { value: "CODE", help: "Require this code to create a lab or room" };
+const BUDGET = { value: "N", help: "Stop new labs and rooms after N requests in a UTC day" };
+const JUNIT = { value: "FILE", help: "Write a JUnit XML report" };
+
+/** @type {Record<string, Command>} */
+export const COMMANDS = {
+  serve: {
+    summary: "Run Fencepost on this computer (the default command)",
+    details: USAGE_CONTROLS,
+    options: {
+      port: { value: "N", default: "8787", help: "Port to listen on, or 0 for any free port (default: 8787)" },
+      host: { help: "Accept connections from your network, for a workshop" },
+      data: {
+        value: "FOLDER",
+        default: join(homedir(), ".fencepost"),
+        help: "Where to store labs (default: ~/.fencepost)",
+      },
+      "no-open": { help: "Don't open a browser" },
+      "access-code": ACCESS_CODE,
+      budget: BUDGET,
+      "public-url": { value: "URL", help: "The URL that attendees use, behind a proxy or tunnel" },
+    },
+    example: "--host --port 9000",
+    errorCode: 1,
+  },
+  exercise: {
+    arguments: "NAME FOLDER",
+    summary: "Write a Durable Object with one bug to fix",
+    details: "Without arguments, it lists the exercises.",
+    options: {},
+    example: "renewal my-lease",
+    errorCode: EXIT.error,
+  },
+  check: {
+    arguments: "[FOLDER]",
+    summary: "Test your fix under crashes and message faults",
+    details: "FOLDER is one that `exercise` wrote. The default is the current folder.",
+    options: {
+      watch: { help: "Check again whenever a file changes" },
+      "no-open": { help: "Don't open a failing schedule in a browser" },
+      junit: JUNIT,
+    },
+    example: "my-lease --watch",
+    errorCode: EXIT.error,
+  },
+  init: {
+    arguments: "LANGUAGE FOLDER",
+    summary: "Write a Worker with five reference Durable Objects",
+    details: "LANGUAGE is rust or typescript.",
+    options: {},
+    example: "typescript my-worker",
+    errorCode: 1,
+  },
+  trial: {
+    arguments: "TASK -- COMMAND",
+    summary: "Test your lock client under injected faults",
+    details: `COMMAND starts your client. Without arguments, it lists the tasks.\n\n${SECRECY}`,
+    options: {
+      only: { value: "CASE", help: "Run only this case, after the baseline without faults" },
+      at: { value: "URL", help: "Use this deployment instead of a local server" },
+      "access-code": { value: "CODE", help: "That deployment's access code" },
+      seed: { value: "N", default: "1", help: "Seed for the case with random faults (default: 1)" },
+      "start-timeout": { value: "N", help: "Seconds to wait for the first request (default: 20)" },
+      junit: JUNIT,
+    },
+    example: "count -- python3 count.py",
+    errorCode: EXIT.error,
+  },
+  deploy: {
+    summary: "Deploy to your Cloudflare account, or upgrade",
+    details: `An upgrade keeps the labs, and every setting that you don't name.\n\n${USAGE_CONTROLS}`,
+    options: {
+      name: { value: "NAME", help: "Name of the Worker (default: yours, or fencepost)" },
+      domain: { value: "HOST", canUndo: true, help: "Serve on this custom domain" },
+      "access-code": { ...ACCESS_CODE, canUndo: true },
+      budget: { ...BUDGET, canUndo: true },
+      bucket: { value: "NAME", canUndo: true, help: "Use this R2 bucket, creating it if needed" },
+      logs: { canUndo: true, help: "Keep logs at Cloudflare (the default)" },
+      "dry-run": { help: "Show what would change" },
+      temporary: { help: "Try a one-hour account, which may lack required features" },
+    },
+    example: "--name workshop --budget 50000 --dry-run",
+    errorCode: 1,
+  },
+  remove: {
+    summary: "Delete a deployment, its labs and its database",
+    options: {
+      name: { value: "NAME", default: "fencepost", help: "Name of the deployment (default: fencepost)" },
+      "dry-run": { help: "Show what would be deleted" },
+    },
+    example: "--name workshop --dry-run",
+    errorCode: 1,
+  },
+};

@@ -1,0 +1,34 @@
+// Ends the process by letting its event loop drain.
+//
+// On Windows, process.exit() shortly after a fetch can abort Node and lose the exit code:
+// https://github.com/nodejs/node/issues/58091
+
+import { Refusal } from "./refuse.mjs";
+
+const DRAIN_MS = 250;
+
+/**
+ * Sets the exit code. If a server or child process keeps the event loop alive, the exit handlers then stop it.
+ *
+ * @param {number} code
+ */
+export function shutDown(code) {
+  process.exitCode = code;
+  setTimeout(() => process.exit(code), DRAIN_MS).unref();
+}
+
+/**
+ * Prints the first uncaught error without a stack trace, and shuts down.
+ *
+ * @param {number} code the exit code for an error that has none
+ */
+export function reportErrors(code) {
+  let hasFailed = false;
+  process.on("uncaughtException", (error) => {
+    if (hasFailed) return;
+    hasFailed = true;
+    const isRefusal = error instanceof Refusal;
+    console.error(error.message);
+    shutDown(isRefusal ? error.exitCode : code);
+  });
+}
