@@ -40,7 +40,7 @@ export async function bundle(entry, className) {
       // Unlike an ES module, a function can be evaluated again, so a crash also clears module-level state.
       format: "cjs",
       target: "es2024",
-      external: ["cloudflare:workers"],
+      external: ["cloudflare:workers", "cloudflare:durable-objects", "node:crypto"],
       sourcemap: "external",
       outfile: "learner.js",
       write: false,

@@ -69,7 +69,7 @@ export class Instance {
     const env = { ACCOUNT: accountNamespace(this.events) };
     try {
       const module = { exports: /** @type {Record<string, any>} */ ({}) };
-      load(module, () => ({ ...workers, env }));
+      load(module, (name) => (name === "cloudflare:workers" ? { ...workers, env } : process.getBuiltinModule(name)));
       const Class = module.exports[className];
       const reason = findInterfaceError(Class?.prototype, methods);
       if (reason) return this.events.emit({ type: "invalid", reason });

@@ -8,5 +8,5 @@ declare module "*/checker.wasm" {
 declare module "*/learner.js" {
   export const className: string;
   /** Evaluates the learner's CommonJS bundle. Each call gets fresh module-level variables. */
-  export function load(module: { exports: object }, require: () => object): void;
+  export function load(module: { exports: object }, require: (name: string) => unknown): void;
 }
