@@ -18,9 +18,14 @@ use progress_bar::ProgressBar;
 /// The DOM ID of the Next button.
 pub(crate) const NEXT_BUTTON: &str = "next-button";
 
-/// Context that handles Back before the first step, where the button is otherwise disabled.
+/// Context that gets the first chance to handle the Back button.
 #[derive(Clone, Copy)]
-pub(crate) struct BackFromStart(pub(crate) Callback<()>);
+pub(crate) struct BackHandler {
+    /// Returns whether it has handled the press.
+    pub(crate) intercept: Callback<(), bool>,
+    /// Whether Back leads anywhere before the first step. If not, the button is disabled there.
+    pub(crate) works_at_start: bool,
+}
 
 /// The playback controls for a session.
 #[component]
@@ -45,13 +50,13 @@ pub(crate) fn PlaybackBar(
     children: Option<Children>,
 ) -> impl IntoView {
     let press = Memo::new(move |_| session.next_press());
-    let back_from_start = use_context::<BackFromStart>();
-    let back = move |_| match back_from_start {
-        Some(BackFromStart(back_from_start)) if session.step.get_untracked() == 0 => {
-            back_from_start.run(())
+    let back_handler = use_context::<BackHandler>();
+    let back = move |_| {
+        if !back_handler.is_some_and(|handler| handler.intercept.run(())) {
+            session.back();
         }
-        _ => session.back(),
     };
+    let works_at_start = back_handler.is_some_and(|handler| handler.works_at_start);
     let is_running = move || press.get() == Press::Wait;
     let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer(_));
     let next_label = move || match press.get() {
@@ -69,7 +74,7 @@ pub(crate) fn PlaybackBar(
                     class="button"
                     type="button"
                     data-testid="back"
-                    disabled=move || session.step.get() == 0 && back_from_start.is_none()
+                    disabled=move || session.step.get() == 0 && !works_at_start
                     on:click=back
                 >
                     <Icon name="back" />

@@ -159,7 +159,7 @@ impl RoomConnection {
         }
     }
 
-    pub(crate) fn request_for_round(self, request: fn(RoundId) -> Request) {
+    pub(crate) fn request_for_round<R: Serialize>(self, request: fn(RoundId) -> R) {
         if let Some(round) = self.workshop.with_untracked(|workshop| workshop.round) {
             self.send(&request(round));
         }

@@ -8,9 +8,9 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
 use super::position::{resume, variant_name};
-use super::vote::can_revote;
+use super::vote::{can_revote, undo_close};
 use crate::client::api;
-use crate::components::playback_bar::BackFromStart;
+use crate::components::playback_bar::BackHandler;
 use crate::playback::Client;
 use crate::session::open::Start;
 use crate::session::steps::{NO_GUESS, Press as NextPress};
@@ -25,11 +25,10 @@ impl InRoom {
             Some(bookmark) => spawn_local(resume(session, bookmark)),
             None => session.start(Start::default()),
         }
-        if self.has_other_stops() {
-            provide_context(BackFromStart(Callback::new(move |()| {
-                _ = self.intercept_back(session)
-            })));
-        }
+        provide_context(BackHandler {
+            intercept: Callback::new(move |()| self.intercept_back(session)),
+            works_at_start: self.has_other_stops(),
+        });
         self.connection.on_remote_press(move |press| match press {
             Press::Back if self.intercept_back(session) => {}
             Press::Back => session.back(),
@@ -110,8 +109,12 @@ impl InRoom {
             .with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
     }
 
-    /// Handles Back before the first step, which opens the previous stop. Returns false elsewhere.
+    /// Handles Back where it doesn't open the previous step: it reopens a closed vote, or opens the
+    /// previous stop. Returns false elsewhere.
     pub(crate) fn intercept_back(self, session: Session) -> bool {
+        if is_at_question(session) && undo_close(self.connection) {
+            return true;
+        }
         let is_at_start = session.step.get_untracked() == 0;
         if is_at_start {
             self.connection.go(Target::Back);
@@ -143,8 +146,7 @@ impl InRoom {
     /// Handles Next at a question, which the presenter does not answer: the first press closes
     /// voting and the second runs the step. Returns false if no question is open.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
-        let is_at_question =
-            matches!(untrack(|| session.next_press()), NextPress::Ask | NextPress::Answer(_));
+        let is_at_question = is_at_question(session);
         if is_at_question {
             if untrack(|| self.is_voting_open()) {
                 self.connection.request_for_round(Request::CloseRound);
@@ -155,6 +157,10 @@ impl InRoom {
         }
         is_at_question
     }
+}
+
+fn is_at_question(session: Session) -> bool {
+    matches!(untrack(|| session.next_press()), NextPress::Ask | NextPress::Answer(_))
 }
 
 /// The client that performs this command, if any.

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
-use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
+use protocol::room::{Advice, Ballot, Poll, Request, RoundRequest, advice, name_of};
 
 use super::connection::RoomConnection;
 use super::context::InRoom;
@@ -93,6 +93,13 @@ impl Card {
         let round = Memo::new(move |_| connection.workshop.read().round);
         let picked = RwSignal::new(None);
         Effect::watch(move || round.get(), move |_, _, _| picked.set(None), false);
+        // A late vote's rejection no longer applies once voting reopens.
+        let dismiss_rejection = move |is_open: &bool, _: Option<&bool>, _| {
+            if *is_open {
+                connection.error.set(None);
+            }
+        };
+        Effect::watch(move || is_open.get(), dismiss_rejection, false);
         let pending = Memo::new(move |_| {
             let ballot = connection.ballots.read().pending?;
             (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
@@ -258,6 +265,15 @@ pub(crate) fn turnout(connection: RoomConnection) -> String {
 /// Whether voting has closed and the answer is still hidden.
 pub(crate) fn can_revote(connection: RoomConnection) -> bool {
     connection.poll().is_some_and(|poll| !poll.is_open) && !connection.workshop.read().is_revealed
+}
+
+/// Handles Back after "Close voting", which reopens the round. Returns false at any other time.
+pub(crate) fn undo_close(connection: RoomConnection) -> bool {
+    let is_closed = untrack(|| can_revote(connection));
+    if is_closed {
+        connection.request_for_round(RoundRequest::ReopenRound);
+    }
+    is_closed
 }
 
 pub(crate) fn vote_again(connection: RoomConnection) -> AnyView {

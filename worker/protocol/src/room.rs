@@ -28,7 +28,7 @@ pub use message::{ClientMessage, JoinRequest, Joined, Press, ServerMessage};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
 pub use refusal::Refusal;
-pub use request::{Ballot, Bookmark, Reply, Request, RequestError, Target};
+pub use request::{Ballot, Bookmark, Reply, Request, RequestError, RoundRequest, Target};
 pub use round::{ROUNDS_MAX, Round, RoundId, Topic};
 pub use state::{Poll, PresenterPosition, Question, RoomState, SoloAttendee, SoloPosition};
 pub use workshop::{Backstage, Snapshot, Workshop};

@@ -3,7 +3,7 @@
 use protocol::room::plan::PLAN_BYTES_MAX;
 use protocol::room::{
     AttendeeId, ClientMessage, JoinRequest, Joined, Outcome, Recipients, Refusal, Request,
-    ServerMessage, name_of,
+    RoundRequest, ServerMessage, name_of,
 };
 use worker::console_warn;
 
@@ -29,6 +29,28 @@ const RATE_LIMIT_WINDOW_MS: u64 = 10_000;
 /// The attendee has a newer connection.
 const CLOSE_REPLACED: u16 = 4409;
 const CLOSE_FULL: u16 = 4429;
+
+/// A message from an attendee who has joined, in any of the wire types.
+enum Incoming {
+    Action(ClientMessage),
+    Request(Request),
+    Round(RoundRequest),
+}
+
+/// Tries each wire type until one knows the message's name.
+fn parse(text: &str) -> serde_json::Result<Incoming> {
+    let is_unknown = |error: &serde_json::Error| error.to_string().starts_with("unknown variant");
+    match serde_json::from_str(text) {
+        Err(error) if is_unknown(&error) => {}
+        parsed => return parsed.map(Incoming::Action),
+    }
+    match serde_json::from_str(text) {
+        Err(error) if is_unknown(&error) => {
+            serde_json::from_str(text).map(Incoming::Round).map_err(|_| error)
+        }
+        parsed => parsed.map(Incoming::Request),
+    }
+}
 
 impl RoomObject {
     /// Handles a message. `text` is `None` for a binary one.
@@ -135,29 +157,18 @@ impl RoomObject {
             socket.close(CLOSE_POLICY, "rate limit exceeded: send at most 150 messages in 10 s");
             return Ok(());
         }
-        let error = match serde_json::from_str(text) {
-            Ok(message) => return self.handle_action(stored, socket, (seat, leads), message),
-            Err(error) if !error.to_string().starts_with("unknown variant") => error,
-            Err(_) => match serde_json::from_str(text) {
-                Ok(request) => return self.handle_request(stored, socket, (seat, leads), request),
-                Err(error) => error,
-            },
+        let result = match parse(text) {
+            Ok(Incoming::Action(message)) => {
+                return self.handle_action(stored, socket, (seat, leads), message);
+            }
+            Ok(Incoming::Request(request)) => stored.room.request(seat, leads, request, now_ms()),
+            Ok(Incoming::Round(request)) => stored.room.round_request(seat, leads, request),
+            Err(error) => {
+                let problem = format!("Invalid message ({error}). Reload the page.");
+                return send_message(socket, &ServerMessage::Refused(problem));
+            }
         };
-        send_message(
-            socket,
-            &ServerMessage::Refused(format!("Invalid message ({error}). Reload the page.")),
-        )
-    }
-
-    fn handle_request(
-        &self,
-        stored: &mut StoredRoom,
-        socket: &Connection,
-        (seat, is_host): (AttendeeId, bool),
-        request: Request,
-    ) -> Result<(), Problem> {
-        let Outcome { reply, notify } = match stored.room.request(seat, is_host, request, now_ms())
-        {
+        let Outcome { reply, notify } = match result {
             Ok(outcome) => outcome,
             Err(error) => return send_message(socket, &ServerMessage::Refused(error.to_string())),
         };

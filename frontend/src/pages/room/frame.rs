@@ -12,7 +12,7 @@ use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::present_mode::{PresentButton, present_mode};
-use crate::room::vote::can_revote;
+use crate::room::vote::{can_revote, undo_close};
 
 /// What Next does.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,6 +50,7 @@ impl Advance {
 
 fn press(connection: RoomConnection, press: Press) {
     match (press, untrack(|| Advance::from_room(connection))) {
+        (Press::Back, _) if undo_close(connection) => {}
         (Press::Back, _) => connection.go(Target::Back),
         (_, Advance::CloseVoting) => connection.request_for_round(Request::CloseRound),
         (_, Advance::Reveal) => connection.request_for_round(Request::Reveal),

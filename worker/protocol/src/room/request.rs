@@ -54,6 +54,15 @@ pub enum Request {
     GetResults,
 }
 
+/// Further requests about a round. They are separate from [`Request`], which is exhaustive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RoundRequest {
+    /// Undoes [`Request::CloseRound`] and keeps the votes, unless the answer has been revealed.
+    ReopenRound(RoundId),
+}
+
 /// The response to a [`Request`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -4,7 +4,8 @@ use super::navigation::check_question;
 use super::{Recipients, Room};
 use crate::room::plan::{Content, Stop};
 use crate::room::{
-    AttendeeId, Backstage, Refusal, Reply, Request, RequestError, Snapshot, Target, Workshop,
+    AttendeeId, Backstage, Refusal, Reply, Request, RequestError, RoundRequest, Snapshot, Target,
+    Workshop,
 };
 
 /// How many attendees who have not voted are listed by name.
@@ -67,6 +68,23 @@ impl Room {
         }
         self.record.seq += 1;
         Ok(outcome)
+    }
+
+    /// Handles a request about a round. One that names an earlier round is ignored.
+    pub fn round_request(
+        &mut self,
+        attendee: AttendeeId,
+        is_host: bool,
+        request: RoundRequest,
+    ) -> Result<Outcome, RequestError> {
+        let RoundRequest::ReopenRound(id) = request;
+        self.authorize(attendee, is_host, &Request::CloseRound(id))?;
+        if self.round_id() != Some(id) || self.record.is_revealed {
+            return Ok(Outcome::default());
+        }
+        self.reopen();
+        self.record.seq += 1;
+        Ok(Outcome { reply: None, notify: Some(Recipients::All) })
     }
 
     fn authorize(

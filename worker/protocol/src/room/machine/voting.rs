@@ -69,6 +69,13 @@ impl Room {
         }
     }
 
+    /// The inverse of [`Self::close`]: the totals are hidden again, and the votes remain.
+    pub(super) fn reopen(&mut self) {
+        if let Some(poll) = &mut self.record.poll {
+            (poll.is_open, poll.n_voted, poll.split) = (true, 0, None);
+        }
+    }
+
     pub(super) fn reveal(&mut self) {
         self.close();
         self.record.is_revealed = self.record.poll.is_some();

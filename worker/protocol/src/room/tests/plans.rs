@@ -108,6 +108,28 @@ fn rejected_and_stale_requests_change_nothing() {
 }
 
 #[test]
+fn reopening_a_round_keeps_its_votes_and_hides_the_totals() {
+    let mut room = started();
+    let reopen = |room: &mut Room, attendee, round| {
+        room.round_request(attendee, attendee == 1, RoundRequest::ReopenRound(round))
+    };
+    room.handle_message(2, false, vote("custom", 2)).unwrap();
+    let open = state_of(&room).poll;
+    host(&mut room, Request::CloseRound(1));
+    let closed = room.clone();
+    assert_eq!(reopen(&mut room, 2, 1), Err(Refusal::NotLeading.into()));
+    assert_eq!(reopen(&mut room, 1, 7), Ok(Outcome::default()), "another round");
+    assert_eq!(room, closed);
+
+    assert_eq!(reopen(&mut room, 1, 1).unwrap().notify, Some(Recipients::All));
+    assert_eq!((state_of(&room).poll, workshop(&room).round), (open, Some(1)));
+    room.handle_message(3, false, vote("custom", 0)).unwrap();
+    host(&mut room, Request::Reveal(1));
+    assert_eq!(reopen(&mut room, 1, 1), Ok(Outcome::default()), "the answer is known");
+    assert_eq!(state_of(&room).poll.unwrap().split, Some(vec![1, 0, 1]));
+}
+
+#[test]
 fn editing_the_plan_keeps_the_position() {
     let mut room = started();
     go(&mut room, Target::Next);

@@ -115,6 +115,7 @@ impl World {
                 let request = self.presenter_request(visit, round);
                 self.send(self.room.record().presenter().unwrap(), request);
             }
+            7 => _ = self.room.round_request(1, true, RoundRequest::ReopenRound(round)).unwrap(),
             12.. if !self.network.is_empty() => self.deliver(),
             _ => {
                 let answer = self.below(4) as u8;
