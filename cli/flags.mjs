@@ -64,4 +64,4 @@ export function takeAccessCode(flag, exitCode = 1) {
  * @param {string | null | undefined} code
  * @returns {Record<string, string>}
  */
-export const accessHeaders = (code) => (code ? { "fencepost-access": code } : {});
+export const accessHeaders = (code) => (code ? { "fencepost-access-token": code } : {});

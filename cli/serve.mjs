@@ -60,7 +60,7 @@ export async function start({ port: asked, host = false, data, vars = {}, isQuie
         modules: options.modules.map((one) => ({ ...one, path: join(here, "worker", one.path) })),
         assets: { ...options.assets, directory: join(here, "page") },
         // A room's invitation uses ADDRESSES, because attendees cannot reach this computer at 127.0.0.1.
-        bindings: { ...options.bindings, ...vars, ADDRESSES: host ? addresses(asked).join(" ") : "" },
+        bindings: { ...options.bindings, ...vars, LOCAL_SERVER: "1", ADDRESSES: host ? addresses(asked).join(" ") : "" },
       }),
       host: host ? "0.0.0.0" : "127.0.0.1",
       port: asked,

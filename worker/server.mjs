@@ -266,7 +266,7 @@ async function runAsChild() {
     const options = convertV4MiniflareOptions({
       workers: withCompressedAssets({
         ...workerOptions,
-        bindings: { ...workerOptions.bindings, LAB_REQUESTS_PER_HOUR: "0", ...settings.vars },
+        bindings: { ...workerOptions.bindings, LAB_REQUESTS_PER_HOUR: "0", LOCAL_SERVER: "1", ...settings.vars },
         // Not in the configuration: an account without a payment card could not deploy it.
         r2Buckets: settings.hasBucket ? { FILES: "fencepost" } : {},
         name: "fencepost",

@@ -98,7 +98,7 @@ test("the replay command keeps package URLs, and quotes for Windows", () => {
 test("the access code goes only to lab creation, never to the client or the report", LIMIT, async (t) => {
   const sentTo = new Set();
   const server = await mockServer(t, ({ url, headers }) => {
-    if (headers["fencepost-access"] === "open-sesame") sentTo.add(url);
+    if (headers["fencepost-access-token"] === "open-sesame") sentTo.add(url);
   });
   const client = ["sh", "-c", 'echo "code=[$FENCEPOST_ACCESS_CODE]"'];
   const env = { FENCEPOST_ACCESS_CODE: "open-sesame" };
@@ -106,6 +106,24 @@ test("the access code goes only to lab creation, never to the client or the repo
   assert.deepEqual([...sentTo], ["/api/labs"]);
   assert.match(output, /code=\[\]/);
   assert.doesNotMatch(output, /open-sesame/);
+});
+
+test("only an older deployment gets the access code in the header that is logged", LIMIT, async (t) => {
+  for (const [reason, expected] of [
+    [undefined, [undefined, "open-sesame"]],
+    ["incorrect", [undefined]],
+  ]) {
+    const received = [];
+    const server = await mockServer(t, ({ url, headers }, response) => {
+      if (url !== "/api/labs") return false;
+      received.push(headers["fencepost-access"]);
+      if (headers["fencepost-access"]) return false;
+      return response.writeHead(401).end(JSON.stringify({ type: "urn:fencepost:problem:access-code", reason }));
+    });
+    const { output } = await trial(t, server, "count --only quiet --access-code open-sesame", ["true"]).result;
+    assert.deepEqual(received, expected);
+    assert.equal(output.includes("rejected the access code"), Boolean(reason), output);
+  }
 });
 
 test("death by signal is logged with the signal's name", LIMIT, async (t) => {

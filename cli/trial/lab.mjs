@@ -27,12 +27,15 @@ export class Lab {
   static async create(address, accessCode) {
     // A redirect would carry the access code to another host.
     const redirect = accessCode ? "manual" : "follow";
-    const answer = await call(address, "/api/labs", { method: "POST", headers: accessHeaders(accessCode), redirect });
+    const post = (headers) => call(address, "/api/labs", { method: "POST", headers, redirect });
+    let answer = await post(accessHeaders(accessCode));
+    // An older deployment gives no `reason`, and reads only a header that Cloudflare does not redact in its logs.
+    if (accessCode && answer.status === 401 && !answer.json.reason) answer = await post({ "fencepost-access": accessCode });
     if (answer.status === 401) {
       const cause = accessCode ? "rejected the access code" : "needs an access code";
       throw new Error(`${address} ${cause}. Set FENCEPOST_ACCESS_CODE to the code from its owner.`);
     }
-    if (answer.status !== 201) throw new Error(`Cannot create a lab at ${address}: ${answer.text}`);
+    if (answer.status !== 201) throw new Error(`Cannot create a lab at ${address}: ${answer.json.detail ?? answer.text}`);
     return new Lab(address, answer.json.lab);
   }
 

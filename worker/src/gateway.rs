@@ -1,5 +1,6 @@
 //! The stateless Worker: routes each public HTTP request and forwards it to a Durable Object.
 
+mod access;
 mod admission;
 mod status;
 
@@ -91,9 +92,7 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
         (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => openapi(env).await,
         (Ok(Route::Gateway(GatewayAction::Usage)), _) => Ok(status::usage_today(env).await),
         (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(status::health(env)),
-        (Ok(Route::Gateway(GatewayAction::CheckAccess)), _) => {
-            admission::check_access_code(request, env).map(|()| ApiResponse::ok(r#"{"ok":true}"#))
-        }
+        (Ok(Route::Gateway(GatewayAction::CheckAccess)), _) => access::verify(request, env).await,
     };
     Ok(respond(response)?.into())
 }
@@ -218,7 +217,8 @@ fn preflight() -> worker::Result<worker::Response> {
     headers.set("access-control-allow-methods", "GET, POST, PUT, DELETE, OPTIONS")?;
     headers.set(
         "access-control-allow-headers",
-        "content-type, fencepost-trace, fencepost-from, fencepost-access, fencepost-room",
+        "content-type, fencepost-trace, fencepost-from, fencepost-access-token, \
+         fencepost-room-token, fencepost-access, fencepost-room",
     )?;
     headers.set("access-control-max-age", "86400")?;
     Ok(ResponseBuilder::new().with_status(204).with_headers(headers).empty())

@@ -26,6 +26,10 @@ pub(crate) enum Problem {
     /// The deployment has an access code, and the request has none.
     MissingAccessCode,
     WrongAccessCode,
+    /// The client's address has tried too many wrong access codes.
+    TooManyWrongCodes {
+        until_ms: u64,
+    },
     /// No endpoint has this path.
     UnknownRoute,
     /// The request needs the read-write lab ID, but used the read-only one.
@@ -66,7 +70,7 @@ pub(crate) enum Problem {
         /// When the quota resets, in Unix milliseconds.
         until_ms: u64,
     },
-    /// The deployment has reached the daily budget that its owner set, in requests.
+    /// The deployment has reached the daily budget that its owner set.
     DailyBudget {
         budget: u64,
         until_ms: u64,
@@ -130,7 +134,7 @@ impl Problem {
                 "access-code",
                 "Access code required",
                 "This deployment requires an access code to create labs and rooms. Ask its owner \
-                 for the code, and send it in the `fencepost-access` header."
+                 for the code, and send it in the `fencepost-access-token` header."
                     .to_owned(),
             ),
             Self::WrongAccessCode => (
@@ -138,6 +142,14 @@ impl Problem {
                 "access-code",
                 "Incorrect access code",
                 "The access code is incorrect. Ask the deployment's owner for the current one."
+                    .to_owned(),
+            ),
+            Self::TooManyWrongCodes { .. } => (
+                429,
+                "access-limit",
+                "Too many incorrect access codes",
+                "Too many incorrect access codes came from your network address. Retry in 10 \
+                 minutes, or from another network."
                     .to_owned(),
             ),
             Self::UnknownRoute => (
@@ -275,8 +287,8 @@ impl Problem {
                 429,
                 "used-up",
                 "Daily quota reached",
-                "This deployment has reached the daily quota of Cloudflare's free plan. Retry \
-                 after it resets at 00:00 UTC. Stored data is kept."
+                "This deployment has reached Cloudflare's free daily quota. It resets at 00:00 \
+                 UTC. Stored data is kept."
                     .to_owned(),
             ),
             Self::DailyBudget { budget, .. } => (
@@ -284,8 +296,9 @@ impl Problem {
                 "used-up",
                 "Daily budget reached",
                 format!(
-                    "This deployment has reached its daily budget of {budget} requests. Retry \
-                     after it resets at 00:00 UTC. Existing labs and rooms keep working."
+                    "This deployment has reached its daily budget of {budget} requests or \
+                     {budget} seconds of active time. It resets at 00:00 UTC. Existing labs and \
+                     rooms keep working."
                 ),
             ),
             Self::UsageUnknown => (
@@ -326,12 +339,15 @@ impl Problem {
         });
         match self {
             Self::Unavailable(reason) => body["reason"] = json!(reason.as_str()),
+            Self::MissingAccessCode => body["reason"] = json!("missing"),
+            Self::WrongAccessCode => body["reason"] = json!("incorrect"),
             Self::DailyBudget { .. } => body["reason"] = json!("budget"),
             Self::SpendingLimit => body["reason"] = json!("spending-limit"),
             _ => {}
         }
         if let Self::DailyQuota { until_ms }
         | Self::DailyBudget { until_ms, .. }
+        | Self::TooManyWrongCodes { until_ms }
         | Self::RateLimited { until_ms } = self
         {
             body["until_ms"] = json!(until_ms);

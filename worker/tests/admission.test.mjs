@@ -12,7 +12,7 @@ import WebSocket from "ws";
 import { assertProblem, call, Lab, serverForTests, until } from "./support.mjs";
 
 const CODE = "correct-horse";
-const WITH_CODE = { "fencepost-access": CODE };
+const WITH_CODE = { "fencepost-access-token": CODE };
 const THROTTLE_MS = 200;
 
 const locked = serverForTests({ ACCESS_CODE: CODE, PUBLIC_URL: "https://course.test/" });
@@ -26,7 +26,7 @@ const databases = ({ server }) =>
 test("a missing or wrong access code gets 401 and creates nothing", async () => {
   const before = databases(locked);
   for (const code of [undefined, "", CODE.slice(0, -1), CODE + CODE, CODE.toUpperCase(), "x".repeat(4_000)]) {
-    const headers = code === undefined ? {} : { "fencepost-access": code };
+    const headers = code === undefined ? {} : { "fencepost-access-token": code };
     for (const response of [
       await create(locked, "labs", headers),
       await create(locked, "rooms", headers),
@@ -46,9 +46,9 @@ test("a missing or wrong access code gets 401 and creates nothing", async () => 
 
 test("an open room's code admits labs, but not rooms", async () => {
   for (const code of ["qqqqqq", "../labs"])
-    assertProblem(await create(locked, "labs", { "fencepost-room": code }), 401);
+    assertProblem(await create(locked, "labs", { "fencepost-room-token": code }), 401);
   const { code, key } = (await create(locked, "rooms", WITH_CODE)).body;
-  const attendee = { "fencepost-room": code.toUpperCase(), "fencepost-access": "an-old-code" };
+  const attendee = { "fencepost-room-token": code.toUpperCase(), "fencepost-access-token": "an-old-code" };
   assert.equal((await create(locked, "labs", attendee)).status, 201);
   assertProblem(await create(locked, "rooms", attendee), 401);
 
@@ -58,6 +58,14 @@ test("an open room's code admits labs, but not rooms", async () => {
   await until(async () => (await call(locked.server, "GET", `/api/rooms/${code}`)).body.workshop?.has_ended);
   assertProblem(await create(locked, "labs", attendee), 401);
   presenter.close();
+});
+
+test("the headers of older clients still work, also across origins", async () => {
+  const { code } = (await create(locked, "rooms", { "fencepost-access": CODE })).body;
+  assert.equal((await create(locked, "labs", { "fencepost-room": code })).status, 201);
+  const allowed = (await call(locked.server, "OPTIONS", "/api/labs")).headers.get("access-control-allow-headers");
+  for (const name of ["fencepost-access", "fencepost-room"])
+    assert.ok(allowed.includes(`${name}-token`) && allowed.split(", ").includes(name), allowed);
 });
 
 test("the daily budget stops new labs and rooms with a delayed 429, also after a restart", async () => {

@@ -145,7 +145,8 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
     if !lab::has_bucket(url)? {
         jobs = skip_bucket_jobs(jobs)?;
     }
-    lab::check_access(url, options.access_code().as_deref())?;
+    let code = options.access_code();
+    let access = lab::access_header(url, code.as_deref())?;
     let n_jobs = jobs.len();
     let queue = Mutex::new(jobs);
     let n_failed = Mutex::new(0);
@@ -155,7 +156,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
         for _ in 0..if options.think == 0 { THREADS } else { n_jobs } {
             scope.spawn(|| {
                 while let Some(job) = next(&queue) {
-                    let done = play(url, &job, options);
+                    let done = play(url, access, &job, options);
                     if let (Ok(done), Ok(mut costs), Some(source)) =
                         (&done, costs.lock(), job.source)
                     {
@@ -239,9 +240,14 @@ fn next(queue: &Mutex<VecDeque<Job>>) -> Option<Job> {
     queue.lock().ok()?.pop_front()
 }
 
-fn play(url: &str, job: &Job, options: &Options) -> Result<JobResult> {
+fn play(
+    url: &str,
+    access: Option<lab::Header<'_>>,
+    job: &Job,
+    options: &Options,
+) -> Result<JobResult> {
     let started_at = Instant::now();
-    let lab = Lab::create(url, job.script.preset(&job.variant), options.access_code().as_deref())?;
+    let lab = Lab::create(url, job.script.preset(&job.variant), access)?;
     let driver = Rc::new(HttpDriver::new(lab.clone()));
     let mut runner = Runner::with_variant(job.script.clone(), &job.variant, driver);
     let reports = block_on(async {

@@ -103,4 +103,4 @@ export async function request({ url }, path, init) {
 }
 
 export const createLab = (server, code) =>
-  request(server, "/api/labs", { method: "POST", headers: code ? { "fencepost-access": code } : {} });
+  request(server, "/api/labs", { method: "POST", headers: code ? { "fencepost-access-token": code } : {} });

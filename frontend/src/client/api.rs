@@ -338,8 +338,10 @@ async fn fetch(
 
 /// Adds what a private deployment needs to create a lab or room.
 fn add_credentials(headers: &web_sys::Headers) {
-    let credentials =
-        [("fencepost-access", storage::access_code()), ("fencepost-room", storage::last_room())];
+    let credentials = [
+        ("fencepost-access-token", storage::access_code()),
+        ("fencepost-room-token", storage::last_room()),
+    ];
     for (name, value) in credentials {
         if let Some(value) = value {
             // A value that is not a valid header cannot be the right code, so it is left out.

@@ -125,8 +125,8 @@ fn security_schemes() -> Json {
         })
     };
     json!({
-        "accessCode": header("fencepost-access", "The deployment's access code, if it has one."),
-        "roomCode": header("fencepost-room", "The code of an open workshop room."),
+        "accessCode": header("fencepost-access-token", "The deployment's access code, if it has one."),
+        "roomCode": header("fencepost-room-token", "The code of an open workshop room."),
     })
 }
 

@@ -3,12 +3,11 @@
 //! Invariant: a rejected request creates nothing. Only creating a lab or a room is checked, because
 //! every other object needs an existing lab, whose ID is a capability.
 
-use core::hint::black_box;
-
 use worker::Env;
 use worker::worker_sys::web_sys::Request;
 
-use crate::http::request::{ApiRequest, header};
+use super::access;
+use crate::http::request::ApiRequest;
 use crate::http::routes::is_room_code;
 use crate::problem::Problem;
 use crate::rpc::internal::RpcError;
@@ -19,7 +18,7 @@ use crate::storage::usage;
 
 /// A new lab needs the access code, or the code of an open room.
 pub(super) async fn admit_lab(request: &Request, env: &Env) -> Result<(), Problem> {
-    if let Err(rejection) = check_access_code(request, env)
+    if let Err(rejection) = access::check(request, env).await
         && !is_attendee(request, env).await?
     {
         return Err(rejection);
@@ -29,21 +28,13 @@ pub(super) async fn admit_lab(request: &Request, env: &Env) -> Result<(), Proble
 
 /// A new room always needs the access code. Otherwise an attendee could renew their own access.
 pub(super) async fn admit_room(request: &Request, env: &Env) -> Result<(), Problem> {
-    check_access_code(request, env)?;
+    access::check(request, env).await?;
     check_budget(env).await
 }
 
-pub(super) fn check_access_code(request: &Request, env: &Env) -> Result<(), Problem> {
-    let Some(expected) = settings::access_code(env) else { return Ok(()) };
-    match header(request, "fencepost-access")? {
-        Some(given) if constant_time_eq(&given, expected.trim()) => Ok(()),
-        Some(_) => Err(Problem::WrongAccessCode),
-        None => Err(Problem::MissingAccessCode),
-    }
-}
-
 async fn is_attendee(request: &Request, env: &Env) -> Result<bool, Problem> {
-    let code = header(request, "fencepost-room")?.unwrap_or_default().to_ascii_lowercase();
+    let code =
+        access::credential(request, "fencepost-room")?.unwrap_or_default().to_ascii_lowercase();
     if !is_room_code(&code) {
         return Ok(false);
     }
@@ -65,16 +56,9 @@ async fn is_attendee(request: &Request, env: &Env) -> Result<bool, Problem> {
 async fn check_budget(env: &Env) -> Result<(), Problem> {
     let Some(budget) = settings::daily_budget(env) else { return Ok(()) };
     let used = usage::read(env, &usage::today()).await.ok_or(Problem::UsageUnknown)?;
-    if used.requests < budget {
+    if used.against_budget() < budget {
         Ok(())
     } else {
         Err(Problem::DailyBudget { budget, until_ms: quota_reset_ms() })
     }
-}
-
-/// The running time does not depend on where the strings differ. An empty string matches nothing.
-fn constant_time_eq(given: &str, expected: &str) -> bool {
-    let pairs = given.bytes().zip(expected.bytes().cycle());
-    let difference = pairs.fold(0, |difference, (a, b)| black_box(difference | (a ^ b)));
-    difference == 0 && given.len() == expected.len() && !given.is_empty()
 }

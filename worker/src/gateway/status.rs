@@ -13,6 +13,7 @@ pub(super) fn health(env: &Env) -> ApiResponse {
         "ok": true,
         "version": env!("CARGO_PKG_VERSION"),
         "commit": settings::commit(),
+        "is_local": settings::is_local(env),
         "has_bucket": external::has_bucket(env),
         "needs_access_code": settings::access_code(env).is_some(),
         "addresses": settings::addresses(env),

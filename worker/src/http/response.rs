@@ -20,6 +20,8 @@ pub(crate) struct ApiResponse {
     pub(crate) log_seq: Option<u64>,
     /// The `Allow` header of a 405 response.
     pub(crate) allow: Option<&'static str>,
+    /// The `Set-Cookie` header. Only the gateway sets it.
+    pub(crate) set_cookie: Option<String>,
 }
 
 impl ApiResponse {
@@ -29,7 +31,8 @@ impl ApiResponse {
     }
 
     pub(crate) fn with_status(status: u16, body: impl Into<String>) -> Self {
-        Self { status, body: body.into(), lamport: None, log_seq: None, allow: None }
+        let body = body.into();
+        Self { status, body, lamport: None, log_seq: None, allow: None, set_cookie: None }
     }
 
     /// An error response. The cause of an internal error is logged, not sent.
@@ -73,6 +76,9 @@ impl TryFrom<ApiResponse> for Response {
         }
         if let Some(allow) = api.allow {
             headers.set("allow", allow)?;
+        }
+        if let Some(cookie) = &api.set_cookie {
+            headers.set("set-cookie", cookie)?;
         }
         match api.status {
             401 => headers.set("www-authenticate", "Fencepost-Access")?,

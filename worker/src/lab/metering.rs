@@ -10,7 +10,7 @@ use crate::problem::Problem;
 use crate::runtime::clock::now_ms;
 use crate::storage::usage::{self, Usage, is_batch_due};
 
-/// A lab adds its usage to the daily total after this many requests.
+/// A lab adds its usage to the daily total after this many requests, or seconds awake.
 const FLUSH_REQUESTS: u64 = 100;
 /// The threshold when no limit or budget is set, and the total is only informational.
 const FLUSH_REQUESTS_UNMETERED: u64 = 500;
@@ -53,7 +53,7 @@ impl LabObject {
 
     fn write_usage_if_due(&self, stored: &mut StoredLab) -> Result<(), Problem> {
         let threshold = if self.is_metered { FLUSH_REQUESTS } else { FLUSH_REQUESTS_UNMETERED };
-        if stored.metadata.used.since(stored.metadata.counted).requests >= threshold {
+        if stored.metadata.used.since(stored.metadata.counted).against_budget() >= threshold {
             return self.flush_usage(stored);
         }
         if !self.is_metered {

@@ -11,7 +11,7 @@ use crate::storage::usage;
 
 /// This many incoming WebSocket messages are billed as one request.
 const MESSAGES_PER_REQUEST: u32 = 20;
-/// A batch ends at this many requests or written rows.
+/// A batch ends at this many requests, seconds awake or written rows.
 const BATCH_SIZE: u64 = 100;
 
 impl RoomObject {
@@ -25,7 +25,7 @@ impl RoomObject {
         // A flush rewrites the attachments, so a larger room uses larger batches.
         let batch_size = BATCH_SIZE.max(stored.present.len() as u64);
         if !stored.present.is_empty()
-            && stored.used.requests.max(stored.used.rows_written) < batch_size
+            && stored.used.against_budget().max(stored.used.rows_written) < batch_size
         {
             return stored.save_counters(seat);
         }

@@ -25,7 +25,7 @@ pub(super) struct PollingClients {
 impl PollingClients {
     /// Opens a connection. At the limit, the new connection is already closed.
     pub(super) fn open(&self) -> Result<(String, Rc<Mailbox>), Problem> {
-        let (id, mailbox) = (random::secret()?, Rc::<Mailbox>::default());
+        let (id, mailbox) = (random::url_secret()?, Rc::<Mailbox>::default());
         let mut mailboxes = self.mailboxes.borrow_mut();
         if mailboxes.len() < CONNECTIONS_MAX {
             mailboxes.insert(id.clone(), Rc::clone(&mailbox));

@@ -5,6 +5,11 @@ pub(crate) fn secret() -> worker::Result<String> {
     random_string(b"abcdefghijklmnopqrstuvwxyz234567", 26)
 }
 
+/// A 128-bit secret that may appear in a URL. Cloudflare's logs redact 32 hexadecimal digits.
+pub(crate) fn url_secret() -> worker::Result<String> {
+    random_string(b"0123456789abcdef", 32)
+}
+
 /// A six-letter code that is easy to read aloud and type.
 pub(crate) fn room_code() -> worker::Result<String> {
     random_string(ROOM_LETTERS, ROOM_CODE_LENGTH)

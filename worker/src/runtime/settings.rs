@@ -18,10 +18,10 @@ const THROTTLE_MS: u64 = 3_000;
 
 /// The secret that creating a lab or room requires, if any.
 pub(crate) fn access_code(env: &Env) -> Option<String> {
-    text(env, "ACCESS_CODE")
+    text(env, "ACCESS_CODE").map(|code| code.trim().to_owned())
 }
 
-/// The number of Durable Object requests per UTC day after which no lab or room is created.
+/// The requests, or seconds of active time, per UTC day after which no lab or room is created.
 pub(crate) fn daily_budget(env: &Env) -> Option<u64> {
     Some(setting(env, "DAILY_BUDGET", 0)).filter(|budget| *budget > 0)
 }
@@ -34,6 +34,11 @@ pub(crate) fn is_metered(env: &Env) -> bool {
 /// How long a 429 response is delayed.
 pub(crate) fn throttle_ms(env: &Env) -> u64 {
     setting(env, "THROTTLE_MS", if is_metered(env) { THROTTLE_MS } else { 0 })
+}
+
+/// Whether this is a local server, to which Cloudflare's quotas do not apply.
+pub(crate) fn is_local(env: &Env) -> bool {
+    text(env, "LOCAL_SERVER").is_some()
 }
 
 /// The origin of the reverse proxy or tunnel in front of this server.

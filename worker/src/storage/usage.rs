@@ -72,6 +72,12 @@ impl Usage {
         }
     }
 
+    /// What the daily budget is compared with: the requests or the seconds awake, whichever is more.
+    /// The free plan's quotas allow about one second per request.
+    pub(crate) fn against_budget(self) -> u64 {
+        self.requests.max(self.awake_ms / 1_000)
+    }
+
     /// The largest fraction used of any daily quota.
     pub(crate) fn share_of_daily_quota(self) -> f64 {
         let requests = self.requests as f64 / FREE_REQUESTS;
@@ -120,11 +126,13 @@ pub(crate) async fn read(env: &Env, day: &str) -> Option<Usage> {
     used.inspect_err(|error| console_warn!("could not read the usage of {day}: {error}")).ok()
 }
 
+/// Sends only a `SELECT`, because D1 retries only read-only queries after a transient error.
 async fn read_day(tables: &D1Database, day: &str) -> worker::Result<Usage> {
-    let select = tables.prepare(SELECT).bind(&[day.into()])?;
-    let results = tables.batch(vec![tables.prepare(CREATE), select]).await?;
-    let rows = results.last().map(|rows| rows.results::<Usage>()).transpose()?;
-    Ok(rows.unwrap_or_default().pop().unwrap_or_default())
+    match tables.prepare(SELECT).bind(&[day.into()])?.first(None).await {
+        // The first addition creates the table.
+        Err(error) if error.to_string().contains("no such table") => Ok(Usage::default()),
+        row => row.map(Option::unwrap_or_default),
+    }
 }
 
 /// The UTC date, for example `2026-12-19`.

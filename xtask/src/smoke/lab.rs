@@ -17,8 +17,13 @@ use super::cost::Cost;
 
 /// Exceeds the longest request: a transaction with a ten-minute vote timeout.
 const TIMEOUT: Duration = Duration::from_secs(11 * 60);
-const ACCESS_HEADER: &str = "fencepost-access";
+const ACCESS_HEADER: &str = "fencepost-access-token";
+/// Older releases read only this header, which Cloudflare does not redact in its logs.
+const LEGACY_ACCESS_HEADER: &str = "fencepost-access";
 const PAGE: usize = 1_000;
+
+/// A header's name and value.
+pub(super) type Header<'a> = (&'a str, &'a str);
 
 /// A temporary lab for one script.
 #[derive(Clone)]
@@ -57,24 +62,30 @@ pub(super) fn has_bucket(server: &str) -> Result<bool> {
     Ok(ParsedResponse::read(response)?.expect(200)?["has_bucket"] == true)
 }
 
-/// Fails once, before any script runs, if the access code is missing or wrong.
-pub(super) fn check_access(server: &str, code: Option<&str>) -> Result<()> {
+/// The header in which the server accepts the access code. Fails if the code is missing or wrong.
+pub(super) fn access_header<'a>(server: &str, code: Option<&'a str>) -> Result<Option<Header<'a>>> {
     let url = format!("{server}/api/access");
-    let request = agent(server).get(&url).header(ACCESS_HEADER, code.unwrap_or_default());
-    // Older releases have no access code, and respond with 404.
-    if request.call().with_context(|| format!("GET {url}"))?.status() == 401 {
-        let cause = if code.is_some() { "rejected the" } else { "needs an" };
-        bail!("{server} {cause} access code; set FENCEPOST_ACCESS_CODE to the code from its owner");
+    for name in [ACCESS_HEADER, LEGACY_ACCESS_HEADER] {
+        let request = agent(server).get(&url).header(name, code.unwrap_or_default());
+        let response = request.call().with_context(|| format!("GET {url}"))?;
+        // Releases without access codes respond with 404.
+        if !matches!(response.status().as_u16(), 401 | 429) {
+            return Ok(code.map(|code| (name, code)));
+        }
+        // Only a release that reads the newer header gives a reason.
+        if ParsedResponse::read(response)?.expect(401)?["reason"].is_string() {
+            break;
+        }
     }
-    Ok(())
+    let cause = if code.is_some() { "rejected the" } else { "needs an" };
+    bail!("{server} {cause} access code; set FENCEPOST_ACCESS_CODE to the code from its owner");
 }
 
 impl Lab {
-    pub(super) fn create(server: &str, preset: Preset, access_code: Option<&str>) -> Result<Self> {
+    pub(super) fn create(server: &str, preset: Preset, access: Option<Header<'_>>) -> Result<Self> {
         let mut lab =
             Self { agent: agent(server), url: format!("{server}/api/labs"), created_at_ms: 0 };
-        let header = access_code.map(|code| (ACCESS_HEADER, code));
-        let created = lab.post("", &json!({ "preset": preset }), header)?.expect(201)?;
+        let created = lab.post("", &json!({ "preset": preset }), access)?.expect(201)?;
         let name = created["lab"].as_str().context("no `lab` in the response")?;
         lab.url = format!("{}/{name}", lab.url);
         lab.created_at_ms = created["now_ms"].as_u64().context("no `now_ms` in the response")?;
@@ -148,12 +159,7 @@ impl Lab {
         }
     }
 
-    fn post(
-        &self,
-        path: &str,
-        body: &Value,
-        header: Option<(&str, &str)>,
-    ) -> Result<ParsedResponse> {
+    fn post(&self, path: &str, body: &Value, header: Option<Header<'_>>) -> Result<ParsedResponse> {
         self.fetch("POST", path, body.to_string(), header)
     }
 
@@ -162,7 +168,7 @@ impl Lab {
         method: &str,
         path: &str,
         body: String,
-        header: Option<(&str, &str)>,
+        header: Option<Header<'_>>,
     ) -> Result<ParsedResponse> {
         let url = format!("{}{path}", self.url);
         let request = if method == "PUT" { self.agent.put(&url) } else { self.agent.post(&url) };

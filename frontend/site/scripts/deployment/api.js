@@ -44,7 +44,7 @@ export class HttpError extends Error {
 export async function request(method, path, { body, code } = {}) {
   const response = await fetch(`/api/${path}`, {
     method,
-    headers: { ...(body && { "content-type": "application/json" }), ...(code && { "fencepost-access": code }) },
+    headers: { ...(body && { "content-type": "application/json" }), ...(code && { "fencepost-access-token": code }) },
     ...(body && { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(TIMEOUT_MS),
   }).catch((cause) => {

@@ -89,7 +89,7 @@ impl Endpoint {
     pub(super) fn secured_by(mut self, schemes: &[&str]) -> Self {
         let options = schemes.iter().map(|&scheme| json!({ scheme: [] }));
         self.operation["security"] = options.chain([json!({})]).collect();
-        self.errors(&[401])
+        self.errors(&[401, 429])
     }
 
     pub(super) fn websocket(mut self) -> Self {

@@ -125,8 +125,8 @@ pub(super) fn administration(api: &mut Api) {
             "GET /api/access",
             "check-access",
             "Check an access code",
-            "Succeeds if the `fencepost-access` header is correct, or if the deployment has no \
-             access code. Creates nothing.",
+            "Succeeds if the `fencepost-access-token` header is correct, or if the deployment has \
+             no access code. Sets a cookie that exempts the client from the limit on wrong codes.",
         )
         .secured_by(&["accessCode"])
         .returns(200, api.schema::<super::responses::Admitted>()),

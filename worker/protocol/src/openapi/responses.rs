@@ -87,7 +87,7 @@ pub(super) struct Usage {
     rows_written: u64,
     /// The total active time of the Durable Objects, in ms.
     awake_ms: u64,
-    /// The largest fraction of a free plan daily quota used: requests, rows or active time.
+    /// The largest fraction used of Cloudflare's free daily quota: requests, rows or active time.
     share_of_free_day: f64,
 }
 
@@ -219,9 +219,9 @@ pub(super) struct Today {
     rows_written: Option<u64>,
     /// The total active time of the Durable Objects, in ms.
     awake_ms: Option<u64>,
-    /// The largest fraction of a free plan daily quota used: requests, rows or active time.
+    /// The largest fraction used of Cloudflare's free daily quota: requests, rows or active time.
     share_of_free_day: Option<f64>,
-    /// The daily budget in requests, or `null` if there is none.
+    /// The daily limit on requests and on seconds of active time, or `null` if there is none.
     budget: Option<u64>,
 }
 
@@ -243,6 +243,8 @@ pub(super) struct Health {
     commit: Option<String>,
     /// Whether creating a lab or room requires an access code.
     needs_access_code: bool,
+    /// Whether this is a local server, to which Cloudflare's quotas do not apply.
+    is_local: bool,
     /// Whether the deployment has a bucket, which `store=bucket` requires.
     has_bucket: bool,
     /// The public URL and local network URLs of a self-hosted server.
@@ -260,8 +262,9 @@ pub(super) struct Problem {
     /// The cause and the next step. Do not parse it.
     detail: String,
     /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`. For `used-up`: `budget`,
-    /// `spending-limit`, or absent for the free plan's quota.
+    /// `spending-limit`, or absent for Cloudflare's quota. For `access-code`: `missing` or
+    /// `incorrect`.
     reason: Option<String>,
-    /// For an hourly or daily quota: when it resets, in Unix ms.
+    /// For a rate limit, quota or budget: when it resets, in Unix ms.
     until_ms: Option<u64>,
 }
