@@ -33,8 +33,9 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      # A separate step, so that the build scripts of dependencies run without the secrets.
-      - run: cargo xtask build --release
+      # Compiles everything that `deploy` needs, including the checker, so that the build scripts of
+      # dependencies run without the secrets.
+      - run: cargo xtask package
       - name: Deploy
         env:
           CLOUDFLARE_API_TOKEN: ${{ secrets.CLOUDFLARE_API_TOKEN }}
