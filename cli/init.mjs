@@ -21,6 +21,9 @@ const LANGUAGES = {
   typescript: { title: "TypeScript", configs: ["tsconfig.json"], ignored: [], setup: [] },
 };
 
+/** The part of a README that shows how to run `init`. */
+const INIT_STEP = /^Write this project.*?\n```\n\n/ms;
+
 // In the repository, the crate is a workspace member, which cannot have these tables.
 const STANDALONE_CRATE = `
 [profile.release]
@@ -52,7 +55,7 @@ function projectFiles(language) {
   const read = (name) => readFileSync(join(EXAMPLES, language, name), "utf8");
   /** @type {import("./scaffold.mjs").Files} */
   const files = {
-    "README.md": read("README.md").replaceAll("../API.md", "API.md"),
+    "README.md": read("README.md").replace(INIT_STEP, "").replaceAll("../API.md", "API.md"),
     "API.md": read("../API.md"),
     ...Object.fromEntries(["package.json", "wrangler.toml", ...configs].map((name) => [name, read(name)])),
     ...readFiles(join(EXAMPLES, language, "src"), "src/"),

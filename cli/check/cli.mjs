@@ -25,7 +25,7 @@ export function writeExercise([name, ...rest]) {
   }
   const exercise = findExercise(name);
   const folder = onlyFolder(rest, "exercise NAME FOLDER");
-  scaffold(folder, projectFiles(exercise), EXIT.error);
+  scaffold(folder, projectFiles(exercise, launcher(folder)), EXIT.error);
   console.log(`${exercise.title}: ${exercise.summary}
 
   Read    ${join(folder, "README.md")}

@@ -39,13 +39,22 @@ export function exerciseIn(folder) {
   return findExercise(name);
 }
 
-/** @param {Exercise} exercise */
-export function projectFiles({ name, title, class: className }) {
+/**
+ * @param {Exercise} exercise
+ * @param {string} cli the command that starts the CLI in the exercise's folder
+ */
+export function projectFiles({ name, title, class: className }, cli) {
   const { typescript, "@cloudflare/workers-types": types } = JSON.parse(read("package.json", EXAMPLE)).devDependencies;
   const readme = `# ${title}
 
 ${read(`${name}/task.md`)}
-Edit \`${ENTRY}\`, then run \`fencepost check FOLDER\`, starting \`fencepost\` the same way as when you created this folder. For types in your editor, run \`npm install\`. If you get stuck, read [the hints](HINTS.md). For the solution, run \`fencepost serve\` and open <http://127.0.0.1:8787/exercises/${name}>.
+Run the checker in this folder, then edit \`${ENTRY}\`. The checker runs again each time you save.
+
+\`\`\`sh
+${cli} check --watch
+\`\`\`
+
+For types in your editor, run \`npm install\`. If you get stuck, read [the hints](HINTS.md). The solution is at \`/exercises/${name}\` on any Fencepost site. To start one, run \`${cli} serve\`.
 
 ## Contract
 

@@ -3,6 +3,8 @@
 import { readFileSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 
+const HTTP_URL = /^https?:/;
+
 /**
  * Quotes an argument for a POSIX shell. On Windows it follows the C runtime's rules.
  *
@@ -18,22 +20,30 @@ export function quote(word, platform = process.platform) {
  * The npx command for a package.
  *
  * @param {string} spec a path or URL, as npx recorded it
+ * @param {string} folder where the command will be run
  */
-export function npxCommand(spec) {
+export function npxCommand(spec, folder = ".") {
   // Without "./", npx would treat a relative path as a package name or a GitHub repository.
-  const path = isAbsolute(spec) ? relative(process.cwd(), spec) || "." : undefined;
+  const path = isAbsolute(spec) ? relative(folder, spec) || "." : undefined;
   if (path) return `npx ${quote(isAbsolute(path) || /^\.\.?([\\/]|$)/.test(path) ? path : `./${path}`)}`;
+  // npm 12 rejects a URL by default. The site may be gone by now, and npx would contact it on every run.
+  if (HTTP_URL.test(spec)) return `npx --allow-remote=all --prefer-offline ${quote(spec)}`;
   return `npx ${spec.startsWith("git") ? "--allow-git=all " : ""}${quote(spec)}`;
 }
 
-/** The command that started this CLI. npx records its argument next to the packages it installs. */
-export function launcher() {
+/**
+ * The command that started this CLI. npx records its argument next to the packages it installs.
+ *
+ * @param {string} folder where the command will be run
+ */
+export function launcher(folder = ".") {
   if (process.env.FENCEPOST_CALLED_AS) return process.env.FENCEPOST_CALLED_AS;
   try {
-    const manifest = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package.json"), "utf8"));
-    return npxCommand(manifest._npx.packages[0]);
+    const { _npx, dependencies } = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package.json"), "utf8"));
+    // npm 10 records only the dependency.
+    return npxCommand(HTTP_URL.test(dependencies.fencepost) ? dependencies.fencepost : _npx.packages[0], folder);
   } catch {
-    return `node ${quote(relative(process.cwd(), process.argv[1]))}`;
+    return `node ${quote(relative(folder, process.argv[1]))}`;
   }
 }
 

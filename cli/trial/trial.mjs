@@ -46,7 +46,7 @@ ROUNDS, ORDERS, TTL and SECONDS are environment variables. Your client also gets
   NAME         The client's name, to send as \`holder\`.
   KUBECONFIG   A kubeconfig for the lab, so a Kubernetes elector runs unchanged.
 
-For starter clients, run fencepost without a command and open /trial. For options, use trial --help.`;
+For starter clients, open /trial on any Fencepost site. For options, use trial --help.`;
 
 /** The Fencepost that is played at: the one that is named, one of this version that runs here, or a new one. */
 async function playground(asked, version, folder, accessCode) {
