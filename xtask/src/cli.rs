@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
 
-use crate::release::deploy;
+use crate::release::{branch, deploy};
 use crate::{bench, dev, smoke, test};
 
 /// Build, test and deploy Fencepost.
@@ -76,6 +76,9 @@ pub(crate) enum Command {
         /// Commit the package to this Git branch instead
         #[arg(long, value_name = "NAME")]
         branch: Option<String>,
+        /// Add a Deploy to Cloudflare button for this repository to the branch's README
+        #[arg(long, value_name = "URL", requires = "branch", value_parser = branch::parse_repository)]
+        repository: Option<String>,
     },
     /// Deploy to your Cloudflare account, or upgrade and keep labs and settings
     #[command(after_help = deploy::help())]

@@ -66,7 +66,9 @@ fn run(cli: Cli) -> Result<()> {
             test::test(project, Profile::from_release_flag(!dev), only.as_deref(), test.as_deref())
         }
         Command::Semver => semver::check(project),
-        Command::Package { branch } => package::package(project, branch.as_deref()),
+        Command::Package { branch, repository } => {
+            package::package(project, branch.as_deref(), repository.as_deref())
+        }
         Command::Deploy(rest) => deploy::deploy(project, &rest.args),
         Command::WranglerDeploy(rest) => deploy::with_wrangler(project, &rest.args),
         Command::Remove { name, dry_run } => deploy::remove(project, &name, dry_run),

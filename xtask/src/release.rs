@@ -1,5 +1,5 @@
 //! Shipping a build: the npm package, its Git branch, and deployment to Cloudflare.
 
-mod branch;
+pub(crate) mod branch;
 pub(crate) mod deploy;
 pub(crate) mod package;

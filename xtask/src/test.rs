@@ -275,8 +275,10 @@ fn dry_run(context: &Context<'_>) -> Result<Report> {
     let tests = NodeTests { project, profile, folder: "cli/tests", ending: ".test.mjs" };
     report += tests.run("CLI tests", filter, |_| ())?;
     let tests = NodeTests { folder: "cli/tests/package", ..tests };
-    let packaged = tests.run("package tests", filter, |_| ())?;
-    report += packaged.retried(|failure| tests.run_alone(failure, |_| ()).unwrap_or(false));
+    let chromium = browsers::ensure(project)?;
+    let with_browser = |command: &mut Command| _ = command.env("CHROMIUM", &chromium);
+    let packaged = tests.run("package tests", filter, with_browser)?;
+    report += packaged.retried(|failure| tests.run_alone(failure, with_browser).unwrap_or(false));
     // `cargo xtask deploy` always uses the release build. It runs last, because it assembles the
     // package again.
     if profile == Profile::Release {

@@ -1,10 +1,11 @@
-//! The status page, and the scripts for it and for the access code dialog.
+//! The status page, and the scripts for it, the access code dialog and the CLI download.
 
 use crate::layout::{Kind, Page};
 
-const SCRIPTS: [(&str, &str); 4] = [
+const SCRIPTS: [(&str, &str); 5] = [
     ("access.js", include_str!("../scripts/deployment/access.js")),
     ("api.js", include_str!("../scripts/deployment/api.js")),
+    ("cli.js", include_str!("../scripts/deployment/cli.js")),
     ("self-test.js", include_str!("../scripts/deployment/self-test.js")),
     ("status.js", include_str!("../scripts/deployment/status.js")),
 ];
@@ -15,6 +16,6 @@ pub(crate) fn status_page() -> Page {
     Page::new(Kind::Static, "status", "Deployment status", description, html)
 }
 
-pub(crate) fn scripts() -> [(String, String); 4] {
+pub(crate) fn scripts() -> [(String, String); 5] {
     SCRIPTS.map(|(name, source)| (format!("deployment/{name}"), source.to_owned()))
 }

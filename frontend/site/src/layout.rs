@@ -3,6 +3,7 @@
 use askama::Template;
 use lessons::catalogue::{Entry, FIRST_LESSON, Part};
 
+use crate::cli_download;
 use crate::navigation::{Outline, SECTIONS};
 
 /// Decides what a page loads, and how the app replaces the prerendered text.
@@ -60,7 +61,7 @@ impl Page {
             description: description.replace('`', ""),
             preload: None,
             has_topics: false,
-            main_html,
+            main_html: cli_download::mark_commands(main_html),
         }
     }
 

@@ -8,6 +8,7 @@
 //! Pages refer to assets by plain names such as `/app.js`. The build adds content hashes.
 
 mod challenges;
+mod cli_download;
 mod deployment;
 mod docs;
 mod inline;

@@ -1,6 +1,8 @@
-//! Redirects from former lesson URLs, and rewrites for lab and room URLs.
+//! Redirects from former lesson URLs, and rewrites for lab, room and CLI URLs.
 
 use lessons::former_names;
+
+use crate::cli_download::ARCHIVE;
 
 /// Each suffix that a former lesson URL may have, with its current equivalent.
 const SUFFIXES: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json", ".json")];
@@ -22,8 +24,10 @@ pub(crate) fn lessons() -> Vec<(String, String)> {
 pub(crate) fn file() -> String {
     // Wildcards go last: rules after one count as dynamic, which is slower and limited to 100.
     let lessons = lessons().into_iter().map(|(from, to)| format!("{from} {to} 302\n"));
+    // Each build has its own URL for the CLI, and a saved command must survive an upgrade.
+    let cli = format!("/cli/* /{ARCHIVE} 200\n");
     // All labs share one page, and so do all rooms.
-    lessons.chain(["/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
+    lessons.chain([cli, "/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
 }
 
 #[cfg(test)]

@@ -26,9 +26,6 @@ use exercises::Exercise;
 
 const SAFEGUARDS: &str = "lessons/safeguards.toml";
 
-/// The package is not published, so `npx` needs the path to its archive.
-const CLI: &str = concat!("npx ./fencepost-", env!("CARGO_PKG_VERSION"), ".tgz");
-
 /// The safeguards that each lesson explains, by lesson slug.
 type LessonLinks = BTreeMap<String, Vec<Reference>>;
 

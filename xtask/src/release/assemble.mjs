@@ -9,6 +9,7 @@ import { basename, join, resolve } from "node:path";
 
 import { experimental_readRawConfig as readRawConfig } from "wrangler";
 
+import { recordContents } from "../../../cli/site/archive.mjs";
 import { modulesOf, readConfig } from "../../../worker/server.mjs";
 
 const [build, dist, programs, folder] = process.argv.slice(2).map((path) => resolve(path));
@@ -66,5 +67,6 @@ const about = {
   dependencies: Object.fromEntries(["cross-spawn", "esbuild", "miniflare", "undici", "uqr", "wrangler"].map((name) => [name, devDependencies[name]])),
 };
 writeFileSync(join(folder, "package.json"), `${JSON.stringify(about, null, 2)}\n`);
+recordContents(folder);
 // Wrangler leaves something open.
 process.exit(0);

@@ -1,5 +1,5 @@
 //! `cargo xtask package --branch NAME`: commits the built package to a separate branch, for `npx`
-//! with a Git URL and for Cloudflare's builders, which lack Rust.
+//! with a Git URL and for the Deploy to Cloudflare button, whose builders lack Rust.
 //!
 //! Invariant: the work tree and index are untouched, and the branch only fast-forwards.
 
@@ -12,6 +12,18 @@ use anyhow::{Context as _, Result, bail, ensure};
 use crate::install;
 use crate::progress;
 use crate::project::Project;
+
+/// Parses `--repository`. The button supports only these two hosts.
+pub(crate) fn parse_repository(url: &str) -> Result<String> {
+    let hosts = ["https://github.com/", "https://gitlab.com/"];
+    let path = hosts.iter().find_map(|host| url.strip_prefix(host)).unwrap_or_default();
+    let is_plain = path.chars().all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c));
+    ensure!(
+        is_plain && path.split('/').filter(|segment| !segment.is_empty()).count() >= 2,
+        "use a URL such as https://github.com/OWNER/NAME, on github.com or gitlab.com"
+    );
+    Ok(url.to_owned())
+}
 
 pub(crate) fn commit(project: &Project, folder: &Path, branch: &str) -> Result<()> {
     let name = format!("refs/heads/{branch}");
@@ -77,6 +89,21 @@ fn read(command: &mut Command) -> Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_button_needs_a_repository_on_github_or_gitlab() {
+        for (url, is_valid) in [
+            ("https://github.com/a/b", true),
+            ("https://github.com/a/b/tree/release", true),
+            ("https://gitlab.com/a/b", true),
+            ("https://github.com/a/", false),
+            ("https://github.com/a/b)", false),
+            ("https://example.test/a/b", false),
+            ("a/b", false),
+        ] {
+            assert_eq!(parse_repository(url).is_ok(), is_valid, "{url}");
+        }
+    }
 
     #[test]
     fn a_branch_gets_the_package_and_nothing_else_changes() {

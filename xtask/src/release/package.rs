@@ -4,6 +4,7 @@
 //! third party's package on npm.
 
 use std::path::{Path, PathBuf};
+use std::process::Stdio;
 
 use anyhow::{Context as _, Result};
 
@@ -13,10 +14,17 @@ use crate::project::{Profile, Project};
 use crate::release::branch;
 use crate::setup;
 
-pub(crate) fn package(project: &Project, branch: Option<&str>) -> Result<()> {
+pub(crate) fn package(
+    project: &Project,
+    branch: Option<&str>,
+    repository: Option<&str>,
+) -> Result<()> {
     build::build(project, Profile::Release)?;
     let folder = assemble(project, Profile::Release)?;
     if let Some(branch) = branch {
+        let mut command = project.command("node");
+        command.arg(project.path("xtask/src/release/button.mjs")).arg(&folder).args(repository);
+        progress::run(project, "files for the Deploy to Cloudflare button", &mut command)?;
         return branch::commit(project, &folder, branch);
     }
     let archive = pack(project, &folder)?;
@@ -61,13 +69,13 @@ pub(crate) fn assemble(project: &Project, profile: Profile) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// Runs `npm pack` and returns the archive's path.
+/// Writes the archive and returns its path.
 pub(crate) fn pack(project: &Project, folder: &Path) -> Result<PathBuf> {
-    let mut command = project.command("npm");
-    command.args(["pack", "--silent", "--pack-destination"]).arg(project.path("")).arg(folder);
-    let output = command.output().context("could not run npm")?;
+    let mut command = project.command("node");
+    command.arg(project.path("xtask/src/release/pack.mjs")).arg(folder).arg(project.path(""));
+    let output = command.stderr(Stdio::inherit()).output().context("could not run node")?;
     let name = String::from_utf8(output.stdout)?;
     let name = name.trim();
-    anyhow::ensure!(output.status.success() && !name.is_empty(), "npm could not pack the folder");
+    anyhow::ensure!(output.status.success() && !name.is_empty(), "could not pack the folder");
     Ok(project.path(name))
 }

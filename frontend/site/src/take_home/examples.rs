@@ -8,7 +8,8 @@ use lessons::catalogue::Entry;
 
 use super::listing::Listing;
 use super::project::{CLASSES, Project, SourceFile};
-use super::{CLI, LessonLinks, prose, read};
+use super::{LessonLinks, prose, read};
+use crate::cli_download::CLI;
 use crate::layout::{Kind, Page};
 
 const API_URL: &str = "/examples/api";

@@ -8,7 +8,8 @@ use lessons::catalogue::Entry;
 use serde_json::Value;
 
 use super::listing::Listing;
-use super::{CLI, prose, read};
+use super::{prose, read};
+use crate::cli_download::CLI;
 use crate::inline;
 use crate::layout::{Kind, Page};
 

@@ -1,0 +1,59 @@
+// Packs the package into its npm archive. An archive cannot contain itself, so every copy packs its own.
+//
+// Invariant: the archive has only the files that were recorded at build time. A secret or a lab that is later stored
+// in the package's folder is never published.
+
+import { createHash } from "node:crypto";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+
+import { tar } from "./tar.mjs";
+
+const RECORD = "contents.json";
+/** The Deploy to Cloudflare button's tree has other versions of these, which the button then edits. */
+const EDITABLE = ["README.md", "package.json", "wrangler.toml"];
+
+/**
+ * @typedef {{ paths: string[], originals: Record<string, string> }} Contents
+ * @typedef {{ name: string, bytes: Buffer, sha256: string }} Archive
+ */
+
+/**
+ * Records which files a newly assembled package has.
+ *
+ * @param {string} folder
+ */
+export function recordContents(folder) {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const paths = files.map((file) => relative(folder, join(file.parentPath, file.name)).replaceAll(sep, "/"));
+  /** @type {Contents} */
+  const contents = {
+    paths: [RECORD, ...paths].toSorted(),
+    originals: Object.fromEntries(EDITABLE.map((path) => [path, readFileSync(join(folder, path), "utf8")])),
+  };
+  writeFileSync(join(folder, RECORD), JSON.stringify(contents));
+}
+
+/**
+ * Compresses on the thread pool, so the caller can do other work meanwhile.
+ *
+ * @param {string} folder
+ * @returns {Promise<Archive>}
+ */
+export async function pack(folder) {
+  /** @type {Contents} */
+  const { paths, originals } = JSON.parse(readFileSync(join(folder, RECORD), "utf8"));
+  const { name, version, bin } = JSON.parse(originals["package.json"]);
+  const plain = tar(
+    paths.map((path) => ({
+      path: `package/${path}`,
+      mode: Object.values(bin).includes(path) ? 0o755 : 0o644,
+      contents: Object.hasOwn(originals, path) ? Buffer.from(originals[path]) : readFileSync(join(folder, path)),
+    })),
+  );
+  // With smaller chunks, compression would wait for the main thread after each one.
+  const bytes = await promisify(gzip)(plain, { chunkSize: plain.length });
+  return { name: `${name}-${version}.tgz`, bytes, sha256: createHash("sha256").update(bytes).digest("hex") };
+}
