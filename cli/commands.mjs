@@ -69,6 +69,7 @@ export const COMMANDS = {
     details: "FOLDER is one that `exercise` wrote. The default is the current folder.",
     options: {
       watch: { help: "Check again whenever a file changes" },
+      thorough: { help: "Try many more schedules, which takes a few minutes" },
       "no-open": { help: "Don't open a failing schedule in a browser" },
       junit: JUNIT,
     },

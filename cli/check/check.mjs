@@ -12,7 +12,7 @@ import { startViewer } from "./viewer.mjs";
 import { watch } from "./watch.mjs";
 import { search } from "./workerd.mjs";
 
-/** @typedef {{ watch?: boolean, "no-open"?: boolean, junit?: string }} Options */
+/** @typedef {{ watch?: boolean, thorough?: boolean, "no-open"?: boolean, junit?: string }} Options */
 
 class Check {
   /** @type {number | undefined} undefined while a search is running */
@@ -52,11 +52,15 @@ class Check {
     rmSync(this.scheduleFile, { force: true });
     const program = await bundle(entry, className);
     console.log(`Checking ${entry} (${title})`);
-    const verdict = await search(program, (update) => reporter.update(update), signal);
+    const verdict = await search(program, (update) => reporter.update(update), {
+      signal,
+      isThorough: this.options.thorough,
+    });
     const outcome = reporter.finish(verdict);
     if (verdict.type === "failed") await this.#show({ schedule: 1, exercise: name, title, ...verdict.failure });
     if (verdict.type === "survived") this.viewer?.show(null);
-    if (this.options.junit) reporter.writeJunit(this.options.junit, name, `${launcher()} check ${quote(this.folder)}`);
+    const replay = `${launcher()} check ${quote(this.folder)}${this.options.thorough ? " --thorough" : ""}`;
+    if (this.options.junit) reporter.writeJunit(this.options.junit, name, replay);
     return EXIT[outcome];
   }
 

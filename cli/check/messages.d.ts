@@ -14,7 +14,7 @@ export type Input =
 export type Output =
   | { type: "response"; call: number; response: Response }
   | { type: "request"; handle: number; account: string; request: Request }
-  | { type: "set_timer"; handle: number; delay: number }
+  | { type: "set_timer"; handle: number; delay: number; is_internal?: boolean }
   | { type: "clear_timer"; handle: number }
   | { type: "alarm_finished"; error: string | null }
   | { type: "log"; text: string }

@@ -1,6 +1,7 @@
 // Prints a check's progress and verdict, in the same formats as `trial`.
 
 import { annotation, line, proof, writeJunit } from "../trial/report.mjs";
+import { formatTime } from "./runtime/time.mjs";
 
 /** @import { Event, Update, Verdict } from "./messages.js" */
 /** @typedef {{ outcome: "held" | "broke" | "proved_nothing", sentence: string, proof: object[], advice: string }} Judgment */
@@ -23,11 +24,12 @@ const printable = (/** @type {string} */ text) => text.replace(/\p{Cc}/gu, " ");
  * @param {Event[]} events
  */
 function excerpt(events) {
+  const width = Math.max(...events.map((event) => formatTime(event.at_ms).length));
   const lines = events.flatMap(({ at_ms: at, kind, text, message, tables }, index) => {
     const sentAt = events.find((event) => event.message === message)?.at_ms ?? at;
     const isPrompt = kind === "deliver" && at - sentAt <= LATENCY_MS;
     if (isPrompt || tables || kind === "violation") return [];
-    return [{ seq: index + 1, sentence: `${(at / 1000).toFixed(2).padStart(7)} s  ${printable(text)}` }];
+    return [{ seq: index + 1, sentence: `${formatTime(at).padStart(width)}  ${printable(text)}` }];
   });
   const omitted = lines.splice(MAX_LINES / 2, lines.length - MAX_LINES);
   if (omitted.length > 0) {

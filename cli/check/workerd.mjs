@@ -20,8 +20,9 @@ watchRuntimes();
 /**
  * @param {string} code
  * @param {string} storage
+ * @param {boolean} isThorough
  */
-function start(code, storage) {
+function start(code, storage, isThorough) {
   const scripts = new Set(["driver.mjs", ...readdirSync(RUNTIME).filter((name) => name.endsWith(".mjs"))]);
   return new Miniflare(
     convertV4MiniflareOptions({
@@ -31,6 +32,7 @@ function start(code, storage) {
       modules: [
         ...Array.from(scripts, (name) => ({ type: /** @type {const} */ ("ESModule"), path: join(RUNTIME, name) })),
         { type: "ESModule", path: join(RUNTIME, "learner.js"), contents: code },
+        { type: "ESModule", path: join(RUNTIME, "options.js"), contents: `export const isThorough = ${isThorough};` },
         { type: "CompiledWasm", path: join(RUNTIME, "checker.wasm"), contents: readFileSync(CHECKER) },
       ],
       // An eviction would be a crash that the schedule does not know about.
@@ -79,11 +81,12 @@ async function nextReports(runtime, { locate }, signal) {
  *
  * @param {Program} program
  * @param {(update: Update) => void} onUpdate
+ * @param {{ signal?: AbortSignal, isThorough?: boolean }} [options]
  * @returns {Promise<Verdict>}
  */
-export async function search(program, onUpdate, signal = new AbortController().signal) {
+export async function search(program, onUpdate, { signal = new AbortController().signal, isThorough = false } = {}) {
   const storage = createStorageFolder();
-  const runtime = start(program.code, storage);
+  const runtime = start(program.code, storage, isThorough);
   const removeStorage = () => rmSync(storage, { recursive: true, force: true, maxRetries: 5 });
   // Runs after Miniflare's exit handler, which kills the runtime.
   process.on("exit", removeStorage);

@@ -5,6 +5,7 @@ import wasm from "./checker.wasm";
 import { realNow } from "./globals.mjs";
 import { Host } from "./host.mjs";
 import { className } from "./learner.js";
+import { isThorough } from "./options.js";
 
 export { Host };
 
@@ -18,7 +19,7 @@ const UPDATES = ["progress", "case_passed", "shrinking"];
  * @typedef {object} Checker see `cli/checker/src/wasm.rs`
  * @property {WebAssembly.Memory} memory
  * @property {(length: number) => number} checker_buffer
- * @property {() => void} checker_start
+ * @property {(isThorough: boolean) => void} checker_start
  * @property {() => number} checker_resume
  */
 const checker = /** @type {Checker} */ (new WebAssembly.Instance(wasm).exports);
@@ -40,7 +41,7 @@ let name = "";
 /** The last command's result, as JSON. */
 let result = "null";
 write(className);
-checker.checker_start();
+checker.checker_start(isThorough);
 
 /** @returns {Command} */
 function nextCommand() {

@@ -83,6 +83,19 @@ export class Events {
     return handle;
   }
 
+  /**
+   * Sets one of the runtime's own timeouts, which the schedule does not show as a timer.
+   *
+   * @param {() => void} callback
+   * @param {number} delay
+   */
+  setInternalTimer(callback, delay) {
+    const handle = this.#nextHandle++;
+    this.#waiting.set(handle, callback);
+    this.emit({ type: "set_timer", handle, delay, is_internal: true });
+    return handle;
+  }
+
   /** @param {number} handle */
   clearTimer(handle) {
     if (this.#waiting.delete(handle)) this.emit({ type: "clear_timer", handle });

@@ -148,7 +148,7 @@ export class Instance {
     // The native method would also block the scheduler's inputs, which the section may be awaiting.
     this.#ctx.blockConcurrencyWhile = (section) =>
       events.exclusively(async () => {
-        const timeout = events.setTimer(
+        const timeout = events.setInternalTimer(
           () => this.#ctx.abort("blockConcurrencyWhile() took over 30 seconds"),
           BLOCK_LIMIT_MS,
         );

@@ -5,6 +5,10 @@ declare module "*/checker.wasm" {
   export default module;
 }
 
+declare module "*/options.js" {
+  export const isThorough: boolean;
+}
+
 declare module "*/learner.js" {
   export const className: string;
   /** Evaluates the learner's CommonJS bundle. Each call gets fresh module-level variables. */

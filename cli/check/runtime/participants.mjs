@@ -24,7 +24,7 @@ function createStub(events, account) {
    */
   async function call(method, argument) {
     // A broken stub fails after a delay, so that retrying on it is reported as a stuck transaction.
-    if (isBroken) await scheduler.wait(10_000);
+    if (isBroken) await new Promise((resolve) => events.setInternalTimer(() => resolve(null), 10_000));
     const response = isBroken ? null : await events.call(account, method, argument);
     if (response === null) {
       if (isBroken) events.log(`Cannot call ${method}: the stub for account ${account} is broken.`);

@@ -1,5 +1,6 @@
 // Reads the learner's storage for the timeline.
 
+import { formatTime } from "./time.mjs";
 import { describe } from "./values.mjs";
 
 /** @import { Table } from "../messages.js" */
@@ -42,6 +43,6 @@ export function readTables({ kv, sql }, alarm) {
     });
   const pairs = Array.from(kv.list({ limit: MAX_ROWS }), (pair) => pair.map(cell));
   if (pairs.length > 0) tables.push({ name: "key-value storage", columns: ["key", "value"], rows: pairs });
-  if (alarm !== null) tables.push({ name: "alarm", columns: ["due at"], rows: [[`${alarm / 1000} s`]] });
+  if (alarm !== null) tables.push({ name: "alarm", columns: ["due at"], rows: [[formatTime(alarm)]] });
   return tables;
 }

@@ -10,6 +10,7 @@ mod resource;
 use crate::call::Response;
 use crate::linearizability::Linearizable;
 use crate::monitor::{Check, Monitor, violated};
+use crate::random::Random;
 use crate::scenario::{self, Scenario};
 
 pub(crate) struct Contract {
@@ -20,6 +21,9 @@ pub(crate) struct Contract {
     pub(crate) methods: &'static [&'static str],
     pub(crate) monitor: fn(&Scenario) -> Box<dyn Monitor>,
     pub(crate) scenarios: Vec<Scenario>,
+    pub(crate) generate: fn(&mut Random) -> Scenario,
+    /// Makes the class remember this many IDs at once, if the contract requires it to remember any.
+    pub(crate) bulk: Option<fn(usize) -> Scenario>,
 }
 
 impl Contract {
@@ -31,6 +35,8 @@ impl Contract {
                 methods: &["acquire", "renew", "release"],
                 monitor: |_| Box::<Linearizable<lease::Lease>>::default(),
                 scenarios: scenario::lease::all(),
+                generate: scenario::lease::generate,
+                bulk: None,
             },
             "FencedResource" => Self {
                 node: "Resource",
@@ -38,6 +44,8 @@ impl Contract {
                 methods: &["claim", "read", "write"],
                 monitor: |_| Box::<Linearizable<resource::Resource>>::default(),
                 scenarios: scenario::resource::all(),
+                generate: scenario::resource::generate,
+                bulk: Some(scenario::resource::bulk),
             },
             "Account" => Self {
                 node: "Account",
@@ -45,13 +53,17 @@ impl Contract {
                 methods: &["open", "read", "prepare", "commit", "abort"],
                 monitor: |_| Box::<Linearizable<account::Account>>::default(),
                 scenarios: scenario::account::all(),
+                generate: scenario::account::generate,
+                bulk: Some(scenario::account::bulk),
             },
             "TransactionCoordinator" => Self {
                 node: "Coordinator",
                 name: scenario::coordinator::TXN_ID,
                 methods: &["run"],
-                monitor: |scenario| Box::new(coordinator::AtomicCommit::new(scenario.legs)),
+                monitor: |scenario| Box::new(coordinator::AtomicCommit::new(&scenario.legs)),
                 scenarios: scenario::coordinator::all(),
+                generate: scenario::coordinator::generate,
+                bulk: None,
             },
             _ => return None,
         })

@@ -1,8 +1,12 @@
 //! Faults, and the schedules that place them.
 
-use crate::call::Request;
+use std::collections::BTreeSet;
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+use crate::random::Random;
+use crate::scenario::StepId;
+use crate::time::Millis;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum FaultKind {
     /// Drops a message. The caller gets an error.
     Lose,
@@ -12,7 +16,9 @@ pub(crate) enum FaultKind {
     RaceAlarm,
     /// Gives the caller an error, then delivers its request anyway.
     TimeOut,
+    /// Delivers a request twice in a row.
     Duplicate,
+    /// Delivers a request again later.
     DuplicateLate,
     /// Makes a participant unreachable for longer than the runtime retries an alarm.
     Outage,
@@ -22,43 +28,47 @@ pub(crate) enum FaultKind {
     CrashBeforeSend,
 }
 
-impl FaultKind {
-    /// Whether the search tries `second` after this fault. The first fault of each pair starts a
-    /// recovery path, and the second one interrupts it.
-    pub(crate) fn pairs_with(self, second: Self) -> bool {
-        matches!(
-            (self, second),
-            (Self::Crash | Self::RaceAlarm, Self::Lose | Self::CrashBeforeSend)
-                | (Self::CrashBeforeSend, Self::Outage)
-                | (Self::Lose, Self::Crash | Self::Lose)
-        )
+/// A place for a fault. It is a description, not a step number, so it survives shrinking.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Point {
+    /// What happens there, such as `response to prepare`.
+    pub(crate) class: String,
+    /// Which call it happens to.
+    pub(crate) subject: String,
+}
+
+impl Point {
+    pub(crate) fn of(class: impl Into<String>) -> Self {
+        Self { class: class.into(), subject: String::new() }
     }
 }
 
-/// A fault is placed by description, not by step number, so it stays in place during shrinking.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub(crate) struct Fault {
     pub(crate) kind: FaultKind,
-    pub(crate) point: String,
-    /// Counts the points with the same description, such as retries.
+    pub(crate) point: Point,
+    /// Counts the visits to the point, such as retries.
     pub(crate) occurrence: u32,
+    /// Replaces the usual length of a delay or an outage, up to the limit that the contract states.
+    pub(crate) duration: Option<Millis>,
 }
 
-/// A client's name and one of its requests.
-pub(crate) type ClientCall = (&'static str, Request);
+/// Chooses faults while a schedule runs.
+#[derive(Clone)]
+pub(crate) struct RandomFaults {
+    pub(crate) random: Random,
+    /// One point in this many gets a fault.
+    pub(crate) odds: usize,
+    pub(crate) limit: usize,
+}
 
 /// How one run differs from its scenario's fault-free run.
 #[derive(Clone, Default)]
 pub(crate) struct Schedule {
     pub(crate) faults: Vec<Fault>,
-    /// The calls that shrinking has removed. The calls that depend on them never start.
-    pub(crate) skipped: Vec<ClientCall>,
-}
-
-impl Schedule {
-    pub(crate) fn with(&self, fault: &Fault) -> Self {
-        let mut schedule = self.clone();
-        schedule.faults.push(fault.clone());
-        schedule
-    }
+    pub(crate) random_faults: Option<RandomFaults>,
+    /// Whether the Durable Object hibernates whenever it can. That is not a fault.
+    pub(crate) hibernates: bool,
+    /// The steps that shrinking has removed.
+    pub(crate) skipped: BTreeSet<StepId>,
 }

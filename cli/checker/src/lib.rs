@@ -12,6 +12,7 @@ mod contract;
 mod fault;
 mod linearizability;
 mod monitor;
+mod random;
 mod runtime;
 mod scenario;
 mod scheduler;

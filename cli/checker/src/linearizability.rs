@@ -3,9 +3,11 @@
 //! A call takes effect between its arrival and its response. A call with no response, because it
 //! is still running or was interrupted by a crash, may take effect at any later time, or never.
 
+use std::collections::BTreeMap;
+
 use crate::call::{Request, Response};
 use crate::monitor::{Check, Monitor, Violation};
-use crate::time::Millis;
+use crate::time::{Millis, RETRY_WINDOW};
 
 /// When a call could have taken effect.
 #[derive(Clone, Copy)]
@@ -16,11 +18,22 @@ pub(crate) struct Window {
 
 /// A sequential specification.
 pub(crate) trait Model: Clone + Default + PartialEq {
+    /// The field that identifies a request and its retries.
+    const ID_FIELD: &str;
+    /// The methods whose first arrival starts the period in which that ID can be retried.
+    const STARTS_RETRY_WINDOW: &[&str];
+
     /// Applies a call, if the specification allows its response.
     fn observe(&mut self, request: &Request, response: &Response, window: Window) -> Check;
 
     /// Applies a call whose response is unknown, if it could have succeeded.
     fn assume(&mut self, request: &Request, window: Window);
+
+    /// The other state that a call can lead to, if the specification leaves a choice that neither
+    /// its response nor the earlier ones reveal. Consulted only once calls have overlapped.
+    fn alternative(&self, _: &Request, _: Option<&Response>, _: Window) -> Option<Self> {
+        None
+    }
 }
 
 struct Operation {
@@ -38,10 +51,15 @@ pub(crate) struct Linearizable<M> {
     base: M,
     /// The rest of the history, in order of arrival.
     operations: Vec<Operation>,
+    retry_deadlines: BTreeMap<String, Millis>,
 }
 
 impl<M: Model> Monitor for Linearizable<M> {
     fn invoke(&mut self, call: usize, request: &Request, now: Millis) {
+        if M::STARTS_RETRY_WINDOW.contains(&request.method.as_str()) {
+            let id = request.text(M::ID_FIELD).to_owned();
+            self.retry_deadlines.entry(id).or_insert(now + RETRY_WINDOW);
+        }
         let (request, window) = (request.clone(), Window { start: now, end: now });
         self.operations.push(Operation {
             call,
@@ -74,6 +92,10 @@ impl<M: Model> Monitor for Linearizable<M> {
             return Ok(());
         }
         Err(search.closest.expect("only a violation rules out an order").1)
+    }
+
+    fn retry_deadline(&self, request: &Request) -> Option<Millis> {
+        self.retry_deadlines.get(request.text(M::ID_FIELD)).copied()
     }
 }
 
@@ -111,19 +133,24 @@ impl<M: Model> Search<'_, M> {
             return false;
         }
         for &index in remaining.iter().filter(|&&index| index < horizon) {
+            let operation = &self.operations[index];
+            let Operation { request, response, window, .. } = operation;
             let mut next = model.clone();
-            if let Err(violation) = self.operations[index].apply(&mut next) {
-                let rank = (unexplained, self.operations[index].call != self.latest);
+            let result = operation.apply(&mut next);
+            if let Err(violation) = &result {
+                let rank = (unexplained, operation.call != self.latest);
                 if self.closest.as_ref().is_none_or(|(best, _)| rank < *best) {
-                    self.closest = Some((rank, violation));
+                    self.closest = Some((rank, violation.clone()));
                 }
-                continue;
             }
-            // Skip open calls that change nothing. Trying every subset takes exponential time.
-            let is_redundant = self.operations[index].response.is_none() && next == model;
-            let rest = remaining.iter().copied().filter(|&other| other != index).collect();
-            if !is_redundant && self.finds_order(next, rest) {
-                return true;
+            let alternative = model.alternative(request, response.as_ref(), *window);
+            for next in result.is_ok().then_some(next).into_iter().chain(alternative) {
+                // Skip open calls that change nothing. Trying every subset takes exponential time.
+                let is_redundant = response.is_none() && next == model;
+                let rest = remaining.iter().copied().filter(|&other| other != index).collect();
+                if !is_redundant && self.finds_order(next, rest) {
+                    return true;
+                }
             }
         }
         self.visited.push((remaining, model));

@@ -29,6 +29,9 @@ pub(crate) trait Monitor {
         true
     }
 
+    /// The last moment at which the contract lets this request arrive, if that is known yet.
+    fn retry_deadline(&self, request: &Request) -> Option<Millis>;
+
     /// A request to a participant left the Durable Object.
     fn send(&mut self, account: &str, _request: &Request) -> Check {
         violated(
@@ -38,7 +41,7 @@ pub(crate) trait Monitor {
     }
 
     /// A request reached a participant.
-    fn serve(&mut self, account: &str, _request: &Request) -> Response {
+    fn serve(&mut self, account: &str, _request: &Request, _now: Millis) -> Response {
         Response::Threw(format!("There is no account {account}."))
     }
 

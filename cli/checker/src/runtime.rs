@@ -88,6 +88,9 @@ pub(crate) enum Output {
     SetTimer {
         handle: Handle,
         delay: Millis,
+        /// The runtime's own timeout. It gets no fault and no event, because no learner set it.
+        #[serde(default)]
+        is_internal: bool,
     },
     ClearTimer {
         handle: Handle,
@@ -108,7 +111,7 @@ pub(crate) enum Output {
     },
 }
 
-/// An update for the user. A *case* is one scenario under one or two faults.
+/// An update for the user. A *case* is one scenario and its faults, or all generated ones.
 #[derive(Debug, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub(crate) enum Report {

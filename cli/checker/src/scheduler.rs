@@ -1,6 +1,7 @@
 //! Runs one schedule as a discrete-event simulation around the real Durable Object.
 
 mod clients;
+mod faults;
 mod network;
 mod object;
 
@@ -8,14 +9,14 @@ use std::collections::BTreeMap;
 
 use crate::call::Response;
 use crate::contract::Contract;
-use crate::fault::{ClientCall, Fault, FaultKind, Schedule};
+use crate::fault::{Fault, Point, RandomFaults, Schedule};
 use crate::monitor::{Monitor, Violation};
-use crate::runtime::{Command, Handle, Runtime};
-use crate::scenario::{Faults, Scenario};
+use crate::runtime::{Command, Handle, Input, Runtime};
+use crate::scenario::{Faults, Scenario, StepId};
 use crate::scheduler::clients::Client;
 use crate::scheduler::network::{Call, Caller, Outage};
 use crate::scheduler::object::Object;
-use crate::time::{IDLE_TASKS, IDLE_WINDOW, MINUTE, Millis, SECOND, seconds};
+use crate::time::{MINUTE, Millis, SECOND, duration};
 use crate::trace::{Event, Kind};
 
 /// Longer than a lease and its grace period, but within `blockConcurrencyWhile`'s 30 s limit.
@@ -26,11 +27,17 @@ const DEADLINE: Millis = 120 * MINUTE;
 const EARLY_DEADLINE: Millis = 10 * MINUTE;
 const EARLY_DEADLINE_ALARMS: u32 = 20;
 
+/// How many leftover timers and alarms run after the work is done. They could still undo it.
+const IDLE_TASKS: u32 = 4;
+const IDLE_WINDOW: Millis = 2 * MINUTE;
+
 /// Why a run ended early.
 pub(crate) enum Stop {
     Violated(Violation),
     /// The class cannot be judged.
     Invalid(String),
+    /// A generated schedule took too many turns. The search continues with the next one.
+    Abandoned,
 }
 
 impl From<Violation> for Stop {
@@ -44,8 +51,11 @@ pub(crate) struct Run {
     pub(crate) events: Vec<Event>,
     /// The faults that could have followed the last injected one.
     pub(crate) possible_faults: Vec<Fault>,
-    /// The calls that shrinking may remove.
-    pub(crate) client_calls: Vec<ClientCall>,
+    pub(crate) injected_faults: Vec<Fault>,
+    /// The steps that shrinking may remove.
+    pub(crate) steps: Vec<StepId>,
+    /// Whether the Durable Object was ever idle for long enough to hibernate.
+    pub(crate) could_hibernate: bool,
     pub(crate) turns: usize,
 }
 
@@ -94,6 +104,7 @@ enum Task {
     Timer {
         handle: Handle,
         delay: Millis,
+        is_internal: bool,
     },
     Alarm,
 }
@@ -117,7 +128,9 @@ struct Scheduler<'a> {
     object: Object,
     outage: Option<Outage>,
     allows_faults: bool,
-    occurrences: BTreeMap<String, u32>,
+    occurrences: BTreeMap<Point, u32>,
+    random_faults: Option<RandomFaults>,
+    turns_since_call: usize,
     /// When the last fault ended or the last client call began. Deadlines count from here.
     quiet_since: Millis,
     quiet_alarms: u32,
@@ -139,13 +152,17 @@ impl<'a> Scheduler<'a> {
             outage: None,
             allows_faults: false,
             occurrences: BTreeMap::new(),
+            random_faults: schedule.random_faults.clone(),
+            turns_since_call: 0,
             quiet_since: 0,
             quiet_alarms: 0,
             run: Run {
                 result: Ok(()),
                 events: Vec::new(),
                 possible_faults: Vec::new(),
-                client_calls: Vec::new(),
+                injected_faults: Vec::new(),
+                steps: Vec::new(),
+                could_hibernate: false,
                 turns: 0,
             },
         }
@@ -164,7 +181,7 @@ impl<'a> Scheduler<'a> {
         let scenario = self.runner.scenario;
         self.add_client("Operator", &scenario.setup);
         self.run_until_idle(0).await?;
-        self.run.client_calls.clear();
+        self.run.steps.clear();
 
         self.allows_faults = scenario.faults != Faults::None;
         for (name, steps) in &scenario.clients {
@@ -179,6 +196,7 @@ impl<'a> Scheduler<'a> {
 
     async fn run_until_idle(&mut self, mut idle_tasks: u32) -> Result<(), Stop> {
         loop {
+            self.shorten_costly_waits();
             let next = self.next_task();
             let obligation = self.monitor.unfinished().or_else(|| self.waiting_client());
             let is_idle = obligation.is_none()
@@ -197,6 +215,7 @@ impl<'a> Scheduler<'a> {
                 idle_tasks -= 1;
             }
             let pending = self.queue.remove(index);
+            self.hibernate_before(pending.at).await;
             self.now = self.now.max(pending.at);
             self.perform(pending).await?;
         }
@@ -217,7 +236,7 @@ impl<'a> Scheduler<'a> {
             Task::Request { call } => !self.calls[call].is_incoming(),
             Task::Response { call, .. } | Task::Disconnect { call } => {
                 match self.calls[call].caller {
-                    Caller::Client(_) => true,
+                    Caller::Client { .. } => true,
                     Caller::Object { handle, .. } => handle >= gate,
                 }
             }
@@ -226,13 +245,13 @@ impl<'a> Scheduler<'a> {
 
     fn check_deadline(&self, mut obligation: Violation, next: Option<usize>) -> Result<(), Stop> {
         let reason = match next.map(|index| self.queue[index].at - self.quiet_since) {
-            None => "No message, timer or alarm is pending.".to_owned(),
+            None => "No alarm is set, and no message or timer is pending.".to_owned(),
             Some(wait) if wait > DEADLINE => "Two hours pass without a fault.".to_owned(),
             Some(wait) if wait > EARLY_DEADLINE && self.quiet_alarms > EARLY_DEADLINE_ALARMS => {
                 format!(
-                    "{} alarms have fired in {} without a fault.",
+                    "The alarm has come due {} times in {} without a fault.",
                     self.quiet_alarms,
-                    seconds(wait)
+                    duration(wait)
                 )
             }
             Some(_) => return Ok(()),
@@ -257,34 +276,16 @@ impl<'a> Scheduler<'a> {
                 self.deliver_response(call, message, response, is_delayed).await
             }
             Task::Disconnect { call } => self.resume_caller(call, None).await,
-            Task::Timer { handle, delay } => self.fire_timer(handle, delay, is_delayed).await,
+            Task::Timer { handle, is_internal: true, .. } => {
+                self.turn(Point::of("timeout"), Input::Timer { handle }).await
+            }
+            Task::Timer { handle, delay, .. } => self.fire_timer(handle, delay, is_delayed).await,
             Task::Alarm => self.fire_alarm(is_delayed).await,
         }
     }
 
-    /// Returns the fault that the schedule places at this point, or records the possible ones.
-    fn fault_at(&mut self, point: String, kinds: &[FaultKind]) -> Option<FaultKind> {
-        if !self.allows_faults {
-            return None;
-        }
-        let count = self.occurrences.entry(point.clone()).or_default();
-        *count += 1;
-        let occurrence = *count;
-        let faults = self.runner.scenario.faults;
-        for &kind in kinds {
-            if matches!(faults, Faults::OutageOf(_)) && kind != FaultKind::Outage {
-                continue;
-            }
-            let fault = Fault { kind, point: point.clone(), occurrence };
-            if self.schedule.faults.contains(&fault) {
-                self.run.possible_faults.clear();
-                self.monitor.note_fault();
-                self.restart_deadline(self.now);
-                return Some(kind);
-            }
-            self.run.possible_faults.push(fault);
-        }
-        None
+    fn is_generated(&self) -> bool {
+        matches!(self.runner.scenario.faults, Faults::Random(_))
     }
 
     fn restart_deadline(&mut self, from: Millis) {

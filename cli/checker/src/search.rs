@@ -1,64 +1,186 @@
-//! Tries every single fault in each scenario, then the directed pairs of faults.
+//! Chooses the schedules to run. The search is deterministic: it has fixed seeds, and it measures
+//! its work in turns, not in time.
+
+use std::collections::BTreeMap;
 
 use crate::contract::Contract;
-use crate::fault::Schedule;
+use crate::fault::{Fault, FaultKind, RandomFaults, Schedule};
 use crate::monitor::Violation;
+use crate::random::Random;
 use crate::runtime::{Report, Runtime};
-use crate::scenario::Faults;
+use crate::scenario::{Faults, Scenario};
 use crate::scheduler::{Run, Runner, Stop};
 use crate::shrink::shrink;
+use crate::time::{MINUTE, Millis};
 use crate::trace::{Failure, abridge};
 
+/// Outlasts the runtime's retries of an alarm, in fewer turns than the longest outage.
+const SHORT_OUTAGE: Millis = 5 * MINUTE;
+const MAX_RANDOM_FAULTS: usize = 4;
+
+/// How much to do after every single fault has been tried.
+#[derive(Clone, Copy)]
+pub(crate) struct Effort {
+    /// For each scenario that gets pairs of faults.
+    pub(crate) pair_turns: usize,
+    pub(crate) random_turns: usize,
+    /// A class that keeps all its state in one value must still fit the limit of 2 MB.
+    pub(crate) bulk_ids: usize,
+}
+
+impl Effort {
+    pub(crate) const NORMAL: Self = Self { pair_turns: 3000, random_turns: 3000, bulk_ids: 2100 };
+    pub(crate) const THOROUGH: Self =
+        Self { pair_turns: 40_000, random_turns: 60_000, bulk_ids: 5100 };
+}
+
 /// Returns the final report.
-pub(crate) async fn search(runtime: &Runtime, contract: &Contract) -> Report {
-    run_cases(runtime, contract).await.err().unwrap_or(Report::Survived)
+pub(crate) async fn search(runtime: &Runtime, contract: &Contract, effort: Effort) -> Report {
+    Search { runtime, contract, effort }.run_cases().await.err().unwrap_or(Report::Survived)
 }
 
-async fn run_cases(runtime: &Runtime, contract: &Contract) -> Result<(), Report> {
-    let mut second_round = Vec::new();
-    for scenario in &contract.scenarios {
-        let runner = Runner { runtime, contract, scenario };
-        let pairs = run_case(runner, scenario.title.to_owned(), vec![Schedule::default()]).await?;
-        if scenario.faults == Faults::Pairs {
-            second_round.push((runner, pairs));
+/// Each method returns an error if the search has reached its final report.
+struct Search<'a> {
+    runtime: &'a Runtime,
+    contract: &'a Contract,
+    effort: Effort,
+}
+
+impl Search<'_> {
+    async fn run_cases(&self) -> Result<(), Report> {
+        let mut second_round = Vec::new();
+        for scenario in &self.contract.scenarios {
+            second_round.push((scenario, self.try_single_faults(scenario).await?));
         }
+        for (scenario, pairs) in second_round {
+            if scenario.faults == Faults::Pairs {
+                self.try_pairs(scenario, pairs).await?;
+            }
+        }
+        self.try_random_schedules().await?;
+        if let Some(bulk) = self.contract.bulk {
+            self.try_single_faults(&bulk(self.effort.bulk_ids)).await?;
+        }
+        Ok(())
     }
-    for (runner, pairs) in second_round {
-        run_case(runner, format!("{}, with two faults", runner.scenario.title), pairs).await?;
-    }
-    Ok(())
-}
 
-/// Runs the schedules, adding each single fault that a fault-free run makes possible. Returns the
-/// two-fault schedules that it discovered.
-async fn run_case(
-    runner: Runner<'_>,
-    case: String,
-    mut schedules: Vec<Schedule>,
-) -> Result<Vec<Schedule>, Report> {
-    let mut pairs = Vec::new();
-    let mut done = 0;
-    while let Some(schedule) = schedules.get(done).cloned() {
-        let total = schedules.len();
-        runner.runtime.report(Report::Progress { case: case.clone(), done, total }).await;
-        let run = runner.run(&schedule).await;
+    /// Runs a scenario without faults, then with each possible fault. A schedule that leaves time to
+    /// hibernate runs again with hibernation. Returns the possible pairs of faults.
+    async fn try_single_faults(&self, scenario: &Scenario) -> Result<Vec<[Fault; 2]>, Report> {
+        let case = scenario.title;
+        let mut schedules = vec![Schedule::default()];
+        let mut pairs = Vec::new();
+        let mut done = 0;
+        while let Some(schedule) = schedules.get(done).cloned() {
+            self.progress(case, done, schedules.len()).await;
+            let run = self.judge(case, scenario, &schedule).await?;
+            done += 1;
+            if schedule.hibernates {
+                continue;
+            }
+            for fault in run.possible_faults {
+                match schedule.faults.first() {
+                    None => schedules.push(Schedule { faults: vec![fault], ..Schedule::default() }),
+                    Some(first) if scenario.faults == Faults::Pairs => {
+                        pairs.push([first.clone(), fault])
+                    }
+                    Some(_) => {}
+                }
+            }
+            if run.could_hibernate {
+                schedules.push(Schedule { hibernates: true, ..schedule });
+            }
+        }
+        self.passed(case, done).await;
+        Ok(pairs)
+    }
+
+    async fn try_pairs(&self, scenario: &Scenario, pairs: Vec<[Fault; 2]>) -> Result<(), Report> {
+        let case = format!("{}, with two faults", scenario.title);
+        let (mut turns, mut done) = (0, 0);
+        for pair in most_varied_first(pairs) {
+            if turns >= self.effort.pair_turns {
+                break;
+            }
+            self.progress(&case, 100 * turns / self.effort.pair_turns, 100).await;
+            let faults = pair.map(|fault| Fault {
+                duration: (fault.kind == FaultKind::Outage).then_some(SHORT_OUTAGE),
+                ..fault
+            });
+            let schedule = Schedule { faults: faults.into(), ..Schedule::default() };
+            turns += self.judge(&case, scenario, &schedule).await?.turns;
+            done += 1;
+        }
+        self.passed(&case, done).await;
+        Ok(())
+    }
+
+    async fn try_random_schedules(&self) -> Result<(), Report> {
+        let case = "random workloads with random faults";
+        let (mut turns, mut done) = (0, 0);
+        while turns < self.effort.random_turns {
+            self.progress(case, 100 * turns / self.effort.random_turns, 100).await;
+            let mut random = Random::new(done as u64);
+            let scenario = (self.contract.generate)(&mut random);
+            let Faults::Random(odds) = scenario.faults else { unreachable!("it is generated") };
+            let schedule = Schedule {
+                hibernates: random.one_in(2),
+                random_faults: Some(RandomFaults { random, odds, limit: MAX_RANDOM_FAULTS }),
+                ..Schedule::default()
+            };
+            turns += self.judge(case, &scenario, &schedule).await?.turns.max(1);
+            done += 1;
+        }
+        self.passed(case, done).await;
+        Ok(())
+    }
+
+    async fn judge(
+        &self,
+        case: &str,
+        scenario: &Scenario,
+        schedule: &Schedule,
+    ) -> Result<Run, Report> {
+        let runner = Runner { runtime: self.runtime, contract: self.contract, scenario };
+        let run = runner.run(schedule).await;
         match &run.result {
-            Ok(()) => done += 1,
-            Err(Stop::Invalid(reason)) => return Err(Report::Invalid { reason: reason.clone() }),
+            Ok(()) | Err(Stop::Abandoned) => Ok(run),
+            Err(Stop::Invalid(reason)) => Err(Report::Invalid { reason: reason.clone() }),
             Err(Stop::Violated(violation)) => {
-                return Err(explain(runner, case, schedule, &run, violation).await);
-            }
-        }
-        for fault in &run.possible_faults {
-            match schedule.faults.as_slice() {
-                [] => schedules.push(schedule.with(fault)),
-                [first] if first.kind.pairs_with(fault.kind) => pairs.push(schedule.with(fault)),
-                _ => {}
+                let faults = run.injected_faults.clone();
+                let schedule = Schedule { faults, random_faults: None, ..schedule.clone() };
+                Err(explain(runner, case.to_owned(), schedule, &run, violation).await)
             }
         }
     }
-    runner.runtime.report(Report::CasePassed { case, schedules: done }).await;
-    Ok(pairs)
+
+    async fn progress(&self, case: &str, done: usize, total: usize) {
+        self.runtime.report(Report::Progress { case: case.to_owned(), done, total }).await;
+    }
+
+    async fn passed(&self, case: &str, schedules: usize) {
+        self.runtime.report(Report::CasePassed { case: case.to_owned(), schedules }).await;
+    }
+}
+
+/// Orders pairs so that any prefix covers as many combinations as it can. Two pairs are alike if
+/// they differ only in the participant or the attempt that their faults hit.
+fn most_varied_first(mut pairs: Vec<[Fault; 2]>) -> Vec<[Fault; 2]> {
+    Random::new(0).shuffle(&mut pairs);
+    let (mut alike, mut similar) = (BTreeMap::new(), BTreeMap::new());
+    let mut ranked = Vec::new();
+    for [first, second] in pairs {
+        let kinds = (first.kind, second.kind, second.point.class.clone());
+        let round = count(&mut alike, (kinds.clone(), first.point.class.clone()));
+        ranked.push(((round, count(&mut similar, (round, kinds))), [first, second]));
+    }
+    ranked.sort_by_key(|&(rank, _)| rank);
+    ranked.into_iter().map(|(_, pair)| pair).collect()
+}
+
+/// Counts one more occurrence of `key`, and returns the total.
+fn count<Key: Ord>(counts: &mut BTreeMap<Key, u32>, key: Key) -> u32 {
+    *counts.entry(key).and_modify(|count| *count += 1).or_insert(1)
 }
 
 /// Shrinks a failing schedule, then replays it to confirm the failure and record storage.

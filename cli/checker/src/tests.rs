@@ -1,12 +1,14 @@
 //! Tests of the monitors and the search. `cli/tests/exercises` runs real classes on workerd.
 
+mod stand_ins;
+
 use serde_json::{Value, json};
 
 use crate::call::{Request, Response};
 use crate::contract::Contract;
 use crate::monitor::Monitor;
 use crate::runtime::{Command, Coroutine, Input, Output, Report, Turn};
-use crate::search::search;
+use crate::search::{Effort, search};
 use crate::time::Millis;
 use crate::trace::Kind;
 
@@ -100,6 +102,33 @@ fn a_lease_is_exclusive_until_expiry_and_free_after_the_grace_period() {
 }
 
 #[test]
+fn a_retry_can_get_a_new_grant_after_a_crash_hid_its_first_token() {
+    let mut history = History::of("LeaseAuthority");
+    let acquire = |id: &str| json!({ "requestId": id, "ttlMs": 5000 });
+    history.invoke("acquire", acquire("a"));
+    history.call("acquire", acquire("b"), json!({ "outcome": "held" })).unwrap();
+    history.now = 6000;
+    history.call("acquire", acquire("c"), json!({ "outcome": "granted", "token": 2 })).unwrap();
+    history.now = 12_000;
+    history.call("acquire", acquire("a"), json!({ "outcome": "granted", "token": 3 })).unwrap();
+    let renewed = json!({ "outcome": "renewed", "token": 3 });
+    assert_eq!(history.call("renew", json!({ "token": 3, "ttlMs": 5000 }), renewed), Ok(()));
+}
+
+#[test]
+fn a_retry_that_a_crash_interrupts_can_extend_its_grant() {
+    let mut history = History::of("LeaseAuthority");
+    let acquire = |id: &str| json!({ "requestId": id, "ttlMs": 60_000 });
+    history.call("acquire", acquire("a"), json!({ "outcome": "granted", "token": 1 })).unwrap();
+    history.now = 50_000;
+    history.invoke("acquire", acquire("a"));
+    history.now = 100_000;
+    history.call("acquire", acquire("b"), json!({ "outcome": "held" })).unwrap();
+    let renewed = json!({ "outcome": "renewed", "token": 1 });
+    assert_eq!(history.call("renew", json!({ "token": 1, "ttlMs": 5000 }), renewed), Ok(()));
+}
+
+#[test]
 fn a_vote_counts_every_held_debit_and_no_held_credit() {
     for (delta, vote, expected) in
         [(-30, "yes", Ok(())), (-30, "no", Err("Availability")), (-31, "yes", Err("No overdraft"))]
@@ -116,25 +145,41 @@ fn a_vote_counts_every_held_debit_and_no_held_credit() {
     }
 }
 
-/// Searches a stand-in for a Durable Object that has no state.
-fn search_with(class: &str, respond: impl Fn(&Request) -> Option<Value>) -> Report {
+/// Searches a stand-in for a Durable Object. Each schedule starts with the default state.
+fn search_turns<State: Default>(
+    class: &str,
+    effort: Effort,
+    handle: impl Fn(&mut State, Input, Millis) -> Turn,
+) -> Report {
     let contract = Contract::of(class).unwrap();
-    let mut coroutine = Coroutine::new(async move |runtime| search(runtime, &contract).await);
+    let mut coroutine =
+        Coroutine::new(async move |runtime| search(runtime, &contract, effort).await);
+    let mut state = State::default();
     let mut result = None;
     loop {
         match coroutine.resume(result.take()) {
-            Command::Turn { input: Input::Request { call, request }, .. } => {
-                let response = respond(&request).map(Response::Returned);
-                let output = response.map(|response| Output::Response { call, response });
-                result = Some(Turn { outputs: Vec::from_iter(output), ..Turn::default() });
+            Command::Turn { input, clock, .. } => result = Some(handle(&mut state, input, clock)),
+            Command::Reset { .. } => state = State::default(),
+            Command::Report {
+                report: Report::Progress { .. } | Report::CasePassed { .. } | Report::Shrinking,
             }
-            Command::Report { report: Report::Progress { .. } | Report::Shrinking }
-            | Command::Turn { .. }
-            | Command::Reset { .. }
             | Command::Crash => {}
             Command::Report { report } => return report,
         }
     }
+}
+
+/// A turn that responds at once, if the input is a request.
+fn respond_with(input: Input, respond: impl FnOnce(&Request) -> Option<Value>) -> Turn {
+    let Input::Request { call, request } = input else { return Turn::default() };
+    let response = respond(&request).map(Response::Returned);
+    let output = response.map(|response| Output::Response { call, response });
+    Turn { outputs: Vec::from_iter(output), ..Turn::default() }
+}
+
+/// Searches a stand-in that has no state.
+fn search_with(class: &str, respond: impl Fn(&Request) -> Option<Value>) -> Report {
+    search_turns(class, Effort::NORMAL, |(), input, _| respond_with(input, &respond))
 }
 
 #[test]

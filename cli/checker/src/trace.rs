@@ -43,6 +43,20 @@ pub(crate) struct Failure {
     pub(crate) events: Vec<Event>,
 }
 
+/// Says what a commit did to storage, if it left fewer rows.
+pub(crate) fn describe_deletion(before: Option<&Value>, after: Option<&Value>) -> Option<String> {
+    let count_rows = |tables: &Value| -> usize {
+        let data = tables.as_array().into_iter().flatten().filter(|table| table["name"] != "alarm");
+        data.filter_map(|table| table["rows"].as_array()).map(Vec::len).sum()
+    };
+    let (before, after) = (count_rows(before?), count_rows(after?));
+    match after {
+        _ if after >= before => None,
+        0 => Some("erases its storage".to_owned()),
+        _ => Some("deletes rows from its storage".to_owned()),
+    }
+}
+
 /// How many events to keep at each end. A retry loop can produce more than the viewer accepts.
 const KEPT: usize = 60;
 

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use crate::contract::Contract;
 use crate::runtime::{Command, Coroutine, Report};
-use crate::search::search;
+use crate::search::{Effort, search};
 
 thread_local! {
     static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
@@ -22,12 +22,12 @@ extern "C" fn checker_buffer(length: usize) -> *mut u8 {
 
 /// Starts a search for the class whose name is in the buffer.
 #[unsafe(no_mangle)]
-extern "C" fn checker_start() {
+extern "C" fn checker_start(is_thorough: bool) {
+    let effort = if is_thorough { Effort::THOROUGH } else { Effort::NORMAL };
     let contract = Contract::of(&String::from_utf8_lossy(&BUFFER.take()));
-    SEARCH.set(
-        contract
-            .map(|contract| Coroutine::new(async move |runtime| search(runtime, &contract).await)),
-    );
+    SEARCH.set(contract.map(|contract| {
+        Coroutine::new(async move |runtime| search(runtime, &contract, effort).await)
+    }));
 }
 
 /// Replaces the JSON result in the buffer with the next command, and returns its length.

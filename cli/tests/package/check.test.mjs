@@ -81,6 +81,32 @@ for (const { name } of exercises) {
   });
 }
 
+const program = (path) => readFileSync(new URL(`../exercises/programs/${path}.ts`, import.meta.url), "utf8");
+
+test("a random workload finds a cleanup after a long idle period, and says what it erased", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  learner.save(program("renewal/wrong-idle-cleanup"));
+  const { stdout } = await learner.run("check work --thorough --junit report.xml", { code: 1 });
+  assert.match(stdout, /FAILED +random workloads/);
+  assert.match(stdout, /1 day \d\d:\d\d:\d\d\.\d\d {2}Lease authority erases its storage\./);
+  assert.equal(stdout.match(/ calls `/g).length, 2, stdout);
+  assert.match(learner.read("report.xml"), /Replay: .* check work --thorough/);
+});
+
+test("a schedule says why a coordinator never recovers", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "missing-alarm");
+  const failure = async () => (await learner.run("check work", { code: 1 })).stdout;
+  assert.match(await failure(), /Coordinator crashes\.\n.* No alarm is set\./);
+
+  learner.save(program("missing-alarm/wrong-constructor-resets-alarm"));
+  assert.match(await failure(), /hibernates and loses its memory[^]*The constructor replaces the alarm/);
+
+  learner.save(edited("missing-alarm", ["const stub =", "const stub = (this.stubs ??= {})[account] ??="]));
+  const brokenStub = await failure();
+  assert.match(brokenStub, /the stub for account \w+ is broken/);
+  assert.doesNotMatch(brokenStub, /A timer/);
+});
+
 test("check reports bad input without a verdict, and exercise never overwrites", LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
   for (const [args, message, source = "// My work"] of [

@@ -22,6 +22,9 @@ enum State {
 }
 
 impl Model for Account {
+    const ID_FIELD: &str = "txnId";
+    const STARTS_RETRY_WINDOW: &[&str] = &["commit", "abort"];
+
     fn observe(&mut self, request: &Request, response: &Response, window: Window) -> Check {
         let (invariant, outcome) = match request.method.as_str() {
             "prepare" => {

@@ -1,6 +1,7 @@
 //! The specification of `TransactionCoordinator`, and the participants that it calls.
 
 use std::collections::BTreeMap;
+use std::mem;
 
 use serde_json::json;
 
@@ -8,7 +9,7 @@ use crate::call::{Request, Response};
 use crate::contract::succeeded;
 use crate::monitor::{Check, Monitor, Violation, violated};
 use crate::scenario::coordinator::{Leg, TXN_ID};
-use crate::time::Millis;
+use crate::time::{Millis, RETRY_WINDOW};
 
 #[derive(Clone, Copy, PartialEq)]
 enum Decision {
@@ -26,7 +27,8 @@ pub(super) struct AtomicCommit {
     participants: BTreeMap<&'static str, Participant>,
     /// The decision, and the action that first revealed it.
     decision: Option<(Decision, String)>,
-    has_started: bool,
+    /// When the first `run` arrived, or a participant last learned the outcome.
+    last_progress: Option<Millis>,
     may_abort: bool,
 }
 
@@ -36,7 +38,7 @@ impl AtomicCommit {
             (leg.account, Participant { leg, has_voted_yes: false, is_settled: false })
         };
         let participants = legs.iter().map(participant).collect();
-        Self { participants, decision: None, has_started: false, may_abort: false }
+        Self { participants, decision: None, last_progress: None, may_abort: false }
     }
 
     fn reveal(&mut self, decision: Decision, action: &str) -> Check {
@@ -63,9 +65,9 @@ impl AtomicCommit {
 }
 
 impl Monitor for AtomicCommit {
-    fn invoke(&mut self, _: usize, _: &Request, _: Millis) {
-        self.may_abort |= self.has_started;
-        self.has_started = true;
+    fn invoke(&mut self, _: usize, _: &Request, now: Millis) {
+        self.may_abort |= self.last_progress.is_some();
+        self.last_progress.get_or_insert(now);
     }
 
     fn complete(&mut self, _: usize, response: &Response, _: Millis) -> Check {
@@ -82,6 +84,10 @@ impl Monitor for AtomicCommit {
 
     fn is_final(&self, response: &Response) -> bool {
         matches!(response.field("outcome").as_str(), Some("committed" | "aborted"))
+    }
+
+    fn retry_deadline(&self, _: &Request) -> Option<Millis> {
+        Some(self.last_progress? + RETRY_WINDOW)
     }
 
     fn send(&mut self, account: &str, request: &Request) -> Check {
@@ -106,10 +112,12 @@ impl Monitor for AtomicCommit {
         }
     }
 
-    fn serve(&mut self, account: &str, request: &Request) -> Response {
+    fn serve(&mut self, account: &str, request: &Request, now: Millis) -> Response {
         let participant = self.participants.get_mut(account).expect("`send` checked the name");
         if request.method != "prepare" {
-            participant.is_settled = true;
+            if !mem::replace(&mut participant.is_settled, true) {
+                self.last_progress = Some(now);
+            }
             let outcome = if request.method == "commit" { "committed" } else { "aborted" };
             return Response::Returned(json!({ "outcome": outcome }));
         }

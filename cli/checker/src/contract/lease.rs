@@ -7,7 +7,7 @@ use crate::contract::{integer, succeeded};
 use crate::linearizability::{Model, Window};
 use crate::monitor::{Check, violated};
 use crate::scenario::lease::CLOCK_STEP;
-use crate::time::{Millis, SECOND, seconds};
+use crate::time::{Millis, SECOND, duration};
 
 const MAX_GRACE: Millis = 10 * SECOND;
 
@@ -39,6 +39,9 @@ impl Grant {
 }
 
 impl Model for Lease {
+    const ID_FIELD: &str = "requestId";
+    const STARTS_RETRY_WINDOW: &[&str] = &["acquire"];
+
     fn observe(&mut self, request: &Request, response: &Response, window: Window) -> Check {
         let success = match request.method.as_str() {
             "acquire" => return self.acquire(request, response, window),
@@ -50,7 +53,10 @@ impl Model for Lease {
         if !succeeded(response, "outcome", &[success], &["lost"])? {
             let left = grant.map_or(0, |grant| grant.earliest_expiry - window.end);
             if left > 0 {
-                return violated("Availability", format!("That grant has {} left.", seconds(left)));
+                return violated(
+                    "Availability",
+                    format!("That grant has {} left.", duration(left)),
+                );
             }
             return Ok(());
         }
@@ -85,6 +91,34 @@ impl Model for Lease {
             _ => {}
         }
     }
+
+    fn alternative(
+        &self,
+        request: &Request,
+        response: Option<&Response>,
+        window: Window,
+    ) -> Option<Self> {
+        if request.method != "acquire" {
+            return None;
+        }
+        let id = request.text("requestId");
+        let mut next = self.clone();
+        match response {
+            // The call made no grant. It was rejected, or it was a retry that extended the lease.
+            None => {
+                next.seen.insert(id.to_owned());
+                next.allow_extension(request, window);
+            }
+            // The original token was never revealed, so this one may belong to a new grant.
+            Some(response) => {
+                let is_granted = response.field("outcome") == "granted";
+                let token = response.field("token").as_i64();
+                let token = token.filter(|_| is_granted && self.tokens.get(id) == Some(&None))?;
+                next.grant(request, Some(token), window).ok()?;
+            }
+        }
+        Some(next)
+    }
 }
 
 impl Lease {
@@ -99,22 +133,29 @@ impl Lease {
         if original != Some(Some(token)) && original != Some(None) {
             return self.grant(request, Some(token), window);
         }
-        // The retry got its original token. The authority may or may not have extended the lease.
+        // The retry got its original token.
         self.tokens.insert(id.to_owned(), Some(token));
-        if let Some(grant) = self.current.as_mut().filter(|grant| grant.request_id == id) {
-            grant.latest_expiry = grant.latest_expiry.max(window.end + request.integer("ttlMs"));
-            if grant.token.replace(token).is_none() {
-                self.issue(token)?;
-            }
+        if let Some(grant) = self.allow_extension(request, window)
+            && grant.token.replace(token).is_none()
+        {
+            self.issue(token)?;
         }
         Ok(())
+    }
+
+    /// A retried `acquire` may or may not extend its own grant. Returns that grant if it is current.
+    fn allow_extension(&mut self, request: &Request, window: Window) -> Option<&mut Grant> {
+        let id = request.text("requestId");
+        let grant = self.current.as_mut().filter(|grant| grant.request_id == id)?;
+        grant.latest_expiry = grant.latest_expiry.max(window.end + request.integer("ttlMs"));
+        Some(grant)
     }
 
     fn check_held(&self, window: Window) -> Check {
         match self.current.as_ref().map(|grant| window.start - grant.latest_expiry) {
             None => violated("Availability", "No client holds the lease."),
             Some(age) if age > MAX_GRACE + CLOCK_STEP => {
-                violated("Availability", format!("The lease expired {} ago.", seconds(age)))
+                violated("Availability", format!("The lease expired {} ago.", duration(age)))
             }
             Some(_) => Ok(()),
         }
@@ -125,7 +166,7 @@ impl Lease {
         if let Some(held) = &self.current
             && window.end < held.earliest_expiry
         {
-            let left = seconds(held.earliest_expiry - window.end);
+            let left = duration(held.earliest_expiry - window.end);
             let detail = format!("The grant for request `{}` has {left} left.", held.request_id);
             return violated("Mutual exclusion", detail);
         }

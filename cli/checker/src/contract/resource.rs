@@ -19,6 +19,9 @@ pub(super) struct Resource {
 }
 
 impl Model for Resource {
+    const ID_FIELD: &str = "writeId";
+    const STARTS_RETRY_WINDOW: &[&str] = &["write"];
+
     fn observe(&mut self, request: &Request, response: &Response, window: Window) -> Check {
         match request.method.as_str() {
             "claim" => self

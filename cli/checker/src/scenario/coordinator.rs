@@ -2,9 +2,10 @@
 
 use serde_json::json;
 
+use crate::random::Random;
 use crate::scenario::Step::{Call, Wait};
-use crate::scenario::{Faults, Invocation, LATE_RETRY, Scenario, call};
-use crate::time::MAX_IDLE;
+use crate::scenario::{Faults, Invocation, Scenario, call, last_retry};
+use crate::time::MAX_DELAY;
 
 pub(crate) const TXN_ID: &str = "rent";
 
@@ -35,29 +36,46 @@ pub(crate) fn all() -> Vec<Scenario> {
         Scenario { faults: Faults::Pairs, ..abandoned("funds arrive after an abort", FUNDED_LATE) },
         Scenario {
             faults: Faults::OutageOf("Account bob"),
-            audit: vec![Wait(LATE_RETRY - MAX_IDLE), Call(run(SPLIT))],
+            audit: last_retry(&run(SPLIT).request).into(),
             ..abandoned("the client retries long after a 20-minute outage", SPLIT)
         },
     ]
 }
 
-fn retried(title: &'static str, legs: &'static [Leg]) -> Scenario {
+pub(crate) fn generate(random: &mut Random) -> Scenario {
+    let mut legs = random.pick(&[FUNDED, FUNDED, SPLIT]).to_vec();
+    random.shuffle(&mut legs);
+    if let Some(debit) = legs.iter_mut().find(|leg| leg.delta < 0) {
+        debit.no_votes = random.pick(&[0, 0, 0, 1, 2, u32::MAX]);
+    }
+    let client = |random: &mut Random| {
+        Call(if random.one_in(4) { run(&legs) } else { run(&legs).without_retries() })
+    };
+    let mut clients = vec![("Client A", vec![client(random)])];
+    if random.one_in(3) {
+        clients.push(("Client B", vec![Wait(random.duration(0, MAX_DELAY)), client(random)]));
+    }
+    let audit = last_retry(&run(&legs).request).into();
+    Scenario { faults: Faults::Random(6), clients, audit, legs, ..Scenario::default() }
+}
+
+fn retried(title: &'static str, legs: &[Leg]) -> Scenario {
     let steps = vec![Call(run(legs))];
     Scenario {
         title,
-        legs,
+        legs: legs.to_vec(),
         clients: vec![("Client A", steps.clone())],
         audit: steps,
         ..Scenario::default()
     }
 }
 
-fn abandoned(title: &'static str, legs: &'static [Leg]) -> Scenario {
+fn abandoned(title: &'static str, legs: &[Leg]) -> Scenario {
     let clients = vec![("Client A", vec![Call(run(legs).without_retries())])];
     Scenario { clients, ..retried(title, legs) }
 }
 
-fn concurrent(title: &'static str, legs: &'static [Leg]) -> Scenario {
+fn concurrent(title: &'static str, legs: &[Leg]) -> Scenario {
     let mut scenario = retried(title, legs);
     scenario.clients.push(("Client B", vec![Wait(5), Call(run(legs))]));
     scenario

@@ -2,8 +2,11 @@
 
 use serde_json::json;
 
+use crate::random::Random;
 use crate::scenario::Step::{self, Call, SetClockBack, Wait};
-use crate::scenario::{Faults, Scenario, call};
+use crate::scenario::{
+    Faults, FinishedCall, History, Scenario, call, generate_clients, plan, repeat,
+};
 use crate::time::{MINUTE, Millis, SECOND};
 
 pub(crate) const CLOCK_STEP: Millis = 2 * SECOND;
@@ -108,6 +111,75 @@ fn clock_step() -> Scenario {
         audit: vec![probe("C", "c1")],
         ..Scenario::default()
     }
+}
+
+pub(crate) fn generate(random: &mut Random) -> Scenario {
+    let mut requests = 0;
+    let mut may_step_clock = random.one_in(3);
+    let action = |random: &mut Random, client: usize| {
+        requests += 1;
+        // Clients sometimes share a holder name.
+        let holder = random.pick(&["A", ["A", "B", "C"][client]]);
+        let longest = random.pick(&[20 * SECOND, MINUTE, 30 * MINUTE]);
+        let ttl = random.duration(SECOND, longest);
+        let new = acquire(holder, &format!("r{requests}"), ttl, |_| Vec::new());
+        let back = random.recency();
+        match random.below(13) {
+            0..=3 => {
+                let margin = random.pick(&[-100, -100, 100, 13 * SECOND, 13 * SECOND]);
+                vec![wait_for_expiry(margin), new]
+            }
+            4 => vec![new],
+            5..=7 => {
+                vec![with_grant(back, move |grant| renew(holder_of(grant), token_of(grant), ttl))]
+            }
+            8 => vec![with_grant(back, |grant| release(holder_of(grant), token_of(grant)))],
+            9 => vec![with_grant(back, |grant| repeat(&grant.request))],
+            10 => vec![plan(move |history| {
+                Some([repeat(&history.calls_to("acquire").nth(back)?.request)])
+            })],
+            11 if may_step_clock => {
+                may_step_clock = false;
+                vec![SetClockBack(CLOCK_STEP)]
+            }
+            _ => vec![wait_for_expiry(random.pick(&[-500, 100]))],
+        }
+    };
+    Scenario {
+        faults: Faults::Random(30),
+        clients: generate_clients(random, ["Client A", "Client B", "Client C"], action),
+        audit: vec![probe("D", "last")],
+        ..Scenario::default()
+    }
+}
+
+/// The client's successful `acquire` calls, latest first.
+fn grants(history: &History) -> impl Iterator<Item = &FinishedCall> {
+    history.calls_to("acquire").filter(|call| call.response.field("outcome") == "granted")
+}
+
+fn holder_of(grant: &FinishedCall) -> &str {
+    grant.request.text("holder")
+}
+
+fn token_of(call: &FinishedCall) -> i64 {
+    call.response.field("token").as_i64().unwrap_or_default()
+}
+
+fn with_grant(back: usize, step: impl Fn(&FinishedCall) -> Step + 'static) -> Step {
+    plan(move |history| Some([step(grants(history).nth(back)?)]))
+}
+
+/// Waits until `margin` after the client's latest grant is due to expire.
+fn wait_for_expiry(margin: Millis) -> Step {
+    plan(move |history| {
+        let token = token_of(grants(history).next()?);
+        let original = grants(history).filter(|call| token_of(call) == token).last();
+        let renewals = history.calls_to("renew").filter(|call| token_of(call) == token);
+        let expiry = |call: &FinishedCall| call.started_at + call.request.integer("ttlMs");
+        let wait = renewals.chain(original).map(expiry).max()? + margin - history.now;
+        (wait > 0).then_some([Wait(wait)])
+    })
 }
 
 fn acquire(

@@ -4,16 +4,16 @@ use std::mem;
 
 use crate::call::{Request, Response};
 use crate::fault::FaultKind::{self, Delay, Duplicate, DuplicateLate, Lose, RaceAlarm, TimeOut};
+use crate::fault::{Fault, Point};
 use crate::runtime::{Handle, Input};
-use crate::scenario::Faults;
+use crate::scenario::{Faults, StepId};
 use crate::scheduler::{DELAY, Scheduler, Stop, Task};
-use crate::time::{MINUTE, Millis, SECOND, seconds};
+use crate::time::{MAX_DELAY, MINUTE, Millis, SECOND, duration};
 use crate::trace::Kind;
 
 pub(super) const LATENCY: Millis = 10;
 /// How long a caller takes to notice a lost message.
 const TIMEOUT: Millis = SECOND;
-const MAX_DELAY: Millis = 30 * MINUTE;
 
 const OUTAGE: Millis = 20 * MINUTE;
 // These bound the work that a retry loop causes. An outage ends early when its calls are used up.
@@ -23,7 +23,7 @@ const OUTAGE_SLOW_FAILURES: u32 = 60;
 #[derive(Clone)]
 pub(super) enum Caller {
     /// A client calls the learner's Durable Object.
-    Client(usize),
+    Client { index: usize, step: StepId },
     /// The learner's Durable Object calls a participant.
     Object { handle: Handle, account: String },
 }
@@ -41,11 +41,20 @@ pub(super) struct Call {
 
 impl Call {
     pub(super) fn is_incoming(&self) -> bool {
-        matches!(self.caller, Caller::Client(_))
+        matches!(self.caller, Caller::Client { .. })
     }
 
-    fn point(&self, stage: &str) -> String {
-        format!("{stage}: {} calls {} on {}", self.from, self.request, self.to)
+    fn request_name(&self) -> String {
+        format!("{}'s `{}` request to {}", self.from, self.request.method, self.to)
+    }
+
+    fn point(&self, stage: &str) -> Point {
+        let subject = match &self.caller {
+            // Shrinking can change a request's token or amount, but not its step.
+            Caller::Client { step, .. } => format!("{step:?}"),
+            Caller::Object { account, .. } => account.clone(),
+        };
+        Point { class: format!("{stage} {}", self.request.method), subject }
     }
 }
 
@@ -59,7 +68,9 @@ impl Scheduler<'_> {
     pub(super) fn send_request(&mut self, caller: Caller, request: Request) {
         let object = self.runner.contract.node.to_owned();
         let (from, to, target) = match &caller {
-            Caller::Client(index) => (self.clients[*index].name.to_owned(), object, String::new()),
+            Caller::Client { index, .. } => {
+                (self.clients[*index].name.to_owned(), object, String::new())
+            }
             Caller::Object { account, .. } => {
                 (object, format!("Account {account}"), format!(" on account `{account}`"))
             }
@@ -83,13 +94,17 @@ impl Scheduler<'_> {
         is_delayed: bool,
     ) -> Result<(), Stop> {
         let call = self.calls[id].clone();
+        if call.is_incoming() && self.is_too_late(&call.request) {
+            self.lose(id, &call.from, call.message, &call.request_name(), TIMEOUT);
+            return Ok(());
+        }
         if !is_delayed && !self.request_survives(id, &call) {
             return Ok(());
         }
         let text = format!("{} receives `{}` from {}.", call.to, call.request.method, call.from);
         self.log(&call.to, Kind::Deliver, &call.request.method, text).message = Some(call.message);
         if let Caller::Object { account, .. } = &call.caller {
-            let response = self.monitor.serve(account, &call.request);
+            let response = self.monitor.serve(account, &call.request, self.now);
             self.send_response(id, response);
             return Ok(());
         }
@@ -100,7 +115,7 @@ impl Scheduler<'_> {
 
     /// Applies any fault, and returns whether the request arrives now.
     fn request_survives(&mut self, id: usize, call: &Call) -> bool {
-        let subject = format!("{}'s `{}` request to {}", call.from, call.request.method, call.to);
+        let subject = call.request_name();
         if let Some(timeout) = self.outage_timeout(&call.to) {
             self.restart_deadline(self.now + timeout);
             self.lose(id, &call.from, call.message, &subject, timeout);
@@ -113,7 +128,10 @@ impl Scheduler<'_> {
         } else {
             &[Lose, Delay, TimeOut, FaultKind::Outage]
         };
-        let Some(kind) = self.fault_at(call.point("request"), kinds) else { return true };
+        let Some(Fault { kind, duration, .. }) = self.fault_at(call.point("request"), kinds) else {
+            return true;
+        };
+        let lateness = duration.unwrap_or(DELAY);
         match kind {
             Duplicate | DuplicateLate => {
                 self.log(
@@ -122,15 +140,15 @@ impl Scheduler<'_> {
                     "duplicated",
                     format!("{subject} is duplicated."),
                 );
-                let delay = if kind == Duplicate { 0 } else { DELAY };
+                let delay = if kind == Duplicate { 0 } else { lateness };
                 self.postpone(delay, Task::Request { call: self.calls.len() });
                 self.calls.push(Call { is_awaited: false, ..call.clone() });
                 return true;
             }
             Delay | TimeOut => {
-                self.delay(&call.from, &subject, DELAY, Task::Request { call: id });
+                self.delay(&call.from, &subject, lateness, Task::Request { call: id });
                 if kind == TimeOut {
-                    self.enqueue(TIMEOUT, Task::Disconnect { call: id });
+                    self.enqueue(TIMEOUT.min(lateness), Task::Disconnect { call: id });
                 }
             }
             FaultKind::Outage => {
@@ -142,7 +160,7 @@ impl Scheduler<'_> {
                 );
                 self.outage = Some(Outage {
                     node: call.to.clone(),
-                    until: self.now + OUTAGE,
+                    until: self.now + duration.map_or(OUTAGE, |length| length.min(OUTAGE)),
                     failed_calls: 0,
                 });
                 self.lose(id, &call.from, call.message, &subject, TIMEOUT);
@@ -182,9 +200,10 @@ impl Scheduler<'_> {
         let race = self.time_to_alarm().filter(|&delay| delay < MAX_DELAY && !call.is_incoming());
         let kinds: &[_] = if race.is_some() { &[Lose, RaceAlarm, Delay] } else { &[Lose, Delay] };
         match if is_delayed { None } else { self.fault_at(call.point("response"), kinds) } {
-            Some(Lose) => self.lose(id, &call.to, message, &subject, TIMEOUT),
-            Some(kind) => {
-                let delay = race.filter(|_| kind == RaceAlarm).map_or(DELAY, |delay| delay + 1);
+            Some(Fault { kind: Lose, .. }) => self.lose(id, &call.to, message, &subject, TIMEOUT),
+            Some(Fault { kind, duration, .. }) => {
+                let after_alarm = race.filter(|_| kind == RaceAlarm).map(|delay| delay + 1);
+                let delay = after_alarm.or(duration).unwrap_or(DELAY);
                 self.delay(
                     &call.to,
                     &subject,
@@ -220,7 +239,7 @@ impl Scheduler<'_> {
             self.log(&call.from, Kind::Note, "connection error", text);
         }
         match call.caller {
-            Caller::Client(index) => self.resume_client(index, response),
+            Caller::Client { index, .. } => self.resume_client(index, response),
             Caller::Object { handle, .. } => {
                 self.turn(call.point("resumed"), Input::Response { handle, response }).await?;
             }
@@ -238,7 +257,7 @@ impl Scheduler<'_> {
             node,
             Kind::Fault,
             "delayed",
-            format!("{subject} is delayed by {}.", seconds(delay)),
+            format!("{subject} is delayed by {}.", duration(delay)),
         );
         self.postpone(delay, task);
     }

@@ -1,4 +1,4 @@
-//! Drives the learner's Durable Object: its turns, crashes, timers and alarm.
+//! Drives the learner's Durable Object: its turns, crashes, hibernation, timers and alarm.
 //!
 //! Invariant: crashes are injected only between turns, which is where the runtime commits.
 
@@ -7,13 +7,19 @@ use std::mem;
 use serde_json::Value;
 
 use crate::fault::FaultKind::{Crash, CrashBeforeSend, Delay};
+use crate::fault::Point;
 use crate::runtime::{Command, Handle, Input, Output};
 use crate::scheduler::network::{Caller, LATENCY};
 use crate::scheduler::{DELAY, Pending, Scheduler, Stop, Task};
-use crate::time::{Millis, SECOND, seconds};
-use crate::trace::Kind;
+use crate::time::{MINUTE, Millis, SECOND, duration};
+use crate::trace::{Kind, describe_deletion};
 
+// The most turns between one client call and the next.
 const MAX_TURNS: usize = 10_000;
+const MAX_GENERATED_TURNS: usize = 1000;
+
+const HIBERNATE_AFTER: Millis = 10 * SECOND;
+const MAX_ALARM_DELAY: Millis = MINUTE;
 
 #[derive(Default)]
 pub(super) struct Object {
@@ -22,12 +28,16 @@ pub(super) struct Object {
     /// The requests that it has received and not yet responded to.
     pub(super) open_calls: Vec<usize>,
     starts: u32,
+    last_turn_at: Millis,
     /// How far its clock is behind.
     skew: Millis,
     alarm: Option<Millis>,
     /// How many times the stored alarm has fired.
     alarm_attempts: u32,
+    /// The alarm started the Durable Object, and only its constructor has run so far.
+    is_waking_for_alarm: bool,
     is_in_alarm: bool,
+    has_noted_missing_alarm: bool,
     tables: Option<Value>,
 }
 
@@ -35,6 +45,7 @@ impl Scheduler<'_> {
     /// Runs the constructor. The task that woke the Durable Object then waits for the input gate.
     pub(super) async fn start_object(&mut self, waking: Pending) -> Result<(), Stop> {
         let contract = self.runner.contract;
+        self.object.is_waking_for_alarm = matches!(waking.task, Task::Alarm);
         self.queue.insert(0, waking);
         if self.object.starts > 0 {
             self.log_object(Kind::Restart, "restart", format!("{} restarts.", contract.node));
@@ -46,14 +57,43 @@ impl Scheduler<'_> {
         self.release(outputs)
     }
 
+    /// Discards the Durable Object's memory if it is idle for long enough before `time`.
+    pub(super) async fn hibernate_before(&mut self, time: Millis) {
+        let due = self.object.last_turn_at + HIBERNATE_AFTER;
+        if time <= due || !self.object.is_running || self.is_busy() {
+            return;
+        }
+        self.run.could_hibernate = true;
+        if self.schedule.hibernates {
+            self.now = self.now.max(due);
+            self.runner.runtime.execute(Command::Crash).await;
+            self.object.is_running = false;
+            let (node, idle) = (self.runner.contract.node, duration(HIBERNATE_AFTER));
+            let text =
+                format!("{node} has been idle for {idle}. It hibernates and loses its memory.");
+            self.log_object(Kind::Note, "hibernates", text);
+        }
+    }
+
+    fn is_busy(&self) -> bool {
+        self.object.is_in_alarm
+            || self.object.gate.is_some()
+            || !self.object.open_calls.is_empty()
+            || self.queue.iter().any(|next| matches!(next.task, Task::Timer { .. }))
+            || self.awaits_participant()
+    }
+
     /// Delivers an input, and crashes afterward if the schedule says so.
-    pub(super) async fn turn(&mut self, point: String, input: Input) -> Result<(), Stop> {
+    pub(super) async fn turn(&mut self, mut point: Point, input: Input) -> Result<(), Stop> {
         let mut outputs = self.execute(input).await?;
         let is_message =
             |output: &Output| matches!(output, Output::Request { .. } | Output::Response { .. });
-        let kinds: &[_] =
-            if outputs.iter().any(is_message) { &[Crash, CrashBeforeSend] } else { &[Crash] };
-        let fault = self.fault_at(point, kinds);
+        let mut kinds: &[_] = &[Crash];
+        if outputs.iter().any(is_message) {
+            kinds = &[Crash, CrashBeforeSend];
+            point.class.push_str(", then sent");
+        }
+        let fault = self.fault_at(point, kinds).map(|fault| fault.kind);
         let mut action = "crashes";
         if fault == Some(CrashBeforeSend) {
             outputs.retain(|output| !is_message(output));
@@ -69,12 +109,18 @@ impl Scheduler<'_> {
 
     async fn execute(&mut self, input: Input) -> Result<Vec<Output>, Stop> {
         self.run.turns += 1;
-        if self.run.turns > MAX_TURNS {
+        self.turns_since_call += 1;
+        self.object.last_turn_at = self.now;
+        if self.is_generated() && self.turns_since_call > MAX_GENERATED_TURNS {
+            return Err(Stop::Abandoned);
+        }
+        if self.turns_since_call > MAX_TURNS {
             return Err(Stop::Invalid(format!(
-                "Your class was still busy after {MAX_TURNS} timers, alarms and messages in one \
-                 schedule. Look for an endless loop, or poll less often."
+                "Your class was still busy after {MAX_TURNS} timers, alarms and messages without \
+                 a new request. Look for an endless loop, or poll less often."
             )));
         }
+        self.object.is_waking_for_alarm &= !matches!(input, Input::Request { .. });
         let clock = self.now - self.object.skew;
         let command = Command::Turn { input, clock, is_recorded: self.is_recorded };
         let turn = self.runner.runtime.execute(command).await;
@@ -82,9 +128,19 @@ impl Scheduler<'_> {
         if turn.alarm != self.object.alarm {
             self.object.alarm = turn.alarm;
             self.object.alarm_attempts = 0;
+            self.object.has_noted_missing_alarm = false;
             self.schedule_alarm();
+            if mem::take(&mut self.object.is_waking_for_alarm)
+                && self.time_to_alarm().is_none_or(|delay| delay > 1)
+            {
+                let text =
+                    "The constructor replaces the alarm that was due, so `alarm()` does not run.";
+                self.log_object(Kind::Note, "alarm replaced", text.to_owned());
+                self.count_alarm();
+            }
         }
         if turn.tables != self.object.tables {
+            let deletion = describe_deletion(self.object.tables.as_ref(), turn.tables.as_ref());
             let is_first = mem::replace(&mut self.object.tables, turn.tables.clone()).is_none();
             let (kind, label, action) = if is_first {
                 (Kind::Note, "start", "starts")
@@ -93,6 +149,10 @@ impl Scheduler<'_> {
             };
             let text = format!("{} {action}.", self.runner.contract.node);
             self.log_object(kind, label, text).tables = turn.tables;
+            if let Some(action) = deletion {
+                let text = format!("{} {action}.", self.runner.contract.node);
+                self.log_object(Kind::Note, "deleted", text);
+            }
         }
         Ok(turn.outputs)
     }
@@ -111,8 +171,8 @@ impl Scheduler<'_> {
                     self.send_request(Caller::Object { handle, account }, request);
                     check?;
                 }
-                Output::SetTimer { handle, delay } => {
-                    self.enqueue(delay, Task::Timer { handle, delay })
+                Output::SetTimer { handle, delay, is_internal } => {
+                    self.enqueue(delay, Task::Timer { handle, delay, is_internal })
                 }
                 Output::ClearTimer { handle: cleared } => self.queue.retain(
                     |next| !matches!(next.task, Task::Timer { handle, .. } if handle == cleared),
@@ -125,6 +185,7 @@ impl Scheduler<'_> {
                             format!("The alarm handler throws `{error}`."),
                         );
                     }
+                    self.note_missing_alarm();
                     self.object.is_in_alarm = false;
                     self.schedule_alarm();
                 }
@@ -159,6 +220,7 @@ impl Scheduler<'_> {
 
     fn crashed(&mut self, action: &str) {
         self.log_object(Kind::Crash, "crash", format!("{} {action}.", self.runner.contract.node));
+        self.note_missing_alarm();
         self.object.is_running = false;
         self.object.gate = None;
         self.queue.retain(|next| !matches!(next.task, Task::Timer { .. }));
@@ -173,6 +235,21 @@ impl Scheduler<'_> {
         }
     }
 
+    /// Points out that no alarm will wake the Durable Object, although it has unfinished work.
+    fn note_missing_alarm(&mut self) {
+        let has_work = self.awaits_participant() || self.monitor.unfinished().is_some();
+        if has_work
+            && self.object.alarm.is_none()
+            && !mem::replace(&mut self.object.has_noted_missing_alarm, true)
+        {
+            self.log_object(Kind::Note, "no alarm", "No alarm is set.".to_owned());
+        }
+    }
+
+    fn awaits_participant(&self) -> bool {
+        self.calls.iter().any(|call| call.is_awaited && !call.is_incoming())
+    }
+
     /// A timer without a delay stands for a commit, such as `storage.sync()`.
     pub(super) async fn fire_timer(
         &mut self,
@@ -182,31 +259,40 @@ impl Scheduler<'_> {
     ) -> Result<(), Stop> {
         let subject = match delay {
             0 => "A storage commit".to_owned(),
-            _ => format!("A timer of {}", seconds(delay)),
+            _ => format!("A timer of {}", duration(delay)),
         };
         // A pause behind a closed input gate lets nothing else run.
         let can_pause = !is_delayed && self.object.gate.is_none();
-        if can_pause && self.fault_at(subject.clone(), &[Delay]).is_some() {
-            self.delay(self.runner.contract.node, &subject, DELAY, Task::Timer { handle, delay });
+        if can_pause && let Some(fault) = self.fault_at(Point::of(&subject), &[Delay]) {
+            let lateness = fault.duration.map_or(DELAY, |length| length.min(DELAY));
+            let timer = Task::Timer { handle, delay, is_internal: false };
+            self.delay(self.runner.contract.node, &subject, lateness, timer);
             return Ok(());
         }
         if delay > 0 {
             self.log_object(Kind::Note, "timer", format!("{subject} fires."));
         }
-        self.turn(format!("{subject} fired"), Input::Timer { handle }).await
+        self.turn(Point::of(format!("{subject} fired")), Input::Timer { handle }).await
     }
 
     pub(super) async fn fire_alarm(&mut self, is_delayed: bool) -> Result<(), Stop> {
-        if !is_delayed && self.fault_at("alarm".to_owned(), &[Delay]).is_some() {
-            self.delay(self.runner.contract.node, "The alarm", DELAY, Task::Alarm);
+        if !is_delayed && let Some(fault) = self.fault_at(Point::of("alarm"), &[Delay]) {
+            let lateness =
+                fault.duration.map_or(MAX_ALARM_DELAY, |length| length.min(MAX_ALARM_DELAY));
+            self.delay(self.runner.contract.node, "The alarm", lateness, Task::Alarm);
             return Ok(());
         }
         self.log_object(Kind::Alarm, "alarm", "The alarm fires.".to_owned());
         let retry_count = self.object.alarm_attempts;
         self.object.alarm_attempts += 1;
+        self.object.is_waking_for_alarm = false;
         self.object.is_in_alarm = true;
+        self.count_alarm();
+        self.turn(Point::of("alarm fired"), Input::Alarm { retry_count }).await
+    }
+
+    fn count_alarm(&mut self) {
         self.quiet_alarms += u32::from(self.now >= self.quiet_since);
-        self.turn("alarm fired".to_owned(), Input::Alarm { retry_count }).await
     }
 
     /// Queues the stored alarm. Only one handler runs at a time, and retries back off from 2 s.
@@ -227,7 +313,7 @@ impl Scheduler<'_> {
 
     pub(super) fn set_clock_back(&mut self, amount: Millis) {
         let text =
-            format!("{}'s clock steps back by {}.", self.runner.contract.node, seconds(amount));
+            format!("{}'s clock steps back by {}.", self.runner.contract.node, duration(amount));
         self.log_object(Kind::Fault, "clock steps back", text);
         self.object.skew += amount;
         self.schedule_alarm();

@@ -1,0 +1,49 @@
+// Breaks Increasing tokens: an alarm erases storage after a day without a grant, including the counter.
+import { DurableObject } from "cloudflare:workers";
+
+const IDLE_MS = 24 * 60 * 60_000;
+
+type Grant = { holder: string; requestId: string; token: number; expiresAt: number };
+
+export class LeaseAuthority extends DurableObject {
+  acquire({ holder, requestId, ttlMs }: { holder: string; requestId: string; ttlMs: number }) {
+    const active = this.#activeGrant();
+    if (active?.requestId === requestId) return { outcome: "granted", token: active.token };
+    if (active) return { outcome: "held" };
+    return { outcome: "granted", token: this.#grant(holder, requestId, ttlMs) };
+  }
+
+  renew({ token, ttlMs }: { holder: string; token: number; ttlMs: number }) {
+    const active = this.#activeGrant();
+    // A renewal never creates a grant: another client may have held the lease in the meantime.
+    if (active?.token !== token) return { outcome: "lost" };
+    const expiresAt = Math.max(active.expiresAt, Date.now() + ttlMs);
+    this.ctx.storage.kv.put<Grant>("grant", { ...active, expiresAt });
+    return { outcome: "renewed", token };
+  }
+
+  release({ token }: { holder: string; token: number }) {
+    if (this.#activeGrant()?.token !== token) return { outcome: "lost" };
+    this.ctx.storage.kv.delete("grant");
+    return { outcome: "released" };
+  }
+
+  override async alarm() {
+    if (this.#activeGrant()) await this.ctx.storage.setAlarm(Date.now() + IDLE_MS);
+    else await this.ctx.storage.deleteAll();
+  }
+
+  #grant(holder: string, requestId: string, ttlMs: number): number {
+    const { kv } = this.ctx.storage;
+    const token = (kv.get<number>("lastToken") ?? 0) + 1;
+    kv.put("lastToken", token);
+    kv.put<Grant>("grant", { holder, requestId, token, expiresAt: Date.now() + ttlMs });
+    void this.ctx.storage.setAlarm(Date.now() + IDLE_MS);
+    return token;
+  }
+
+  #activeGrant(): Grant | undefined {
+    const grant = this.ctx.storage.kv.get<Grant>("grant");
+    return grant && Date.now() < grant.expiresAt ? grant : undefined;
+  }
+}
