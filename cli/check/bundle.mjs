@@ -1,10 +1,15 @@
 // Compiles the learner's TypeScript into the module that `runtime/modules.d.ts` describes.
 
-import { existsSync } from "node:fs";
-import { SourceMap } from "node:module";
-import { basename, resolve } from "node:path";
+import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { builtinModules, SourceMap } from "node:module";
+import { tmpdir } from "node:os";
+import { basename, join, relative, resolve } from "node:path";
 
 import { build, formatMessages, stop } from "esbuild";
+
+import { detectEncoding, readText } from "./encoding.mjs";
+
+/** @import { BuildFailure, BuildOptions, Plugin } from "esbuild" */
 
 /**
  * @typedef {object} Program
@@ -27,6 +32,84 @@ function locate(map, text) {
 }
 
 /**
+ * Makes each `catch` block report its exception first. This works on lines, because esbuild formats
+ * its output and, without template literals, no string spans two lines.
+ *
+ * @param {string} script
+ */
+function reportCaught(script) {
+  return script.replaceAll(/^( *\} catch) (?:\((.+)\) )?\{$/gm, (_, start, binding = "__error") =>
+    /^[\w$]+$/.test(binding)
+      ? `${start} (${binding}) { __onCaught(${binding});`
+      : `${start} (__error) { __onCaught(__error); let ${binding} = __error;`,
+  );
+}
+
+/** @type {Plugin} */
+const DECODE = {
+  name: "decode",
+  setup(builder) {
+    const filter = /\.([cm]?[jt]sx?|json|sql|txt)$/;
+    builder.onLoad({ filter, namespace: "file" }, ({ path }) => ({ contents: readText(path), loader: "default" }));
+  },
+};
+
+/**
+ * @param {string} entry
+ * @param {BuildOptions} [options]
+ */
+async function compile(entry, options) {
+  const { outputFiles } = await build({
+    ...options,
+    entryPoints: [entry],
+    bundle: true,
+    // Unlike an ES module, a function can be evaluated again, so a crash also clears module-level state.
+    format: "cjs",
+    // These four follow Wrangler.
+    target: "es2024",
+    conditions: ["workerd", "worker", "browser"],
+    keepNames: true,
+    loader: { ".sql": "text", ".txt": "text" },
+    supported: { "dynamic-import": false, "template-literal": false, using: true },
+    // `runtime/imports.mjs` provides these, or names the one that it cannot.
+    external: ["cloudflare:*", "node:*", ...builtinModules],
+    plugins: [DECODE],
+    sourcemap: "external",
+    outfile: "learner.js",
+    write: false,
+    logLevel: "silent",
+  });
+  return outputFiles;
+}
+
+/**
+ * esbuild reads `package.json` and `tsconfig.json` without plugins, and only as UTF-8. If one is
+ * UTF-16, this compiles a converted copy of the project.
+ *
+ * @param {string} entry the absolute path of a file in the project's `src` folder
+ */
+async function compileAnyEncoding(entry) {
+  try {
+    return await compile(entry);
+  } catch (error) {
+    const file = /** @type {BuildFailure} */ (error).errors?.[0]?.location?.file;
+    if (!file?.endsWith(".json") || detectEncoding(readFileSync(file)) === "utf-8") throw error;
+  }
+  const project = join(entry, "../..");
+  const copy = mkdtempSync(join(tmpdir(), "fencepost-source-"));
+  try {
+    const filter = (/** @type {string} */ path) => !/^(\.|node_modules$)/.test(relative(project, path));
+    cpSync(project, copy, { recursive: true, dereference: true, filter });
+    for (const name of globSync("**/*.json", { cwd: copy }))
+      writeFileSync(join(copy, name), readText(join(copy, name)));
+    const options = { absWorkingDir: copy, nodePaths: [join(project, "node_modules")] };
+    return await compile(join(copy, relative(project, entry)), options);
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+/**
  * @param {string} entry
  * @param {string} className
  * @returns {Promise<Program>}
@@ -34,27 +117,15 @@ function locate(map, text) {
 export async function bundle(entry, className) {
   if (!existsSync(entry)) throw new Error(`${entry} does not exist. Create it, and export the class ${className}.`);
   try {
-    const { outputFiles } = await build({
-      entryPoints: [resolve(entry)],
-      bundle: true,
-      // Unlike an ES module, a function can be evaluated again, so a crash also clears module-level state.
-      format: "cjs",
-      target: "es2024",
-      external: ["cloudflare:workers", "cloudflare:durable-objects", "node:crypto"],
-      sourcemap: "external",
-      outfile: "learner.js",
-      write: false,
-      logLevel: "silent",
-    });
-    const [sourceMap, script] = outputFiles;
+    const [sourceMap, script] = await compileAnyEncoding(resolve(entry));
     const map = new SourceMap(JSON.parse(sourceMap.text));
     const code = `export const className = ${JSON.stringify(className)};
-export function load(module, require) {
-${script.text}
+export function load(module, require, __onCaught) {
+${reportCaught(script.text)}
 }`;
     return { code, locate: (text) => locate(map, text) };
   } catch (cause) {
-    const [first] = /** @type {import("esbuild").BuildFailure} */ (cause).errors ?? [];
+    const [first] = /** @type {BuildFailure} */ (cause).errors ?? [];
     if (!first) throw cause;
     // The notes suggest esbuild options, which the learner cannot set.
     const [message] = await formatMessages([{ ...first, notes: [] }], { kind: "error" });

@@ -1,8 +1,8 @@
 // The catalog of exercises, and the files in a learner's folder.
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { readText } from "./encoding.mjs";
 import { EXAMPLE, EXERCISES } from "./paths.mjs";
 
 /** @typedef {{ name: string, title: string, summary: string, class: string }} Exercise */
@@ -10,7 +10,7 @@ import { EXAMPLE, EXERCISES } from "./paths.mjs";
 const MANIFEST = "fencepost.json";
 export const ENTRY = "src/index.ts";
 
-const read = (/** @type {string} */ path, folder = EXERCISES) => readFileSync(join(folder, path), "utf8");
+const read = (/** @type {string} */ path, folder = EXERCISES) => readText(join(folder, path));
 const json = (/** @type {object} */ value) => `${JSON.stringify(value, null, 2)}\n`;
 
 /** @type {Exercise[]} */
@@ -32,9 +32,9 @@ export function exerciseIn(folder) {
     const { code, message } = /** @type {NodeJS.ErrnoException} */ (cause);
     const problem =
       code === "ENOENT" || code === "ENOTDIR"
-        ? `"${folder}" has no ${MANIFEST}`
-        : `Cannot read ${join(folder, MANIFEST)}: ${message}`;
-    throw new Error(`${problem}. Use a folder that the \`exercise\` command created.`, { cause });
+        ? `"${folder}" has no ${MANIFEST}. Use a folder that the \`exercise\` command created.`
+        : `Cannot read ${join(folder, MANIFEST)}: ${message}. It must contain JSON such as {"exercise": "renewal"}.`;
+    throw new Error(problem, { cause });
   }
   return findExercise(name);
 }

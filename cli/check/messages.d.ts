@@ -18,13 +18,22 @@ export type Output =
   | { type: "clear_timer"; handle: number }
   | { type: "alarm_finished"; error: string | null }
   | { type: "log"; text: string }
+  | { type: "caught"; error: string }
   | { type: "aborted" | "invalid"; reason: string };
 
 export type TurnCommand = { type: "turn"; input: Input; clock: number; is_recorded: boolean };
 export type Command =
   TurnCommand | { type: "reset"; name: string } | { type: "crash" } | { type: "report"; report: Report };
 
-export type Event = { at_ms: number; node: string; kind: string; text: string; message?: number; tables?: Table[] };
+export type Event = {
+  at_ms: number;
+  node: string;
+  kind: string;
+  label: string;
+  text: string;
+  message?: number;
+  tables?: Table[];
+};
 export type Failure = { invariant: string; violation: string; events: Event[] };
 
 export type Update =

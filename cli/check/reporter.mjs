@@ -39,6 +39,16 @@ function excerpt(events) {
   return lines;
 }
 
+/**
+ * Lists the exceptions that the learner's code caught. A swallowed one is often the cause of a violation.
+ *
+ * @param {Event[]} events
+ */
+function caughtExceptions(events) {
+  const texts = new Set(events.filter(({ label }) => label === "caught").map(({ text }) => printable(text)));
+  return texts.size === 0 ? "" : `${[...texts].join("\n")}\n\n`;
+}
+
 export class Reporter {
   /** @type {{ one: { id: string, says: string }, verdict: Judgment, seconds: number }[]} */
   #results = [];
@@ -82,7 +92,8 @@ export class Reporter {
           }
         : { outcome: "proved_nothing", sentence: printable(verdict.reason), proof: [], advice: "" },
     );
-    console.log(`\n${proof(result.verdict)}\n`);
+    const caught = verdict.type === "failed" ? caughtExceptions(verdict.failure.events) : "";
+    console.log(`\n${caught}${proof(result.verdict)}\n`);
     if (verdict.type === "failed" && process.env.GITHUB_ACTIONS) console.log(annotation(result));
     return result.verdict.outcome;
   }

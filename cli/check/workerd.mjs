@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { convertV4MiniflareOptions, Log, LogLevel, Miniflare } from "miniflare";
 
 import { watchRuntimes } from "../serve/watchdog.mjs";
+import { MEMORY_LIMIT_MB, withMemoryLimit } from "./memory.mjs";
 import { CHECKER } from "./paths.mjs";
 import { createStorageFolder } from "./storage.mjs";
 
@@ -14,6 +15,8 @@ import { createStorageFolder } from "./storage.mjs";
 
 const RUNTIME = join(import.meta.dirname, "runtime");
 const HANG_SECONDS = 10;
+const OUT_OF_MEMORY = `Your code ran out of memory: the checker allows ${MEMORY_LIMIT_MB} MB, and Cloudflare allows 128 MB. Look for a collection that grows without bound.`;
+export const COMPATIBILITY_DATE = "2026-12-01";
 
 watchRuntimes();
 
@@ -27,7 +30,7 @@ function start(code, storage, isThorough) {
   return new Miniflare(
     convertV4MiniflareOptions({
       name: "check",
-      compatibilityDate: "2026-12-01",
+      compatibilityDate: COMPATIBILITY_DATE,
       modulesRoot: RUNTIME,
       modules: [
         ...Array.from(scripts, (name) => ({ type: /** @type {const} */ ("ESModule"), path: join(RUNTIME, name) })),
@@ -69,7 +72,7 @@ async function nextReports(runtime, { locate }, signal) {
     signal.throwIfAborted();
     const message = hung.signal.aborted
       ? `Your code did not yield for ${HANG_SECONDS} seconds. Look for an endless loop. Date.now() does not advance while code runs.`
-      : `The runtime stopped while it ran your code (${cause}). Check for unbounded memory use, then try again.`;
+      : `The runtime stopped while it ran your code (${cause}). Try again.`;
     throw new Error(message, { cause });
   } finally {
     clearInterval(ticker);
@@ -86,14 +89,18 @@ async function nextReports(runtime, { locate }, signal) {
  */
 export async function search(program, onUpdate, { signal = new AbortController().signal, isThorough = false } = {}) {
   const storage = createStorageFolder();
-  const runtime = start(program.code, storage, isThorough);
+  const outOfMemory = new AbortController();
+  const runtime = withMemoryLimit(
+    () => start(program.code, storage, isThorough),
+    () => outOfMemory.abort(new Error(OUT_OF_MEMORY)),
+  );
   const removeStorage = () => rmSync(storage, { recursive: true, force: true, maxRetries: 5 });
   // Runs after Miniflare's exit handler, which kills the runtime.
   process.on("exit", removeStorage);
   try {
     await runtime.ready;
     for (;;) {
-      for (const report of await nextReports(runtime, program, signal)) {
+      for (const report of await nextReports(runtime, program, AbortSignal.any([signal, outOfMemory.signal]))) {
         switch (report.type) {
           case "invalid":
             throw new Error(report.reason);

@@ -2,7 +2,7 @@
 // an HTTP request per turn.
 
 import wasm from "./checker.wasm";
-import { realNow } from "./globals.mjs";
+import { realNow } from "./clock.mjs";
 import { Host } from "./host.mjs";
 import { className } from "./learner.js";
 import { isThorough } from "./options.js";

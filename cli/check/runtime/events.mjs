@@ -1,34 +1,41 @@
 // Turns each wait in the learner's code into an output, and resumes it when the scheduler says so.
 
-import { EPOCH, realWait } from "./globals.mjs";
-import { toJson } from "./values.mjs";
+import { isInjected } from "./exceptions.mjs";
+import { InputGate } from "./gate.mjs";
+import { stopCheck, unsupported } from "./unsupported.mjs";
+import { describe } from "./values.mjs";
 
-/** @import { Output, Response } from "../messages.js" */
+/** @import { Output, Request, Response } from "../messages.js" */
+/** @import { Section } from "./gate.mjs" */
 
 const MAX_OUTPUTS = 1000;
 const MAX_LOGS = 20;
+const MAX_CAUGHT = 5;
+
+const realWait = scheduler.wait.bind(scheduler);
 
 export class Events {
-  now = EPOCH;
   isRecorded = false;
   /** While a real transaction is open, workerd delivers no input, so the turn cannot end. */
   isInTransaction = false;
   /** @type {Output[]} */
   #outputs = [];
-  /** @type {Map<number, (response: Response | null) => void>} */
+  /** @type {Map<number, { callback: (response: Response | null) => void, section: Section, delay?: number }>} */
   #waiting = new Map();
   #nextHandle = 1;
-  #gate = 0;
+  #gate = new InputGate();
+  /** Counts those that are open or waiting to open. */
   #criticalSections = 0;
+  /** The first handle that was created since the gate closed. */
+  #firstGatedHandle = 0;
+  #nativeCalls = 0;
+  /** @type {Set<string>} */
+  #caught = new Set();
 
   /** @param {Output} output */
   emit(output) {
     if (this.#outputs.length < MAX_OUTPUTS) this.#outputs.push(output);
-    else
-      this.#outputs[0] = {
-        type: "invalid",
-        reason: `Your class started over ${MAX_OUTPUTS} calls and timers at once. Look for a runaway loop.`,
-      };
+    else stopCheck(`Your class started over ${MAX_OUTPUTS} calls and timers at once. Look for a runaway loop.`);
   }
 
   /** @param {string} text */
@@ -37,21 +44,42 @@ export class Events {
   }
 
   /**
-   * Ends the check without a verdict, even if the learner's code catches the exception.
+   * Records an exception that the learner's code caught, because it may be the cause of a violation.
    *
-   * @param {string} reason
-   * @returns {never}
+   * @param {unknown} exception
    */
-  unsupported(reason) {
-    this.emit({ type: "invalid", reason });
-    throw new Error(reason);
+  caught(exception) {
+    if (!this.isRecorded || isInjected(exception) || this.#caught.size === MAX_CAUGHT) return;
+    const error = describe(exception);
+    if (!this.#caught.has(error)) this.emit({ type: "caught", error });
+    this.#caught.add(error);
+  }
+
+  /** The console output and caught exceptions of a turn that `ctx.abort()` cut short. */
+  takeNotes() {
+    return this.#outputs.splice(0).filter(({ type }) => type === "log" || type === "caught");
   }
 
   /** Waits until the learner's code can do nothing more without another input. */
   async endTurn() {
     do await realWait(0);
-    while (this.isInTransaction);
-    return { outputs: this.#outputs.splice(0), gate: this.#criticalSections > 0 ? this.#gate : null };
+    while (this.isInTransaction || this.#nativeCalls > 0);
+    return { outputs: this.#outputs.splice(0), gate: this.#criticalSections > 0 ? this.#firstGatedHandle : null };
+  }
+
+  /**
+   * Keeps the turn open until a call to workerd has finished.
+   *
+   * @template T
+   * @param {PromiseLike<T>} call
+   */
+  async withinTurn(call) {
+    this.#nativeCalls += 1;
+    try {
+      return await call;
+    } finally {
+      this.#nativeCalls -= 1;
+    }
   }
 
   /**
@@ -59,46 +87,60 @@ export class Events {
    * @param {Response | null} response
    */
   resume(handle, response = null) {
-    const callback = this.#waiting.get(handle);
+    const waiting = this.#waiting.get(handle);
+    if (!waiting) return;
+    if (!this.#gate.admits(waiting.section)) {
+      this.#gate.current.blocked.push(() => this.resume(handle, response));
+      return;
+    }
     this.#waiting.delete(handle);
     try {
-      callback?.(response);
+      waiting.callback(response);
     } catch (error) {
-      this.log(`Uncaught ${error}`);
+      this.log(`Uncaught ${describe(error)}`);
     }
   }
 
   /**
    * @param {() => void} callback
    * @param {number} delay
+   * @param {{ repeats?: boolean, isInternal?: boolean }} options the schedule does not show an internal timer
    */
-  setTimer(callback, delay, repeats = false, handle = this.#nextHandle++) {
-    this.#waiting.set(handle, () => {
-      if (repeats) this.setTimer(callback, delay, true, handle);
+  setTimer(callback, delay, options = {}, handle = this.#nextHandle++) {
+    const fire = () => {
+      if (options.repeats) this.setTimer(callback, delay, options, handle);
       callback();
-    });
-    this.emit({ type: "set_timer", handle, delay });
-    // If the transaction is waiting for this timer, skip the wait: nothing else can run or commit.
-    if (this.isInTransaction) void realWait(0).then(() => this.isInTransaction && this.resume(handle));
+    };
+    this.#waiting.set(handle, { callback: fire, section: this.#gate.current, delay });
+    this.emit({ type: "set_timer", handle, delay, is_internal: options.isInternal });
+    if (this.isInTransaction) void realWait(0).then(() => this.#skipWait());
     return handle;
   }
 
   /**
-   * Sets one of the runtime's own timeouts, which the schedule does not show as a timer.
+   * Sets one of the runtime's own timeouts.
    *
    * @param {() => void} callback
    * @param {number} delay
    */
   setInternalTimer(callback, delay) {
-    const handle = this.#nextHandle++;
-    this.#waiting.set(handle, callback);
-    this.emit({ type: "set_timer", handle, delay, is_internal: true });
-    return handle;
+    return this.setTimer(callback, delay, { isInternal: true });
+  }
+
+  /** Fires the shortest timer that an open transaction is waiting for. Nothing else can run or commit. */
+  #skipWait() {
+    if (!this.isInTransaction) return;
+    const [shortest] = [...this.#waiting]
+      .filter(([, { section }]) => section === this.#gate.current)
+      .toSorted(([, a], [, b]) => Number(a.delay) - Number(b.delay));
+    if (shortest) this.resume(shortest[0]);
   }
 
   /** @param {number} handle */
   clearTimer(handle) {
-    if (this.#waiting.delete(handle)) this.emit({ type: "clear_timer", handle });
+    if (this.#waiting.get(handle)?.delay === undefined) return;
+    this.#waiting.delete(handle);
+    this.emit({ type: "clear_timer", handle });
   }
 
   /** Ends the turn. That commits the writes so far, and lets the scheduler inject a crash. */
@@ -107,37 +149,35 @@ export class Events {
   }
 
   /**
-   * Closes the input gate: only the timers and calls that `section` starts can resume.
+   * Runs a critical section. Sections that start together run one after another.
    *
    * @template T
-   * @param {() => Promise<T>} section
+   * @param {() => Promise<T>} body
    */
-  async exclusively(section) {
-    if (this.#criticalSections++ === 0) this.#gate = this.#nextHandle;
+  async exclusively(body) {
+    if (this.isInTransaction) return body();
+    if (this.#criticalSections++ === 0) this.#firstGatedHandle = this.#nextHandle;
+    await this.commit();
+    const section = this.#gate.enter();
     try {
-      await this.commit();
-      const value = await section();
-      await this.commit();
-      return value;
+      return await body();
     } finally {
+      await this.commit();
+      this.#gate.leave(section);
       this.#criticalSections -= 1;
+      for (const retry of section.blocked) this.setTimer(retry, 0);
     }
   }
 
   /**
    * @param {string} account
-   * @param {string} method
-   * @param {unknown} argument
+   * @param {Request} request
    * @returns {Promise<Response | null>} null if the connection is lost
    */
-  call(account, method, argument) {
-    if (this.isInTransaction) {
-      this.unsupported(
-        "The checker does not support calling a participant inside storage.transaction(). Move the call out.",
-      );
-    }
+  call(account, request) {
+    if (this.isInTransaction) unsupported("calling a participant inside storage.transaction()", "Move the call out.");
     const handle = this.#nextHandle++;
-    this.emit({ type: "request", handle, account, request: { method, argument: toJson(argument) } });
-    return new Promise((resolve) => this.#waiting.set(handle, resolve));
+    this.emit({ type: "request", handle, account, request });
+    return new Promise((callback) => this.#waiting.set(handle, { callback, section: this.#gate.current }));
   }
 }

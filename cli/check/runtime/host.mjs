@@ -2,24 +2,50 @@
 
 import { DurableObject } from "cloudflare:workers";
 
-import { EPOCH } from "./globals.mjs";
-import { callNative, Instance } from "./instance.mjs";
+import { clock, EPOCH } from "./clock.mjs";
+import { Instance } from "./instance.mjs";
+import { storedAlarm } from "./state.mjs";
 import { readTables } from "./tables.mjs";
+import { takeStopReason } from "./unsupported.mjs";
+
+/** @import { Output } from "../messages.js" */
+
+/**
+ * The events of the latest turn. They outlive a Durable Object that resets itself.
+ *
+ * @type {import("./events.mjs").Events | undefined}
+ */
+let latest;
+
+/**
+ * A reason to stop replaces the outputs, so that nothing that an unsupported feature caused is judged.
+ *
+ * @param {Output[]} outputs
+ * @returns {Output[]}
+ */
+function unlessStopped(outputs) {
+  const reason = takeStopReason();
+  return reason === null ? outputs : [{ type: "invalid", reason }];
+}
 
 export class Host extends DurableObject {
-  #instance = new Instance(this.ctx);
+  #instance = this.#createInstance();
 
   /**
    * Returns a `Turn` as JSON. The output gate holds it until the turn's writes have committed.
    *
    * @param {import("../messages.js").TurnCommand} command
    */
-  async turn({ input, clock, is_recorded: isRecorded }) {
+  async turn({ input, clock: elapsed, is_recorded: isRecorded }) {
     const { events } = this.#instance;
-    events.now = EPOCH + clock;
+    latest = events;
+    clock.now = EPOCH + elapsed;
     events.isRecorded = isRecorded;
     this.#instance.deliver(input);
-    return JSON.stringify({ ...(await events.endTurn()), ...(await this.#readStorage(isRecorded)) });
+    const { outputs, gate } = await events.endTurn();
+    const stored = await this.#readStorage(isRecorded);
+    if (stored.alarm !== null) this.#instance.requireAlarmHandler();
+    return JSON.stringify({ outputs: unlessStopped(outputs), gate, ...stored });
   }
 
   /**
@@ -29,7 +55,8 @@ export class Host extends DurableObject {
    * @param {boolean} isRecorded
    */
   async describeAbort(reason, isRecorded) {
-    return JSON.stringify({ outputs: [{ type: "aborted", reason }], ...(await this.#readStorage(isRecorded)) });
+    const outputs = unlessStopped([...(latest?.takeNotes() ?? []), { type: "aborted", reason }]);
+    return JSON.stringify({ outputs, ...(await this.#readStorage(isRecorded)) });
   }
 
   crash() {
@@ -37,7 +64,7 @@ export class Host extends DurableObject {
   }
 
   async reset() {
-    this.#instance = new Instance(this.ctx);
+    this.#instance = this.#createInstance();
     await this.ctx.storage.deleteAlarm();
     await this.ctx.storage.deleteAll();
   }
@@ -45,9 +72,13 @@ export class Host extends DurableObject {
   /** `setAlarm` requires a handler, but only the scheduler fires alarms. */
   alarm() {}
 
+  #createInstance() {
+    return new Instance(this.ctx, /** @type {{ HOST: DurableObjectNamespace }} */ (this.env).HOST);
+  }
+
   /** @param {boolean} isRecorded */
   async #readStorage(isRecorded) {
-    const time = await callNative(this.ctx.storage, "getAlarm");
+    const time = await storedAlarm(this.ctx.storage);
     const alarm = time === null ? null : time - EPOCH;
     return { alarm, tables: isRecorded ? readTables(this.ctx.storage, alarm) : null };
   }

@@ -1,4 +1,8 @@
-// The modules that `../workerd.mjs` adds to this Worker.
+// The modules that `../workerd.mjs` adds to this Worker, and the newer built-ins that workerd has.
+
+/// <reference lib="es2025.iterator" />
+/// <reference lib="esnext.disposable" />
+/// <reference lib="esnext.temporal" />
 
 declare module "*/checker.wasm" {
   const module: WebAssembly.Module;
@@ -12,5 +16,9 @@ declare module "*/options.js" {
 declare module "*/learner.js" {
   export const className: string;
   /** Evaluates the learner's CommonJS bundle. Each call gets fresh module-level variables. */
-  export function load(module: { exports: object }, require: (name: string) => unknown): void;
+  export function load(
+    module: { exports: object },
+    require: (name: string) => unknown,
+    onCaught: (error: unknown) => void,
+  ): void;
 }

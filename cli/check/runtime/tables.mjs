@@ -1,5 +1,6 @@
 // Reads the learner's storage for the timeline.
 
+import { CLOCK_TABLE } from "./sql.mjs";
 import { formatTime } from "./time.mjs";
 import { describe } from "./values.mjs";
 
@@ -7,7 +8,7 @@ import { describe } from "./values.mjs";
 
 /** One more than the viewer shows, so that it can tell that a table is longer. */
 const MAX_ROWS = 101;
-const USER_TABLES = `SELECT name FROM sqlite_master WHERE type = 'table'
+const USER_TABLES = `SELECT name FROM sqlite_master WHERE type = 'table' AND name != '${CLOCK_TABLE}'
   AND name NOT GLOB '_cf_*' AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '__miniflare*' ORDER BY name`;
 
 /**

@@ -3,22 +3,39 @@
 const MAX_TEXT = 300;
 
 /**
- * @param {string} _
+ * Unlike `JSON.stringify`, accepts everything that RPC can carry, and never calls `toJSON`.
+ *
  * @param {unknown} value
+ * @param {unknown[]} ancestors
+ * @returns {unknown}
  */
-function replacer(_, value) {
+export function toJson(value, ancestors = []) {
+  if (value === null || value === undefined) return null;
+  if (typeof value === "boolean" || Number.isFinite(value)) return value;
   if (typeof value === "bigint") return `${value}n`;
-  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-  if (value instanceof Map || value instanceof Set) return [...value];
-  if (value instanceof ArrayBuffer) return [...new Uint8Array(value)];
-  return value;
+  if (typeof value === "function") return "(function)";
+  if (value instanceof Date) return value.toJSON();
+  if (typeof value !== "object" || value instanceof Error) return String(value).toWellFormed();
+  if (ancestors.includes(value)) return "(circular)";
+
+  const path = [...ancestors, value];
+  const items = value instanceof ArrayBuffer ? new Uint8Array(value) : value;
+  if (Array.isArray(items) || items instanceof Map || items instanceof Set || items instanceof Uint8Array) {
+    return Array.from(items, (item) => toJson(item, path));
+  }
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  return Object.fromEntries(fields.map(([key, field]) => [key.toWellFormed(), toJson(field, path)]));
 }
 
 /**
- * @param {unknown} value
- * @returns {unknown}
+ * Where in the learner's bundle an error was created, or "". `../bundle.mjs` maps it to the source.
+ *
+ * @param {Error} error
  */
-export const toJson = (value) => JSON.parse(JSON.stringify(value, replacer) ?? "null");
+export function position(error) {
+  const match = /learner\.js:\d+:\d+/.exec(String(error.stack));
+  return match ? ` (${match[0]})` : "";
+}
 
 /**
  * Formats any value as short text.
@@ -28,12 +45,10 @@ export const toJson = (value) => JSON.parse(JSON.stringify(value, replacer) ?? "
 export function describe(value) {
   let text;
   try {
-    text = typeof value === "object" && !(value instanceof Error) ? JSON.stringify(value, replacer) : String(value);
+    text = typeof value === "object" && !(value instanceof Error) ? JSON.stringify(toJson(value)) : String(value);
   } catch {
-    text = "(a value that JSON cannot represent)";
+    text = "(a value that cannot be shown)";
   }
-  // `bundle.mjs` maps this position back to the learner's source.
-  const position = value instanceof Error && /learner\.js:\d+:\d+/.exec(String(value.stack));
   const short = (text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text).toWellFormed();
-  return position ? `${short} (${position[0]})` : short;
+  return value instanceof Error ? short + position(value) : short;
 }

@@ -101,6 +101,10 @@ pub(crate) enum Output {
     Log {
         text: String,
     },
+    /// The learner's code caught an exception that no fault caused. Only recorded turns have these.
+    Caught {
+        error: String,
+    },
     /// The learner's code reset the Durable Object, for example with `ctx.abort()`.
     Aborted {
         reason: String,

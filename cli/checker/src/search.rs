@@ -197,7 +197,7 @@ async fn explain(
     let Err(Stop::Violated(Violation { invariant, detail })) = result else {
         let reason = format!(
             "A violation did not recur when its schedule was replayed. {}: {} \
-             Check whether your code keeps state on `globalThis`.",
+             Check whether your code uses SQL's `random()`, or keeps state on a built-in object.",
             violation.invariant, violation.detail
         );
         return Report::Inconclusive { case, reason };

@@ -1,5 +1,7 @@
 //! The events of one run, in the format that `docs/schedules.md` describes.
 
+use std::collections::BTreeSet;
+
 use serde::Serialize;
 use serde_json::Value;
 
@@ -57,6 +59,9 @@ pub(crate) fn describe_deletion(before: Option<&Value>, after: Option<&Value>) -
     }
 }
 
+/// The label of an exception that the learner's code caught. `cli/check/reporter.mjs` lists these.
+pub(crate) const CAUGHT: &str = "caught";
+
 /// How many events to keep at each end. A retry loop can produce more than the viewer accepts.
 const KEPT: usize = 60;
 
@@ -67,9 +72,11 @@ pub(crate) fn abridge(events: &mut Vec<Event>) {
     }
     let mut tail = events.split_off(events.len() - KEPT);
     let mut omitted = events.split_off(KEPT);
-    // A delivery can't be drawn without the event that sent its message.
+    let mut exceptions = BTreeSet::new();
     let is_needed = |event: &mut Event| {
-        event.to.is_some() && tail.iter().any(|later| later.message == event.message)
+        // A delivery can't be drawn without the event that sent its message.
+        (event.to.is_some() && tail.iter().any(|later| later.message == event.message))
+            || (event.label == CAUGHT && exceptions.insert(event.text.clone()))
     };
     events.extend(omitted.extract_if(.., is_needed));
     events.push(Event {
@@ -91,12 +98,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_abridged_trace_keeps_its_ends_its_storage_and_late_messages() {
+    fn an_abridged_trace_keeps_its_ends_its_storage_late_messages_and_caught_exceptions() {
         let event = |at_ms| Event {
             at_ms,
             node: String::new(),
             kind: Kind::Note,
-            label: String::new(),
+            label: if (600..700).contains(&at_ms) { CAUGHT } else { "" }.to_owned(),
             text: String::new(),
             to: (at_ms == 500).then(String::new),
             message: [500, 2990].contains(&at_ms).then_some(1),
@@ -104,8 +111,8 @@ mod tests {
         };
         let mut events: Vec<_> = (0..3000).map(event).collect();
         abridge(&mut events);
-        let expected = (0..60).chain([500, 2940]).chain(2940..3000);
+        let expected = (0..60).chain([500, 600, 2940]).chain(2940..3000);
         assert!(events.iter().map(|event| event.at_ms).eq(expected));
-        assert_eq!(events[KEPT + 1].tables, Some(700.into()));
+        assert_eq!(events[KEPT + 2].tables, Some(700.into()));
     }
 }

@@ -119,7 +119,8 @@ test("check reports bad input without a verdict, and exercise never overwrites",
     ["check work", /must export a class named LeaseAuthority/],
     ["check work", /has no renew\(\) method/, edited("renewal", ["renew(", "extend("])],
     ["check work", /failed to start: .*oops/, edited("renewal", ["acquire(", "field = oops(); acquire("])],
-    ["check work", /calls fetch\(\)/, withAcquire('fetch("data:,")')],
+    ["check work", /not support fetch\(\) \(index\.ts:7\)/, withAcquire('try { fetch("data:,"); } catch {}')],
+    ["check work", /has no alarm\(\) method/, withAcquire("this.ctx.storage.setAlarm(Date.now() + 1e9)")],
   ]) {
     learner.save(source);
     const { stdout, stderr } = await learner.run(args, { code: 3 });
@@ -139,9 +140,44 @@ test("an exception names its file and line", LIMIT, async (t) => {
   assert.match(stdout, new RegExp(`TypeError: .* \\(index\\.ts:${line}\\)`));
 });
 
+test("an exception that the class caught is shown before the violation", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  learner.save(withAcquire('try { this.typo.get(); } catch { return { outcome: "held" }; }'));
+  const { stdout } = await learner.run("check work", { code: 1 });
+  assert.match(stdout, /^Your code catches `TypeError: .* \(index\.ts:7\)`\.\n\nInvariant violated: Availability/m);
+});
+
+test("files in UTF-16 or with a byte-order mark are read", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  const utf16 = (source) => Buffer.from(source, "utf16le");
+  const write = (path, bytes) => writeFileSync(join(learner.home, "work", path), bytes);
+  write("src/first.ts", utf16('\ufeffexport const first = "é";').swap16());
+  write("src/second.json", utf16('\ufeff"ü"'));
+  write("src/third.js", utf16('export const third = "ñ";'));
+  const imports =
+    'import { first } from "./first"; import second from "./second.json"; import { third } from "./third.js";';
+  learner.save(utf16(`\ufeff${imports} ${withAcquire("throw new Error(first + second + third)")}`));
+
+  const settings = ["fencepost.json", "package.json", "tsconfig.json"].map((name) => [
+    name,
+    learner.read(`work/${name}`),
+  ]);
+  for (const encode of [Buffer.from, utf16]) {
+    for (const [name, json] of settings) write(name, encode(`\ufeff${json}`));
+    assert.match((await learner.run("check work", { code: 1 })).stdout, /Error: éüñ \(index\.ts:7\)/);
+  }
+});
+
+test("running out of memory is reported with the limit", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  learner.save(withAcquire("for (const all = []; ; ) all.push(new Uint8Array(2 ** 24).fill(1))"));
+  const { stderr } = await learner.run("check work", { code: 3 });
+  assert.match(stderr, /^Your code ran out of memory: the checker allows \d+ MB.*\n$/);
+});
+
 test("a violation that does not recur is inconclusive", LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
-  learner.save(withAcquire("if (!globalThis.hasRun) return (globalThis.hasRun = true)"));
+  learner.save(withAcquire("if (!Math.hasRun) return (Math.hasRun = true)"));
   assert.match((await learner.run("check work", { code: 2 })).stdout, /did not recur/);
 });
 

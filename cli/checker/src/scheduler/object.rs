@@ -12,7 +12,7 @@ use crate::runtime::{Command, Handle, Input, Output};
 use crate::scheduler::network::{Caller, LATENCY};
 use crate::scheduler::{DELAY, Pending, Scheduler, Stop, Task};
 use crate::time::{MINUTE, Millis, SECOND, duration};
-use crate::trace::{Kind, describe_deletion};
+use crate::trace::{CAUGHT, Kind, describe_deletion};
 
 // The most turns between one client call and the next.
 const MAX_TURNS: usize = 10_000;
@@ -191,6 +191,9 @@ impl Scheduler<'_> {
                 }
                 Output::Log { text } => {
                     self.log_object(Kind::Note, "console", format!("Console: {text}"));
+                }
+                Output::Caught { error } => {
+                    self.log_object(Kind::Note, CAUGHT, format!("Your code catches `{error}`."));
                 }
                 Output::Aborted { reason } => self.aborted(&reason)?,
                 Output::Invalid { reason } => return Err(Stop::Invalid(reason)),
