@@ -218,7 +218,7 @@ fn preflight() -> worker::Result<worker::Response> {
     headers.set(
         "access-control-allow-headers",
         "content-type, fencepost-trace, fencepost-from, fencepost-access-token, \
-         fencepost-room-token, fencepost-access, fencepost-room",
+         fencepost-room-token, fencepost-presenter-token, fencepost-access, fencepost-room",
     )?;
     headers.set("access-control-max-age", "86400")?;
     Ok(ResponseBuilder::new().with_status(204).with_headers(headers).empty())

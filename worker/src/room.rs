@@ -6,16 +6,19 @@
 //! broadcast. After hibernation, the socket attachments tell who is connected.
 
 mod polling_clients;
+mod allowance;
 mod attachment;
 mod broadcast;
 mod connection;
 mod history;
 mod instance;
+mod joining;
 mod mailbox;
 mod messages;
 mod metering;
 mod polling;
 mod sockets;
 mod stored_room;
+mod watchdog;
 
 pub(crate) use instance::RoomObject;

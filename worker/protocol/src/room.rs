@@ -10,6 +10,7 @@
 //!
 //! The room knows nothing about lesson content. The presenter's page describes each question.
 
+mod acknowledgment;
 mod machine;
 mod message;
 mod nickname;
@@ -23,7 +24,8 @@ mod workshop;
 #[cfg(test)]
 mod tests;
 
-pub use machine::{Changes, Outcome, Recipients, Room, RoomRecord};
+pub use acknowledgment::Acknowledgment;
+pub use machine::{Admission, Changes, Outcome, Recipients, Room, RoomRecord};
 pub use message::{ClientMessage, JoinRequest, Joined, Press, ServerMessage};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
@@ -33,8 +35,11 @@ pub use round::{ROUNDS_MAX, Round, RoundId, Topic};
 pub use state::{Poll, PresenterPosition, Question, RoomState, SoloAttendee, SoloPosition};
 pub use workshop::{Backstage, Snapshot, Workshop};
 
-/// The maximum number of attendees, which equals the number of distinct nicknames.
+/// The maximum number of attendees, not counting hosts.
 pub const ATTENDEES_MAX: usize = 1_024;
+
+/// The number of further places that only hosts can take.
+pub const HOST_PLACES: usize = 64;
 
 /// An attendee's ID (`seat` on the wire), starting at 1.
 pub type AttendeeId = u32;

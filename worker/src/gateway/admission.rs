@@ -7,11 +7,12 @@ use worker::Env;
 use worker::worker_sys::web_sys::Request;
 
 use super::access;
-use crate::http::request::ApiRequest;
+use crate::http::request::{ApiRequest, header};
 use crate::http::routes::is_room_code;
 use crate::problem::Problem;
 use crate::rpc::internal::RpcError;
-use crate::rpc::transport::send_with_retry;
+use crate::rpc::room::{RoomCall, RoomReply};
+use crate::rpc::transport::{send, send_with_retry};
 use crate::runtime::call_error::quota_reset_ms;
 use crate::runtime::{bindings, settings};
 use crate::storage::usage;
@@ -23,7 +24,10 @@ pub(super) async fn admit_lab(request: &Request, env: &Env) -> Result<(), Proble
     {
         return Err(rejection);
     }
-    check_budget(env).await
+    match check_budget(env).await {
+        Err(_) if has_presenter_allowance(request, env).await? => Ok(()),
+        checked => checked,
+    }
 }
 
 /// A new room always needs the access code. Otherwise an attendee could renew their own access.
@@ -50,6 +54,20 @@ async fn is_attendee(request: &Request, env: &Env) -> Result<bool, Problem> {
         404 => Ok(false),
         _ => Err(RpcError::from(response).into()),
     }
+}
+
+/// Asks the room whether its presenter may create a lab beyond the budget. The call is not
+/// idempotent, so it is not retried, and any failure counts as a denial.
+async fn has_presenter_allowance(request: &Request, env: &Env) -> Result<bool, Problem> {
+    let session = header(request, "fencepost-presenter-token")?.unwrap_or_default();
+    let Some((code, secret)) = session.split_once(':').filter(|(code, _)| is_room_code(code))
+    else {
+        return Ok(false);
+    };
+    let call = RoomCall::AllowLab { secret: secret.to_owned() };
+    let response = send(env, bindings::ROOMS, code, &call.encode()).await;
+    Ok(response
+        .is_ok_and(|response| matches!(call.decode_reply(response), Ok(RoomReply::LabAllowed))))
 }
 
 /// Fails closed: a budget that cannot be checked admits nothing.

@@ -17,8 +17,8 @@ use crate::runtime::websocket::{CLOSE_NORMAL, CLOSE_POLICY, close};
 
 /// The maximum number of sockets opened with the read-write lab ID.
 const SOCKETS_MAX: usize = 64;
-/// The maximum number of read-only sockets: enough for a lecture hall to follow one lab.
-const VIEWERS_MAX: usize = 1_000;
+/// The maximum number of read-only sockets: enough for a full room to follow one lab.
+const VIEWERS_MAX: usize = 1_200;
 /// Tags a read-only socket.
 const VIEWER_TAG: &str = "looks on";
 /// Tags a socket that receives record deltas instead of full records.

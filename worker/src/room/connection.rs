@@ -9,6 +9,12 @@ use crate::room::attachment::Attachment;
 use crate::room::mailbox::Mailbox;
 use crate::runtime::websocket;
 
+/// The attendee has a newer connection.
+pub(super) const CLOSE_REPLACED: u16 = 4409;
+pub(super) const CLOSE_FULL: u16 = 4429;
+/// The client should join again.
+pub(super) const CLOSE_SERVICE_RESTART: u16 = 1012;
+
 #[derive(Clone)]
 pub(super) enum Connection {
     Socket(WebSocket),
@@ -49,6 +55,16 @@ impl Connection {
         match self {
             Self::Socket(socket) => socket.serialize_attachment(attachment)?,
             Self::Polling(mailbox) => *mailbox.attachment.borrow_mut() = Some(attachment.clone()),
+        }
+        Ok(())
+    }
+
+    /// Keeps a closed connection out of the room. If the client never completes the close
+    /// handshake, the runtime still lists its socket after hibernation.
+    pub(super) fn clear_attachment(&self) -> Result<(), Problem> {
+        match self {
+            Self::Socket(socket) => socket.serialize_attachment(())?,
+            Self::Polling(mailbox) => *mailbox.attachment.borrow_mut() = None,
         }
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! [`RoomObject`] and its lifecycle: opening, restoring and expiry.
 
 use core::cell::{RefCell, RefMut};
+use std::rc::Rc;
 
 use worker::{Env, Response, State};
 
@@ -34,10 +35,15 @@ impl RoomObject {
         Self { state, env, idle_ms, stored, polling: PollingClients::default() }
     }
 
-    /// Handles the gateway's call to open the room, or a public request for its state.
-    pub(crate) async fn handle(&self, incoming: ApiRequest) -> Result<ApiResponse, Problem> {
-        if let Some(RoomCall::Open { key }) = RoomCall::decode(&incoming) {
-            return Ok(self.open(key)?.encode());
+    /// Handles a call from the gateway, or a public request.
+    pub(crate) async fn handle(
+        self: &Rc<Self>,
+        incoming: ApiRequest,
+    ) -> Result<ApiResponse, Problem> {
+        match RoomCall::decode(&incoming) {
+            Some(RoomCall::Open { key }) => return Ok(self.open(key)?.encode()),
+            Some(RoomCall::AllowLab { secret }) => return Ok(self.allow_lab(&secret)?.encode()),
+            None => {}
         }
         if let Some(response) = self.handle_polling(&incoming).await {
             return response;

@@ -1,20 +1,21 @@
-//! Handles attendees joining, sending messages and leaving, over either transport.
+//! Handles attendees' messages and disconnects, over either transport.
+
+use std::rc::Rc;
 
 use protocol::room::plan::PLAN_BYTES_MAX;
 use protocol::room::{
-    AttendeeId, ClientMessage, JoinRequest, Joined, Outcome, Recipients, Refusal, Request,
-    RoundRequest, ServerMessage, name_of,
+    Acknowledgment, AttendeeId, ClientMessage, Outcome, Recipients, Refusal, Request, RoundRequest,
+    ServerMessage,
 };
 use worker::console_warn;
 
 use crate::problem::Problem;
 use crate::room::attachment::Attachment;
 use crate::room::broadcast::send_message;
-use crate::room::connection::Connection;
+use crate::room::connection::{CLOSE_REPLACED, Connection};
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
-use crate::runtime::random;
 use crate::runtime::websocket::{CLOSE_GONE, CLOSE_INTERNAL_ERROR, CLOSE_POLICY};
 use crate::storage::sql::Writes;
 
@@ -26,15 +27,12 @@ const MODERATOR_MESSAGE_BYTES_MAX: usize = PLAN_BYTES_MAX + MESSAGE_BYTES_MAX;
 const RATE_LIMIT_MESSAGES: u32 = 150;
 const RATE_LIMIT_WINDOW_MS: u64 = 10_000;
 
-/// The attendee has a newer connection.
-const CLOSE_REPLACED: u16 = 4409;
-const CLOSE_FULL: u16 = 4429;
-
 /// A message from an attendee who has joined, in any of the wire types.
 enum Incoming {
     Action(ClientMessage),
     Request(Request),
     Round(RoundRequest),
+    Acknowledgment(Acknowledgment),
 }
 
 /// Tries each wire type until one knows the message's name.
@@ -46,7 +44,10 @@ fn parse(text: &str) -> serde_json::Result<Incoming> {
     }
     match serde_json::from_str(text) {
         Err(error) if is_unknown(&error) => {
-            serde_json::from_str(text).map(Incoming::Round).map_err(|_| error)
+            let round = serde_json::from_str(text).map(Incoming::Round);
+            round
+                .or_else(|_| serde_json::from_str(text).map(Incoming::Acknowledgment))
+                .map_err(|_| error)
         }
         parsed => parsed.map(Incoming::Request),
     }
@@ -54,7 +55,7 @@ fn parse(text: &str) -> serde_json::Result<Incoming> {
 
 impl RoomObject {
     /// Handles a message. `text` is `None` for a binary one.
-    pub(super) fn on_message(&self, socket: &Connection, text: Option<&str>) {
+    pub(super) fn on_message(self: &Rc<Self>, socket: &Connection, text: Option<&str>) {
         let result = self.with_room(|stored| {
             // A polling client's messages are already counted as requests.
             stored.n_messages += u32::from(!socket.is_polling());
@@ -85,64 +86,9 @@ impl RoomObject {
         }
     }
 
-    /// Handles a socket's first message, which joins or rejoins the room.
-    fn join(
-        &self,
-        stored: &mut StoredRoom,
-        socket: &Connection,
-        text: &str,
-    ) -> Result<(), Problem> {
-        let Ok(JoinRequest { secret: known, is_mine, key }) = serde_json::from_str(text) else {
-            let reason = r#"not joined yet: first send {"secret":…,"is_mine":…,"key":…}"#;
-            socket.close(CLOSE_POLICY, reason);
-            return Ok(());
-        };
-        let known = known.and_then(|secret| Some((stored.seats.get(&secret).copied()?, secret)));
-        // Without `is_mine`, a session that is still connected is left alone.
-        let known = known.filter(|(seat, _)| is_mine || !stored.present.contains_key(seat));
-        let was_host = known.as_ref().is_some_and(|(seat, _)| stored.hosts.contains(seat));
-        let leads = was_host || key.is_some_and(|key| key == stored.metadata.key);
-        let (seat, connection) =
-            match stored.room.join(known.as_ref().map(|(seat, _)| *seat), leads) {
-                Ok(joined) => joined,
-                Err(rejection) => {
-                    send_message(socket, &ServerMessage::Refused(rejection.to_string()))?;
-                    socket.close(CLOSE_FULL, "the room is full");
-                    return Ok(());
-                }
-            };
-        let secret = known.map_or_else(random::secret, |(_, secret)| Ok(secret))?;
-        stored.save_attendee(&self.state, seat, &secret, connection, leads)?;
-        stored.seats.insert(secret.clone(), seat);
-        if leads {
-            stored.hosts.insert(seat);
-        }
-        let attachment = Attachment {
-            seat,
-            connection,
-            leads,
-            apart: None,
-            rate_window: (0, 0),
-            used: stored.used,
-            n_messages: stored.n_messages,
-        };
-        socket.set_attachment(&attachment)?;
-        let present = Attendee { attachment, socket: socket.clone() };
-        if let Some(before) = stored.present.insert(seat, present) {
-            before.socket.close(CLOSE_REPLACED, "replaced by a newer connection");
-        }
-        let answer = stored.room.vote_of(seat);
-        send_message(
-            socket,
-            &ServerMessage::Seated(Joined { seat, secret, name: name_of(seat), leads, answer }),
-        )?;
-        stored.send_snapshot(socket, seat)?;
-        stored.notify_presence(seat)
-    }
-
     /// Handles a message from an attendee who has joined.
     fn handle_message(
-        &self,
+        self: &Rc<Self>,
         stored: &mut StoredRoom,
         socket: &Connection,
         Attachment { seat, connection, leads, .. }: Attachment,
@@ -161,6 +107,7 @@ impl RoomObject {
             Ok(Incoming::Action(message)) => {
                 return self.handle_action(stored, socket, (seat, leads), message);
             }
+            Ok(Incoming::Acknowledgment(message)) => return stored.acknowledge(seat, message),
             Ok(Incoming::Request(request)) => stored.room.request(seat, leads, request, now_ms()),
             Ok(Incoming::Round(request)) => stored.room.round_request(seat, leads, request),
             Err(error) => {
@@ -180,7 +127,7 @@ impl RoomObject {
     }
 
     fn handle_action(
-        &self,
+        self: &Rc<Self>,
         stored: &mut StoredRoom,
         socket: &Connection,
         (seat, leads): (AttendeeId, bool),
@@ -200,6 +147,9 @@ impl RoomObject {
         };
         if let ClientMessage::StepOut(place) = message {
             stored.set_own_place(seat, place)?;
+        }
+        if matches!(audience, Recipients::Driver(_)) {
+            self.expect_acknowledgment(stored);
         }
         stored.save(&self.state, Writes::default())?;
         stored.notify(&audience, seat)

@@ -20,7 +20,7 @@ use crate::runtime::websocket::CLOSE_NORMAL;
 impl RoomObject {
     /// Returns `None` if the request is for another route.
     pub(super) async fn handle_polling(
-        &self,
+        self: &Rc<Self>,
         request: &ApiRequest,
     ) -> Option<Result<ApiResponse, Problem>> {
         let (path, query) = path_and_query(&request.path);
@@ -32,7 +32,11 @@ impl RoomObject {
         }
     }
 
-    async fn exchange(&self, request: &ApiRequest, query: &str) -> Result<ApiResponse, Problem> {
+    async fn exchange(
+        self: &Rc<Self>,
+        request: &ApiRequest,
+        query: &str,
+    ) -> Result<ApiResponse, Problem> {
         let _awake = self.polling.awake.guard();
         self.with_room(|stored| {
             stored.used.requests += 1;

@@ -4,16 +4,17 @@ use core::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use protocol::room::HOST_PLACES;
+
 use crate::problem::Problem;
+use crate::room::connection::CLOSE_SERVICE_RESTART;
 use crate::room::mailbox::Mailbox;
 use crate::runtime::awake::AwakeTimer;
 use crate::runtime::clock::now_ms;
 use crate::runtime::random;
 
-/// Bounds the memory that unread messages can use.
-const CONNECTIONS_MAX: usize = 200;
-const CLOSE_SERVICE_RESTART: u16 = 1012;
-const CLOSE_FULL: u16 = 4429;
+/// Bounds the memory that unread messages can use. Hosts do not count.
+pub(super) const POLLING_ATTENDEES_MAX: usize = 200;
 
 #[derive(Default)]
 pub(super) struct PollingClients {
@@ -23,16 +24,10 @@ pub(super) struct PollingClients {
 }
 
 impl PollingClients {
-    /// Opens a connection. At the limit, the new connection is already closed.
+    /// Opens a connection. The limit is checked on joining, which tells hosts from attendees.
     pub(super) fn open(&self) -> Result<(String, Rc<Mailbox>), Problem> {
         let (id, mailbox) = (random::url_secret()?, Rc::<Mailbox>::default());
-        let mut mailboxes = self.mailboxes.borrow_mut();
-        if mailboxes.len() < CONNECTIONS_MAX {
-            mailboxes.insert(id.clone(), Rc::clone(&mailbox));
-        } else {
-            let reason = format!("the room has {CONNECTIONS_MAX} polling clients: use a WebSocket");
-            mailbox.close(CLOSE_FULL, &reason);
-        }
+        self.mailboxes.borrow_mut().insert(id.clone(), Rc::clone(&mailbox));
         Ok((id, mailbox))
     }
 
@@ -45,9 +40,13 @@ impl PollingClients {
         })
     }
 
+    /// The connections to remove. A closed one is kept for its client's next poll, if there is space.
     pub(super) fn expired(&self) -> Vec<String> {
         let (now_ms, mailboxes) = (now_ms(), self.mailboxes.borrow());
-        let expired = mailboxes.iter().filter(|(_, mailbox)| mailbox.is_expired(now_ms));
+        let is_crowded = mailboxes.len() > POLLING_ATTENDEES_MAX + HOST_PLACES;
+        let expired = mailboxes.iter().filter(|(_, mailbox)| {
+            mailbox.is_expired(now_ms) || (is_crowded && mailbox.is_closed())
+        });
         expired.map(|(id, _)| id.clone()).collect()
     }
 }

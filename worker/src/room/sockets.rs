@@ -1,21 +1,35 @@
 //! Accepts attendees' WebSockets, and passes their events to the room.
 
+use std::rc::Rc;
+
 use worker::{Request, Response, WebSocket, WebSocketPair};
 
 use crate::http::response::respond;
 use crate::problem::Problem;
+use crate::room::connection::{CLOSE_SERVICE_RESTART, Connection};
 use crate::room::instance::RoomObject;
 use crate::runtime::websocket::{CLOSE_NORMAL, close};
 
-/// Higher than the attendee limit, because a client may reconnect before its old socket closes.
-const SOCKETS_MAX: usize = 1_200;
+/// At this many sockets, the ones that have not joined are closed, so that they cannot keep a host
+/// out. It exceeds the number of places, because a client may reconnect before its old socket closes.
+const SOCKETS_CROWDED: usize = 1_200;
+/// Leaves space for sockets that are still closing.
+const SOCKETS_MAX: usize = 2 * SOCKETS_CROWDED;
 
 impl RoomObject {
     /// Accepts a WebSocket. The attendee is identified by its first message.
     pub(crate) async fn fetch(&self, _request: Request) -> worker::Result<Response> {
         let opened = self.with_room(|stored| {
-            if self.state.get_websockets().len() >= SOCKETS_MAX {
+            let sockets = self.state.get_websockets();
+            if sockets.len() >= SOCKETS_MAX {
                 return Err(Problem::RoomFull { sockets_max: SOCKETS_MAX });
+            }
+            if sockets.len() >= SOCKETS_CROWDED {
+                for socket in sockets.into_iter().map(Connection::from) {
+                    if socket.attachment()?.is_none() {
+                        socket.close(CLOSE_SERVICE_RESTART, "not joined in time: connect again");
+                    }
+                }
             }
             stored.used.requests += 1;
             stored.save_counters(None)?;
@@ -30,7 +44,7 @@ impl RoomObject {
     }
 
     /// Handles a WebSocket message. `text` is `None` for a binary one.
-    pub(crate) fn socket_message(&self, socket: &WebSocket, text: Option<&str>) {
+    pub(crate) fn socket_message(self: &Rc<Self>, socket: &WebSocket, text: Option<&str>) {
         self.expire_polling_clients();
         self.on_message(&socket.clone().into(), text);
     }

@@ -5,14 +5,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::room::{AttendeeId, Room, RoomRecord, SoloPosition};
+use protocol::room::{Admission, AttendeeId, Room, RoomRecord, SoloPosition};
 use serde::{Deserialize, Serialize};
 use worker::State;
 
 use crate::problem::Problem;
+use crate::room::allowance::Allowance;
 use crate::room::attachment::Attachment;
 use crate::room::connection::Connection;
 use crate::room::history;
+use crate::room::watchdog::Deadline;
 use crate::runtime::clock::now_ms;
 use crate::runtime::crash::abort_soon;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
@@ -26,6 +28,7 @@ const PUT_METADATA: &str = "INSERT INTO room (id, about) VALUES (0, ?) \
      ON CONFLICT (id) DO UPDATE SET about = excluded.about";
 const PUT_SEAT: &str = "INSERT INTO seats (seat, secret, connection, leads) VALUES (?, ?, ?, ?) \
      ON CONFLICT (seat) DO UPDATE SET connection = excluded.connection, leads = excluded.leads";
+const DELETE_SEAT: &str = "DELETE FROM seats WHERE seat = ?";
 const SELECT_METADATA: &str = "SELECT about FROM room";
 const SELECT_SEATS: &str = "SELECT seat, secret, connection, leads FROM seats";
 const SELECT_VOTES: &str = "SELECT seat, answer FROM votes WHERE poll = ?";
@@ -41,6 +44,9 @@ pub(super) struct Metadata {
     pub(super) key: String,
     pub(super) active_at_ms: u64,
     pub(super) record: RoomRecord,
+    /// Absent until the presenter creates a lab beyond the daily budget.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) allowance: Option<Allowance>,
 }
 
 /// A connected attendee.
@@ -58,6 +64,8 @@ pub(super) struct StoredRoom {
     /// Attendees who have ever presented the room's key.
     pub(super) hosts: BTreeSet<AttendeeId>,
     pub(super) present: BTreeMap<AttendeeId, Attendee>,
+    /// Runs while a forwarded command awaits the presenter's acknowledgment.
+    pub(super) deadline: Option<Deadline>,
     /// Usage since the last flush.
     pub(super) used: Usage,
     /// Incoming messages since the last flush.
@@ -68,8 +76,13 @@ impl StoredRoom {
     /// Creates the room's tables and sets its expiry alarm.
     pub(super) fn create(state: &State, key: String, idle_ms: u64) -> Result<Self, Problem> {
         let now_ms = now_ms();
-        let metadata =
-            Metadata { schema: SCHEMA, key, active_at_ms: now_ms, record: RoomRecord::default() };
+        let metadata = Metadata {
+            schema: SCHEMA,
+            key,
+            active_at_ms: now_ms,
+            record: RoomRecord::default(),
+            allowance: None,
+        };
         let mut writes = Writes::default();
         writes.add(CREATE, Vec::new());
         writes.add(PUT_METADATA, vec![serde_json::to_string(&metadata)?.into()]);
@@ -80,6 +93,7 @@ impl StoredRoom {
             seats: BTreeMap::new(),
             hosts: BTreeSet::new(),
             present: BTreeMap::new(),
+            deadline: None,
             used: Usage { requests: 1, rows_written, ..Usage::default() },
             n_messages: 0,
         })
@@ -132,7 +146,7 @@ impl StoredRoom {
             used += attachment.used.since(used);
             n_messages = attachment.n_messages.max(n_messages);
         }
-        Ok(Some(Self { metadata, room, seats, hosts, present, used, n_messages }))
+        Ok(Some(Self { metadata, room, seats, hosts, present, deadline: None, used, n_messages }))
     }
 
     /// Saves the counters in the attachment of `seat`, or else of any attendee, so that they survive
@@ -160,16 +174,25 @@ impl StoredRoom {
         socket.set_attachment(attachment)
     }
 
+    /// Records an attendee's place, and deletes the one that was freed for it.
     pub(super) fn save_attendee(
         &mut self,
         state: &State,
-        seat: AttendeeId,
+        Admission { attendee, connection, freed, .. }: Admission,
         secret: &str,
-        connection: u32,
         is_host: bool,
     ) -> Result<(), Problem> {
-        let (seat, connection) = (integer(seat.into()), integer(connection.into()));
         let mut writes = Writes::default();
+        if let Some(freed) = freed {
+            self.seats.retain(|_, seat| *seat != freed);
+            self.hosts.remove(&freed);
+            writes.add(DELETE_SEAT, vec![integer(freed.into())]);
+        }
+        self.seats.insert(secret.to_owned(), attendee);
+        if is_host {
+            self.hosts.insert(attendee);
+        }
+        let (seat, connection) = (integer(attendee.into()), integer(connection.into()));
         writes.add(PUT_SEAT, vec![seat, secret.into(), connection, integer(is_host.into())]);
         self.save(state, writes)
     }

@@ -8,6 +8,8 @@ use crate::rpc::internal::{self, RpcResult};
 pub(crate) enum RoomCall {
     /// Creates the room, with the key that identifies its hosts.
     Open { key: String },
+    /// Asks for a lab beyond the daily budget, with the secret of the presenter's session.
+    AllowLab { secret: String },
 }
 
 #[derive(Debug)]
@@ -15,12 +17,15 @@ pub(crate) enum RoomReply {
     Opened,
     /// A room with this code already exists.
     CodeTaken,
+    LabAllowed,
+    LabDenied,
 }
 
 impl RoomCall {
     pub(crate) fn encode(&self) -> ApiRequest {
         match self {
             Self::Open { key } => internal::request("open", key),
+            Self::AllowLab { secret } => internal::request("allow-lab", secret),
         }
     }
 
@@ -28,6 +33,7 @@ impl RoomCall {
     pub(crate) fn decode(request: &ApiRequest) -> Option<Self> {
         match internal::target(request)? {
             ("open", "") => Some(Self::Open { key: request.body.clone() }),
+            ("allow-lab", "") => Some(Self::AllowLab { secret: request.body.clone() }),
             _ => None,
         }
     }
@@ -36,6 +42,8 @@ impl RoomCall {
         match (self, response.status) {
             (Self::Open { .. }, 201) => Ok(RoomReply::Opened),
             (Self::Open { .. }, 409) => Ok(RoomReply::CodeTaken),
+            (Self::AllowLab { .. }, 201) => Ok(RoomReply::LabAllowed),
+            (Self::AllowLab { .. }, 403) => Ok(RoomReply::LabDenied),
             _ => Err(response.into()),
         }
     }
@@ -44,8 +52,9 @@ impl RoomCall {
 impl RoomReply {
     pub(crate) fn encode(self) -> ApiResponse {
         match self {
-            Self::Opened => ApiResponse::with_status(201, ""),
+            Self::Opened | Self::LabAllowed => ApiResponse::with_status(201, ""),
             Self::CodeTaken => ApiResponse::with_status(409, ""),
+            Self::LabDenied => ApiResponse::with_status(403, ""),
         }
     }
 }

@@ -196,6 +196,21 @@ fn room_calls_and_replies() {
 }
 
 #[test]
+fn a_room_from_an_earlier_release_allows_no_lab() {
+    let call = RoomCall::AllowLab { secret: "s".to_owned() };
+    let request = post("/internal/allow-lab", "s");
+    assert_same(&call.encode(), &request);
+    assert_same(&RoomCall::decode(&request).unwrap(), &call);
+    for (reply, status) in [(RoomReply::LabAllowed, 201), (RoomReply::LabDenied, 403)] {
+        let response = ApiResponse::with_status(status, "");
+        assert_same(&call.decode_reply(response.clone()).unwrap(), &reply);
+        assert_same(&reply.encode(), &response);
+    }
+    // It responds to an unknown call with its snapshot.
+    assert!(call.decode_reply(ApiResponse::ok("{}")).is_err());
+}
+
+#[test]
 fn a_public_request_is_never_an_internal_call() {
     let request = post("/api/internal/forget?/internal/open", "");
     assert!(matches!(ObjectCall::decode(&request), Ok(None)));

@@ -1,6 +1,7 @@
 //! The room's state machine: joining, presenting and voting.
 
 mod navigation;
+mod places;
 mod requests;
 mod voting;
 
@@ -10,12 +11,13 @@ use serde::{Deserialize, Serialize};
 
 use super::plan::Plan;
 use super::{
-    ATTENDEES_MAX, AttendeeId, Ballot, Bookmark, ClientMessage, Poll, PresenterPosition, Refusal,
-    RoomState, Round, RoundId, ServerMessage, Topic,
+    AttendeeId, Ballot, Bookmark, ClientMessage, Poll, PresenterPosition, Refusal, RoomState,
+    Round, RoundId, ServerMessage, Topic,
 };
 use crate::ids::Label;
 
 use navigation::Navigation;
+pub use places::Admission;
 pub use requests::Outcome;
 
 /// The maximum number of raised hands. Further ones are ignored.
@@ -165,31 +167,6 @@ impl Room {
     /// An attendee's vote in the current poll.
     pub fn vote_of(&self, attendee: AttendeeId) -> Option<u8> {
         self.votes.get(&attendee).copied()
-    }
-
-    /// Adds or reconnects an attendee. Returns their ID and the connection's fencing token. The
-    /// first host to join becomes the presenter.
-    pub fn join(
-        &mut self,
-        existing: Option<AttendeeId>,
-        is_host: bool,
-    ) -> Result<(AttendeeId, u32), Refusal> {
-        let attendee = match existing.filter(|attendee| self.connections.contains_key(attendee)) {
-            Some(attendee) => attendee,
-            None if self.connections.len() >= ATTENDEES_MAX => return Err(Refusal::Full),
-            None => self.connections.last_key_value().map_or(0, |(last, _)| *last) + 1,
-        };
-        let connection = self.connections.entry(attendee).or_default();
-        *connection += 1;
-        let connection = *connection;
-        if is_host && self.record.driver.is_none() {
-            self.record.driver = Some(attendee);
-            self.record.seq += 1;
-        }
-        if is_host && self.record.driver == Some(attendee) {
-            self.record.host = Some(attendee);
-        }
-        Ok((attendee, connection))
     }
 
     /// Whether this is the attendee's newest connection. Counts each rejection.

@@ -15,10 +15,15 @@ const ANIMALS: [&str; 32] = [
     "quail",
 ];
 
-/// An attendee's nickname, such as `calm heron`. Unique within a room.
+/// An attendee's nickname, such as `calm heron`. Unique within a room: once every name has been
+/// used, a number follows it.
 pub fn name_of(attendee: AttendeeId) -> String {
     let number = attendee.saturating_sub(1) as usize;
     let adjective = number % ADJECTIVES.len();
     let animal = (number / ADJECTIVES.len() + number) % ANIMALS.len();
-    format!("{} {}", ADJECTIVES[adjective], ANIMALS[animal])
+    let name = format!("{} {}", ADJECTIVES[adjective], ANIMALS[animal]);
+    match number / (ADJECTIVES.len() * ANIMALS.len()) {
+        0 => name,
+        n_earlier => format!("{name} {}", n_earlier + 1),
+    }
 }

@@ -1,3 +1,4 @@
+mod places;
 mod plans;
 mod vote_safety;
 

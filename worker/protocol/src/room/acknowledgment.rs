@@ -1,0 +1,17 @@
+//! The presenter's response to a command that the room forwards from a remote or an attendee.
+
+use serde::{Deserialize, Serialize};
+
+/// A message from the presenter's page to the room.
+///
+/// Acknowledging is optional. A connection opts in with its first acknowledgment, and from then on
+/// the room closes it if a forwarded command is not acknowledged in time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Acknowledgment {
+    /// The page has received every command so far.
+    Received,
+    /// The page has received a press, but its run has stopped and cannot continue.
+    RunStopped,
+}

@@ -1,0 +1,53 @@
+//! Lets a workshop finish after the deployment's daily budget has run out.
+//!
+//! Only the presenter of an open room is exempt, and only for a fixed number of labs. The count is
+//! persisted before the lab is created, and resetting the room does not renew it.
+
+use serde::{Deserialize, Serialize};
+
+use crate::problem::Problem;
+use crate::room::instance::RoomObject;
+use crate::room::stored_room::StoredRoom;
+use crate::rpc::room::RoomReply;
+use crate::storage::sql::Writes;
+use crate::storage::usage::today;
+
+/// A lesson takes up to two labs, so this covers the longest built-in plan with reruns.
+const LABS_PER_DAY: u32 = 30;
+
+/// The labs that a room has created beyond the budget. Field names must not change.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Allowance {
+    /// The UTC date.
+    day: String,
+    n_labs: u32,
+}
+
+impl RoomObject {
+    /// Takes one lab from today's allowance, if `secret` is the presenter's.
+    pub(super) fn allow_lab(&self, secret: &str) -> Result<RoomReply, Problem> {
+        self.with_room(|stored| {
+            stored.used.requests += 1;
+            let day = today();
+            let earlier = stored.metadata.allowance.as_ref().filter(|earlier| earlier.day == day);
+            let n_labs = earlier.map_or(0, |earlier| earlier.n_labs) + 1;
+            let reply = if n_labs <= LABS_PER_DAY && stored.is_presenting(secret) {
+                stored.metadata.allowance = Some(Allowance { day, n_labs });
+                stored.write_metadata(&self.state, Writes::default())?;
+                RoomReply::LabAllowed
+            } else {
+                RoomReply::LabDenied
+            };
+            self.record_usage(stored, None)?;
+            Ok(reply)
+        })
+    }
+}
+
+impl StoredRoom {
+    fn is_presenting(&self, secret: &str) -> bool {
+        let presenter = self.room.record().presenter();
+        self.seats.get(secret).is_some_and(|seat| presenter == Some(*seat))
+            && !self.snapshot().workshop.has_ended
+    }
+}

@@ -1,0 +1,86 @@
+//! Handles a connection's first message, which joins or rejoins the room.
+
+use protocol::room::{Admission, AttendeeId, JoinRequest, Joined, ServerMessage, name_of};
+
+use crate::problem::Problem;
+use crate::room::attachment::Attachment;
+use crate::room::broadcast::send_message;
+use crate::room::connection::{CLOSE_FULL, CLOSE_REPLACED, Connection};
+use crate::room::instance::RoomObject;
+use crate::room::polling_clients::POLLING_ATTENDEES_MAX;
+use crate::room::stored_room::{Attendee, StoredRoom};
+use crate::runtime::random;
+use crate::runtime::websocket::CLOSE_POLICY;
+
+impl RoomObject {
+    pub(super) fn join(
+        &self,
+        stored: &mut StoredRoom,
+        socket: &Connection,
+        text: &str,
+    ) -> Result<(), Problem> {
+        let Ok(JoinRequest { secret: known, is_mine, key }) = serde_json::from_str(text) else {
+            let reason = r#"not joined yet: first send {"secret":…,"is_mine":…,"key":…}"#;
+            socket.close(CLOSE_POLICY, reason);
+            return Ok(());
+        };
+        let known = known.and_then(|secret| Some((stored.seats.get(&secret).copied()?, secret)));
+        // Without `is_mine`, a session that is still connected is left alone.
+        let known = known.filter(|(seat, _)| is_mine || !stored.present.contains_key(seat));
+        let existing = known.as_ref().map(|(seat, _)| *seat);
+        let was_host = existing.is_some_and(|seat| stored.hosts.contains(&seat));
+        let leads = was_host || key.is_some_and(|key| key == stored.metadata.key);
+        if socket.is_polling() && !leads && !stored.can_poll(existing) {
+            let reason =
+                format!("the room has {POLLING_ATTENDEES_MAX} polling clients: use a WebSocket");
+            socket.close(CLOSE_FULL, &reason);
+            return Ok(());
+        }
+        let is_connected = |seat| stored.present.contains_key(&seat);
+        let admission = match stored.room.admit(existing, leads, &stored.hosts, is_connected) {
+            Ok(admission) => admission,
+            Err(rejection) => {
+                send_message(socket, &ServerMessage::Refused(rejection.to_string()))?;
+                socket.close(CLOSE_FULL, "the room is full");
+                return Ok(());
+            }
+        };
+        let secret = known.map_or_else(random::secret, |(_, secret)| Ok(secret))?;
+        stored.save_attendee(&self.state, admission, &secret, leads)?;
+        let Admission { attendee: seat, connection, .. } = admission;
+        let attachment = Attachment {
+            seat,
+            connection,
+            leads,
+            apart: None,
+            rate_window: (0, 0),
+            acknowledges: false,
+            used: stored.used,
+            n_messages: stored.n_messages,
+        };
+        socket.set_attachment(&attachment)?;
+        let present = Attendee { attachment, socket: socket.clone() };
+        if let Some(before) = stored.present.insert(seat, present) {
+            before.socket.close(CLOSE_REPLACED, "replaced by a newer connection");
+        }
+        let answer = stored.room.vote_of(seat);
+        send_message(
+            socket,
+            &ServerMessage::Seated(Joined { seat, secret, name: name_of(seat), leads, answer }),
+        )?;
+        stored.send_snapshot(socket, seat)?;
+        stored.notify_presence(seat)
+    }
+}
+
+impl StoredRoom {
+    /// Whether an attendee fits within the polling limit. The presenter always does, and a
+    /// reconnecting attendee's old connection does not count.
+    fn can_poll(&self, existing: Option<AttendeeId>) -> bool {
+        let others = self.present.iter().filter(|(seat, Attendee { attachment, socket })| {
+            socket.is_polling() && !attachment.leads && existing != Some(**seat)
+        });
+        existing.is_some_and(|seat| self.is_moderator(seat))
+            || others.count() < POLLING_ATTENDEES_MAX
+    }
+}

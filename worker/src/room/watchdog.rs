@@ -1,0 +1,82 @@
+//! Detects a presenter whose connection is half-open, as after a laptop falls asleep.
+//!
+//! The presenter's page acknowledges each command that the room forwards. If it does not, the room
+//! closes its connection, so the remote and the attendees see that the presenter is away until the
+//! page rejoins. No timer runs between commands, so the room can still hibernate.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use futures_channel::oneshot::{Sender, channel};
+use futures_util::future::{Either, select};
+use protocol::room::{Acknowledgment, AttendeeId, ServerMessage};
+use worker::{Delay, console_warn};
+
+use crate::problem::Problem;
+use crate::room::broadcast::send_message;
+use crate::room::connection::{CLOSE_SERVICE_RESTART, Connection};
+use crate::room::instance::RoomObject;
+use crate::room::stored_room::{Attendee, StoredRoom};
+
+const ACKNOWLEDGE_WITHIN_MS: u64 = 6_000;
+
+const RUN_STOPPED: &str = "The run has stopped. Follow the notice on the projector to continue.";
+
+/// A running timer. Dropping it cancels the timer.
+pub(super) struct Deadline {
+    /// The attendee ID and fencing token of the connection that must acknowledge.
+    connection: (AttendeeId, u32),
+    _cancel: Sender<()>,
+}
+
+impl RoomObject {
+    /// Starts the timer for a forwarded command, unless it is running for an earlier one.
+    pub(super) fn expect_acknowledgment(self: &Rc<Self>, stored: &mut StoredRoom) {
+        let presenter = stored.room.record().presenter().and_then(|seat| stored.present.get(&seat));
+        let Some(Attendee { attachment, socket }) = presenter else { return };
+        let connection = (attachment.seat, attachment.connection);
+        let is_running = stored.deadline.as_ref().is_some_and(|due| due.connection == connection);
+        if is_running || !attachment.acknowledges {
+            return;
+        }
+        let (room, socket, (cancel, canceled)) = (Rc::clone(self), socket.clone(), channel());
+        stored.deadline = Some(Deadline { connection, _cancel: cancel });
+        self.state.wait_until(async move {
+            let timeout = Box::pin(Delay::from(Duration::from_millis(ACKNOWLEDGE_WITHIN_MS)));
+            if let Either::Right(_) = select(canceled, timeout).await {
+                room.disconnect_unresponsive(&socket);
+            }
+        });
+    }
+
+    fn disconnect_unresponsive(&self, socket: &Connection) {
+        self.on_disconnect(socket);
+        if let Err(problem) = socket.clear_attachment() {
+            console_warn!("could not clear a room socket's attachment: {problem:?}");
+        }
+        socket.close(CLOSE_SERVICE_RESTART, "a command was not acknowledged: join again");
+    }
+}
+
+impl StoredRoom {
+    /// Cancels the sender's timer, and tells the other hosts if the run has stopped.
+    pub(super) fn acknowledge(
+        &mut self,
+        seat: AttendeeId,
+        acknowledgment: Acknowledgment,
+    ) -> Result<(), Problem> {
+        self.deadline.take_if(|due| due.connection.0 == seat);
+        if let Some(Attendee { attachment, socket }) = self.present.get_mut(&seat) {
+            attachment.acknowledges = true;
+            socket.set_attachment(attachment)?;
+        }
+        let is_presenter = self.room.record().presenter() == Some(seat);
+        if is_presenter && acknowledgment == Acknowledgment::RunStopped {
+            let others = self.hosts.iter().filter(|host| **host != seat);
+            for host in others.filter_map(|host| self.present.get(host)) {
+                send_message(&host.socket, &ServerMessage::Refused(RUN_STOPPED.to_owned()))?;
+            }
+        }
+        Ok(())
+    }
+}
