@@ -161,7 +161,7 @@ test("attendees are told when the presenter's run diverges, and their votes are 
         await attendee.getByTestId("predict").click();
         await page.getByText("1 of 1 have voted").waitFor();
         await page.getByRole("button", { name: "Close voting" }).click();
-        await page.getByRole("button", { name: "See what happens" }).click();
+        await page.getByRole("button", { name: "Show the answer" }).click();
       };
       await attendee.goto(page.url());
       await voteAndRun();

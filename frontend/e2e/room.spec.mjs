@@ -65,7 +65,7 @@ test("all see the driver's step and vote, nobody sees how until the vote is clos
 
       await page.getByRole("button", { name: "Close voting" }).click();
       await phone.getByTestId("split").waitFor();
-      await page.getByRole("button", { name: "See what happens" }).click();
+      await page.getByRole("button", { name: "Show the answer" }).click();
       await phone.getByText("Correct", { exact: true }).waitFor();
       await phone.getByRole("region", { name: "Diagram" }).getByText("B's $20 is lost").waitFor();
 
@@ -138,7 +138,7 @@ test("whoever leads from a phone gets through both halves and on to the next les
     await drive();
     const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
     await sit(`${address}/lead#${key}`, async (leader) => {
-      const next = leader.getByRole("button", { name: /^(Next|Close voting|Show the answer)$/ });
+      const next = leader.getByRole("button", { name: /^(Start|Next|Close voting|Show the answer|Continue)$/ });
       const title = () => page.locator(".prose h1").innerText();
       for (const wanted of ["With a fence", "Fence the old holder before you read"]) {
         for (let presses = 0; presses < 40 && (await title()) !== wanted; presses += 1) {
@@ -194,7 +194,7 @@ test("the plan of whoever leads follows the room, and a seat takes home what it 
       await seat.goto(`${address}/notes`);
       await seat.getByText("You chose: ").waitFor();
       await page.getByRole("button", { name: "Close voting" }).click();
-      await page.getByRole("button", { name: "See what happens" }).click();
+      await page.getByRole("button", { name: "Show the answer" }).click();
       await seat.getByRole("link", { name: /^Back to room/ }).click();
       await seat.getByText("Correct", { exact: true }).waitFor();
       await seat.getByTestId("room").click();

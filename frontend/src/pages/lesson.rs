@@ -130,7 +130,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let ask_label = Signal::derive(move || match presenter_room {
         None => "Predict first",
         Some(room) if room.is_voting_open() => "Close voting",
-        Some(_) => "See what happens",
+        Some(_) => "Show the answer",
     });
 
     let narrow = narrow_screen();

@@ -30,7 +30,12 @@ pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
         let text = cell(
             &question.map_or(poll.question.id.to_string(), |question| plain_text(&question.html)),
         );
-        for (index, votes) in poll.split.iter().flatten().enumerate() {
+        let split = poll.split.as_deref().unwrap_or_default();
+        // A lesson shuffles its answers. List them as the room saw them.
+        let shown = question.filter(|question| question.answers.len() == split.len());
+        for row in 0..split.len() {
+            let index = shown.map_or(row, |question| question.answers[row].index);
+            let votes = split[index];
             let answer = question.and_then(|question| question.answer(index));
             let answer =
                 cell(&answer.map_or((index + 1).to_string(), |answer| plain_text(&answer.html)));

@@ -31,6 +31,27 @@ pub(crate) enum Page {
     Takeaways,
 }
 
+impl Page {
+    /// The page at `step` of a variant that has `n_steps`.
+    pub(crate) fn at(
+        outline: Option<&Outline>,
+        variant: &str,
+        step: usize,
+        n_steps: usize,
+    ) -> Self {
+        let part = outline.and_then(|outline| outline.part(variant));
+        match (step.saturating_sub(n_steps), part) {
+            _ if step == 0 => Self::Introduction,
+            (0, _) => Self::Step,
+            (_, Some(Part::One)) => Self::PartTwo,
+            (1, Some(Part::Two)) if outline.is_some_and(|outline| outline.has_compare) => {
+                Self::Compare
+            }
+            _ => Self::Takeaways,
+        }
+    }
+}
+
 /// One of a lesson's two parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
@@ -54,7 +75,7 @@ pub(crate) struct Outline {
 }
 
 impl Outline {
-    pub(super) fn new(script: &Script, part_two: &SecondHalf) -> Self {
+    pub(crate) fn new(script: &Script, part_two: &SecondHalf) -> Self {
         let (first, second) = (script.default_variant().to_owned(), part_two.variant.clone());
         let n_shared = script.find_step(&second, &part_two.from).map_or(0, |(_, index)| index);
         let n_first = script.steps_of(&first).count();
@@ -70,6 +91,11 @@ impl Outline {
             Part::One => &self.first,
             Part::Two => &self.second,
         }
+    }
+
+    /// The part that a variant is, if any.
+    fn part(&self, variant: &str) -> Option<Part> {
+        [Part::One, Part::Two].into_iter().find(|part| self.variant(*part) == variant)
     }
 
     /// The number that the learner sees for a part's step. A shared step keeps its number.
@@ -97,8 +123,7 @@ impl Session {
 
     /// The part that the current variant is, if any.
     pub(crate) fn part(self) -> Option<Part> {
-        let (outline, variant) = (self.outline()?, self.variant.get());
-        [Part::One, Part::Two].into_iter().find(|part| outline.variant(*part) == variant)
+        self.outline()?.part(&self.variant.get())
     }
 
     /// The step of the current variant's last page.
@@ -113,14 +138,7 @@ impl Session {
 
     /// The kind of page that is open.
     pub(crate) fn page(self) -> Page {
-        let step = self.step.get();
-        match (step.saturating_sub(self.n_steps()), self.part()) {
-            _ if step == 0 => Page::Introduction,
-            (0, _) => Page::Step,
-            (_, Some(Part::One)) => Page::PartTwo,
-            (1, _) if self.has_compare() => Page::Compare,
-            _ => Page::Takeaways,
-        }
+        Page::at(self.outline().as_ref(), &self.variant.get(), self.step.get(), self.n_steps())
     }
 
     /// The number that the learner sees for a step, and the lesson's number of steps.

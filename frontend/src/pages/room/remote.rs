@@ -29,6 +29,7 @@ use crate::room::question::{Answer, Question};
 use crate::room::storage::{self, Identity};
 use crate::room::volunteers::Volunteers;
 use crate::room::vote::{can_revote, tip, turnout, vote_again};
+use crate::session::outline::{Outline, Page};
 
 #[component]
 pub(crate) fn RemotePage(code: String) -> impl IntoView {
@@ -92,6 +93,42 @@ impl Remote {
         Some(format!("{}{suffix}", step.title))
     }
 
+    /// The kind of page at a step of the presenter's variant.
+    fn page(self, step: u32) -> Option<Page> {
+        let script = self.script.get()?;
+        let variant = variant_id(&script, &self.connection.presenter_position()?.variant);
+        let part_two = self.lesson.with(|lesson| lesson.as_ref()?.then.clone());
+        let outline = part_two.map(|part_two| Outline::new(&script, &part_two));
+        let n_steps = script.steps_of(&variant).count();
+        Some(Page::at(outline.as_ref(), &variant, step as usize, n_steps))
+    }
+
+    fn page_title(self, step: u32) -> Option<String> {
+        let title = match self.page(step)? {
+            Page::Introduction => "Introduction",
+            Page::Step => return self.step_title(step),
+            // A scenario ends with its last step.
+            _ if self.lesson.read().is_none() => return None,
+            Page::PartTwo => "Introduction to Part 2",
+            Page::Compare => "Compare",
+            Page::Takeaways => "Key takeaways",
+        };
+        Some(title.to_owned())
+    }
+
+    /// The projector's label for Next in a lesson or scenario, where it is not "Next".
+    fn script_label(self) -> Option<&'static str> {
+        let step = self.connection.presenter_position()?.step;
+        match self.page(step)? {
+            _ if self.lesson.read().is_none() && self.page(step + 1)? != Page::Step => {
+                Some("Next stop")
+            }
+            Page::Introduction => Some("Start"),
+            Page::PartTwo | Page::Takeaways => Some("Continue"),
+            Page::Step | Page::Compare => None,
+        }
+    }
+
     fn place(self) -> AnyView {
         let title = match (self.lesson.read().as_ref(), self.stop.get()) {
             (Some(lesson), _) => lesson.entry.heading(),
@@ -106,10 +143,11 @@ impl Remote {
             _ => "Join screen".to_owned(),
         };
         let steps = self.connection.presenter_position().map(|shown| {
-            let between = if shown.step == 0 { "Introduction" } else { "After the last step" };
+            let is_last = matches!(self.page(shown.step), Some(Page::PartTwo | Page::Takeaways));
+            let next = self.page_title(shown.step + 1).filter(|_| !is_last);
             view! {
-                <p><b>{self.step_title(shown.step).unwrap_or_else(|| between.to_owned())}</b></p>
-                <p class="soft">{self.step_title(shown.step + 1).map(|next| format!("Next: {next}"))}</p>
+                <p><b>{self.page_title(shown.step)}</b></p>
+                <p class="soft">{next.map(|next| format!("Next: {next}"))}</p>
             }
         });
         view! { <h1 class="serif">{title}</h1> {steps} }.into_any()
@@ -202,7 +240,7 @@ impl Remote {
                     <PollingNotice />
                     <button class="button" type="button" disabled=is_unreachable on:click=press(Press::Back)>"Back"</button>
                     <button class="button primary" type="button" disabled=cannot_advance on:click=press(Press::Next)>
-                        {move || advance.get().label()}
+                        {move || self.script_label().unwrap_or(advance.get().label())}
                     </button>
                 </div>
             </main>
