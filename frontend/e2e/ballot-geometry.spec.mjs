@@ -47,6 +47,8 @@ async function overflow(page, expected) {
 
 async function checkEveryQuestion(phone, projector) {
   const { code, key } = await json("/api/rooms", { method: "POST" });
+  const { lab } = await json("/api/labs", { method: "POST" });
+  const { view } = await json(`/api/labs/${lab}`);
   await Promise.all([phone, projector].map((page) => page.goto(`/room/${code}`)));
   await projector.getByRole("button", { name: "Present" }).click();
   const problems = [];
@@ -68,7 +70,7 @@ async function checkEveryQuestion(phone, projector) {
   for (const { slug } of await json("/lessons/index.json")) {
     const host = await connect();
     for (const { html, place } of questionsOf(await json(`/lessons/${slug}.json`))) {
-      host.send({ show: { lesson: slug, ...place } });
+      host.send({ show: { lesson: slug, view, ...place } });
       await check(host, html);
       problems.push(...(await projector.evaluate(smallText, 14)).map((flaw) => `${slug}: ${flaw}`));
       count += 1;

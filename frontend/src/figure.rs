@@ -17,6 +17,7 @@ use crate::components::money_line::MoneyLine;
 use crate::inspector::dock::Dock;
 pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Snapshot;
+use crate::room::context::InRoom;
 use crate::session::Session;
 pub(crate) use caption::step_caption;
 
@@ -37,8 +38,10 @@ pub(crate) fn Figure(
                 .is_some_and(|index| index < cursor)
         })
     });
+    let room = use_context::<InRoom>();
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
+            {room.map(|room| (room.hooks.missing_diagram)(room))}
             {stage::stage(session, snapshot, newest)}
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">

@@ -4,6 +4,8 @@
 
 mod error;
 
+use std::cell::RefCell;
+
 use gloo_timers::callback::Timeout;
 use protocol::control::{Control, ControlCall, ControlKind, ControlReply};
 use protocol::host::Envelope;
@@ -336,11 +338,20 @@ async fn fetch(
     done.map_err(|_| ApiError::Unreachable)?.dyn_into().map_err(|_| ApiError::Unreachable)
 }
 
-/// Adds what a private deployment needs to create a lab or room.
+thread_local!(static PRESENTER_TOKEN: RefCell<Option<String>> = const { RefCell::new(None) });
+
+/// Sets the credential of a room's presenter. It is kept in memory, so that other tabs do not spend
+/// the room's allowance of labs.
+pub(crate) fn set_presenter_token(token: Option<String>) {
+    PRESENTER_TOKEN.set(token);
+}
+
+/// Adds what a deployment with an access code or a budget needs to create a lab or room.
 fn add_credentials(headers: &web_sys::Headers) {
     let credentials = [
         ("fencepost-access-token", storage::access_code()),
         ("fencepost-room-token", storage::last_room()),
+        ("fencepost-presenter-token", PRESENTER_TOKEN.with_borrow(Clone::clone)),
     ];
     for (name, value) in credentials {
         if let Some(value) = value {

@@ -16,6 +16,8 @@ use crate::notify::Notify;
 pub(super) const WAIT_MS: u32 = 25_000;
 /// How late a response may be before the connection counts as lost.
 const GRACE_MS: u32 = 10_000;
+/// The same for a sent message, whose effect a user may be waiting for.
+const SEND_TIMEOUT_MS: u32 = 8_000;
 
 /// Whether this page's latest connection fell back to polling.
 pub(crate) fn is_polling() -> ArcRwSignal<bool> {
@@ -88,9 +90,10 @@ impl Drop for PollingTransport {
 /// Sends a GET that the server may hold for `wait_ms`, or a POST if there is a body. Returns `None`
 /// on any failure: the probe before the next connection finds the cause.
 pub(super) async fn request(path: &str, body: Option<String>, wait_ms: u32) -> Option<String> {
-    let method = if body.is_some() { "POST" } else { "GET" };
+    let (method, timeout_ms) =
+        if body.is_some() { ("POST", SEND_TIMEOUT_MS) } else { ("GET", wait_ms + GRACE_MS) };
     let response = pin!(api::exchange(method, path, body));
-    match select(response, TimeoutFuture::new(wait_ms + GRACE_MS)).await {
+    match select(response, TimeoutFuture::new(timeout_ms)).await {
         Either::Left((text, _)) => text.ok(),
         Either::Right(_) => None,
     }

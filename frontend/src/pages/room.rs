@@ -24,6 +24,7 @@ use leptos::prelude::*;
 use protocol::room::ClientMessage;
 
 use crate::browser::tab_title::set_title;
+use crate::client::api;
 use crate::loading::start_loading;
 use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
@@ -114,9 +115,11 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
             visit,
             script_name,
             verdict: RwSignal::new(None),
+            missing_diagram: RwSignal::new(None),
             clients,
         };
         provide_context(room);
+        api::set_presenter_token(untrack(|| connection.presenter_token()));
         clients.set(Vec::new());
         untrack(|| match current {
             Some(current) => stop::screen(room, current),

@@ -1,15 +1,14 @@
-//! The attendee role: mirrors the presenter's lab, or goes solo in a separate lab.
+//! Starts a script for this page's role, and lets an attendee go solo in a separate lab.
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use protocol::room::{ClientMessage, PresenterPosition, Question, SoloPosition};
+use protocol::room::{ClientMessage, Question, SoloPosition};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::{InRoom, Role};
-use super::position::{start_at, variant_id};
+use super::position::start_at;
 use crate::client::api;
-use crate::client::live::LabDriver;
-use crate::session::{Mode, Session};
+use crate::session::Session;
 
 /// In larger rooms, solo runs use the simulator. One lab per attendee would exceed the free plan's
 /// daily quota.
@@ -78,59 +77,6 @@ impl InRoom {
             if let Some(place) = place.get() {
                 connection.send(&ClientMessage::StepOut(Some(place)));
             }
-        });
-    }
-
-    fn follow(self, session: Session) {
-        session.become_viewer();
-        let lesson_name = self.script_name.get_value();
-        let connection = self.connection;
-        let shown = Memo::new(move |before: Option<&Option<PresenterPosition>>| {
-            let shown = connection.presenter_position();
-            // Ignore other lessons: a lesson change mounts a new page.
-            let is_here = |shown: &PresenterPosition| Some(&shown.lesson) == lesson_name.as_ref();
-            shown.filter(is_here).or_else(|| before.cloned().flatten())
-        });
-        let lab = Memo::new(move |_| {
-            shown.with(|shown| {
-                let shown = shown.as_ref()?;
-                Some((
-                    variant_id(&session.script(), &shown.variant),
-                    shown.view.as_ref()?.to_string(),
-                ))
-            })
-        });
-        let sync_position = move || {
-            shown.with_untracked(|shown| {
-                if let Some(PresenterPosition { step, until, variant, .. }) = shown {
-                    let variant = variant_id(&session.script(), variant);
-                    if session.variant.get_untracked() != variant {
-                        session.variant.set(variant);
-                    }
-                    session.sync_to(*step as usize, until.map(|n| n as usize));
-                }
-            });
-        };
-        Effect::new(move |_| {
-            let Some((variant, view)) = lab.get() else { return };
-            // If the lab was unreachable, retry after the next reconnect.
-            connection.session.track();
-            if session.mode.get_untracked() == Mode::Live(view.clone()) {
-                return;
-            }
-            spawn_local(async move {
-                let Ok((driver, _)) = LabDriver::connect(&view).await else { return };
-                // The presenter may have switched labs during the request.
-                let wanted = lab.try_get_untracked().flatten();
-                if wanted.is_some_and(|(_, wanted)| wanted == view) {
-                    session.attach_read_only(&variant, driver, view);
-                    sync_position();
-                }
-            });
-        });
-        Effect::new(move |_| {
-            shown.track();
-            sync_position();
         });
     }
 }

@@ -9,8 +9,8 @@ use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::plan::Plan;
 use protocol::room::{
-    AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition, Press, Request,
-    RoomState, Round, RoundId, Target, Workshop,
+    Acknowledgment, AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition,
+    Press, Request, RoomState, Round, RoundId, Target, Workshop,
 };
 use serde::Serialize;
 
@@ -131,6 +131,17 @@ impl RoomConnection {
         });
     }
 
+    /// Tells the room, on each connection, that this presenter's page acknowledges commands.
+    pub(super) fn offer_acknowledgments(self) {
+        let is_presenter = Memo::new(move |_| self.is_presenter());
+        Effect::new(move |_| {
+            self.session.track();
+            if is_presenter.get() {
+                self.transmit(&Acknowledgment::Received);
+            }
+        });
+    }
+
     /// Sends a message for a user's action, and shows an error if that fails.
     pub(crate) fn send(self, message: &impl Serialize) {
         let problem = "Your last action did not reach the room. Try again.";
@@ -142,7 +153,7 @@ impl RoomConnection {
         self.transmit(request);
     }
 
-    fn transmit(self, message: &impl Serialize) -> bool {
+    pub(super) fn transmit(self, message: &impl Serialize) -> bool {
         let Ok(text) = serde_json::to_string(message) else { return false };
         self.sender.with_value(|sender| sender.as_ref().is_some_and(|send| send(&text)))
     }
@@ -240,6 +251,12 @@ impl RoomConnection {
     pub(crate) fn is_presenter(self) -> bool {
         let seat = self.number();
         seat.is_some() && self.presenter() == seat
+    }
+
+    /// The credential with which the presenter can create labs beyond the daily budget.
+    pub(crate) fn presenter_token(self) -> Option<String> {
+        let session = self.session.get().filter(|_| self.is_presenter())?;
+        Some(format!("{}:{}", self.code.get_value(), session.secret))
     }
 
     /// The lesson client that this attendee controls.

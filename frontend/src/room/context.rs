@@ -46,6 +46,8 @@ pub(crate) struct InRoom {
     pub(crate) script_name: StoredValue<Option<Name>>,
     /// How this attendee's vote was graded.
     pub(crate) verdict: RwSignal<Option<&'static str>>,
+    /// Why this attendee's page cannot show the presenter's diagram.
+    pub(crate) missing_diagram: RwSignal<Option<&'static str>>,
     /// The script's clients, which attendees can be assigned to control.
     pub(crate) clients: RwSignal<Vec<Label>>,
 }
@@ -58,6 +60,7 @@ pub(crate) struct LessonHooks {
     pub(crate) open_lesson: fn(InRoom, slug: &str),
     pub(crate) menu: fn(InRoom) -> AnyView,
     pub(crate) notices: fn(InRoom) -> AnyView,
+    pub(crate) missing_diagram: fn(InRoom) -> AnyView,
     pub(crate) attendee_bar: fn(InRoom, Session) -> AnyView,
     pub(crate) vote: VoteView,
     pub(crate) next_stop: fn(InRoom, id: &'static str) -> AnyView,

@@ -3,7 +3,7 @@
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
-use protocol::room::{JoinRequest, Reply, ServerMessage, Workshop};
+use protocol::room::{Acknowledgment, JoinRequest, Reply, ServerMessage, Workshop};
 use serde::Deserialize;
 
 use super::connection::{CloseReason, RoomConnection};
@@ -31,6 +31,7 @@ impl RoomConnection {
         let connection = Self::new(code, identity, key);
         connection.open_socket();
         connection.fetch_on_change();
+        connection.offer_acknowledgments();
         connection
     }
 
@@ -67,6 +68,9 @@ impl RoomEndpoint {
             client_command: act,
             ..
         } = self.connection;
+        if matches!(message, ServerMessage::Press(_) | ServerMessage::Act { .. }) {
+            self.connection.transmit(&Acknowledgment::Received);
+        }
         match message {
             ServerMessage::Seated(session) => {
                 Scope::Browser.set(&self.secret_slot(), &session.secret);
@@ -81,6 +85,12 @@ impl RoomEndpoint {
                         refusal.set(None);
                     }
                     workshop.set(room.workshop);
+                }
+                // A press that had no effect is about the position that the presenter has left.
+                if self.connection.identity == Identity::Remote
+                    && untrack(|| self.connection.presenter_position()) != now.shown
+                {
+                    refusal.set(None);
                 }
                 state.set(Some(*now));
             }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::attendee_bar::AttendeeBar;
 use super::context::{InRoom, LessonHooks};
 use super::menu::{RoomMenu, next_stop};
-use super::notices::RoomNotices;
+use super::notices::{RoomNotices, missing_diagram};
 use super::vote::lesson_vote;
 
 pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
@@ -15,6 +15,7 @@ pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
     open_lesson: |room, slug| room.connection.open_lesson(slug),
     menu: |room| view! { <RoomMenu connection=room.connection /> }.into_any(),
     notices: |room| view! { <RoomNotices connection=room.connection /> }.into_any(),
+    missing_diagram,
     attendee_bar: |room, session| view! { <AttendeeBar room session /> }.into_any(),
     vote: lesson_vote,
     next_stop,

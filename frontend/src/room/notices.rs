@@ -1,4 +1,5 @@
-//! Notices for connection problems, an absent presenter, and a vote that a solo attendee may miss.
+//! Notices for connection problems, an absent presenter, a diagram that attendees cannot see, and a
+//! vote that a solo attendee may miss.
 
 use leptos::prelude::*;
 
@@ -13,8 +14,15 @@ use crate::components::polling_notice::PollingNotice;
 #[component]
 pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     let solo = use_context::<InRoom>().filter(|room| room.role == Role::Solo);
-    let is_away =
-        Memo::new(move |_| connection.is_presenter_away() && !connection.workshop.read().has_ended);
+    let is_remote = connection.identity == Identity::Remote;
+    let is_away = Memo::new(move |_| {
+        connection.is_presenter_away() && (is_remote || !connection.workshop.read().has_ended)
+    });
+    let is_unshared = Memo::new(move |_| {
+        (is_remote || connection.is_presenter())
+            && connection.presenter_position().is_some_and(|shown| shown.view.is_none())
+    });
+    let is_dismissed = RwSignal::new(false);
     let is_voting = Memo::new(move |_| connection.is_voting_open());
     // After a handover to an attendee, the host stays the same, and the projector needs no notice.
     let is_displaced = Memo::new(move |_| {
@@ -25,19 +33,28 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     });
     move || {
         let (text, action) = if !connection.is_connected() {
-            ("Not connected to the room. Reconnecting…".to_owned(), None)
+            let effect =
+                if connection.is_presenter() { " Attendees can't follow this screen." } else { "" };
+            (format!("Not connected to the room.{effect} Reconnecting…"), None)
         } else if let Some(problem) = connection.error.get() {
             (problem, Some(button("Dismiss", move || connection.error.set(None))))
         } else if is_away.get() {
-            let advice = match connection.identity {
-                Identity::Remote => "Open the presenter link on the projector to continue.",
-                _ => "Votes are saved.",
+            let text = match is_remote {
+                true => {
+                    "The projector is not responding. Check its connection, or open the presenter link on it."
+                }
+                false => "The presenter is disconnected. Votes are saved.",
             };
-            (format!("The presenter is disconnected. {advice}"), Some(take_back(connection)))
+            (text.to_owned(), Some(take_back(connection)))
         } else if is_displaced.get() {
             (
                 "Another device is presenting with the presenter link.".to_owned(),
                 Some(take_back(connection)),
+            )
+        } else if is_unshared.get() && !is_dismissed.get() {
+            (
+                "Attendees can't see this run's diagram, and are asked to watch the projector. They can still vote.".to_owned(),
+                Some(button("Dismiss", move || is_dismissed.set(true))),
             )
         } else {
             let room = solo.filter(|_| is_voting.get())?;
@@ -48,6 +65,19 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
         };
         Some(notice(text, action))
     }
+}
+
+/// Takes the place of an attendee's diagram. Its style hides the other views of the lab.
+pub(super) fn missing_diagram(room: InRoom) -> AnyView {
+    let notice = |reason| {
+        view! {
+            <div class="missing-diagram" role="status">
+                <h2 class="serif">"Watch the projector"</h2>
+                <p class="soft">{reason}</p>
+            </div>
+        }
+    };
+    (move || room.missing_diagram.get().map(notice)).into_any()
 }
 
 /// Tells an attendee why the diagram is stale or delayed. `link` is the connection to the lab.

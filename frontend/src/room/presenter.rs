@@ -3,11 +3,14 @@
 use leptos::prelude::*;
 use lessons::script::{Command, parse_command};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::room::{Bookmark, PresenterPosition, Press, Question, Request, Target};
+use protocol::room::{
+    Acknowledgment, Bookmark, PresenterPosition, Press, Question, Request, Target,
+};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
 use super::position::{resume, variant_name};
+use super::sustained::sustained;
 use super::vote::{can_revote, undo_close};
 use crate::client::api;
 use crate::components::playback_bar::BackHandler;
@@ -35,6 +38,16 @@ impl InRoom {
             Press::Next => on_next.run(()),
         });
         self.handle_client_commands(session);
+        self.report_stopped_run(session);
+    }
+
+    /// Tells the remote when its Next has no effect, because an error has stopped the run.
+    fn report_stopped_run(self, session: Session) {
+        self.connection.on_remote_press(move |press| {
+            if press == Press::Next && session.next_press() == NextPress::Stop {
+                self.connection.transmit(&Acknowledgment::RunStopped);
+            }
+        });
     }
 
     /// The session's lab ID, with the read-only ID that attendees get.
@@ -65,14 +78,28 @@ impl InRoom {
 
     fn report(self, session: Session, questions: Vec<Question>, resumed: Option<&Bookmark>) {
         let ids = self.lab_ids(session, resumed);
+        let current_ids = move |lab: &str| ids.get().filter(|(known, _)| known.as_str() == lab);
+        let awaits_lab = Memo::new(move |_| match session.mode.get() {
+            Mode::Starting => true,
+            Mode::Live(lab) => current_ids(&lab).is_none(),
+            _ => false,
+        });
+        // After a short wait, report the position without a lab, so that attendees leave the old one.
+        let (is_overdue, has_reported) = (sustained(awaits_lab), StoredValue::new(false));
         let bookmark = Memo::new(move |_| {
             let (lab, view) = match session.mode.get() {
-                // The page has not reached its position yet.
-                Mode::Starting => return None,
-                Mode::Live(lab) => Some(ids.get().filter(|(known, _)| known.as_str() == lab)?),
-                _ => None,
-            }
-            .unzip();
+                _ if awaits_lab.get() && !is_overdue.get() => return None,
+                // A page that is still resuming must not overwrite the room's bookmark.
+                Mode::Starting
+                    if !has_reported.get_value() && session.lab_error.read().is_none() =>
+                {
+                    return None;
+                }
+                Mode::Live(lab) => {
+                    (lab.as_str().try_into().ok(), current_ids(&lab).map(|(_, view)| view))
+                }
+                _ => (None, None),
+            };
             let step = session.step.get();
             let pending_id =
                 session.waits_for_answer(step).then(|| session.question(step)).flatten();
@@ -96,6 +123,7 @@ impl InRoom {
             // Resend after every reconnect.
             self.connection.session.track();
             if let Some(bookmark) = bookmark.get() {
+                has_reported.set_value(true);
                 self.connection
                     .request_if_connected(&Request::Report { visit: self.visit, bookmark });
             }

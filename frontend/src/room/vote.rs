@@ -30,11 +30,8 @@ pub(crate) fn lesson_vote(
     let (connection, question) = (room.connection, Question::from_prediction(prediction));
     let graded = question.correct.map_or(Solution::Hidden, Solution::Revealed);
     let is_revealed = Memo::new(move |_| connection.workshop.read().is_revealed);
-    // Attendees can't watch a simulated lab, so they have no run to grade by.
-    let has_no_lab = move || {
-        !connection.is_presenter()
-            && connection.presenter_position().is_some_and(|at| at.view.is_none())
-    };
+    // Without the presenter's lab, an attendee has no run to grade by.
+    let has_no_lab = move || room.missing_diagram.get().is_some();
     let solution = Memo::new(move |_| match grading.get() {
         _ if connection.is_voting_open() => Solution::Hidden,
         Some(Grading::Graded) => graded,

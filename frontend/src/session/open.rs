@@ -1,4 +1,4 @@
-//! Starts a run in a new lab, resumes a saved run, or attaches to a presenter's lab.
+//! Starts a run in a new lab, resumes a saved run, or follows a presenter's run.
 
 use std::rc::Rc;
 
@@ -84,16 +84,6 @@ impl Session {
     /// Makes this session follow a presenter. It no longer starts runs of its own.
     pub(crate) fn become_viewer(self) {
         self.engine.update_value(|engine| engine.is_viewer = true);
-    }
-
-    /// Attaches to a presenter's lab and jumps to its latest event. Keeps the answers, because they
-    /// belong to the presenter's run.
-    pub(crate) fn attach_read_only(self, variant: &str, driver: LabDriver, view: String) {
-        let answers = self.answers.get_untracked();
-        self.reset(Some(variant));
-        self.answers.set(answers);
-        self.attach(Rc::new(driver), Mode::Live(view));
-        self.skip();
     }
 
     /// Opens `step` and plays to cursor `until`, or follows new events if it is `None`.
@@ -240,7 +230,7 @@ impl Session {
     }
 
     /// Clears the lab, the log and the progress.
-    fn reset(self, variant: Option<&str>) {
+    pub(crate) fn reset(self, variant: Option<&str>) {
         self.engine.update_value(|engine| {
             engine.run = None;
             engine.last_step_end = 0;

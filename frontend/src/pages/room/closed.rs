@@ -47,8 +47,8 @@ fn explain(connection: RoomConnection, reason: CloseReason) -> AnyView {
         ),
         CloseReason::Full => (
             "The room is full",
-            "You can still take the lessons on your own.",
-            link("/", "All lessons"),
+            "Try again after an attendee leaves, or take the lessons on your own.",
+            view! { {button("Try again", move || connection.reconnect())} {link("/", "All lessons")} }.into_any(),
         ),
         CloseReason::Replaced => (
             "You joined this room in another tab",
