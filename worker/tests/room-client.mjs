@@ -12,6 +12,8 @@ export async function joinRoom(url, code, greeting = {}) {
   const client = {
     send: (message) => socket.send(JSON.stringify(message)),
     close: () => socket.terminate(),
+    /** Stops reading, and leaves the connection open. */
+    stall: () => socket.pause(),
     /** Waits for a message that makes `condition` truthy, and returns its value. */
     async until(condition) {
       const signal = AbortSignal.timeout(TIMEOUT_MS);

@@ -18,7 +18,7 @@ assert.ok(folder, "usage: store-room.mjs FOLDER");
 const persist = mkdtempSync(join(tmpdir(), "fencepost-stored-"));
 const server = await start({
   persist,
-  vars: { LAB_IDLE_MS: String(10 * 365 * 86_400_000) },
+  vars: { LAB_IDLE_MS: String(10 * 365 * 86_400_000), DAILY_BUDGET: "1" },
   build: process.env.FENCEPOST_BUILD,
   dist: process.env.FENCEPOST_DIST,
 });
@@ -48,6 +48,10 @@ host.send("vote_again");
 await vote("wakes", 2);
 attendee.send({ raise_hand: true });
 await host.until(({ room }) => room.hands.length === 1);
+
+// Opening the room used up the budget, so this lab is counted in the room's metadata.
+const headers = { "fencepost-presenter-token": `${code}:${host.seated.secret}` };
+await fetch(`${server.url}/api/labs`, { method: "POST", headers });
 
 await server.stop();
 copyObjects(persist, folder, "do/fencepost-Room");
