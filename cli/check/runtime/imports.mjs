@@ -14,6 +14,8 @@ const NATIVE = new Set([
     .map((name) => `node:${name}`),
 ]);
 
+const getNative = process.getBuiltinModule;
+
 const WORKERS = {
   ...workers,
   ...Object.fromEntries(
@@ -25,16 +27,19 @@ const WORKERS = {
 };
 
 /**
+ * Replaces `process.getBuiltinModule`, and returns it for use as the bundle's `require`.
+ *
  * @param {object} env
  * @param {{ promises: object }} timers
  * @returns {(specifier: string) => unknown}
  */
-export function createRequire(env, timers) {
-  return (specifier) => {
+export function installModules(env, timers) {
+  process.getBuiltinModule = (/** @type {string} */ specifier) => {
     const name = specifier.includes(":") ? specifier : `node:${specifier}`;
     if (name === "cloudflare:workers") return { ...WORKERS, env };
     if (name === "node:timers") return timers;
     if (name === "node:timers/promises") return timers.promises;
-    return NATIVE.has(name) ? process.getBuiltinModule(name) : unsupported(`the module ${name}`);
+    return NATIVE.has(name) ? getNative(name) : unsupported(`the module ${name}`);
   };
+  return process.getBuiltinModule;
 }

@@ -5,7 +5,7 @@ import { DurableObject } from "cloudflare:workers";
 import { Events } from "./events.mjs";
 import { observeRejections } from "./exceptions.mjs";
 import { installGlobals } from "./globals.mjs";
-import { createRequire } from "./imports.mjs";
+import { installModules } from "./imports.mjs";
 import { className, load } from "./learner.js";
 import { accountNamespace } from "./participants.mjs";
 import { serialize } from "./rpc.mjs";
@@ -77,7 +77,7 @@ export class Instance {
     const env = { ACCOUNT: accountNamespace(events, this.#namespace) };
     try {
       const module = { exports: /** @type {Record<string, any>} */ ({}) };
-      load(module, createRequire(env, timers), onCaught);
+      load(module, installModules(env, timers), onCaught);
       const Class = module.exports[className];
       if (!(Class?.prototype instanceof DurableObject)) {
         return stopCheck(`src/index.ts must export a class named ${className} that extends DurableObject.`);

@@ -1,6 +1,6 @@
 // Rewrites the places where an SQL statement reads SQLite's clock.
 
-import { flatten, identifier, parse, print, splitList } from "./sql-tokens.mjs";
+import { flatten, identifier, splitList } from "./sql-tokens.mjs";
 
 /** @import { Token } from "./sql-tokens.mjs" */
 
@@ -117,49 +117,5 @@ export class ClockRewriter {
     const text = replace(`(${this.#now}/*${this.edits.length}*/)`);
     this.edits.push([text, token.text]);
     token.text = text;
-  }
-}
-
-/**
- * Makes each `INSERT` supply the columns whose default reads the clock. A default cannot be rewritten,
- * because it must be a constant expression.
- *
- * @param {Token[]} statement
- * @param {string} now
- * @param {(table: string) => Record<string, SqlStorageValue>[]} tableInfo
- */
-export function supplyDefaults(statement, now, tableInfo) {
-  const word = (/** @type {number} */ index) => statement[index]?.word;
-  const endsRows = (/** @type {number} */ index) =>
-    [undefined, ";", "returning"].includes(word(index)) || (word(index) === "on" && word(index + 1) === "conflict");
-
-  for (const into of statement.keys()) {
-    if (word(into) !== "into") continue;
-    const table = word(into + 2) === "." ? into + 3 : into + 1;
-    const list = word(table + 1) === "as" ? table + 3 : table + 1;
-    const listed = statement[list]?.children;
-    if (!listed && word(list) !== "default") continue;
-
-    const given = listed?.map(identifier) ?? [];
-    const missing = tableInfo(statement[table].text).flatMap(({ name, dflt_value: fallback }) => {
-      const value = parse(String(fallback));
-      if (given.includes(String(name).toLowerCase()) || new ClockRewriter(value, now).edits.length === 0) return [];
-      return [{ column: `"${String(name).replaceAll('"', '""')}"`, value: print(value) }];
-    });
-    if (missing.length === 0) continue;
-
-    const columns = missing.map(({ column }) => column).join(", ");
-    const values = missing.map(({ value }) => value).join(", ");
-    if (!listed) {
-      statement[list].text = `(${columns})`;
-      statement[list + 1].text = `VALUES (${values})`;
-      continue;
-    }
-    let end = list + 1;
-    while (!endsRows(end)) end += 1;
-    listed[listed.length - 1].text = `, ${columns}) SELECT *, ${values} FROM (`;
-    // The newline ends any comment. Without a WHERE clause, SQLite would read ON CONFLICT as part of a join.
-    const last = flatten([statement[end - 1]]).at(-1);
-    if (last) last.text += "\n) WHERE true ";
   }
 }

@@ -1,7 +1,8 @@
 // Runs SQL on virtual time. workerd has no way to set SQLite's clock, so statements that read it are rewritten.
 
 import { clock } from "./clock.mjs";
-import { ClockRewriter, MAY_READ_CLOCK, supplyDefaults } from "./sql-clocks.mjs";
+import { ClockRewriter, MAY_READ_CLOCK } from "./sql-clocks.mjs";
+import { supplyDefaults } from "./sql-defaults.mjs";
 import { created, parse, print, splitStatements } from "./sql-tokens.mjs";
 import { unsupported } from "./unsupported.mjs";
 

@@ -59,6 +59,17 @@ export const SQL = {
       values(sql.exec("SELECT sql FROM sqlite_master WHERE name = 't'")),
     ];
   },
+  "rowsWritten for a duplicate row with a default"({ sql }) {
+    sql.exec(STAMPED);
+    return ["VALUES (1)", "VALUES (1)", "SELECT 2", "SELECT 2"].map((source) => {
+      const cursor = sql.exec(`INSERT OR IGNORE INTO t (id) ${source} RETURNING id`);
+      return [cursor.toArray(), cursor.rowsWritten];
+    });
+  },
+  "a new database": ({ sql }) => [
+    values(sql.exec("SELECT name FROM sqlite_master WHERE name NOT GLOB '_cf_*'")),
+    values(sql.exec("PRAGMA foreign_keys")),
+  ],
   "a default in an added column"({ sql }) {
     sql.exec("CREATE TABLE t (id); ALTER TABLE t ADD COLUMN at DEFAULT CURRENT_TIMESTAMP");
     return isNow(sql.exec("INSERT INTO t (id) VALUES (1) RETURNING at"));

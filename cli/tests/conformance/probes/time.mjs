@@ -72,7 +72,12 @@ export const TIME = {
       }, 1);
     }),
   async "each wait advances the clock"() {
-    const waits = [scheduler.wait.bind(scheduler), promises.setTimeout, promisify(setTimeout)];
+    const waits = [
+      scheduler.wait.bind(scheduler),
+      promises.setTimeout,
+      promisify(setTimeout),
+      process.getBuiltinModule("timers/promises").setTimeout,
+    ];
     const advanced = [];
     for (const wait of [...waits, (ms) => promises.scheduler.wait(ms), (ms) => promises.setInterval(ms).next()]) {
       const start = Date.now();
