@@ -23,7 +23,7 @@ export type Output =
 
 export type TurnCommand = { type: "turn"; input: Input; clock: number; is_recorded: boolean };
 export type Command =
-  TurnCommand | { type: "reset"; name: string } | { type: "crash" } | { type: "report"; report: Report };
+  TurnCommand | { type: "reset"; name: string } | { type: "crash" | "hibernate" } | { type: "report"; report: Report };
 
 export type Event = {
   at_ms: number;

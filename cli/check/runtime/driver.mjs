@@ -83,6 +83,9 @@ async function runSlice(hosts) {
         // `ctx.abort()` always fails the call.
         await Promise.allSettled([hosts.getByName(name).crash()]);
         break;
+      case "hibernate":
+        await hosts.getByName(name).hibernate();
+        break;
       case "report":
         reports.push(command.report);
         if (!UPDATES.includes(command.report.type)) return reports;

@@ -63,6 +63,11 @@ export class Host extends DurableObject {
     this.ctx.abort("Injected crash");
   }
 
+  /** An idle instance has nothing in progress, so dropping it is enough. */
+  hibernate() {
+    this.#instance = this.#createInstance();
+  }
+
   async reset() {
     this.#instance = this.#createInstance();
     await this.ctx.storage.deleteAlarm();

@@ -14,7 +14,7 @@ pub(crate) enum FaultKind {
     Delay,
     /// Delays a response until just after the alarm fires, so a longer timeout can't hide a race.
     RaceAlarm,
-    /// Gives the caller an error, then delivers its request anyway.
+    /// Gives the caller an error, while its request is still in flight or its handler is paused.
     TimeOut,
     /// Delivers a request twice in a row.
     Duplicate,

@@ -32,6 +32,8 @@ pub(crate) enum Command {
         is_recorded: bool,
     },
     Crash,
+    /// Discard the memory of an idle Durable Object. This is much cheaper than a crash.
+    Hibernate,
     Report {
         report: Report,
     },

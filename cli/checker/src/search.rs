@@ -29,7 +29,7 @@ pub(crate) struct Effort {
 }
 
 impl Effort {
-    pub(crate) const NORMAL: Self = Self { pair_turns: 3000, random_turns: 3000, bulk_ids: 2100 };
+    pub(crate) const NORMAL: Self = Self { pair_turns: 3000, random_turns: 4000, bulk_ids: 2100 };
     pub(crate) const THOROUGH: Self =
         Self { pair_turns: 40_000, random_turns: 60_000, bulk_ids: 5100 };
 }

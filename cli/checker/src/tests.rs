@@ -163,7 +163,8 @@ fn search_turns<State: Default>(
             Command::Report {
                 report: Report::Progress { .. } | Report::CasePassed { .. } | Report::Shrinking,
             }
-            | Command::Crash => {}
+            | Command::Crash
+            | Command::Hibernate => {}
             Command::Report { report } => return report,
         }
     }

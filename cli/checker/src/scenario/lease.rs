@@ -124,7 +124,7 @@ pub(crate) fn generate(random: &mut Random) -> Scenario {
         let ttl = random.duration(SECOND, longest);
         let new = acquire(holder, &format!("r{requests}"), ttl, |_| Vec::new());
         let back = random.recency();
-        match random.below(13) {
+        match random.below(14) {
             0..=3 => {
                 let margin = random.pick(&[-100, -100, 100, 13 * SECOND, 13 * SECOND]);
                 vec![wait_for_expiry(margin), new]
@@ -133,12 +133,12 @@ pub(crate) fn generate(random: &mut Random) -> Scenario {
             5..=7 => {
                 vec![with_grant(back, move |grant| renew(holder_of(grant), token_of(grant), ttl))]
             }
-            8 => vec![with_grant(back, |grant| release(holder_of(grant), token_of(grant)))],
-            9 => vec![with_grant(back, |grant| repeat(&grant.request))],
-            10 => vec![plan(move |history| {
+            8 | 9 => vec![with_grant(back, |grant| release(holder_of(grant), token_of(grant)))],
+            10 => vec![with_grant(back, |grant| repeat(&grant.request))],
+            11 => vec![plan(move |history| {
                 Some([repeat(&history.calls_to("acquire").nth(back)?.request)])
             })],
-            11 if may_step_clock => {
+            12 if may_step_clock => {
                 may_step_clock = false;
                 vec![SetClockBack(CLOCK_STEP)]
             }
@@ -170,10 +170,13 @@ fn with_grant(back: usize, step: impl Fn(&FinishedCall) -> Step + 'static) -> St
     plan(move |history| Some([step(grants(history).nth(back)?)]))
 }
 
-/// Waits until `margin` after the client's latest grant is due to expire.
+/// Waits until `margin` after the client's latest grant is due to expire, unless it was released.
 fn wait_for_expiry(margin: Millis) -> Step {
     plan(move |history| {
         let token = token_of(grants(history).next()?);
+        if history.calls_to("release").any(|call| call.request.integer("token") == token) {
+            return None;
+        }
         let original = grants(history).filter(|call| token_of(call) == token).last();
         let renewals = history.calls_to("renew").filter(|call| token_of(call) == token);
         let expiry = |call: &FinishedCall| call.started_at + call.request.integer("ttlMs");

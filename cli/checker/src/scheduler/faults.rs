@@ -5,6 +5,11 @@ use crate::scenario::Faults;
 use crate::scheduler::Scheduler;
 use crate::time::MAX_DELAY;
 
+/// The faults at a timer or a commit that a request is awaiting.
+pub(super) const PAUSES: &[FaultKind] = &[FaultKind::Delay, FaultKind::TimeOut];
+/// Every race inside the Durable Object needs such a pause, so random schedules favor them.
+const PAUSE_ODDS: usize = 3;
+
 impl Scheduler<'_> {
     /// Returns the fault that the schedule places at this point, or records the possible ones.
     pub(super) fn fault_at(&mut self, point: Point, kinds: &[FaultKind]) -> Option<Fault> {
@@ -26,7 +31,9 @@ impl Scheduler<'_> {
         let planned = self.schedule.faults.iter().find(|fault| {
             fault.point == point && fault.occurrence == occurrence && kinds.contains(&fault.kind)
         });
-        let Some(fault) = planned.cloned().or_else(|| self.random_fault(&possible)) else {
+        let Some(fault) =
+            planned.cloned().or_else(|| self.random_fault(&possible, kinds == PAUSES))
+        else {
             self.run.possible_faults.extend(possible);
             return None;
         };
@@ -37,12 +44,15 @@ impl Scheduler<'_> {
         Some(fault)
     }
 
-    fn random_fault(&mut self, possible: &[Fault]) -> Option<Fault> {
+    fn random_fault(&mut self, possible: &[Fault], is_pause: bool) -> Option<Fault> {
         let faults = self.random_faults.as_mut()?;
         let has_room = self.run.injected_faults.len() < faults.limit && !possible.is_empty();
-        (has_room && faults.random.one_in(faults.odds)).then(|| {
+        let odds = if is_pause { PAUSE_ODDS } else { faults.odds };
+        (has_room && faults.random.one_in(odds)).then(|| {
             let duration = Some(faults.random.duration(0, MAX_DELAY));
-            Fault { duration, ..faults.random.pick(possible) }
+            // The timeout lets even a single client make more calls during the pause.
+            let choices = if is_pause { &possible[1..] } else { possible };
+            Fault { duration, ..faults.random.pick(choices) }
         })
     }
 }

@@ -13,7 +13,7 @@ use crate::trace::Kind;
 
 pub(super) const LATENCY: Millis = 10;
 /// How long a caller takes to notice a lost message.
-const TIMEOUT: Millis = SECOND;
+pub(super) const TIMEOUT: Millis = SECOND;
 
 const OUTAGE: Millis = 20 * MINUTE;
 // These bound the work that a retry loop causes. An outage ends early when its calls are used up.

@@ -6,10 +6,11 @@ use std::mem;
 
 use serde_json::Value;
 
-use crate::fault::FaultKind::{Crash, CrashBeforeSend, Delay};
+use crate::fault::FaultKind::{Crash, CrashBeforeSend, Delay, TimeOut};
 use crate::fault::Point;
 use crate::runtime::{Command, Handle, Input, Output};
-use crate::scheduler::network::{Caller, LATENCY};
+use crate::scheduler::faults::PAUSES;
+use crate::scheduler::network::{Caller, LATENCY, TIMEOUT};
 use crate::scheduler::{DELAY, Pending, Scheduler, Stop, Task};
 use crate::time::{MINUTE, Millis, SECOND, duration};
 use crate::trace::{CAUGHT, Kind, describe_deletion};
@@ -66,7 +67,7 @@ impl Scheduler<'_> {
         self.run.could_hibernate = true;
         if self.schedule.hibernates {
             self.now = self.now.max(due);
-            self.runner.runtime.execute(Command::Crash).await;
+            self.runner.runtime.execute(Command::Hibernate).await;
             self.object.is_running = false;
             let (node, idle) = (self.runner.contract.node, duration(HIBERNATE_AFTER));
             let text =
@@ -266,10 +267,15 @@ impl Scheduler<'_> {
         };
         // A pause behind a closed input gate lets nothing else run.
         let can_pause = !is_delayed && self.object.gate.is_none();
-        if can_pause && let Some(fault) = self.fault_at(Point::of(&subject), &[Delay]) {
-            let lateness = fault.duration.map_or(DELAY, |length| length.min(DELAY));
+        let kinds = if self.object.open_calls.is_empty() { &[Delay] } else { PAUSES };
+        if can_pause && let Some(fault) = self.fault_at(Point::of(&subject), kinds) {
             let timer = Task::Timer { handle, delay, is_internal: false };
-            self.delay(self.runner.contract.node, &subject, lateness, timer);
+            self.delay(self.runner.contract.node, &subject, DELAY, timer);
+            if fault.kind == TimeOut {
+                for call in self.object.open_calls.clone() {
+                    self.enqueue(TIMEOUT, Task::Disconnect { call });
+                }
+            }
             return Ok(());
         }
         if delay > 0 {

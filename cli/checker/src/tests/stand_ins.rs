@@ -110,6 +110,35 @@ fn a_lease_authority_can_make_every_choice_that_its_contract_offers() {
     }
 }
 
+#[test]
+fn a_race_between_a_check_and_its_write_is_found() {
+    let pauses_in_release = |lease: &mut Lease, input, now| {
+        let is_active = lease.expiry.is_some_and(|expiry| now < expiry);
+        let output = match input {
+            Input::Request { call, request }
+                if request.method == "release"
+                    && is_active
+                    && request.integer("token") == lease.token =>
+            {
+                Output::SetTimer { handle: call as u32, delay: 0, is_internal: false }
+            }
+            Input::Timer { handle } => {
+                lease.expiry = None;
+                let response = Response::Returned(json!({ "outcome": "released" }));
+                Output::Response { call: handle as usize, response }
+            }
+            _ => {
+                return respond_with(input, |request| {
+                    Some(lease.respond(request, now, Retry::TreatAsNew, 0))
+                });
+            }
+        };
+        Turn { outputs: vec![output], ..Turn::default() }
+    };
+    let trace = verdict(search_turns("LeaseAuthority", Effort::NORMAL, pauses_in_release));
+    assert!(trace.unwrap_err().contains("A storage commit is delayed"));
+}
+
 #[derive(Default)]
 struct Resource {
     mark: i64,
