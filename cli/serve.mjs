@@ -11,6 +11,7 @@ import { parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
 import { refuse } from "./refuse.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
 import { FolderInUse, lockFolder } from "./serve/lock.mjs";
+import { checkRuntime, refuseStart } from "./serve/runtime.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
 import { shutDown } from "./shutdown.mjs";
 
@@ -46,6 +47,7 @@ export async function start({ port: asked, host = false, data, vars = {}, isQuie
     if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`, errorCode);
     refuse(`Cannot store labs in ${data} (${error.errstr ?? error.code}). Choose another folder with --data.`, errorCode);
   }
+  checkRuntime(errorCode);
   watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";
@@ -70,10 +72,7 @@ export async function start({ port: asked, host = false, data, vars = {}, isQuie
       ...(isQuiet && { handleStructuredLogs: () => {} }),
     }),
   );
-  const given = await miniflare.ready.catch((error) => {
-    if (error.code !== "ERR_ADDRESS_IN_USE") throw error;
-    refuse(`Port ${asked} is in use. Choose another with --port, or use --port 0 for any free port.`);
-  });
+  const given = await miniflare.ready.catch((error) => refuseStart(error, asked, errorCode));
   const port = asked || given.port;
   return { port, url: `http://127.0.0.1:${port}`, end: () => miniflare.dispose().catch(() => {}) };
 }

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 
 import { scaffold } from "../scaffold.mjs";
+import { checkRuntime } from "../serve/runtime.mjs";
 import { EXIT } from "../trial/exit.mjs";
 import { launcher, quote } from "../trial/replay.mjs";
 import { ENTRY, exercises, findExercise, projectFiles } from "./exercises.mjs";
@@ -39,5 +40,6 @@ export function writeExercise([name, ...rest]) {
  */
 export async function checkFolder(positionals, options) {
   const folder = onlyFolder(positionals.length > 0 ? positionals : ["."], "check [FOLDER]");
+  checkRuntime(EXIT.error);
   await (await import("./check.mjs")).check(folder, options);
 }

@@ -96,3 +96,25 @@ test("assets come from the cache of compressed files, with their usual headers",
   assert.equal((await fetch(`${url}/missing.wasm`)).status, 404);
   assert.equal((await fetch(`${url}/index.html`, { redirect: "manual" })).status, 307);
 });
+
+test("a runtime that cannot start gives its cause and no stack trace", LIMIT, async (t) => {
+  const computer = new Computer(t);
+  const binary = (name, script, mode = 0o755) => {
+    writeFileSync(join(computer.home, name), `#!/bin/sh\n${script}\n`, { mode });
+    return { MINIFLARE_WORKERD_PATH: join(computer.home, name) };
+  };
+  const failsAtStartup = (text) => `[ "$1" = --version ] && exit; cat > /dev/null; echo "${text}" >&2; exit 1`;
+  const oldSystem = binary("old", 'echo "version GLIBC_2.35 not found" >&2; exit 1');
+  for (const [args, env, code, message] of [
+    ["--port 0", oldSystem, 1, /GLIBC_2\.35 not found\.\nIt needs 64-bit Linux/],
+    ["check", oldSystem, 3, /GLIBC_2\.35 not found/],
+    ["trial count -- true", oldSystem, 3, /GLIBC_2\.35 not found/],
+    ["--port 0", binary("damaged", "", 0o644), 1, /EACCES\.\nReinstall the package/],
+    ["--port 0", binary("starved", failsAtStartup("Too many open files")), 1, /could not start: Too many open files/],
+    ["--port 80", binary("user", failsAtStartup("bind(fd): Permission denied")), 1, /may not listen on port 80/],
+  ]) {
+    const { stderr } = await computer.run(args, { code, env });
+    assert.match(stderr, message);
+    assert.ok(stderr.trim().split("\n").length <= 2, stderr);
+  }
+});
