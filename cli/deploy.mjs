@@ -38,6 +38,9 @@ export async function deploy(flags) {
       : `Creating deployment "${planned.name}".`,
   );
   console.log(planned.summary);
+  if (planned.worker?.wasEditedElsewhere) {
+    console.log("It was last changed outside this command. Its settings are kept, and its code is replaced.");
+  }
   const targets = await publish(account, planned).catch(failWith("Deployment failed."));
   const url = await finish(account, planned, targets).catch(
     failWith("The new version is deployed, but a later step failed."),
@@ -124,7 +127,8 @@ function rejectDowngrade(name, deployed = "") {
  */
 async function publish(account, { name, worker, config, changes }) {
   const isTemporary = account instanceof TemporaryAccount;
-  const targets = upload(config, changes.accessCode, isTemporary ? ["--temporary"] : [])?.targets;
+  const flags = isTemporary ? ["--temporary"] : [];
+  const targets = upload(config, changes.accessCode, flags, worker?.wasEditedElsewhere)?.targets;
   if (targets) return targets;
   if (!worker && !(await account.worker(name))) {
     // `plan` found no database with this name, so Wrangler has just created it. It would block the next attempt.
@@ -162,6 +166,7 @@ async function finish(account, { name, worker, changes, settings, newDomain }, t
   // Prefer workers.dev for the check, because a new domain may have no certificate yet.
   const url = targets.find((target) => target.startsWith("https://")) ?? custom;
   if (!url) throw new Error("The Worker has no URL. Use --domain, or enable workers.dev in the Cloudflare dashboard.");
-  await verify(url, settings.hasAccessCode, changes.accessCode);
+  const isNewUrl = !worker || (url === custom ? Boolean(newDomain) : !worker.hasWorkersDev);
+  await verify(url, { isNewUrl, needsCode: settings.hasAccessCode, code: changes.accessCode });
   return custom ?? url;
 }

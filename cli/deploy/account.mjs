@@ -6,8 +6,14 @@ import { ApiError } from "./api.mjs";
  * @typedef {{ name: string, type: string } & Record<string, any>} Binding
  * @typedef {{ id: string, hostname: string, service: string }} Domain
  * @typedef {{ uuid: string, name: string }} Database
- * @typedef {{ enabled?: boolean, head_sampling_rate?: number | null, logs?: { enabled?: boolean } }} Observability
- * @typedef {{ bindings: Binding[], observability?: Observability | null, domains: Domain[], hasWorkersDev: boolean }} Worker
+ * @typedef {{ enabled?: boolean, logs?: { enabled?: boolean } }} Observability the fields that `--logs` sets
+ *
+ * @typedef {object} Worker
+ * @property {Binding[]} bindings
+ * @property {Domain[]} domains
+ * @property {boolean} hasWorkersDev
+ * @property {Record<string, any>} [settings] its other settings, as the API returns them
+ * @property {boolean} [wasEditedElsewhere] whether its last change came from the dashboard or the API
  */
 
 export const NO_SUCH_WORKER = 10007;
@@ -26,7 +32,11 @@ export const isFencepost = (worker) =>
  * @param {Worker | undefined} worker
  * @param {Database[]} databases
  */
-export const databaseOf = (worker, databases) => databases.find(({ uuid }) => uuid === bindingOf(worker, "TABLES")?.id);
+export function databaseOf(worker, databases) {
+  const binding = bindingOf(worker, "TABLES");
+  // `id` is the deprecated name.
+  return databases.find(({ uuid }) => uuid === (binding?.database_id ?? binding?.id));
+}
 
 /**
  * Returns the deployment with this name, if any. Throws if the name belongs to an unrelated Worker.
@@ -66,12 +76,19 @@ export class Account {
       if (!(error instanceof ApiError && error.code === NO_SUCH_WORKER)) throw error;
     });
     if (!settings) return undefined;
-    const [{ observability }, subdomain, domains] = await Promise.all([
+    const [scriptSettings, subdomain, service, domains] = await Promise.all([
       this.#api.call("GET", `${script}/script-settings`),
       this.#api.call("GET", `${script}/subdomain`),
+      this.#api.call("GET", `${this.#path}/workers/services/${name}`),
       this.#domains("service", name),
     ]);
-    return { bindings: settings.bindings ?? [], observability, domains, hasWorkersDev: subdomain.enabled };
+    return {
+      bindings: settings.bindings ?? [],
+      domains,
+      hasWorkersDev: subdomain.enabled,
+      settings: { ...settings, ...scriptSettings },
+      wasEditedElsewhere: ["dash", "api"].includes(service.default_environment?.script?.last_deployed_from),
+    };
   }
 
   /** All Fencepost deployments, by name. */

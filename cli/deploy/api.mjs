@@ -2,19 +2,12 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { EnvHttpProxyAgent, fetch } from "undici";
+import { proxyInUse, rootCause } from "./proxy.mjs";
 
 const BASE_URL = process.env.CLOUDFLARE_API_BASE_URL ?? "https://api.cloudflare.com/client/v4";
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 30_000;
 const ATTEMPTS = 3;
 const PAGE_SIZE = 50;
-
-/** Honors HTTPS_PROXY, as Wrangler does. */
-const dispatcher = new EnvHttpProxyAgent({
-  noProxy: process.env.no_proxy || process.env.NO_PROXY || "localhost,127.0.0.1",
-  // No keep-alive: connections would go stale while Wrangler blocks the event loop.
-  pipelining: 0,
-});
 
 export const TOKEN_ADVICE =
   'a token from the template "Edit Cloudflare Workers" with the "D1: Edit" permission added: ' +
@@ -78,9 +71,10 @@ export class Api {
   async #send(method, path, body) {
     const headers = { ...this.#credentials, "content-type": "application/json" };
     for (let attempt = 1; ; attempt += 1) {
-      const init = { method, headers, body: JSON.stringify(body), dispatcher, signal: AbortSignal.timeout(TIMEOUT_MS) };
+      const init = { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(TIMEOUT_MS) };
       const response = await fetch(BASE_URL + path, init).catch((error) => {
-        throw new Error(`Cannot reach ${BASE_URL}: ${error.cause?.message || error.message}. Check your network.`);
+        const advice = proxyInUse ? "Check the proxy in HTTPS_PROXY." : "Check your network, or set HTTPS_PROXY.";
+        throw new Error(`Cannot reach ${BASE_URL}: ${rootCause(error).message}. ${advice}`);
       });
       /** @type {any} A successful DELETE may have no body. */
       const json = await response.json().catch(() => ({ success: method === "DELETE" }));

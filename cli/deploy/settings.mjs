@@ -8,6 +8,7 @@ import { release } from "../about.mjs";
 import { parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
 import { refuse } from "../refuse.mjs";
 import { bindingOf } from "./account.mjs";
+import { keepUnmanaged, withoutNulls } from "./unmanaged.mjs";
 
 /**
  * @typedef {import("./account.mjs").Worker} Worker
@@ -20,7 +21,8 @@ import { bindingOf } from "./account.mjs";
  * @property {boolean} hasAccessCode
  * @property {{ bucket_name: string, jurisdiction?: string } | undefined} bucket
  * @property {boolean} logs
- * @property {number | undefined} logSampling
+ * @property {import("./account.mjs").Observability} observability kept whole, unless `logs` changes
+ * @property {object} unmanaged the Wrangler configuration that keeps all other settings
  * @property {Record<string, any>} vars the Worker's variables, including its budget and release
  */
 
@@ -28,6 +30,14 @@ const PACKAGE = join(import.meta.dirname, "..");
 
 /** The project's wrangler.toml. */
 const BASE = JSON.parse(readFileSync(join(PACKAGE, "config.json"), "utf8"));
+
+/** Any other binding was added by the deployment's owner. */
+const MANAGED_BINDINGS = [
+  ...BASE.durable_objects.bindings.map((/** @type {{ name: string }} */ { name }) => name),
+  BASE.assets.binding,
+  "TABLES",
+  "FILES",
+];
 
 /** The unedited `[vars]` of wrangler.toml. A deployed value overrides these, and an edit to that file overrides both. */
 const STOCK_VARS = new Map([["LAB_REQUESTS_PER_HOUR", "10000"]]);
@@ -55,6 +65,16 @@ export function parseChanges(flags) {
   };
 }
 
+/** @param {import("./account.mjs").Observability} observability */
+const hasLogs = ({ enabled, logs }) => Boolean(logs?.enabled ?? enabled);
+
+/** @param {Settings} settings */
+function observabilityOf({ observability, logs }) {
+  // Wrangler rejects an object without any `enabled`.
+  if (logs === hasLogs(observability)) return { enabled: logs, ...observability };
+  return { ...observability, enabled: logs, logs: observability.logs && { ...observability.logs, enabled: logs } };
+}
+
 /**
  * Reads a deployment's settings, or returns the defaults for a new one.
  *
@@ -62,7 +82,7 @@ export function parseChanges(flags) {
  * @returns {Settings}
  */
 export function settingsOf(worker) {
-  const { observability } = worker ?? BASE;
+  const observability = withoutNulls((worker ? worker.settings?.observability : BASE.observability) ?? {});
   const bucket = bindingOf(worker, "FILES");
   const vars = worker?.bindings.filter(({ type }) => type === "plain_text" || type === "json") ?? [];
   return {
@@ -70,8 +90,9 @@ export function settingsOf(worker) {
     hasWorkersDev: worker?.hasWorkersDev ?? BASE.workers_dev,
     hasAccessCode: Boolean(bindingOf(worker, "ACCESS_CODE")),
     bucket: bucket && { bucket_name: bucket.bucket_name, jurisdiction: bucket.jurisdiction },
-    logs: Boolean(observability?.logs?.enabled ?? observability?.enabled),
-    logSampling: observability?.head_sampling_rate ?? undefined,
+    logs: hasLogs(observability),
+    observability,
+    unmanaged: keepUnmanaged(worker, MANAGED_BINDINGS),
     vars: Object.fromEntries(vars.map(({ name, text, json }) => [name, text ?? json])),
   };
 }
@@ -151,6 +172,7 @@ function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, vars }) {
  */
 export function wranglerConfig(name, settings, database) {
   return {
+    ...settings.unmanaged,
     ...BASE,
     name,
     main: join(PACKAGE, "worker/index.js"),
@@ -161,6 +183,6 @@ export function wranglerConfig(name, settings, database) {
     vars: settings.vars,
     d1_databases: [{ binding: "TABLES", database_name: database?.name ?? name, database_id: database?.uuid }],
     r2_buckets: settings.bucket ? [{ binding: "FILES", ...settings.bucket }] : [],
-    observability: { enabled: settings.logs, head_sampling_rate: settings.logSampling },
+    observability: observabilityOf(settings),
   };
 }

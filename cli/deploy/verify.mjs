@@ -5,66 +5,105 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { about, release } from "../about.mjs";
 import { accessHeaders } from "../flags.mjs";
+import { Blocked, Unreachable, probe } from "./probe.mjs";
+import { proxyInUse } from "./proxy.mjs";
 
 const LESSON = new URL("../page/lessons/the-paused-holder.json", import.meta.url);
 const PLAYER = new URL("../player/player.js", import.meta.url);
 const ROLLOUT_TIMEOUT_MS = 600_000;
+/** With one more request's timeout, this is under a minute. */
+const UNREACHABLE_TIMEOUT_MS = 40_000;
 const NOTICE_AFTER_MS = 15_000;
-const REQUEST_TIMEOUT_MS = 10_000;
+
+/**
+ * @typedef {object} Expected
+ * @property {boolean} isNewUrl whether its DNS record and certificate may not exist yet
+ * @property {boolean} needsCode
+ * @property {string | null} [code] unknown if an earlier deploy set it, because secrets cannot be read back
+ */
+
+/**
+ * Throws if the deployment is broken. If something in front of it prevents the check, it prints a notice.
+ *
+ * @param {string} url
+ * @param {Expected} expected
+ */
+export async function verify(url, expected) {
+  try {
+    await waitForRelease(url, expected);
+    await smokeTest(url, expected);
+  } catch (error) {
+    if (!(error instanceof Blocked)) throw error;
+    console.log(`The new version is deployed, but ${url} could not be checked. ${error.message}`);
+    console.log(`Run the self-test at ${url}/status in a browser instead.`);
+  }
+}
 
 /**
  * @param {string} url
- * @param {boolean} needsCode
- * @param {string | null | undefined} code unknown if an earlier deploy set it, because secrets cannot be read back
+ * @param {Expected} expected
  */
-export async function verify(url, needsCode, code) {
-  const headers = accessHeaders(code);
-  await waitFor(url, async () => {
-    const health = await request(`${url}/api/health`);
-    const isCurrent = health.version === about.version && health.commit === about.commit;
-    if (!isCurrent || health.needs_access_code !== needsCode) return false;
-    return !code || (await request(`${url}/api/access`, { headers })).ok;
-  });
+async function waitForRelease(url, expected) {
+  const startedAt = Date.now();
+  let [respondedAt, hasNotified] = [startedAt, false];
+  // A proxy reports a blocked host and a missing DNS record alike, so it doesn't get the long wait.
+  const mayBeStarting = expected.isNewUrl && !proxyInUse;
+  for (;;) {
+    let cause;
+    try {
+      cause = await findMismatch(url, expected);
+      if (!cause) return;
+      respondedAt = Date.now();
+    } catch (error) {
+      if (!(error instanceof Unreachable)) throw error;
+      cause = error.message;
+    }
+    const waitedMs = Date.now() - startedAt;
+    if (waitedMs > ROLLOUT_TIMEOUT_MS || (!mayBeStarting && Date.now() - respondedAt > UNREACHABLE_TIMEOUT_MS)) {
+      throw new Error(`Could not check ${url}. ${cause}\nRun the self-test at ${url}/status, or deploy again later.`);
+    }
+    if (waitedMs > NOTICE_AFTER_MS && !hasNotified) {
+      console.log(`Waiting for ${url}. ${cause}${expected.isNewUrl ? " A new URL can take a few minutes." : ""}`);
+      hasNotified = true;
+    }
+    await sleep(1000);
+  }
+}
+
+/**
+ * Says how the running version differs from the uploaded one, if it does.
+ *
+ * @param {string} url
+ * @param {Expected} expected
+ */
+async function findMismatch(url, { needsCode, code }) {
+  const health = await probe(`${url}/api/health`);
+  if (health.version !== about.version || health.commit !== about.commit) return `It is not serving ${release} yet.`;
+  const hasNewCode =
+    health.needs_access_code === needsCode &&
+    (!code || (await probe(`${url}/api/access`, { headers: accessHeaders(code) })).ok);
+  return hasNewCode ? undefined : "Its access code has not changed yet.";
+}
+
+/**
+ * @param {string} url
+ * @param {Expected} expected
+ */
+async function smokeTest(url, { needsCode, code }) {
   if (needsCode && !code) {
     console.log(`Smoke test skipped: it needs the access code. Run the self-test at ${url}/status instead.`);
     return;
   }
-  const { lab, type, detail } = await request(`${url}/api/labs`, { method: "POST", headers });
+  const headers = accessHeaders(code);
+  const { lab, type, detail } = await probe(`${url}/api/labs`, { method: "POST", headers });
   if (type === "urn:fencepost:problem:used-up") {
     console.log(`Smoke test skipped: ${detail}`);
     return;
   }
-  if (lab) await request(`${url}/api/labs/${lab}`, { method: "DELETE" });
+  if (!lab) throw new Error(`Could not create a lab on ${url}: ${detail}`);
+  // Best effort: an idle lab deletes itself.
+  await probe(`${url}/api/labs/${lab}`, { method: "DELETE" }).catch(() => {});
   await runLesson(url, headers);
-}
-
-/**
- * Returns the JSON response, or an empty object if there is none.
- *
- * @param {string} url
- * @param {RequestInit} [init]
- * @returns {Promise<any>}
- */
-function request(url, init) {
-  // A redirect would carry the access code to another host.
-  return fetch(url, { ...init, redirect: "error", signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
-    .then((response) => response.json())
-    .catch(() => ({}));
-}
-
-/**
- * @param {string} url
- * @param {() => Promise<boolean>} isReady
- */
-async function waitFor(url, isReady) {
-  const deadline = Date.now() + ROLLOUT_TIMEOUT_MS;
-  const notice = setTimeout(console.log, NOTICE_AFTER_MS, `Waiting for ${url}. A new URL can take a few minutes.`);
-  while (!(await isReady())) {
-    if (Date.now() > deadline)
-      throw new Error(`${url} is not serving ${release} yet. Run this command again later to verify it.`);
-    await sleep(1000);
-  }
-  clearTimeout(notice);
 }
 
 /**

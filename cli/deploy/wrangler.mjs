@@ -17,9 +17,9 @@ for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM:
 
 /**
  * @param {string[]} args
- * @param {{ capture?: boolean, env?: NodeJS.ProcessEnv }} options without `capture`, Wrangler can prompt the user
+ * @param {{ capture?: boolean, canPrompt?: boolean, env?: NodeJS.ProcessEnv }} options
  */
-export function wrangler(args, { capture = false, env } = {}) {
+export function wrangler(args, { capture = false, canPrompt = true, env } = {}) {
   const { status, stdout, stderr } = spawnSync(process.execPath, ["--no-warnings", CLI, ...args], {
     cwd: folder,
     env: {
@@ -32,7 +32,7 @@ export function wrangler(args, { capture = false, env } = {}) {
       ...(capture && { WRANGLER_WRITE_LOGS: "false", WRANGLER_LOG: "log" }),
       ...env,
     },
-    stdio: capture ? ["ignore", "pipe", "pipe"] : "inherit",
+    stdio: capture ? ["ignore", "pipe", "pipe"] : [canPrompt ? "inherit" : "ignore", "inherit", "inherit"],
     encoding: "utf8",
   });
   return { ok: status === 0, stdout, stderr };
@@ -55,9 +55,10 @@ export function query(args) {
  * @param {object} config
  * @param {string | null | undefined} accessCode
  * @param {string[]} flags
+ * @param {boolean} wasEditedElsewhere Wrangler would then warn that it overrides settings, which `config` keeps
  * @returns {{ targets?: string[] } | undefined} undefined on failure; no targets after a dry run or a declined prompt
  */
-export function upload(config, accessCode, flags) {
+export function upload(config, accessCode, flags, wasEditedElsewhere = false) {
   writeFileSync(join(folder, "wrangler.json"), JSON.stringify(config));
   const args = ["deploy", "--config", "wrangler.json", ...flags];
   const secrets = join(folder, "secrets.json");
@@ -66,9 +67,14 @@ export function upload(config, accessCode, flags) {
     args.push("--secrets-file", secrets);
   }
   const report = join(folder, "report.ndjson");
-  // The default log level lists every asset.
-  const env = { WRANGLER_OUTPUT_FILE_PATH: report, WRANGLER_LOG: "warn", WRANGLER_LOG_SANITIZE: "true" };
-  const { ok } = wrangler(args, { env });
+  const env = {
+    WRANGLER_OUTPUT_FILE_PATH: report,
+    // The default log level lists every asset.
+    WRANGLER_LOG: wasEditedElsewhere ? "error" : "warn",
+    WRANGLER_LOG_SANITIZE: "true",
+    WRANGLER_DISABLE_EXPERIMENTAL_WARNING: "true",
+  };
+  const { ok } = wrangler(args, { env, canPrompt: !wasEditedElsewhere });
   rmSync(secrets, { force: true });
   if (!ok) return undefined;
   const lines = readFileSync(report, "utf8").trim().split("\n");

@@ -14,6 +14,13 @@ import { start } from "../../worker/server.mjs";
 
 const ACCOUNT = { id: "ours", name: "Ours" };
 
+/** Each version has its own. */
+const VERSION_SETTINGS = ["limits", "placement", "cache_options"];
+/** All versions share these. */
+const SCRIPT_SETTINGS = ["observability", "logpush", "tail_consumers"];
+
+const pick = (object, fields) => Object.fromEntries(fields.map((field) => [field, object[field]]));
+
 function reject(status, code, message) {
   throw Object.assign(new Error(message), { status, code });
 }
@@ -28,7 +35,7 @@ function page(items, query) {
 }
 
 export class Cloudflare {
-  /** By name: `{ bindings, observability, migration_tag, hasWorkersDev, build }`. */
+  /** By name: `{ bindings, migration_tag, hasWorkersDev, last_deployed_from, build }`, and the settings below. */
   workers = new Map();
   databases = new Map();
   buckets = new Set();
@@ -189,17 +196,27 @@ export class Cloudflare {
     const bindings = () =>
       worker().bindings.map((binding) => (binding.type === "secret_text" ? { ...binding, text: undefined } : binding));
     const subdomain = () => ({ enabled: Boolean(worker().hasWorkersDev), previews_enabled: false });
+    const environment = () => ({
+      environment: "production",
+      script: pick(worker(), ["migration_tag", "last_deployed_from", "limits", ...SCRIPT_SETTINGS]),
+    });
     return {
-      "GET /": () => ({
-        id: name,
-        subdomain: subdomain(),
-        default_environment: { environment: "production", script: { migration_tag: worker().migration_tag } },
-      }),
+      "GET /": () => ({ id: name, subdomain: subdomain(), default_environment: environment() }),
+      // Wrangler reads these to compare configurations after a change in the dashboard.
+      "GET /environments/production": environment,
+      "GET /environments/production/bindings": bindings,
+      "GET /environments/production/subdomain": subdomain,
+      "GET /schedules": () => ({ schedules: [] }),
       "PUT /": async () => {
         const { version, metadata } = await this.#readUpload(name, body);
-        const { observability, migrations } = metadata;
+        const { migrations, code_update_strategy } = metadata;
         if (migrations?.old_tag !== this.workers.get(name)?.migration_tag) reject(400, 10079, "Wrong migration tag");
-        await this.#update(name, { ...version, observability, migration_tag: migrations.new_tag });
+        await this.#update(name, {
+          ...version,
+          ...pick(metadata, SCRIPT_SETTINGS),
+          migration_tag: migrations.new_tag,
+          code_update_strategy,
+        });
         return { id: name, deployment_id: randomUUID() };
       },
       "DELETE /": () => worker() && this.workers.delete(name),
@@ -217,12 +234,20 @@ export class Cloudflare {
       "GET /versions/current": () => ({ id: "current", resources: { bindings: bindings() } }),
       "GET /deployments": () =>
         worker() && { deployments: [{ id: "latest", versions: [{ version_id: "current", percentage: 100 }] }] },
-      "POST /deployments": async () =>
-        this.#update(name, this.#versions.get((await body.json()).versions[0].version_id)),
-      "GET /settings": () => ({ bindings: bindings() }),
-      "GET /script-settings": () => ({ observability: worker().observability ?? null }),
+      "POST /deployments": async () => {
+        const { versions, code_update_strategy } = await body.json();
+        await this.#update(name, { ...this.#versions.get(versions[0].version_id), code_update_strategy });
+      },
+      "GET /settings": () => ({
+        ...pick(worker(), VERSION_SETTINGS),
+        placement: worker().placement ?? {},
+        bindings: bindings(),
+      }),
+      "GET /script-settings": () =>
+        Object.fromEntries(SCRIPT_SETTINGS.map((field) => [field, worker()[field] ?? null])),
       "PATCH /script-settings": async () => {
-        worker().observability = (await body.json()).observability ?? worker().observability;
+        const changes = await body.json();
+        for (const field of SCRIPT_SETTINGS) worker()[field] = changes[field] ?? worker()[field];
       },
       "GET /secrets": () => bindings().filter(({ type }) => type === "secret_text"),
       "DELETE /secrets/ACCESS_CODE": () =>
@@ -255,12 +280,9 @@ export class Cloudflare {
     const previous = new Map(this.workers.get(name)?.bindings.map((binding) => [binding.name, binding]));
     const bindings = new Map([...previous].filter(([, { type }]) => metadata.keep_bindings?.includes(type)));
     for (const binding of metadata.bindings) {
-      // The API takes `database_id` and returns `id`.
-      bindings.set(
-        binding.name,
-        binding.type === "inherit" ? previous.get(binding.name) : { id: binding.database_id, ...binding },
-      );
+      bindings.set(binding.name, binding.type === "inherit" ? previous.get(binding.name) : binding);
     }
-    return { metadata, version: { build, bindings: [...bindings.values()] } };
+    const settings = { ...pick(metadata, VERSION_SETTINGS), last_deployed_from: "wrangler" };
+    return { metadata, version: { ...settings, build, bindings: [...bindings.values()] } };
   }
 }

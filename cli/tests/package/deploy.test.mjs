@@ -129,6 +129,23 @@ test(
     const worker = addReleased(cloudflare, "fencepost");
     setVariable(worker, "LAB_REQUESTS_PER_HOUR", "7777");
     setVariable(worker, "LAB_IDLE_MS", String(10 * 365 * 86_400_000));
+    const dashboard = {
+      observability: {
+        enabled: true,
+        redact_query_string: true,
+        logs: { enabled: true, invocation_logs: false, head_sampling_rate: 0.25, destinations: ["archive"] },
+        traces: { enabled: true, head_sampling_rate: 0.1 },
+      },
+      logpush: true,
+      tail_consumers: [{ service: "audit" }],
+      limits: { cpu_ms: 50 },
+      placement: { mode: "smart" },
+    };
+    Object.assign(worker, structuredClone(dashboard), { last_deployed_from: "dash" });
+    // The API adds nulls and read-only fields.
+    worker.observability.head_sampling_rate = null;
+    worker.placement.status = "SUCCESS";
+    worker.bindings.push({ name: "NOTES", type: "kv_namespace", namespace_id: "notes" });
     cloudflare.domains.set("old.example.test", {
       id: "id-of-old.example.test",
       hostname: "old.example.test",
@@ -138,12 +155,17 @@ test(
       recursive: true,
     });
 
-    const { stdout } = await computer.run("deploy");
+    const { stdout, stderr } = await computer.run("deploy");
     assert.match(stdout, /Upgrading deployment "fencepost"\. Existing labs are kept[^]*Smoke test passed/);
-    const upgraded = JSON.parse(JSON.stringify(cloudflare.workers.get("fencepost").bindings));
-    for (const binding of worker.bindings)
+    assert.match(stdout, /last changed outside this command\. Its settings are kept/);
+    assert.equal(stderr, "", "Wrangler does not warn that it overrides the dashboard");
+    const upgraded = cloudflare.workers.get("fencepost");
+    for (const [field, value] of Object.entries(dashboard)) assert.deepEqual(upgraded[field], value, field);
+    assert.deepEqual(upgraded.code_update_strategy, { mode: "immediate" });
+    // A database's `id` is a deprecated copy of `database_id`.
+    for (const { id: _id, ...binding } of worker.bindings)
       assert.deepEqual(
-        upgraded.find(({ name }) => name === binding.name),
+        upgraded.bindings.find(({ name }) => name === binding.name),
         binding,
       );
 
@@ -166,7 +188,16 @@ test(
 
     cloudflare.failing = null;
     cloudflare.dnsRecords.add("www.example.test");
-    await computer.fails("deploy --domain www.example.test", /new version is deployed, but[^]*already has DNS records/);
+    await computer.fails(
+      "deploy --domain www.example.test --no-logs",
+      /new version is deployed, but[^]*already has DNS records/,
+    );
+    const { observability } = dashboard;
+    assert.deepEqual(cloudflare.workers.get("fencepost").observability, {
+      ...observability,
+      enabled: false,
+      logs: { ...observability.logs, enabled: false },
+    });
     assert.deepEqual([...cloudflare.domains.keys()], ["old.example.test"]);
   },
 );

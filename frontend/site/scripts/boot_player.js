@@ -20,6 +20,8 @@ export function playerOf(address, extraHeaders = {}) {
   prepare();
   const fetchAnything = globalThis.fetch;
   globalThis.Window = Object;
+  // Reading Node's own `localStorage` prints a warning.
+  Object.defineProperty(globalThis, "localStorage", { value: undefined, configurable: true });
   globalThis.fetch = (path, init) => {
     const headers = { ...Object.fromEntries(new Headers(init?.headers)), ...extraHeaders };
     return fetchAnything(new URL(path, address), { ...init, headers });

@@ -1,0 +1,100 @@
+// What `deploy` reports when something stands between it and the deployment.
+
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { connect } from "node:net";
+import { test } from "node:test";
+import { promisify } from "node:util";
+
+import { about } from "../about.mjs";
+
+/** Runs the check with a clock that gains five seconds at each reading, so that no test waits for a timeout. */
+const SCRIPT = `
+  let now = 0;
+  const { verify } = await import(${JSON.stringify(import.meta.resolve("../deploy/verify.mjs"))});
+  Date.now = () => (now += 5000);
+  const [url, isNewUrl] = process.argv.slice(1);
+  await verify(url, { isNewUrl: isNewUrl === "true", needsCode: true }).catch(({ message }) => {
+    console.log(message);
+    process.exitCode = 1;
+  });`;
+
+async function verify(url, { isNewUrl = true, env = {} } = {}) {
+  const args = ["--input-type=module", "--eval", SCRIPT, url, String(isNewUrl)];
+  const { stdout, code = 0 } = await promisify(execFile)(process.execPath, args, { env }).catch((error) => error);
+  return { stdout, code };
+}
+
+async function listen(t, handler) {
+  const server = createServer(handler);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close().closeAllConnections());
+  return Object.assign(server, { url: `http://127.0.0.1:${server.address().port}` });
+}
+
+const HEALTH = JSON.stringify({ version: about.version, commit: about.commit, needs_access_code: true });
+const SIGN_IN = "https://team.cloudflareaccess.com/cdn-cgi/access/login/lab?kid=1";
+
+for (const [title, status, headers, body, cause] of [
+  ["a Cloudflare Access sign-in", 302, { location: SIGN_IN }, "", /Cloudflare Access requires a sign-in/],
+  ["a Cloudflare Access denial", 403, { "cf-access-domain": "lab" }, "{}", /Cloudflare Access requires a sign-in/],
+  ["another redirect", 307, { location: "https://sso.example.test/?s=1" }, "", /redirects to https:\S+\.test\/\.$/m],
+  ["a firewall", 403, {}, "<h1>Blocked</h1>", /firewall or proxy in front of the Worker returned HTTP 403/],
+  ["a spent quota", 429, {}, "error code: 1027", /daily quota of Worker requests\. It resets at 00:00 UTC/],
+  ["a rate limit", 429, {}, "Slow down", /A rate limit, or the account's daily quota/],
+]) {
+  test(`${title} is named after one request, and does not fail the deploy`, async (t) => {
+    let requests = 0;
+    const { url } = await listen(t, (_, response) => {
+      requests += 1;
+      response.writeHead(status, headers).end(body);
+    });
+    const { stdout, code } = await verify(url);
+    assert.match(stdout, cause);
+    assert.match(stdout, /^The new version is deployed, but \S+ could not be checked/);
+    assert.deepEqual([code, requests], [0, 1]);
+  });
+}
+
+test("a new URL gets time to appear, and an existing one that is down fails with its status", async (t) => {
+  let requests = 0;
+  const { url } = await listen(t, (_, response) => {
+    requests += 1;
+    if (requests > 5) response.end(HEALTH);
+    else response.writeHead(523).end("Origin is unreachable");
+  });
+  const existing = await verify(url, { isNewUrl: false });
+  assert.equal(existing.code, 1);
+  assert.match(existing.stdout, /Could not check \S+ It returned HTTP 523/);
+
+  requests = 0;
+  const created = await verify(url);
+  assert.equal(created.code, 0);
+  assert.match(created.stdout, /Waiting for \S+ It returned HTTP 523[^]*Smoke test skipped: it needs the access code/);
+});
+
+test("the check goes through HTTPS_PROXY, and names a proxy that rejects it", async (t) => {
+  const deployment = await listen(t, (_, response) => response.end(HEALTH));
+  // Only the proxy can resolve the test's hostname.
+  const proxy = await listen(t, (_, response) => response.end(HEALTH));
+  let status = 200;
+  proxy.on("connect", (_, socket) => {
+    if (status !== 200) return socket.end(`HTTP/1.1 ${status} No\r\n\r\n`);
+    socket.write("HTTP/1.1 200 OK\r\n\r\n");
+    socket.pipe(connect(deployment.address().port, "127.0.0.1")).pipe(socket);
+  });
+  const env = { HTTP_PROXY: proxy.url, HTTPS_PROXY: proxy.url };
+  assert.match((await verify("http://lab.example.test", { env })).stdout, /^Smoke test skipped: it needs the access/);
+
+  status = 403;
+  const rejected = await verify("https://lab.example.test", { env });
+  assert.equal(rejected.code, 0);
+  assert.match(rejected.stdout, /Your proxy rejected the connection with HTTP 403/);
+
+  status = 502;
+  const failed = await verify("https://lab.example.test", { env });
+  assert.equal(failed.code, 1);
+  assert.match(failed.stdout, /Could not check \S+ The request through your proxy failed: .*502/);
+});
