@@ -79,6 +79,10 @@ impl Driver for SimDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
+        // The Worker rejects an invalid request with status 400.
+        if let Some(problem) = request.problem() {
+            return Err(DriverError(problem));
+        }
         self.sleep((self.latency_ms)()).await;
         let ticket = self.world.borrow_mut().submit(to, envelope, request.clone());
         let answer =

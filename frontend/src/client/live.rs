@@ -132,7 +132,7 @@ impl Driver for LabDriver {
     ) -> Result<Answer, DriverError> {
         match self {
             Self::Live(server) => server.send(to, envelope, request).await,
-            Self::Simulated(lab) => Ok(lab.send(to, envelope, request).await),
+            Self::Simulated(lab) => lab.send(to, envelope, request).await.map_err(DriverError),
         }
     }
 

@@ -27,6 +27,10 @@ impl Simulator for World {
         self.next_event_ms()
     }
 
+    fn problem(&self, request: &Request) -> Option<String> {
+        request.problem()
+    }
+
     fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket {
         self.submit(to, envelope, request.clone())
     }

@@ -15,10 +15,12 @@ use crate::transaction::LEGS_MAX;
 use crate::transaction::message::Message;
 
 mod call;
+mod takeover;
 #[cfg(test)]
 mod tests;
 
 pub use call::{ControlCall, ControlKind};
+pub use takeover::Takeover;
 
 /// The maximum number of active faults per object.
 pub const FAULTS_MAX: usize = 16;

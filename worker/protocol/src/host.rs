@@ -375,7 +375,6 @@ impl<M: Addressed> Host<M> {
             self.record.local_seq -= n_lost;
             self.record.lamport -= n_lost;
             turn.events.truncate(n_kept);
-            turn.deferred = None;
             self.record.outbox.retain(|message| !turn.sent.contains(&message.id));
         }
         if point == CrashPoint::AfterSend {
@@ -389,9 +388,9 @@ impl<M: Addressed> Host<M> {
         turn.crash = Some(if persists_wiped_record { CrashPoint::AfterPersist } else { point });
         if point != CrashPoint::AfterSend {
             turn.reply = None;
-            turn.deferred = None;
             turn.answers.clear();
         }
+        turn.deferred = None;
         turn.waits = None;
     }
 

@@ -10,7 +10,7 @@ use crate::apiserver::{
 };
 use crate::event::{RequestParams, TraceKind};
 use crate::fence::{Claim, FenceInput, FenceReply, FencedResource, Read, Write};
-use crate::ids::{Name, NodeId, ObjectKind, VoteWithinMs};
+use crate::ids::{FencingToken, Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::lease::{
     Acquire, ForceRelease, LeaseAuthority, LeaseInput, LeaseReply, Leave, Release, Renew,
 };
@@ -382,6 +382,20 @@ impl Request {
             _ => return None,
         };
         Some(problem.to_owned())
+    }
+
+    /// The lease and fencing token that the request presents to a resource or a participant.
+    pub fn presented_grant(&self) -> Option<(&Name, FencingToken)> {
+        match self {
+            Self::Claim(Claim { lease, token, .. })
+            | Self::ClaimAccount(Claim { lease, token, .. })
+            | Self::Write(Write { lease, token, .. })
+            | Self::Read(Read { lease: Some(lease), token: Some(token), .. })
+            | Self::Run(Run { lease: Some(lease), token: Some(token), .. }) => {
+                Some((lease, *token))
+            }
+            _ => None,
+        }
     }
 
     /// The names of the other objects that the request refers to.

@@ -18,12 +18,14 @@ use crate::rules::Preset;
 use crate::table::{Rows, TableSchema};
 use crate::trace::{DeliveryMode, ObjectRecord, TraceEvent, TraceKind};
 
+mod call;
 mod object;
 #[cfg(test)]
 mod retry_tests;
 #[cfg(test)]
 mod tests;
 
+use call::OpenCall;
 use object::{Sim, SimObject, TurnResult};
 
 /// The default latency of a message between two objects, in ms.
@@ -58,6 +60,7 @@ pub struct World {
     /// The lab's annotations in their reported form, for deduplication.
     annotations: Vec<TraceEvent>,
     lab_lamport: u64,
+    calls: BTreeMap<Ticket, OpenCall>,
     answers: BTreeMap<Ticket, Answer>,
     pending: Vec<Pending>,
     transit: Vec<Transit>,
@@ -94,6 +97,7 @@ impl World {
             seen: BTreeMap::new(),
             annotations: Vec::new(),
             lab_lamport: 0,
+            calls: BTreeMap::new(),
             answers: BTreeMap::new(),
             pending: Vec::new(),
             transit: Vec::new(),
@@ -134,17 +138,7 @@ impl World {
         let annotations = envelope.events.iter().take_while(|event| event.node == NodeId::Lab);
         self.report(annotations.cloned().collect());
         self.add_object(node);
-        let now_ms = self.now_ms;
-        let Some(object) = self.objects.get_mut(node) else { return ticket };
-        let result = object.request(now_ms, envelope, ticket, request);
-        // An object that the request never reached cannot forward the client's events.
-        if !matches!(
-            result.answer,
-            Some(Answer::Unavailable(Unavailable::Down | Unavailable::Unreachable))
-        ) {
-            self.report(envelope.events.clone());
-        }
-        self.apply_result(node, ticket, result);
+        self.open_call(ticket, node, envelope, request);
         ticket
     }
 
@@ -217,14 +211,15 @@ impl World {
         }
     }
 
-    /// When the next alarm, deferred step, message or caller timeout is due.
+    /// When the next alarm, deferred step, message, delayed call or caller timeout is due.
     pub fn next_event_ms(&self) -> Option<u64> {
         let alarms = self.objects.values().filter_map(|object| object.alarm_at_ms());
         let deferred = self.pending.iter().map(|pending| pending.at_ms);
         let arrivals = self.transit.iter().map(|transit| transit.at_ms);
         let sends = self.objects.values().filter_map(|object| object.next_send_ms());
         let timeouts = self.objects.values().filter_map(|object| object.next_timeout_ms());
-        alarms.chain(deferred).chain(arrivals).chain(sends).chain(timeouts).min()
+        let calls = self.next_call().map(|(at_ms, _)| at_ms);
+        alarms.chain(deferred).chain(arrivals).chain(sends).chain(timeouts).chain(calls).min()
     }
 
     /// Advances the clock by `ms`, running everything that falls due in order.
@@ -240,6 +235,7 @@ impl World {
             let progressed = has_sent
                 || self.deliver_next()
                 || self.run_pending()
+                || self.continue_call()
                 || self.time_out_callers()
                 || self.fire_alarm();
             if !progressed {
@@ -302,10 +298,10 @@ impl World {
 
     fn apply_result(&mut self, node: &NodeId, ticket: Ticket, result: TurnResult) {
         self.report(result.events);
-        if let Some(answer) = result.answer {
-            self.answers.insert(ticket, answer);
+        let own = result.answer.map(|answer| (ticket, answer));
+        for (ticket, answer) in own.into_iter().chain(result.answers) {
+            self.respond(ticket, answer);
         }
-        self.answers.extend(result.answers);
         for message in result.sent_before_crash {
             let at_ms = self.now_ms + (self.latency_ms)();
             self.transit.push(Transit { at_ms, from: node.clone(), message });
@@ -315,13 +311,8 @@ impl World {
             self.pending.push(Pending { at_ms, ticket, node: node.clone() });
         }
         if result.crashed {
-            let (lost, kept) = std::mem::take(&mut self.pending)
-                .into_iter()
-                .partition(|pending: &Pending| pending.node == *node);
-            self.pending = kept;
-            for Pending { ticket, .. } in lost {
-                self.answers.insert(ticket, Answer::Unavailable(Unavailable::Crashed));
-            }
+            self.pending.retain(|pending| pending.node != *node);
+            self.fail_calls(node);
         }
     }
 
@@ -381,17 +372,17 @@ impl World {
         true
     }
 
-    /// Responds to the callers that have timed out. Returns whether there were any.
+    /// Responds to one object's callers that have timed out. Returns whether there were any.
     fn time_out_callers(&mut self) -> bool {
         let now_ms = self.now_ms;
-        let mut is_due = false;
-        for object in self.objects.values_mut() {
-            if object.next_timeout_ms().is_some_and(|at_ms| at_ms <= now_ms) {
-                is_due = true;
-                self.answers.extend(object.time_out_callers(now_ms).answers);
-            }
+        let is_due =
+            |object: &dyn SimObject| object.next_timeout_ms().is_some_and(|at| at <= now_ms);
+        let found = self.objects.values_mut().find(|object| is_due(object.as_ref()));
+        let Some(object) = found else { return false };
+        for (ticket, answer) in object.time_out_callers(now_ms).answers {
+            self.respond(ticket, answer);
         }
-        is_due
+        true
     }
 
     fn fire_alarm(&mut self) -> bool {

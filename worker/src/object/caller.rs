@@ -4,14 +4,12 @@
 //! authority knows. The lookup is cached, and never changes the request's outcome.
 
 use protocol::apiserver::{self, ApiserverRecord, Lease, PutLease};
-use protocol::fence::{Claim, Read, Write};
 use protocol::host::Envelope;
 use protocol::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use protocol::lease::{ForceRelease, LeaseRecord, Release};
 use protocol::object::{Addressed, Request};
 use protocol::shard::Apply;
 use protocol::trace::ObjectRecord;
-use protocol::transaction::coordinator::Run;
 
 use crate::object::instance::MachineObject;
 use crate::problem::Problem;
@@ -23,18 +21,6 @@ use crate::runtime::clock::now_ms;
 const ANONYMOUS: &str = "program";
 /// A request ID starts with the sender's name and must still fit in a [`Label`].
 const SENDER_LENGTH_MAX: usize = 32;
-
-/// The lease and fencing token that a request presents.
-pub(super) fn presented_grant(request: &Request) -> Option<(&Name, FencingToken)> {
-    match request {
-        Request::Claim(Claim { lease, token, .. })
-        | Request::ClaimAccount(Claim { lease, token, .. })
-        | Request::Write(Write { lease, token, .. })
-        | Request::Read(Read { lease: Some(lease), token: Some(token), .. })
-        | Request::Run(Run { lease: Some(lease), token: Some(token), .. }) => Some((lease, *token)),
-        _ => None,
-    }
-}
 
 impl<M: Addressed + 'static> MachineObject<M> {
     /// Fills in the sender and a generated request ID for a request without a trace header.
@@ -85,7 +71,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         request: &Request,
         envelope: &mut Envelope,
     ) -> Result<(), Problem> {
-        if let Some((lease, token)) = presented_grant(request) {
+        if let Some((lease, token)) = request.presented_grant() {
             let known = self.look_up_grant(lab, lease, token).await?;
             envelope.has_unknown_grant = !known.is_known;
             envelope.from = envelope.from.take().or(known.holder);

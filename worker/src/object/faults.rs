@@ -3,21 +3,20 @@
 
 use std::time::Duration;
 
-use protocol::control::FollowUp;
-use protocol::host::{Envelope, Turn};
-use protocol::ids::ObjectKind;
+use protocol::control::{FollowUp, Takeover};
+use protocol::host::{Envelope, Turn, Unavailable};
+use protocol::ids::{FencingToken, NodeId};
 use protocol::object::{Addressed, Request};
 use protocol::trace::CrashPoint;
-use serde_json::{Value, json};
+use serde_json::Value;
 use worker::Delay;
 
 use crate::http::request::ApiRequest;
-use crate::object::caller::presented_grant;
 use crate::object::instance::MachineObject;
 use crate::problem::Problem;
 use crate::rpc::transport::send;
 use crate::runtime::bindings::{binding, object_name};
-use crate::runtime::call_error::INJECTED;
+use crate::runtime::call_error::{CallError, INJECTED};
 use crate::runtime::clock::now_ms;
 use crate::runtime::crash::{abort_after_reply, abort_soon};
 
@@ -88,27 +87,40 @@ impl<M: Addressed + 'static> MachineObject<M> {
         request: &Request,
         then: FollowUp,
     ) -> Result<(), Problem> {
-        let Some((lease, token)) = presented_grant(request) else { return Ok(()) };
-        let (lab, own) = self
-            .with_stored(|stored| Ok((stored.lab.clone(), stored.host.node().name().to_owned())))?;
-        let post = async |kind: ObjectKind, name: &str, operation: &str, body: Value| {
-            let path = format!("/api/labs/{lab}/{}/{name}/{operation}", kind.plural());
-            let object = object_name(&lab, kind, name);
-            let request = ApiRequest::post(path, &body.to_string());
-            let response = send(&self.env, binding(kind), &object, &request).await?;
-            Ok::<Value, Problem>(serde_json::from_str(&response.body)?)
-        };
-        let reason = "injected fault: another client takes over";
-        let release = json!({ "token": token, "reason": reason });
-        post(ObjectKind::Lease, lease.as_str(), "force-release", release).await?;
-        if then == FollowUp::AnotherHolder {
-            let acquire = json!({ "holder": "another", "ttl_ms": 10_000 });
-            let granted = post(ObjectKind::Lease, lease.as_str(), "acquire", acquire).await?;
-            let token = &granted["token"];
-            let claim = json!({ "lease": lease, "token": token });
-            post(M::KIND, &own, "claim", claim).await?;
-            post(ObjectKind::Lease, lease.as_str(), "release", json!({ "token": token })).await?;
+        let (lab, node) =
+            self.with_stored(|stored| Ok((stored.lab.clone(), stored.host.node().clone())))?;
+        let Some(mut takeover) = Takeover::new(then, &node, request) else { return Ok(()) };
+        let mut granted = None;
+        while !self.is_crashing() {
+            let Some((to, request)) = takeover.next_request(granted) else {
+                return Ok(());
+            };
+            granted = self.send_takeover_request(&lab, &to, &request).await?;
         }
-        Ok(())
+        Err(Problem::Unavailable(Unavailable::Crashed))
+    }
+
+    /// Returns the fencing token, if the request was granted one. Faults can hit this request too.
+    async fn send_takeover_request(
+        &self,
+        lab: &str,
+        to: &NodeId,
+        request: &Request,
+    ) -> Result<Option<FencingToken>, Problem> {
+        let (kind, name, operation) = (request.kind(), to.name(), request.operation().as_str());
+        let path = format!("/api/labs/{lab}/{}/{name}/{operation}", kind.plural());
+        let post = ApiRequest {
+            from: Some(Takeover::CLIENT.to_owned()),
+            ..ApiRequest::post(path, &serde_json::to_string(request)?)
+        };
+        match send(&self.env, binding(kind), &object_name(lab, kind, name), &post).await {
+            Ok(response) => {
+                let body: Value = serde_json::from_str(&response.body)?;
+                let token = body["token"].as_u64().filter(|_| body["outcome"] == "granted");
+                Ok(token.and_then(|token| token.try_into().ok()))
+            }
+            Err(error) if CallError::from(&error) == CallError::Crashed => Ok(None),
+            Err(error) => Err(error.into()),
+        }
     }
 }

@@ -101,7 +101,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let waits = turn.waits.map(|ticket| (ticket, self.in_flight.wait(ticket)));
         let reply = match turn.reply.clone() {
             // The reply is ready, so the deferred step runs in the background.
-            Some(reply) if turn.deferred.is_some() && turn.crash.is_none() => {
+            Some(reply) if turn.deferred.is_some() => {
                 self.report_to_lab(ordinal).await?;
                 let (object, id) = (Rc::clone(self), envelope.request.clone());
                 spawn_local(async move {

@@ -40,7 +40,6 @@ impl<M: Addressed + 'static> MachineObject<M> {
         request: Option<&MessageId>,
     ) -> Result<Option<M::Reply>, Problem> {
         let _awake = self.awake.guard();
-        let crash_of_first = turn.crash;
         let mut reply = None;
         while let Some((delay_ms, input)) = turn.deferred.take() {
             // The first half is persisted and visible to other requests, so log it and release its
@@ -56,7 +55,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 Ok((turn, ordinal))
             })?;
         }
-        match turn.crash.or(crash_of_first) {
+        match turn.crash {
             Some(point) => self.crash(point, &turn).await?,
             // The events are piggybacked on the outgoing messages.
             None if self.messages_carry_events(&turn)? => {}

@@ -41,6 +41,8 @@ pub(crate) trait Simulator {
     fn advance_to(&mut self, now_ms: u64);
     /// The time of the next scheduled event.
     fn next_event_ms(&self) -> Option<u64>;
+    /// Why the Worker would reject this request as invalid, if it would.
+    fn problem(&self, request: &Request) -> Option<String>;
     /// Submits a request and returns a ticket for polling its response.
     fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket;
     /// The response, if it is ready.
@@ -191,8 +193,16 @@ impl SimulatedLab {
         self.simulator.borrow().object_status(node)
     }
 
-    /// Sends a request and waits for the response.
-    pub(super) async fn send(&self, to: &NodeId, envelope: &Envelope, request: &Request) -> Answer {
+    /// Sends a request and waits for the response. Fails if the request is invalid.
+    pub(super) async fn send(
+        &self,
+        to: &NodeId,
+        envelope: &Envelope,
+        request: &Request,
+    ) -> Result<Answer, String> {
+        if let Some(problem) = self.simulator.borrow().problem(request) {
+            return Err(problem);
+        }
         let exchange = self.traffic.start(to, envelope, request);
         self.sleep(LATENCY_MS).await;
         let ticket = self.with_simulator(|simulator| simulator.submit(to, envelope, request));
@@ -201,7 +211,7 @@ impl SimulatedLab {
             if let Some(answer) = answer {
                 self.sleep(LATENCY_MS).await;
                 self.traffic.finish(exchange, self.simulator.borrow().capture(&answer));
-                return answer;
+                return Ok(answer);
             }
             // Resolves immediately if the notifier is dropped.
             let _ = self.advanced.notified().await;

@@ -4,7 +4,7 @@
 //! them.
 
 use super::{Envelope, Host, Turn};
-use crate::control::{Fault, FaultAction};
+use crate::control::{Fault, FaultAction, Takeover};
 use crate::ids::Label;
 use crate::object::Addressed;
 use crate::trace::{TraceEvent, TraceKind};
@@ -33,8 +33,11 @@ impl<M: Addressed> Host<M> {
         from: Option<&Label>,
         turn: &mut Turn<M>,
     ) -> Option<Fault> {
+        // A follow-up's own claim must not start another follow-up, which would never end.
+        let is_follow_up = from.is_some_and(|from| from.as_str() == Takeover::CLIENT);
         let hits = |fault: &Fault| {
             fault.reply == is_reply
+                && !(is_follow_up && fault.then.is_some())
                 && fault.applies_to_calls(M::KIND)
                 && fault.matches(action, operation, from)
         };

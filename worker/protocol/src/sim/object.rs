@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::call::ResponseFaults;
 use super::{Answer, Ticket};
 use crate::control::{Control, ControlReply};
 use crate::fence::outside::Memory;
@@ -24,6 +25,7 @@ use crate::trace::{CrashPoint, DeliveryMode, MessageId, ObjectRecord, TraceEvent
 pub(super) struct TurnResult {
     pub(super) events: Vec<TraceEvent>,
     pub(super) answer: Option<Answer>,
+    pub(super) faults: ResponseFaults,
     /// Responses to earlier requests that were waiting.
     pub(super) answers: Vec<(Ticket, Answer)>,
     /// Set if a later turn will respond to the caller.
@@ -36,6 +38,14 @@ pub(super) struct TurnResult {
 
 /// A simulated object with its state machine's type erased.
 pub(super) trait SimObject {
+    /// Consumes a `delay` fault that matches the request, and returns the delay in ms.
+    fn take_call_delay(
+        &mut self,
+        now_ms: u64,
+        envelope: &Envelope,
+        ticket: Ticket,
+        request: &Request,
+    ) -> Option<(u64, TurnResult)>;
     fn request(
         &mut self,
         now_ms: u64,
@@ -141,11 +151,15 @@ impl<M: Addressed> Sim<M> {
             events: turn.events,
             crashed: turn.crash.is_some(),
             sent_before_crash: turn.parting,
+            faults: ResponseFaults {
+                then: turn.then,
+                delay_ms: turn.reply_delay_ms,
+                is_dropped: turn.loses_reply,
+            },
             ..TurnResult::default()
         };
         let lamport = self.host.record().lamport;
-        let lost = turn.loses_reply.then_some(Unavailable::Lost);
-        result.answer = match (turn.unavailable.or(lost), turn.reply, turn.crash) {
+        result.answer = match (turn.unavailable, turn.reply, turn.crash) {
             (Some(why), _, _) => Some(Answer::Unavailable(why)),
             (None, Some(reply), _) => Some(Answer::Reply { reply: M::reply(reply), lamport }),
             (None, None, Some(_)) => Some(Answer::Unavailable(Unavailable::Crashed)),
@@ -162,9 +176,7 @@ impl<M: Addressed> Sim<M> {
             result.deferred_ms = Some(delay_ms);
         }
         if result.crashed {
-            let lost = std::mem::take(&mut self.waiting).into_values();
-            let crashed = Answer::Unavailable(Unavailable::Crashed);
-            result.answers.extend(lost.map(|(ticket, _)| (ticket, crashed.clone())));
+            self.waiting.clear();
             self.in_flight.clear();
             // Memory is gone: what runs next is restored from disk.
             self.restore();
@@ -175,6 +187,18 @@ impl<M: Addressed> Sim<M> {
 }
 
 impl<M: Addressed> SimObject for Sim<M> {
+    fn take_call_delay(
+        &mut self,
+        now_ms: u64,
+        envelope: &Envelope,
+        ticket: Ticket,
+        request: &Request,
+    ) -> Option<(u64, TurnResult)> {
+        let operation = request.operation().as_str();
+        let (delay_ms, turn) = self.host.take_call_delay(now_ms, envelope, operation)?;
+        Some((delay_ms, self.finish(ticket, None, turn)))
+    }
+
     fn request(
         &mut self,
         now_ms: u64,
