@@ -61,6 +61,13 @@ pub struct TraceEvent {
 }
 
 impl TraceEvent {
+    /// Whether this is a `write_applied` that a retry discovered in an external store. The write
+    /// took effect at an unknown time between its first attempt and this event.
+    pub fn is_recovered_write(&self) -> bool {
+        matches!(self.kind, TraceKind::WriteApplied { .. })
+            && self.decided_by.as_ref().is_some_and(|by| by.rule == "remember_write_ids")
+    }
+
     /// A copy of the event without `record` and `changes`.
     fn without_record(&self) -> Self {
         Self {

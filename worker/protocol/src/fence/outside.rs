@@ -19,6 +19,9 @@ use super::{
 use crate::event::{TraceKind, decided};
 use crate::ids::{FencingToken, Label};
 
+#[cfg(test)]
+mod tests;
+
 /// Where a resource keeps its values.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
@@ -202,6 +205,31 @@ impl FencedResource {
         }
     }
 
+    /// Builds the event for a write that the store applied. Attempts at the same key whose outcome
+    /// is unknown note its version, so that their retries do not log this row again.
+    fn applied_event(&mut self, write: Write, row: Row) -> TraceKind {
+        self.record_result(&write, Some(row));
+        for entry in &mut self.record.writes {
+            if entry.over.is_some() && entry.key == write.key {
+                entry.first.version = row.version;
+            }
+        }
+        TraceKind::WriteApplied {
+            lease: Label::from(&write.lease),
+            token: write.token,
+            key: write.key,
+            value: write.value.get(),
+            version: row.version,
+            write_id: write.write_id,
+        }
+    }
+
+    /// Whether the write that stored `row` is already in the log, as far as the entry of `write`
+    /// shows: either a retry has found it, or another write stored it.
+    fn is_logged(&self, write: &Write, row: Row) -> bool {
+        self.find_write(write).is_some_and(|entry| entry.first.version == row.version)
+    }
+
     fn find_write(&self, write: &Write) -> Option<&RememberedWrite> {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids)?;
         self.write_ids.find(&self.record.writes, write_id.as_str())
@@ -242,6 +270,7 @@ impl FencedResource {
             events.push((kind, decided!("remember_write_ids")));
             return FenceReply::Duplicate { first };
         }
+        let is_completed = self.completed(&statement).is_some();
         let Statement { store, asked: operation, has_fence, is_repeated: is_retry } = statement;
         let key = match &operation {
             StoreOperation::Read(read) => read.key.clone(),
@@ -292,7 +321,13 @@ impl FencedResource {
                 };
                 // The first attempt succeeded, but its response was lost.
                 let write = Write { token, ..write };
-                self.record_result(&write, Some(row));
+                if self.is_logged(&write, row) {
+                    self.record_result(&write, Some(row));
+                } else {
+                    // `TraceEvent::is_recovered_write` recognizes the event by this rule.
+                    let kind = self.applied_event(write.clone(), row);
+                    events.push((kind, decided!("remember_write_ids")));
+                }
                 if let Some(write_id) = write.write_id {
                     let kind = TraceKind::WriteRepeated { write_id, key };
                     events.push((kind, decided!("remember_write_ids")));
@@ -322,16 +357,10 @@ impl FencedResource {
                 FenceReply::Changed { version: row.version }
             }
             StoreOperation::Write(write) => {
-                self.record_result(&write, Some(row));
-                let kind = TraceKind::WriteApplied {
-                    lease: Label::from(&write.lease),
-                    token: write.token,
-                    key,
-                    value: write.value.get(),
-                    version: row.version,
-                    write_id: write.write_id,
-                };
-                events.push((kind, decided!("store")));
+                // A concurrent retry may have found this attempt's row, and logged it.
+                if !(is_completed && self.is_logged(&write, row)) {
+                    events.push((self.applied_event(write, row), decided!("store")));
+                }
                 FenceReply::Applied { version: row.version }
             }
         }

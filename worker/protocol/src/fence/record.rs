@@ -52,7 +52,8 @@ pub struct RememberedWrite {
     pub key: Label,
     /// The value written.
     pub value: i64,
-    /// The result of the original write.
+    /// The result of the original write. While the outcome is unknown, `version` is that of the
+    /// latest other write to the key, or 0.
     pub first: FirstWrite,
     /// The version being overwritten in an external store. Set while the outcome is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
