@@ -30,6 +30,11 @@ pub trait World {
     /// The properties to check.
     type Claim: Property;
 
+    /// Whether this model checks `property`. Models that share a property type may check only some.
+    fn checks(&self, _property: Self::Claim) -> bool {
+        true
+    }
+
     /// Returns the initial state.
     fn start(&self) -> Self::State;
 

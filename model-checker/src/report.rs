@@ -37,10 +37,13 @@ pub struct SearchRequest {
 }
 
 impl Plan {
-    /// Returns the labels of the model's invariants.
+    /// Returns the labels of the invariants that the model checks.
     pub fn invariants(&self) -> Vec<&'static str> {
-        fn labels<M: World>(_: &M) -> Vec<&'static str> {
-            always::<M::Claim>().map(M::Claim::words).collect()
+        fn labels<M: World>(model: &M) -> Vec<&'static str> {
+            always::<M::Claim>()
+                .filter(|property| model.checks(*property))
+                .map(M::Claim::words)
+                .collect()
         }
         match self {
             Self::Transfer(model) => labels(model),
@@ -51,12 +54,13 @@ impl Plan {
 }
 
 /// Creates a search for the named invariant, or for all of them if `invariant` is `None` or
-/// unknown.
+/// not one that the model checks.
 pub fn explorer<M: World>(model: M, invariant: Option<&str>) -> Explorer<M> {
+    let selected = always::<M::Claim>()
+        .filter(|property| model.checks(*property))
+        .find(|property| Some(stable_name(property.words())) == invariant.map(stable_name));
     let explorer = Explorer::new(model);
-    match always::<M::Claim>()
-        .find(|property| Some(stable_name(property.words())) == invariant.map(stable_name))
-    {
+    match selected {
         Some(property) => explorer.for_invariant(property),
         None => explorer,
     }

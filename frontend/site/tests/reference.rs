@@ -58,7 +58,11 @@ fn the_script_reference_is_current() {
 
 #[test]
 fn the_rules_and_invariants_are_current() {
-    let sections = [("rules", rules::rules()), ("invariants", rules::invariants())];
+    let sections = [
+        ("rules", rules::rules()),
+        ("invariants", rules::invariants()),
+        ("coverage", rules::coverage()),
+    ];
     assert_current("rules-and-invariants.md", &sections);
 }
 

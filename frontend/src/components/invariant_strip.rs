@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::focus::{Focus, INVARIANTS_MAX};
+use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
 
 use crate::components::inline_code::with_code;
@@ -28,7 +29,8 @@ const DEFAULTS: [Invariant; 8] = [
     Invariant::TokensRise,
 ];
 
-/// A chip per invariant: green if it holds, red if it is violated, amber while it is blocked.
+/// A chip per invariant: green if it holds, red if it is violated, amber while it is blocked,
+/// and gray until it is checked.
 /// Shows the violated ones and those in the context's [`Focus`]. A button reveals the rest.
 #[component]
 pub fn InvariantStrip(
@@ -57,6 +59,7 @@ pub fn InvariantStrip(
     });
     let featured = use_context::<Focus>().map(|focus| focus.invariants).unwrap_or_default();
     let groups = Memo::new(move |_| chips.with(|chips| split(chips, &featured)));
+    let unchecked = Memo::new(move |_| playback.with(|log| unchecked_note(log.unchecked_kinds())));
     let shows_all = RwSignal::new(false);
     let keys = move || {
         let (shown, rest) = groups.get();
@@ -87,6 +90,7 @@ pub fn InvariantStrip(
                     {toggle_label}
                 </button>
             </li>
+            {move || unchecked.get().map(|text| view! { <li class="invariants-unchecked">{text}</li> })}
         </ul>
     }
 }
@@ -111,13 +115,23 @@ fn split(chips: &[Chip], featured: &[String]) -> (Vec<Chip>, Vec<Chip>) {
     (violated, rest)
 }
 
-/// `9 more hold`. Does not claim that a blocked invariant holds.
+fn unchecked_note(kinds: &[ObjectKind]) -> Option<String> {
+    let subject = match kinds {
+        [] => return None,
+        [ObjectKind::Server] => "Redlock",
+        [_] => "leader election",
+        _ => "Redlock or leader election",
+    };
+    Some(format!("Mutual exclusion is not checked for {subject}."))
+}
+
+/// `9 more hold`. Does not claim that a blocked or unchecked invariant holds.
 fn rest_label(follows_chips: bool, rest: &[Chip]) -> String {
-    let is_blocked = rest.iter().any(|chip| chip.status == Status::Blocked);
+    let all_hold = rest.iter().all(|chip| matches!(chip.status, Status::Holds | Status::Resolved));
     let (noun, verb) =
         if rest.len() == 1 { ("invariant", " holds") } else { ("invariants", " hold") };
     let noun = if follows_chips { "more" } else { noun };
-    format!("{} {noun}{}", rest.len(), if is_blocked { "" } else { verb })
+    format!("{} {noun}{}", rest.len(), if all_hold { verb } else { "" })
 }
 
 fn first_violation(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
@@ -128,6 +142,7 @@ fn first_violation(log: &Playback, invariant: Invariant, cursor: usize) -> Optio
 /// A chip's icon, the visible suffix of its label, and the suffix for screen readers.
 fn chip_text(invariant: Invariant, status: Status) -> (&'static str, &'static str, &'static str) {
     match status {
+        Status::NotChecked => ("–", "", ": not checked yet"),
         Status::Holds => ("✓", "", ": holds"),
         Status::Blocked => ("…", ": blocked", ""),
         Status::Resolved => ("✓", ": resolved", ""),
@@ -138,6 +153,7 @@ fn chip_text(invariant: Invariant, status: Status) -> (&'static str, &'static st
 
 fn status_note(status: Status) -> Option<impl IntoView> {
     let (class, text) = match status {
+        Status::NotChecked => ("soft", "Not checked yet: no event so far applies to it."),
         Status::Holds => ("invariant-holds", "This invariant holds so far."),
         Status::Blocked => ("invariant-blocked", "Blocked: at least one participant is in doubt."),
         Status::Resolved => ("invariant-holds", "Resolved: no participant is in doubt now."),
@@ -154,7 +170,7 @@ fn ChipView(
     on_seek: Callback<usize>,
 ) -> impl IntoView {
     let violation = move || chip.get().and_then(|chip| chip.violation);
-    let status = Memo::new(move |_| chip.get().map_or(Status::Holds, |chip| chip.status));
+    let status = Memo::new(move |_| chip.get().map_or(Status::NotChecked, |chip| chip.status));
     let text = move || chip_text(invariant, status.get());
     let is_open = move || open.get() == Some(invariant);
     let on_click = move |_| {
@@ -172,6 +188,7 @@ fn ChipView(
                 type="button"
                 class="invariant"
                 class:broken=move || status.get() == Status::Violated
+                class:unchecked=move || status.get() == Status::NotChecked
                 class:blocked=move || status.get() == Status::Blocked
                 aria-expanded=move || is_open().to_string()
                 on:click=on_click
@@ -223,9 +240,10 @@ mod tests {
     }
 
     #[test]
-    fn a_blocked_invariant_is_not_said_to_hold() {
-        let chip =
-            Chip { invariant: Invariant::NobodyStuck, status: Status::Blocked, violation: None };
-        assert_eq!(rest_label(true, &[chip]), "1 more");
+    fn a_blocked_or_unchecked_invariant_is_not_said_to_hold() {
+        for status in [Status::Blocked, Status::NotChecked] {
+            let chip = Chip { invariant: Invariant::NobodyStuck, status, violation: None };
+            assert_eq!(rest_label(true, &[chip]), "1 more");
+        }
     }
 }

@@ -350,6 +350,11 @@ fn result(search: Search) -> AnyView {
                 " states reachable within these bounds, in schedules of up to "
                 {progress.depth} " steps. No state violates " {target.clone()} "."
             </p>
+            {search.invariant.get_untracked().is_none().then(|| view! {
+                <p class="soft">
+                    "Invariants checked: " {untrack(|| search.plan()).invariants().join("; ")} "."
+                </p>
+            })}
             {redundant_rules_off(search).map(|rules| {
                 view! {
                     <p>

@@ -3,6 +3,7 @@
 //! A safety violation is permanent. Termination is a liveness property, so its status follows the
 //! participants: blocked while any is in doubt, then resolved.
 
+use protocol::ids::ObjectKind;
 use protocol::invariant::{Invariant, Violation};
 
 use super::Playback;
@@ -11,6 +12,8 @@ use super::tracks::BarKind;
 /// What the page shows for an invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
+    /// No event that the invariant applies to has happened yet.
+    NotChecked,
     /// No violation so far.
     Holds,
     /// Violated. For termination: a participant is in doubt after its coordinator crashed with no
@@ -36,8 +39,17 @@ impl Playback {
             .filter(move |(index, _)| *index < cursor)
     }
 
+    /// The kinds of object in this log that grant locks which no invariant covers.
+    pub fn unchecked_kinds(&self) -> &[ObjectKind] {
+        self.checkers.unchecked_kinds()
+    }
+
     /// The status of `invariant` after the first `cursor` events.
     pub fn status(&self, invariant: Invariant, cursor: usize) -> Status {
+        let mut relevant = self.relevant_invariants.iter();
+        if !relevant.any(|(other, index)| *other == invariant && *index < cursor) {
+            return Status::NotChecked;
+        }
         let mut violations = self.violations_before(invariant, cursor);
         if invariant != Invariant::NobodyStuck {
             return if violations.next().is_some() { Status::Violated } else { Status::Holds };
@@ -63,7 +75,7 @@ impl Playback {
 
 #[cfg(test)]
 mod tests {
-    use super::Status::{Blocked, Holds, Resolved, Violated};
+    use super::Status::{Blocked, Holds, NotChecked, Resolved, Violated};
     use super::*;
     use crate::test_logs::{all_lessons, lesson};
 
@@ -73,7 +85,14 @@ mod tests {
         let mut history: Vec<_> =
             (0..=log.len()).map(|cursor| log.status(Invariant::NobodyStuck, cursor)).collect();
         history.dedup();
-        assert_eq!(history, [Holds, Blocked, Resolved, Blocked, Violated, Resolved]);
+        assert_eq!(history, [NotChecked, Holds, Blocked, Resolved, Blocked, Violated, Resolved]);
+    }
+
+    #[test]
+    fn locks_that_no_invariant_covers_are_reported() {
+        assert_eq!(lesson("redlock", "jump").unchecked_kinds(), [ObjectKind::Server]);
+        assert_eq!(lesson("two-leaders", "kept").unchecked_kinds(), [ObjectKind::Apiserver]);
+        assert_eq!(lesson("the-coordinator-dies", "decided").unchecked_kinds(), []);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use core::fmt;
 use std::rc::Rc;
 
 use protocol::ids::NodeId;
-use protocol::invariant::{self, Invariant, Violation};
+use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::object::Reply;
 use protocol::trace::ObjectRecord;
 use serde_json::{Map, Value as Json};
@@ -156,23 +156,34 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     fn compare(&self, expectation: &Expectation) -> (bool, String) {
-        let violations = invariant::check(&self.log);
+        let mut checkers = Checkers::new();
+        self.log.iter().for_each(|event| checkers.observe(event));
+        let violations = checkers.violations();
         let broken =
             |wanted: Invariant| violations.iter().find(|violation| violation.invariant == wanted);
         let describe =
             |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
         match expectation {
-            Expectation::Broken(wanted) => match broken(*wanted) {
-                Some(violation) => (true, describe(violation)),
-                None => (false, format!("{} holds", wanted.keyword())),
-            },
-            Expectation::Holds(wanted) => match broken(*wanted) {
-                Some(violation) => (false, describe(violation)),
-                None => (true, format!("{} holds", wanted.keyword())),
-            },
+            Expectation::Broken(wanted) | Expectation::Holds(wanted) => {
+                let (name, expects_holds) =
+                    (wanted.keyword(), matches!(expectation, Expectation::Holds(_)));
+                match broken(*wanted) {
+                    Some(violation) => (!expects_holds, describe(violation)),
+                    None if checkers.has_checked(*wanted) => {
+                        (expects_holds, format!("{name} holds"))
+                    }
+                    None => (
+                        false,
+                        format!("{name} is not checked: it needs {}", wanted.checked_from()),
+                    ),
+                }
+            }
             Expectation::AllHold => match violations.first() {
                 Some(violation) => (false, describe(violation)),
-                None => (true, "all invariants hold".to_owned()),
+                None if checkers.relevant().next().is_none() => {
+                    (false, "nothing is checked: no invariant applies to this run".to_owned())
+                }
+                None => (true, "all checked invariants hold".to_owned()),
             },
             Expectation::Field { object, field, value } => {
                 let actual = self

@@ -270,6 +270,11 @@ impl World for NonblockingModel {
     type Action = Action;
     type Claim = TransferProperty;
 
+    fn checks(&self, property: TransferProperty) -> bool {
+        use TransferProperty::{Aborts, Agreement, Commits, InDoubt, MoneyConserved, Validity};
+        matches!(property, Agreement | Validity | MoneyConserved | Commits | Aborts | InDoubt)
+    }
+
     fn start(&self) -> State {
         let rules = self.rules();
         let account = |_| {

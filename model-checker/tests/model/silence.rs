@@ -160,3 +160,16 @@ fn keep_promise_off_violates_agreement() {
         ]
     );
 }
+
+#[test]
+fn the_form_offers_only_the_invariants_that_the_model_checks() {
+    let model = NonblockingModel {
+        protocol: Protocol::Paxos,
+        keep_promise: true,
+        notice_lost_storage: true,
+        is_timely: false,
+        times: NonblockingBounds::default(),
+    };
+    let offered = search::report::Plan::Silence(model).invariants();
+    assert_eq!(offered, ["agreement", "validity", "money conserved"]);
+}

@@ -10,10 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
-use crate::ids::{Label, NodeId};
+use crate::ids::{Label, NodeId, ObjectKind};
 use crate::trace::{MessageId, ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
 use crate::transaction::Grant;
 
+mod coverage;
 mod transactions;
 
 /// A property checked against the event log.
@@ -154,6 +155,7 @@ impl Invariant {
             Self::OneEffectPerWriteId => {
                 matches!(kind, TraceKind::WriteApplied { write_id: Some(_), .. })
             }
+            Self::OneShardPerKey if matches!(kind, TraceKind::WorkDone { .. }) => true,
             Self::OneOperationPerNumber | Self::OneShardPerKey => {
                 matches!(
                     kind,
@@ -191,6 +193,7 @@ pub struct Violation {
 pub struct Checkers {
     violations: Vec<Violation>,
     relevant: BTreeSet<Invariant>,
+    unchecked_kinds: Vec<ObjectKind>,
     leases: BTreeMap<NodeId, Lease>,
     /// The highest token that has written each key.
     write_tokens: BTreeMap<(NodeId, Label), u64>,
@@ -201,6 +204,8 @@ pub struct Checkers {
     n_writes: BTreeMap<(NodeId, Label), u64>,
     /// How many of these writes each client has seen.
     n_seen: BTreeMap<(NodeId, Label, NodeId), u64>,
+    /// The version of each key that each client last read.
+    read_versions: BTreeMap<(NodeId, Label, NodeId), u64>,
     /// The idempotency keys that each object has applied.
     applied_ids: BTreeSet<(NodeId, Label)>,
     /// Each shard's highest sequence number.
@@ -279,12 +284,18 @@ impl Checkers {
                 self.sealed.remove(&event.node);
             }
             TraceKind::OperationApplied { .. } => self.observe_operation(event),
-            TraceKind::WorkDone { key, .. } => self.check_seal(event, key),
+            TraceKind::WorkDone { key, .. } => self.check_shard_of_key(event, key),
+            TraceKind::Locked { .. } | TraceKind::ElectionStored { .. } => {
+                let kind = event.node.object_kind();
+                let kind = kind.filter(|kind| !self.unchecked_kinds.contains(kind));
+                self.unchecked_kinds.extend(kind);
+            }
             _ => {}
         }
     }
 
     fn report(&mut self, invariant: Invariant, event: &TraceEvent, sentence: String) {
+        self.relevant.insert(invariant);
         self.violations.push(Violation { invariant, seq: event.seq, sentence });
     }
 
@@ -359,13 +370,15 @@ impl Checkers {
     }
 
     fn observe_read(&mut self, event: &TraceEvent) {
-        let TraceKind::ValueRead { lease, token, key, .. } = &event.kind else { return };
+        let TraceKind::ValueRead { lease, token, key, version, .. } = &event.kind else { return };
         if let (Some(lease), Some(token)) = (lease, token) {
             self.record_access(event, lease, token.get());
         }
         if let Some(sender) = self.sender(event) {
             let n_writes = self.n_writes.get(&(event.node.clone(), key.clone())).copied();
-            self.n_seen.insert((event.node.clone(), key.clone(), sender), n_writes.unwrap_or(0));
+            let reader = (event.node.clone(), key.clone(), sender);
+            self.read_versions.insert(reader.clone(), *version);
+            self.n_seen.insert(reader, n_writes.unwrap_or(0));
         }
     }
 
@@ -386,7 +399,8 @@ impl Checkers {
     }
 
     fn observe_write(&mut self, event: &TraceEvent) {
-        let TraceKind::WriteApplied { lease, token, key, write_id, .. } = &event.kind else {
+        let TraceKind::WriteApplied { lease, token, key, version, write_id, .. } = &event.kind
+        else {
             return;
         };
         let last = self.write_tokens.entry((event.node.clone(), key.clone())).or_default();
@@ -399,7 +413,8 @@ impl Checkers {
         }
         let highest =
             self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
-        if token.get() < highest {
+        // A recovered write may have preceded the newer holder's claim.
+        if token.get() < highest && !event.is_recovered_write() {
             let sentence = format!(
                 "A write with stale token {token} was applied after token {highest} was \
                  already in use."
@@ -414,6 +429,19 @@ impl Checkers {
             self.report(Invariant::OneEffectPerWriteId, event, sentence);
         }
         self.check_lost_update(event, key);
+        if event.is_recovered_write() {
+            self.credit_earlier_readers(event, key, *version);
+        }
+    }
+
+    /// Counts a recovered write as seen by the clients that read it before it was logged.
+    fn credit_earlier_readers(&mut self, event: &TraceEvent, key: &Label, version: u64) {
+        let n_writes = self.n_writes.get(&(event.node.clone(), key.clone())).copied().unwrap_or(0);
+        for (reader, read) in &self.read_versions {
+            if (&reader.0, &reader.1, *read) == (&event.node, key, version) {
+                self.n_seen.insert(reader.clone(), n_writes);
+            }
+        }
     }
 
     fn check_lost_update(&mut self, event: &TraceEvent, key: &Label) {
@@ -439,7 +467,6 @@ impl Checkers {
         if self.sealed.contains(&event.node) {
             let shard = event.node.name();
             let sentence = format!("Shard `{shard}` wrote key `{key}` after it was sealed.");
-            self.relevant.insert(Invariant::OneShardPerKey);
             self.report(Invariant::OneShardPerKey, event, sentence);
         }
     }
@@ -463,6 +490,10 @@ impl Checkers {
             let sentence = format!("Operation `{op_id}` was applied twice.");
             self.report(Invariant::OneEffectPerOpId, event, sentence);
         }
+        self.check_shard_of_key(event, key);
+    }
+
+    fn check_shard_of_key(&mut self, event: &TraceEvent, key: &Label) {
         self.check_seal(event, key);
         let other = self.shard_of_key.insert(key.clone(), event.node.clone());
         if let Some(other) =

@@ -54,3 +54,21 @@ pub(crate) fn invariants() -> String {
     });
     table(["Invariant", "Name in scripts", "Meaning"], rows)
 }
+
+/// Which kinds of object each invariant is checked on.
+pub(crate) fn coverage() -> String {
+    let list = |kinds: &[ObjectKind]| {
+        kinds.iter().map(|kind| format!("`{}`", kind.as_str())).collect::<Vec<_>>().join(", ")
+    };
+    let rows = Invariant::ALL.iter().map(|invariant| {
+        let name = format!("`{}`", invariant.keyword());
+        [name, list(invariant.checked_kinds()), invariant.checked_from().to_owned()]
+    });
+    let mut unchecked = ObjectKind::ALL.to_vec();
+    unchecked.retain(|kind| !Invariant::ALL.iter().any(|one| one.checked_kinds().contains(kind)));
+    format!(
+        "{}\n\nNo invariant is checked on these kinds: {}.",
+        table(["Invariant", "Checked on", "Checked once the log has"], rows),
+        list(&unchecked)
+    )
+}
