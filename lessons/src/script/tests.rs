@@ -254,3 +254,16 @@ fn find_step_falls_back_to_a_variant_that_has_the_step() {
         assert_eq!(script.find_step(link.0, link.1), expected, "{link:?}");
     }
 }
+
+#[test]
+fn a_token_option_is_never_ignored() {
+    let parse_with = |leases: &str, line: &str| {
+        parse(&format!("clients A\nlease {leases}\nresource r\naccount a b\ntransaction t\n{line}"))
+    };
+    for line in ["A claim r token=none", "A write r k=1 token=none"] {
+        assert!(parse_with("l", line).unwrap_err().problem.contains("needs a token"), "{line}");
+    }
+    let run = "A run t a-1 b+1 token=3";
+    assert_eq!(parse_with("l", run), parse_with("l", &format!("{run} lease=l")));
+    assert!(parse_with("l m", run).unwrap_err().problem.contains("specify the lease"));
+}

@@ -5,7 +5,7 @@
 
 use core::fmt;
 
-use protocol::ids::Label;
+use protocol::ids::{Label, MAX_SAFE_INTEGER};
 
 /// A sum of terms: `A.balance+20-1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -132,9 +132,10 @@ pub fn parse_duration(text: &str) -> Result<u64, String> {
             .checked_pow(fraction.len().try_into().map_err(|_| invalid())?)
             .ok_or_else(invalid)?;
         let fraction: u64 = fraction.parse().map_err(|_| invalid())?;
-        ms += fraction.checked_mul(unit_ms).ok_or_else(invalid)? / scale;
+        ms = ms.saturating_add(fraction.checked_mul(unit_ms).ok_or_else(invalid)? / scale);
     }
-    Ok(ms)
+    // Callers add durations to timestamps, which must not overflow.
+    if ms > MAX_SAFE_INTEGER { Err(invalid()) } else { Ok(ms) }
 }
 
 /// Formats a duration in the largest unit that divides it exactly.
@@ -171,7 +172,16 @@ mod tests {
         for (text, ms) in [("800ms", 800), ("2s", 2_000), ("1.5s", 1_500), ("1h", 3_600_000)] {
             assert_eq!(parse_duration(text), Ok(ms));
         }
-        for invalid in ["2", "s", "2 s", "-2s", "2d", "1.2.3s"] {
+        for invalid in [
+            "2",
+            "s",
+            "2 s",
+            "-2s",
+            "2d",
+            "1.2.3s",
+            "18446744073709551.999s",
+            "18446744073709551615ms",
+        ] {
             assert!(parse_duration(invalid).unwrap_err().contains("use 800ms"), "{invalid}");
         }
         for (ms, text) in [(0, "0ms"), (1_500, "1500ms"), (2_000, "2s"), (600_000, "10min")] {

@@ -121,6 +121,9 @@ fn parse_resource_command(
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
     let omits_token = tokens.flag("token=none");
+    if omits_token && verb != "read" {
+        return Err(tokens.error(format!("{verb} needs a token: only read accepts token=none")));
+    }
     let under = if omits_token { GrantRef::default() } else { parse_grant(declarations, tokens)? };
     Ok(match verb {
         "claim" => {
@@ -235,6 +238,10 @@ fn parse_run(
     let lease = tokens.named("lease").map(|name| declared_lease(declarations, &name, tokens));
     let lease = lease.transpose()?;
     let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
+    let lease = lease.or_else(|| token.as_ref().and(declarations.only_lease().cloned()));
+    if token.is_some() && lease.is_none() {
+        return Err(tokens.error("specify the lease: lease=orders"));
+    }
     let under = lease.is_some().then_some(GrantRef { lease, token });
     let three_phase = tokens.flag("three-phase");
     let acceptors =
