@@ -146,6 +146,9 @@ impl Outcome {
             Self::Silence => "no response".to_owned(),
             Self::NoRoute => "no route".to_owned(),
             Self::Checked(word) => format!("by its own clock: {word}"),
+            Self::Counted { has_majority: false, tally } if tally.is_majority() => {
+                format!("{tally}, but expired")
+            }
             Self::Counted { tally, .. } => tally.to_string(),
         }
     }

@@ -25,6 +25,7 @@ pub mod delivery;
 mod elector;
 mod flight;
 mod gateway;
+mod injected;
 mod objects;
 mod ttl_scaling;
 mod redlock;
@@ -75,6 +76,8 @@ pub struct Runner<D> {
     /// When each lease or lock expires, by the driver's clock.
     expiries_ms: BTreeMap<Name, u64>,
     scaler: TtlScaler,
+    /// The objects that have been given a delay since they were last healed.
+    delayed_objects: Vec<NodeId>,
     log: Vec<TraceEvent>,
     lab_seq: u64,
     /// The runner's own events that may not be logged yet. They piggyback on the next request.
@@ -111,6 +114,7 @@ impl<D: Driver + 'static> Runner<D> {
             n_sent: 0,
             expiries_ms: BTreeMap::new(),
             scaler: TtlScaler::default(),
+            delayed_objects: Vec::new(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,
             lab_events: Vec::new(),
@@ -149,6 +153,9 @@ impl<D: Driver + 'static> Runner<D> {
                     let until_ms = until_ms.saturating_add_signed(-offset_ms) + 250;
                     runner.expiries_ms.insert(lease.clone(), until_ms);
                 }
+                TraceKind::FaultsSet { in_force: Some(faults), .. } => {
+                    runner.note_faults(&event.node, faults);
+                }
                 TraceKind::MajorityGained { until_ms, .. } => {
                     runner.set_lock_expiry(until_ms + 250);
                 }
@@ -164,7 +171,7 @@ impl<D: Driver + 'static> Runner<D> {
         let is_act = |line: &Line| matches!(line.command, Command::Act { .. });
         let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_act);
         runner.is_set_up = chosen.is_some() && !may_be_incomplete;
-        runner.scaler = TtlScaler::restore(log);
+        runner.scaler = TtlScaler::restore(log, injected::shortest_delay_ms(&runner.script, log));
         runner.log = log.to_vec();
         runner
     }
@@ -302,7 +309,19 @@ impl<D: Driver + 'static> Runner<D> {
             self.lab_events.clear();
         }
         performed?;
-        self.scaler.record_rtt(self.driver.now_ms().saturating_sub(began_ms) / n_round_trips);
+        // Waits and injected delays say nothing about the connection.
+        let takes_time = |line: &Line| {
+            matches!(
+                line.command,
+                Command::Wait(_)
+                    | Command::WaitExpiry(_)
+                    | Command::WaitField { .. }
+                    | Command::Message(..)
+            )
+        };
+        if self.delayed_objects.is_empty() && !setup.iter().any(takes_time) {
+            self.scaler.record_rtt(self.driver.now_ms().saturating_sub(began_ms) / n_round_trips);
+        }
         self.is_set_up = true;
         Ok(())
     }
@@ -371,7 +390,8 @@ impl<D: Driver + 'static> Runner<D> {
                 return Ok((None, None, vec![check]));
             }
             Command::Object(object, act) => {
-                let control = objects::to_control(act)?;
+                let mut control = objects::to_control(act)?;
+                self.prepare_control(object, &mut control);
                 let driver = Rc::clone(&self.driver);
                 let reply = self.while_polling(driver.control(object, &control)).await?;
                 return Ok((None, Some(reply), Vec::new()));
@@ -388,11 +408,14 @@ impl<D: Driver + 'static> Runner<D> {
             }
             Command::Resume(client) => self.resume(client)?,
             Command::SetClock(client, offset_ms) => {
-                let now_ms = self.driver.now_ms();
-                self.client_mut(client)?.set_clock(now_ms, *offset_ms);
+                let (now_ms, offset_ms) = (self.driver.now_ms(), self.stretch_offset(*offset_ms));
+                self.client_mut(client)?.set_clock(now_ms, offset_ms);
             }
-            Command::Message(client, fault) => self.client_mut(client)?.set_fault(*fault),
-            Command::Wait(ms) => self.sleep(*ms).await,
+            Command::Message(client, fault) => {
+                let fault = self.stretch_fault(*fault);
+                self.client_mut(client)?.set_fault(fault);
+            }
+            Command::Wait(ms) => self.sleep(self.scaler.stretch(*ms)).await,
             Command::WaitExpiry(lease) => {
                 let until_ms = self.expiries_ms.get(lease).copied();
                 let until_ms =
@@ -424,7 +447,7 @@ impl<D: Driver + 'static> Runner<D> {
         }
         if let ClientCommand::Through { gateway, act } = act {
             if !self.has_route(client, gateway).await? {
-                return Ok(Some(self.log_no_route(client, gateway)?));
+                return Ok(Some(Outcome::NoRoute));
             }
             return Box::pin(self.run_client_command(client, act, start)).await;
         }
@@ -434,28 +457,30 @@ impl<D: Driver + 'static> Runner<D> {
         if let ClientCommand::Elect { lease, ttl_ms, waits } = act {
             return self.elect(client, lease, *ttl_ms, *waits).await.map(Some);
         }
-        let id = self.send(client, act)?;
+        let is_disturbed = self.disturbs(client, act);
+        let context = self.request_context(client, (!is_disturbed).then_some(&self.scaler))?;
+        let (to, mut request) = context.request(act)?.ok_or("this command is not a request")?;
+        if let ClientCommand::Acquire { request: Some(id), ttl_ms, .. } = act
+            && let Request::Acquire(acquire) = &mut request
+        {
+            acquire.ttl_ms = self.scaler.first_ttl(id, *ttl_ms, acquire.ttl_ms);
+        }
+        let id = self.send_request(client, to.clone(), request.clone())?;
         if start {
             return Ok(None);
         }
         let sent_at_ms = self.driver.now_ms();
         let mut outcome = self.await_response(id).await?;
-        if !matches!(act, ClientCommand::Run { .. }) {
+        if !is_disturbed && !matches!(act, ClientCommand::Run { .. }) {
             self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         }
         let polls = matches!(act, ClientCommand::Acquire { poll: true, .. });
         while polls && outcome.word() == "queued" {
             self.sleep(POLL_MS).await;
-            let id = self.send(client, act)?;
+            let id = self.send_request(client, to.clone(), request.clone())?;
             outcome = self.await_response(id).await?;
         }
         Ok(Some(outcome))
-    }
-
-    fn send(&mut self, client: &Label, act: &ClientCommand) -> Result<u64, String> {
-        let context = self.request_context(client)?;
-        let (to, request) = context.request(act)?.ok_or("this command is not a request")?;
-        self.send_request(client, to, request)
     }
 
     fn send_request(
@@ -501,20 +526,24 @@ impl<D: Driver + 'static> Runner<D> {
         Ok(())
     }
 
-    fn request_context(&self, client: &Label) -> Result<RequestContext<'_>, String> {
+    fn request_context<'a>(
+        &'a self,
+        client: &Label,
+        scaler: Option<&'a TtlScaler>,
+    ) -> Result<RequestContext<'a>, String> {
         let client = self.clients.get(client).ok_or_else(|| format!("{client} is not a client"))?;
         Ok(RequestContext {
             declarations: &self.script.cast,
             clients: &self.clients,
             client,
-            scaler: &self.scaler,
+            scaler,
             now_ms: self.driver.now_ms(),
         })
     }
 
     fn number(&self, value: &crate::script::Value) -> Result<i64, String> {
         let client = self.clients.keys().next().ok_or("the script has no clients")?;
-        self.request_context(client)?.number(value)
+        self.request_context(client, None)?.number(value)
     }
 
     fn client_mut(&mut self, name: &Label) -> Result<&mut Client, String> {

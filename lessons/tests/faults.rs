@@ -326,13 +326,3 @@ fn step_skips_a_manually_delivered_message_but_fails_on_a_dropped_one() {
         }
     }
 }
-
-#[test]
-fn redlock_retries_with_a_longer_ttl_after_slow_responses() {
-    let text = "clients A\nserver one two three\nstep one \"One\"\n\
-                delay reply to A 800ms\nA redlock ttl=500ms\n-> majority n_locked=3\n";
-    let script = parse(text).expect("a script");
-    let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let report = block_on(Runner::new(script, driver).run_step()).expect("the step runs");
-    assert!(report.expect("a step").is_as_expected());
-}

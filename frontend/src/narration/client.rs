@@ -61,6 +61,12 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             "Client {name} now believes it holds the lock: {n_locked} of {n_servers} \
              servers granted it to `{value}`."
         ),
+        TraceKind::MajorityMissed { n_locked, n_servers, .. } if n_locked * 2 > *n_servers => {
+            format!(
+                "Client {name} got {n_locked} of {n_servers} locks, but their TTL expired before the \
+             last response arrived, so it does not hold the lock."
+            )
+        }
         TraceKind::MajorityMissed { n_locked, n_servers, .. } => {
             format!("Client {name} has {n_locked} of {n_servers} locks, short of a majority.")
         }
@@ -71,7 +77,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             (Some("follows"), Some((who_leads, lease))) => {
                 format!("Client {name} sees that {who_leads} `{lease}`.")
             }
-            (Some("no_route"), Some((_, gateway))) => {
+            (Some("no_route"), Some(("there is no way through", gateway))) => {
                 format!("Client {name}'s request fails, because `{gateway}` has no route.")
             }
             _ => format!("Client {name}: {text}."),
@@ -103,6 +109,9 @@ pub(super) fn caption(kind: &TraceKind) -> Option<String> {
         TraceKind::ClientRefrained { .. } => "skips request".to_owned(),
         TraceKind::MajorityGained { n_locked, n_servers, .. } => {
             format!("{n_locked} of {n_servers} locks")
+        }
+        TraceKind::MajorityMissed { n_locked, n_servers, .. } if n_locked * 2 > *n_servers => {
+            "locks expired".to_owned()
         }
         TraceKind::MajorityMissed { .. } => "no majority".to_owned(),
         _ => return None,

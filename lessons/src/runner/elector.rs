@@ -34,13 +34,16 @@ impl<D: Driver + 'static> Runner<D> {
         script_ttl: TtlMs,
     ) -> Result<Outcome, String> {
         let server = NodeId::Object(ObjectKind::Apiserver, name.clone());
-        let ttl_ms: TtlMs = self.scaler.scale(script_ttl.get())?;
+        let is_disturbed = self.is_disturbed(client, &[ObjectKind::Apiserver]);
+        let ttl_ms = if is_disturbed { script_ttl } else { self.scaler.scale(script_ttl.get())? };
         let duration_s = u32::try_from(ttl_ms.get().div_ceil(1_000)).unwrap_or(u32::MAX);
         let sent_at_ms = self.driver.now_ms();
         let request = self.client_mut(client)?.election_request(sent_at_ms, name, duration_s);
         let id = self.send_request(client, server.clone(), request)?;
         let mut outcome = self.await_response(id).await?;
-        self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
+        if !is_disturbed {
+            self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
+        }
         if outcome.word() == "conflict" {
             // The cached lease is stale, so discard it and read the current one.
             self.client_mut(client)?.forget_election(name);

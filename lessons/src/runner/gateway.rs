@@ -15,6 +15,7 @@ use crate::driver::Driver;
 const ROUTE: &str = "route";
 
 impl<D: Driver + 'static> Runner<D> {
+    /// Reads the route. If the client cannot get through, logs the cause and returns `false`.
     pub(super) async fn has_route(
         &mut self,
         client: &Label,
@@ -24,22 +25,17 @@ impl<D: Driver + 'static> Runner<D> {
         let to = NodeId::Object(ObjectKind::Resource, gateway.clone());
         let read = Request::Read(Read { lease: None, token: None, key });
         let id = self.send_request(client, to, read)?;
-        let outcome = self.await_response(id).await?;
-        let Outcome::Reply(Reply::Resource(FenceReply::Value { value, .. })) = outcome else {
-            return Ok(false);
+        let text = match self.await_response(id).await? {
+            Outcome::Reply(Reply::Resource(FenceReply::Value { value, .. })) => {
+                if value.is_some_and(|route| route != 0) {
+                    return Ok(true);
+                }
+                format!("there is no way through {gateway}")
+            }
+            _ => format!("the request fails, because the route could not be read from {gateway}"),
         };
-        Ok(value.is_some_and(|route| route != 0))
-    }
-
-    /// Logs that the client could not get through the gateway.
-    pub(super) fn log_no_route(
-        &mut self,
-        client: &Label,
-        gateway: &Name,
-    ) -> Result<Outcome, String> {
         let now_ms = self.driver.now_ms();
-        let text = format!("there is no way through {gateway}");
         self.client_mut(client)?.log_local_outcome(now_ms, text, Outcome::NoRoute.word());
-        Ok(Outcome::NoRoute)
+        Ok(false)
     }
 }

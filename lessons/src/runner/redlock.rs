@@ -12,19 +12,24 @@ use crate::client::{Outcome, Tally};
 use crate::driver::Driver;
 
 impl<D: Driver + 'static> Runner<D> {
-    /// Tries to acquire the lock. If a majority grants it too late, retries with a longer TTL.
+    /// Tries to acquire the lock. If a slow connection, and not an injected fault, makes a majority
+    /// arrive too late, retries with a longer TTL.
     pub(super) async fn redlock(
         &mut self,
         client: &Label,
         script_ttl: TtlMs,
     ) -> Result<Outcome, String> {
+        if self.is_disturbed(client, &[ObjectKind::Server]) {
+            let (has_majority, tally) = self.try_lock_majority(client, script_ttl).await?;
+            return Ok(Outcome::Counted { has_majority, tally });
+        }
         loop {
             let ttl_ms = self.scaler.scale(script_ttl.get())?;
             let sent_at_ms = self.driver.now_ms();
             let (has_majority, tally) = self.try_lock_majority(client, ttl_ms).await?;
             self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
             let is_late = !has_majority && tally.is_majority();
-            if !is_late || self.scaler.scale::<TtlMs>(script_ttl.get())? <= ttl_ms {
+            if !is_late || self.scaler.scale_ms(script_ttl.get()) <= ttl_ms.get() {
                 return Ok(Outcome::Counted { has_majority, tally });
             }
         }

@@ -6,7 +6,9 @@
 use std::collections::BTreeMap;
 
 use protocol::fence::{Claim, Read, Write};
-use protocol::ids::{Count, FencingToken, Label, Name, NodeId, ObjectKind, TimestampMs, TtlMs};
+use protocol::ids::{
+    Count, FencingToken, Label, Name, NodeId, ObjectKind, OutOfRange, TimestampMs,
+};
 use protocol::lease::{Acquire, ForceRelease, Release, Renew};
 use protocol::object::Request;
 use protocol::shard::{Apply, Op, Open, Seal};
@@ -22,15 +24,19 @@ pub(super) struct RequestContext<'a> {
     pub(super) declarations: &'a Declarations,
     pub(super) clients: &'a BTreeMap<Label, Client>,
     pub(super) client: &'a Client,
-    pub(super) scaler: &'a TtlScaler,
+    /// `None` if an injected fault can affect the request.
+    pub(super) scaler: Option<&'a TtlScaler>,
     /// The driver's time, without the client's clock offset.
     pub(super) now_ms: u64,
 }
 
 impl RequestContext<'_> {
-    /// Scales a TTL, unless the request has an injected fault: a delay may be meant to outlast it.
-    fn scaled_ttl(&self, ttl_ms: TtlMs) -> Result<TtlMs, String> {
-        if self.client.has_fault() { Ok(ttl_ms) } else { self.scaler.scale(ttl_ms.get()) }
+    /// Scales a TTL or timeout, unless an injected delay may be meant to outlast it.
+    fn scaled<T: TryFrom<u64, Error = OutOfRange>>(&self, ms: u64) -> Result<T, String> {
+        match self.scaler {
+            Some(scaler) => scaler.scale(ms),
+            None => ms.try_into().map_err(|error: OutOfRange| error.to_string()),
+        }
     }
 
     /// Returns the destination and the request, or `None` if the command is not a single request.
@@ -61,7 +67,7 @@ impl RequestContext<'_> {
                 lock_delay_ms,
                 within_ms,
             } => {
-                let (ttl_ms, wait_ms) = (self.scaled_ttl(*ttl_ms)?, *wait_ms);
+                let (ttl_ms, wait_ms) = (self.scaled(ttl_ms.get())?, *wait_ms);
                 let request_id = request.clone();
                 let clock_ms = self.client.clock_ms(self.now_ms);
                 let not_after_ms = within_ms.map(|ms| TimestampMs::try_from(clock_ms + ms.get()));
@@ -79,7 +85,7 @@ impl RequestContext<'_> {
             }
             ClientCommand::Renew { lease, ttl_ms, token } => {
                 let token = self.token(lease, token.as_ref())?;
-                let ttl_ms = self.scaled_ttl(*ttl_ms)?;
+                let ttl_ms = self.scaled(ttl_ms.get())?;
                 let renew = Renew { holder: name, nonce, token, ttl_ms, request_id: None };
                 (lease_node(lease), Request::Renew(renew))
             }
@@ -163,7 +169,7 @@ impl RequestContext<'_> {
             ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
                 let vote_within_ms =
-                    within_ms.map(|within_ms| self.scaler.scale(within_ms.get())).transpose()?;
+                    within_ms.map(|within_ms| self.scaled(within_ms.get())).transpose()?;
                 let under = under.as_ref().map(|under| self.resolve_grant(under)).transpose()?;
                 let (lease, token) = under.unzip();
                 let (three_phase, acceptors) = (*three_phase, acceptors.clone());

@@ -3,9 +3,10 @@
 //! A script's `ttl=1s` is meant to outlast a few requests and still expire soon. On a slow network
 //! or an overloaded host, those requests take more than a second.
 
+use std::cell::Cell;
 use std::collections::VecDeque;
 
-use protocol::ids::{NodeId, OutOfRange};
+use protocol::ids::{Label, NodeId, OutOfRange, TtlMs};
 use protocol::trace::{TraceEvent, TraceKind};
 
 /// A TTL must cover this many median round trips.
@@ -21,14 +22,19 @@ const WINDOW: usize = 9;
 #[derive(Debug, Default)]
 pub(super) struct TtlScaler {
     rtts_ms: VecDeque<u64>,
+    /// The latest TTL that was lengthened: as scripted, and as sent.
+    lengthened_ms: Cell<(u64, u64)>,
+    /// For each idempotency key of an acquire: its TTL as scripted, and as first sent.
+    first_ttls: Vec<(Label, TtlMs, TtlMs)>,
 }
 
 impl TtlScaler {
     /// Recovers the measured round trips after a reload.
     ///
     /// A request counts only if no client or step did anything before its response. Otherwise its
-    /// duration can include a pause, or the time that the user spent reading.
-    pub(super) fn restore(log: &[TraceEvent]) -> Self {
+    /// duration can include a pause, or the time that the user spent reading. A duration of
+    /// `injected_ms` or more may include an injected delay, so it does not count either.
+    pub(super) fn restore(log: &[TraceEvent], injected_ms: u64) -> Self {
         let mut scaler = Self::default();
         let events = log.iter().filter(|event| !matches!(event.node, NodeId::Object(..)));
         for (sent, received) in events.clone().zip(events.skip(1)) {
@@ -37,6 +43,7 @@ impl TtlScaler {
                 && sent.request == received.request
                 // A whole transaction takes several round trips.
                 && operation.as_str() != "run"
+                && received.at_ms.saturating_sub(sent.at_ms) < injected_ms
             {
                 scaler.record_rtt(received.at_ms.saturating_sub(sent.at_ms));
             }
@@ -56,11 +63,33 @@ impl TtlScaler {
     where
         T: TryFrom<u64, Error = OutOfRange>,
     {
-        self.scale_ms(script_ms).try_into().map_err(|error: OutOfRange| error.to_string())
+        let scaled_ms = self.scale_ms(script_ms);
+        if scaled_ms > script_ms || script_ms == self.lengthened_ms.get().0 {
+            self.lengthened_ms.set((script_ms, scaled_ms));
+        }
+        scaled_ms.try_into().map_err(|error: OutOfRange| error.to_string())
     }
 
-    /// The slow round trip is the second slowest, because the slowest may be an injected delay.
-    fn scale_ms(&self, script_ms: u64) -> u64 {
+    /// Returns the TTL that this request was first sent with, which is `ttl_ms` if it is new. A
+    /// retry with another TTL would be a conflict.
+    pub(super) fn first_ttl(&mut self, id: &Label, script_ttl: TtlMs, ttl_ms: TtlMs) -> TtlMs {
+        let first = self.first_ttls.iter().find(|first| (&first.0, first.1) == (id, script_ttl));
+        if let Some((.., first_ttl)) = first {
+            return *first_ttl;
+        }
+        self.first_ttls.push((id.clone(), script_ttl, ttl_ms));
+        ttl_ms
+    }
+
+    /// Lengthens a wait, delay or clock jump that outlasts the latest lengthened TTL as scripted,
+    /// so that it also outlasts the TTL as sent.
+    pub(super) fn stretch(&self, ms: u64) -> u64 {
+        let (script_ms, scaled_ms) = self.lengthened_ms.get();
+        if (script_ms..=scaled_ms).contains(&ms) { ms + scaled_ms - script_ms } else { ms }
+    }
+
+    /// The slow round trip is the second slowest, because the slowest may be a cold start.
+    pub(super) fn scale_ms(&self, script_ms: u64) -> u64 {
         let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
         crate::small_sort::sort_by_key(&mut rtts_ms, |ms| *ms);
         let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);

@@ -90,7 +90,7 @@ pub enum TraceKind {
         /// The deadline by the client's clock.
         until_ms: u64,
     },
-    /// The client did not reach a majority and releases the locks that it acquired.
+    /// The client did not reach a majority within the TTL, and releases the locks that it acquired.
     MajorityMissed {
         value: Label,
         n_locked: u64,
