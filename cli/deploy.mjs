@@ -6,6 +6,7 @@ import { renderUnicodeCompact } from "uqr";
 
 import { about } from "./about.mjs";
 import { Account, bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
+import { prepareAssets } from "./deploy/assets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
 import { applyChanges, describe, parseChanges, settingsOf, wranglerConfig } from "./deploy/settings.mjs";
 import { TemporaryAccount } from "./deploy/temporary.mjs";
@@ -95,6 +96,7 @@ async function plan(account, requestedName, changes) {
     config.account_id = account.id;
     if (newDomain) await account.zoneFor(newDomain);
   }
+  config.assets.directory = await prepareAssets(account, name, settings.domains);
   const summary = describe(worker && current, settings, changes);
   return { name, worker, changes, settings, newDomain, config, summary };
 }

@@ -12,6 +12,7 @@ import { refuse } from "./refuse.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
 import { FolderInUse, lockFolder } from "./serve/lock.mjs";
 import { checkRuntime, refuseStart } from "./serve/runtime.mjs";
+import { prepareLocalSite } from "./serve/site.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
 import { shutDown } from "./shutdown.mjs";
 
@@ -39,8 +40,11 @@ async function showForRoom(port, publicUrl) {
   if (!publicUrl) console.log("Many guest networks block traffic between devices. If attendees can't connect, try another network.");
 }
 
-/** Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself. */
-export async function start({ port: asked, host = false, data, vars = {}, isQuiet = false, errorCode = 1 }) {
+/**
+ * Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself.
+ * With `site`, the pages offer the CLI as a download, and use `site.origin` if it is known.
+ */
+export async function start({ port: asked, host = false, data, vars = {}, site, isQuiet = false, errorCode = 1 }) {
   try {
     lockFolder(data);
   } catch (error) {
@@ -51,7 +55,10 @@ export async function start({ port: asked, host = false, data, vars = {}, isQuie
   watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";
-  const { Miniflare, Log, LogLevel, convertV4MiniflareOptions } = await import("miniflare");
+  const [pages, { Miniflare, Log, LogLevel, convertV4MiniflareOptions }] = await Promise.all([
+    site ? prepareLocalSite(data, site) : join(here, "page"),
+    import("miniflare"),
+  ]);
   const options = JSON.parse(readFileSync(join(here, "options.json"), "utf8"));
   const miniflare = new Miniflare(
     convertV4MiniflareOptions({
@@ -60,7 +67,7 @@ export async function start({ port: asked, host = false, data, vars = {}, isQuie
         rootPath: here,
         modulesRoot: join(here, "worker"),
         modules: options.modules.map((one) => ({ ...one, path: join(here, "worker", one.path) })),
-        assets: { ...options.assets, directory: join(here, "page") },
+        assets: { ...options.assets, directory: pages },
         // A room's invitation uses ADDRESSES, because attendees cannot reach this computer at 127.0.0.1.
         bindings: { ...options.bindings, ...vars, LOCAL_SERVER: "1", ADDRESSES: host ? addresses(asked).join(" ") : "" },
       }),
@@ -90,7 +97,9 @@ export async function serve(args) {
   };
   // With --host, the Worker needs to know its port before it starts.
   const chosen = args.host && asked === 0 ? await freePort() : asked;
-  const { port, url, end: stop } = await start({ port: chosen, host: args.host, data: args.data, vars });
+  const loopback = chosen === 0 ? undefined : `http://127.0.0.1:${chosen}`;
+  const origin = vars.PUBLIC_URL ?? (args.host ? addresses(chosen)[0] : undefined) ?? loopback;
+  const { port, url, end: stop } = await start({ port: chosen, host: args.host, data: args.data, vars, site: { origin } });
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
   if (vars.ACCESS_CODE) console.log(`New labs and rooms need the access code. For an invitation link, enter it at ${url}/status`);
   if (vars.DAILY_BUDGET) console.log(`The daily budget is ${Number(vars.DAILY_BUDGET).toLocaleString("en-US")} requests. It resets at 00:00 UTC.`);

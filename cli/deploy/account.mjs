@@ -17,6 +17,8 @@ import { ApiError } from "./api.mjs";
  */
 
 export const NO_SUCH_WORKER = 10007;
+/** The account has no workers.dev subdomain, or the token may not read it. */
+const NO_SUBDOMAIN = [10007, 10000];
 
 /**
  * @param {Worker | undefined} worker
@@ -89,6 +91,18 @@ export class Account {
       settings: { ...settings, ...scriptSettings },
       wasEditedElsewhere: ["dash", "api"].includes(service.default_environment?.script?.last_deployed_from),
     };
+  }
+
+  /**
+   * Returns a Worker's workers.dev hostname, if the account's subdomain is known.
+   *
+   * @param {string} name
+   */
+  async workersDevHost(name) {
+    const result = await this.#api.call("GET", `${this.#path}/workers/subdomain`).catch((error) => {
+      if (!(error instanceof ApiError && NO_SUBDOMAIN.includes(error.code))) throw error;
+    });
+    return result?.subdomain ? `${name}.${result.subdomain}.workers.dev` : undefined;
   }
 
   /** All Fencepost deployments, by name. */

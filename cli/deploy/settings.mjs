@@ -176,7 +176,7 @@ export function wranglerConfig(name, settings, database) {
     ...BASE,
     name,
     main: join(PACKAGE, "worker/index.js"),
-    assets: { ...BASE.assets, directory: join(PACKAGE, "page") },
+    assets: { ...BASE.assets },
     workers_dev: settings.hasWorkersDev,
     // `vars` is complete, so a variable that is missing from it must be removed.
     keep_vars: false,

@@ -11,6 +11,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 
 import { start } from "../../worker/server.mjs";
+import { Assets } from "./cloudflare-assets.mjs";
 
 const ACCOUNT = { id: "ours", name: "Ours" };
 
@@ -39,6 +40,7 @@ export class Cloudflare {
   workers = new Map();
   databases = new Map();
   buckets = new Set();
+  assets = new Assets();
   /** Custom domains by hostname. The account's only zone is example.test. */
   domains = new Map();
   dnsRecords = new Set();
@@ -50,7 +52,6 @@ export class Cloudflare {
   #folder = mkdtempSync(join(tmpdir(), "fencepost-cloudflare-"));
   #server = createServer((request, response) => this.#respond(request, response));
   #versions = new Map();
-  #assets = new Set();
   #runtimes = new Map();
 
   /** Serves until the test ends. */
@@ -99,6 +100,16 @@ export class Cloudflare {
       this.#runtimes.set(name, start({ build, dist: null, persist: this.storage(name), vars, hasBucket }));
     }
     return this.#runtimes.get(name);
+  }
+
+  /** Serves a Worker's pages until the test ends, and returns the URL. `runtime` has only the API, and starts faster. */
+  async site(t, name) {
+    const { build, assets } = this.#worker(name);
+    const dist = mkdtempSync(join(this.#folder, "assets-"));
+    this.assets.write(name, assets.config, dist);
+    const server = await start({ build, dist });
+    t.after(() => server.stop());
+    return server.url;
   }
 
   async #stopRuntime(name) {
@@ -170,7 +181,7 @@ export class Cloudflare {
           query,
         );
       },
-      "POST /workers/assets/upload": () => ({ jwt: "complete" }),
+      "POST /workers/assets/upload": async () => this.assets.upload(await body.formData()),
       "GET /d1/database": () => page([...this.databases.values()], query),
       "POST /d1/database": async () => this.addDatabase((await body.json()).name),
       [`GET /d1/database/${id}`]: database,
@@ -220,12 +231,7 @@ export class Cloudflare {
         return { id: name, deployment_id: randomUUID() };
       },
       "DELETE /": () => worker() && this.workers.delete(name),
-      "POST /assets-upload-session": async () => {
-        const hashes = Object.values((await body.json()).manifest).map(({ hash }) => hash);
-        const missing = hashes.filter((hash) => !this.#assets.has(hash));
-        this.#assets = new Set(hashes);
-        return { jwt: "session", buckets: missing.length > 0 ? [missing] : [] };
-      },
+      "POST /assets-upload-session": async () => this.assets.startUpload(name, (await body.json()).manifest),
       "POST /versions": async () => {
         const id = randomUUID();
         this.#versions.set(id, (await this.#readUpload(name, body)).version);
@@ -283,6 +289,6 @@ export class Cloudflare {
       bindings.set(binding.name, binding.type === "inherit" ? previous.get(binding.name) : binding);
     }
     const settings = { ...pick(metadata, VERSION_SETTINGS), last_deployed_from: "wrangler" };
-    return { metadata, version: { ...settings, build, bindings: [...bindings.values()] } };
+    return { metadata, version: { ...settings, build, bindings: [...bindings.values()], assets: metadata.assets } };
   }
 }

@@ -1,62 +1,168 @@
-// Installs the package with npx, in an empty folder and with an empty cache. The other files run it unpacked.
+// Installs the package in each way that a user can, in an empty folder. The other files run it unpacked.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { after, test } from "node:test";
 
+import { browserForTests } from "../../../frontend/e2e/pages.mjs";
 import { Cloudflare } from "../cloudflare.mjs";
-import { Computer, LIMIT, MANIFEST, PACKAGE, ROOT, createLab, request, stop } from "./support.mjs";
+import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING } from "./support.mjs";
+import { createLab, download, request, stop } from "./support.mjs";
 
-const ARCHIVE = `fencepost-${MANIFEST.version}.tgz`;
-const NPM = { npm_config_audit: "false", npm_config_update_notifier: "false", npm_config_prefer_offline: "true" };
+const NPM = {
+  npm_config_audit: "false",
+  npm_config_update_notifier: "false",
+  // Answers npx's question before it installs a package.
+  npm_config_yes: "true",
+  // Empty at first, and shared so that the dependencies are downloaded once.
+  npm_config_cache: mkdtempSync(join(tmpdir(), "fencepost-npm-")),
+};
+after(() => rmSync(NPM.npm_config_cache, { recursive: true, force: true }));
 
-test(
-  "the npm archive serves, keeps its labs, runs a trial, writes a project, deploys and removes",
-  LIMIT,
-  async (t) => {
-    const cloudflare = await Cloudflare.start(t);
-    const computer = new Computer(t, { ...NPM, ...cloudflare.env }, ["npx", "--yes", `./${ARCHIVE}`]);
-    cpSync(join(ROOT, ARCHIVE), join(computer.home, ARCHIVE));
+const VERDICT = /survived|FAILED|inconclusive/;
+const SHELL = ["sh", "-c"];
+/** npm falls back to its cache after its retries. With this delay, a command that contacts a stopped site times out. */
+const NO_FALLBACK = { npm_config_fetch_retry_mintimeout: "600000", npm_config_fetch_retry_maxtimeout: "600000" };
+const REPOSITORY = "https://github.com/owner/fencepost-deploy";
 
-    let server = await computer.serve(["--data", "labs"]);
-    const { lab, status } = await createLab(server);
-    assert.equal(status, 201);
-    assert.match(await (await fetch(server.url)).text(), /<title>/);
-    await stop(server);
-    server = await computer.serve(["--data", "labs"]);
-    assert.equal((await request(server, `/api/labs/${lab}`)).status, 200);
+const browser = browserForTests();
+const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
+const RELEASED = sha256(readFileSync(join(ROOT, ARCHIVE)));
 
-    const client = [process.execPath, join(PACKAGE, "trial/starters/count.mjs")];
-    const trial = await computer.run(
-      ["trial", "count", "--only", "answer-lost-takeover", "--at", server.url, "--", ...client],
-      { code: 1 },
-    );
-    assert.match(trial.stdout, /Replay {5}npx \.\/fencepost-[\d.]+tgz trial /);
+/** Commits what `cargo xtask package --branch release --repository URL` does. */
+function commitPrebuiltTree(folder) {
+  cpSync(PACKAGE, folder, { recursive: true });
+  execFileSync(process.execPath, [join(ROOT, "xtask/src/release/button.mjs"), folder, REPOSITORY]);
+  const git = (...args) => execFileSync("git", ["-C", folder, "-c", "user.name=t", "-c", "user.email=t@t", ...args]);
+  git("init", "--quiet", "--initial-branch=release");
+  git("add", "--all", "--force");
+  git("commit", "--quiet", "--message=release");
+}
 
-    await computer.run("init rust project");
-    assert(existsSync(join(computer.home, "project/tests/worker.test.mjs")));
+/** Opens a page, and returns its CLI command that ends with these arguments. */
+async function copyCommand(page, url, args) {
+  await page.goto(url);
+  const lines = (await page.locator("pre").allInnerTexts()).flatMap((block) => block.split("\n"));
+  return lines.find((line) => line.endsWith(`.tgz ${args}`)) ?? assert.fail(`${url} has no command "${args}"`);
+}
 
-    const { stdout } = await computer.run("deploy");
+/** Asserts that a site's command downloads the released archive from that site, and that its page has the checksum. */
+async function assertOffersRelease(page, site) {
+  const [url] = /http\S+/.exec(await copyCommand(page, `${site}/docs/cli`, "--help"));
+  assert.equal(new URL(url).origin, site);
+  assert.equal(sha256(await download(url)), RELEASED);
+  await page.getByText(`SHA-256: ${RELEASED}`).waitFor();
+}
+
+test("the npm archive serves, keeps its labs, runs a trial and writes a project", LIMIT, async (t) => {
+  const computer = new Computer(t, NPM, ["npx", `./${ARCHIVE}`]);
+  cpSync(join(ROOT, ARCHIVE), join(computer.home, ARCHIVE));
+
+  let server = await computer.serve(["--data", "labs"]);
+  const { lab, status } = await createLab(server);
+  assert.equal(status, 201);
+  assert.match(await (await fetch(server.url)).text(), /<title>/);
+  await stop(server);
+  server = await computer.serve(["--data", "labs"]);
+  assert.equal((await request(server, `/api/labs/${lab}`)).status, 200);
+
+  const client = [process.execPath, join(PACKAGE, "trial/starters/count.mjs")];
+  const trial = await computer.run(
+    ["trial", "count", "--only", "answer-lost-takeover", "--at", server.url, "--", ...client],
+    { code: 1 },
+  );
+  assert.match(trial.stdout, /Replay {5}npx \.\/fencepost-[\d.]+tgz trial /);
+
+  await computer.run("init rust project");
+  assert(existsSync(join(computer.home, "project/tests/worker.test.mjs")));
+});
+
+test("commands copied from a site solve an exercise, start a second site, and deploy from that", LIMIT, async (t) => {
+  const cloudflare = await Cloudflare.start(t);
+  // The visitor uses another origin than the one in the HTML.
+  const first = await new Computer(t).serve(["--public-url", "https://lab.example.test"]);
+  const visitor = new Computer(t, { ...NPM, ...cloudflare.env, GITHUB_ACTIONS: "" }, SHELL);
+
+  await browser.visit({}, async (page) => {
+    await assertOffersRelease(page, first.url);
+    const exercise = `${first.url}/exercises/renewal`;
+    await visitor.run([await copyCommand(page, exercise, "exercise renewal renewal")]);
+    const failing = visitor.start([await copyCommand(page, exercise, "check renewal --watch")]);
+    assert.equal((await failing.until(VERDICT))[0], "FAILED");
+    await stop(failing);
+    await page.getByText("Show the solution").click();
+    const solution = await page.locator("details pre").last().textContent();
+    writeFileSync(join(visitor.home, "renewal/src/index.ts"), solution);
+
+    const serving = visitor.start([await copyCommand(page, `${first.url}/docs/deployment`, "--port 0 --data my-labs")]);
+    const [, second] = await serving.until(SERVING);
+    await assertOffersRelease(page, second);
+    await stop(first);
+
+    // The command in the folder's README works after its site is gone.
+    const [check] = /^npx .+/m.exec(readFileSync(join(visitor.home, "renewal/README.md"), "utf8"));
+    const checking = visitor.start([`cd renewal && ${check}`], NO_FALLBACK);
+    assert.equal((await checking.until(VERDICT))[0], "survived");
+    await stop(checking);
+
+    const { stdout } = await visitor.run([await copyCommand(page, `${second}/docs/deployment`, "deploy")]);
     assert.match(stdout, /Creating deployment "fencepost"/);
     assert.match(stdout, /Smoke test passed: "The paused holder: stale writes"/);
     assert.match(stdout, /Fencepost is on https:\/\/fencepost\.ours\.workers\.dev/);
     assert.deepEqual([...cloudflare.databases.keys()], ["fencepost"]);
-    await computer.run("remove");
+
+    const third = await cloudflare.site(t, "fencepost");
+    await assertOffersRelease(page, third);
+    assert.match(String(await download(`${third}/trial`)), / https:\/\/fencepost\.ours\.workers\.dev\/cli\//);
+
+    await visitor.run([await copyCommand(page, `${second}/docs/deployment`, "remove")]);
     assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
-  },
-);
+  });
+});
+
+test("the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgrades and removes", LIMIT, async (t) => {
+  const cloudflare = await Cloudflare.start(t);
+  const builder = new Computer(t, { ...NPM, ...cloudflare.env, CI: "true" }, SHELL);
+  commitPrebuiltTree(join(builder.home, "repository"));
+  await builder.run(["git clone --quiet repository clone"]);
+  const path = (name) => join(builder.home, "clone", name);
+  const read = (name) => readFileSync(path(name), "utf8");
+
+  assert(read("README.md").includes(`(https://deploy.workers.cloudflare.com/?url=${REPOSITORY})`));
+  const config = JSON.parse(read("wrangler.json"));
+  // The button's form has a field for each of these.
+  assert.deepEqual([read(".dev.vars.example"), config.vars], ["ACCESS_CODE=\n", undefined]);
+
+  // The button creates the database, and writes its ID and the chosen name into the clone.
+  const { name, uuid } = cloudflare.addDatabase("class");
+  const database = { ...config.d1_databases[0], database_name: name, database_id: uuid };
+  writeFileSync(path("wrangler.json"), JSON.stringify({ ...config, name, d1_databases: [database] }));
+  writeFileSync(path("package.json"), JSON.stringify({ ...JSON.parse(read("package.json")), name }));
+  writeFileSync(path("secrets.json"), JSON.stringify({ ACCESS_CODE: CODE }));
+  await builder.run(["cd clone && npm ci && npm run build && npm run deploy -- --secrets-file secrets.json"]);
+
+  assert.equal((await createLab(await cloudflare.runtime(name))).status, 401);
+  const { lab } = await createLab(await cloudflare.runtime(name), CODE);
+  // The same checksum shows that the archive has none of the clone's edits or secrets.
+  await browser.visit({}, async (page) => assertOffersRelease(page, await cloudflare.site(t, name)));
+
+  const owner = new Computer(t, cloudflare.env);
+  const { stdout } = await owner.run("deploy");
+  assert.match(stdout, /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000\n/);
+  assert.doesNotMatch(stdout, / -> /, "no setting changes");
+  assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
+  await owner.run(`remove --name ${name}`);
+  assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
+});
 
 test("the package runs from a Git branch", LIMIT, async (t) => {
-  const computer = new Computer(t, NPM, ["npx", "--yes"]);
+  const computer = new Computer(t, { ...NPM, npm_config_prefer_offline: "true" }, ["npx"]);
   const repository = join(computer.home, "repository");
-  cpSync(PACKAGE, repository, { recursive: true });
-  const git = (...args) =>
-    execFileSync("git", ["-C", repository, "-c", "user.name=t", "-c", "user.email=t@t", ...args]);
-  git("init", "--quiet", "--initial-branch=release");
-  git("add", "--all", "--force");
-  git("commit", "--quiet", "--message=release");
+  commitPrebuiltTree(repository);
   // Node 22 ships with npm 10, and npm 12 rejects Git URLs by default.
   for (const npm of ["npm@10", "npm@12"]) {
     const url = `git+file://${repository}#release`;
@@ -66,9 +172,13 @@ test("the package runs from a Git branch", LIMIT, async (t) => {
 });
 
 test("the manual and the articles name the current archive", () => {
-  const names = execFileSync("grep", ["-rhoE", "fencepost-[0-9.]+tgz", "README.md", "docs", "lessons/articles"], {
-    cwd: ROOT,
-    encoding: "utf8",
-  });
+  const names = execFileSync(
+    "grep",
+    ["-rhoE", "fencepost-[0-9.]+tgz", "README.md", "docs", "lessons/articles", "lessons/examples"],
+    {
+      cwd: ROOT,
+      encoding: "utf8",
+    },
+  );
   assert.deepEqual([...new Set(names.trim().split("\n"))], [ARCHIVE]);
 });

@@ -12,6 +12,8 @@ import { text } from "node:stream/consumers";
 export const ROOT = resolve(import.meta.dirname, "../../..");
 export const PACKAGE = join(ROOT, ".fencepost/package");
 export const MANIFEST = JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8"));
+export const ARCHIVE = `fencepost-${MANIFEST.version}.tgz`;
+export const SERVING = /^Fencepost is on (\S+)/;
 export const LIMIT = { timeout: 300_000 };
 /** Includes characters that a shell, a URL or a dotenv file would interpret. */
 export const CODE = 'sesame$HOME#"&\\n';
@@ -78,15 +80,23 @@ export class Computer {
     assert.match(await this.fails(args, message, env), /^.+\n$/);
   }
 
+  /** Starts a command that keeps running. `until` returns the next match in its output. */
+  start(args, env) {
+    const child = this.#spawn(args, env);
+    const stderr = text(child.stderr);
+    const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    async function until(pattern) {
+      for (let line; !(line = await lines.next()).done;) if (pattern.test(line.value)) return pattern.exec(line.value);
+      throw new Error(await stderr);
+    }
+    return { child, until };
+  }
+
   /** Starts a server on a free port, and waits for its URL. */
   async serve(args = [], env = {}) {
-    const child = this.#spawn(["--port", "0", "--no-open", ...args], env);
-    const stderr = text(child.stderr);
-    for await (const line of createInterface({ input: child.stdout })) {
-      const [, url] = /^Fencepost is on (\S+)/.exec(line) ?? [];
-      if (url) return { url, child };
-    }
-    throw new Error(await stderr);
+    const { child, until } = this.start(["--port", "0", "--no-open", ...args], env);
+    const [, url] = await until(SERVING);
+    return { url, child };
   }
 }
 
@@ -100,6 +110,12 @@ export async function stop({ child }, signal = "SIGTERM") {
 export async function request({ url }, path, init) {
   const response = await fetch(url + path, init);
   return { ...(await response.json()), status: response.status };
+}
+
+export async function download(url) {
+  const response = await fetch(url);
+  assert.equal(response.status, 200, url);
+  return Buffer.from(await response.arrayBuffer());
 }
 
 export const createLab = (server, code) =>
