@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 
 import WebSocket from "ws";
 
+import { withD1 } from "./d1.mjs";
 import { assertProblem, call, Lab, serverForTests, until } from "./support.mjs";
 
 const CODE = "correct-horse";
@@ -68,6 +68,12 @@ test("the headers of older clients still work, also across origins", async () =>
     assert.ok(allowed.includes(`${name}-token`) && allowed.split(", ").includes(name), allowed);
 });
 
+test("reading the usage writes nothing to D1, and a missing table counts as zero", async () => {
+  const { server } = budgeted;
+  assert.equal((await call(server, "GET", "/api/usage")).body.requests, 0);
+  assert.deepEqual(await withD1(server, (d1) => d1.prepare("PRAGMA table_info(usage)").all()), []);
+});
+
 test("the daily budget stops new labs and rooms with a delayed 429, also after a restart", async () => {
   const { server } = budgeted;
   const usage = async () => (await call(server, "GET", "/api/usage")).body;
@@ -88,6 +94,12 @@ test("the daily budget stops new labs and rooms with a delayed 429, also after a
   assert.equal((await lab.acquire({ holder: "A" })).outcome, "granted");
 });
 
+test("the daily budget also counts active time, which a long poll uses with few requests", async () => {
+  const { server } = budgeted;
+  await withD1(server, (d1) => d1.exec("UPDATE usage SET requests = 0, awake_ms = 10000"));
+  assertProblem(await create(budgeted, "labs"), 429, /10 seconds of active time/);
+});
+
 test("URLs use the configured public URL, or else the proxy's headers", async () => {
   const path = `/api/labs/${"q".repeat(26)}/kubernetes`;
   const proxy = { "x-forwarded-proto": "https", "x-forwarded-host": "proxy.test:8443" };
@@ -105,14 +117,8 @@ test("a budget that cannot be read from D1 gets 503 and creates nothing", async 
   const { server } = budgeted;
   const usage = async () => (await call(server, "GET", "/api/usage")).body.requests;
   assert.equal(typeof (await usage()), "number");
-  await server.kill();
-  const folder = join(server.persist, "d1");
-  const file = readdirSync(folder, { recursive: true }).find((name) => /[0-9a-f]{64}\.sqlite$/.test(name));
-  const database = new DatabaseSync(join(folder, file));
   // Makes every query for a day's usage fail.
-  database.exec("ALTER TABLE usage RENAME COLUMN day TO unreadable");
-  database.close();
-  await server.restart();
+  await withD1(server, (d1) => d1.exec("ALTER TABLE usage RENAME COLUMN day TO unreadable"));
 
   const before = databases(budgeted);
   for (const what of ["labs", "rooms"]) assertProblem(await create(budgeted, what), 503, /budget could not be checked/);
