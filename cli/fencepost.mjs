@@ -30,7 +30,7 @@ function checkNode(code) {
 const words = process.argv.slice(2);
 // Node's exit code for a crash is 1, which for `check` and `trial` would blame the user's code.
 const errorCode = COMMANDS[words[0]]?.errorCode ?? 1;
-reportErrors(errorCode);
+reportErrors(Object.hasOwn(COMMANDS, words[0]) ? words[0] : "serve", errorCode);
 checkNode(errorCode);
 const { name, args } = findCommand(words);
 const parsed = parseArguments(name, args);

@@ -5,7 +5,7 @@
 
 import { Refusal } from "./refuse.mjs";
 
-const DRAIN_MS = 250;
+const DRAIN_MS = 1000;
 
 /**
  * Sets the exit code. If a server or child process keeps the event loop alive, the exit handlers then stop it.
@@ -20,15 +20,18 @@ export function shutDown(code) {
 /**
  * Prints the first uncaught error without a stack trace, and shuts down.
  *
- * @param {number} code the exit code for an error that has none
+ * @param {string} command
+ * @param {number} code the exit code for an unexpected error
  */
-export function reportErrors(code) {
+export function reportErrors(command, code) {
   let hasFailed = false;
   process.on("uncaughtException", (error) => {
     if (hasFailed) return;
     hasFailed = true;
     const isRefusal = error instanceof Refusal;
-    console.error(error.message);
+    // `exercise` and `check` throw plain errors that are ready to print.
+    const isPlain = isRefusal || command === "exercise" || command === "check";
+    console.error(isPlain ? error.message : `The ${command} command could not continue. ${error.message}`);
     shutDown(isRefusal ? error.exitCode : code);
   });
 }

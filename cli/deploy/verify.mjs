@@ -79,10 +79,12 @@ async function waitForRelease(url, expected) {
 async function findMismatch(url, { needsCode, code }) {
   const health = await probe(`${url}/api/health`);
   if (health.version !== about.version || health.commit !== about.commit) return `It is not serving ${release} yet.`;
-  const hasNewCode =
-    health.needs_access_code === needsCode &&
-    (!code || (await probe(`${url}/api/access`, { headers: accessHeaders(code) })).ok);
-  return hasNewCode ? undefined : "Its access code has not changed yet.";
+  const oldCode = "Its access code has not changed yet.";
+  if (health.needs_access_code !== needsCode) return oldCode;
+  if (!code) return undefined;
+  const { ok, type, detail } = await probe(`${url}/api/access`, { headers: accessHeaders(code) });
+  if (type === "urn:fencepost:problem:access-limit") throw new Blocked(detail);
+  return ok ? undefined : oldCode;
 }
 
 /**

@@ -39,6 +39,21 @@ const lastExit = ({ events }) => {
   return [program.code, outcome];
 };
 
+test(
+  "a trial ends by draining its event loop, because process.exit() after a fetch can crash Node on Windows",
+  LIMIT,
+  async (t) => {
+    const env = { NODE_OPTIONS: "--import=data:text/javascript,process.exit=()=>process.reallyExit(99)" };
+    for (const [args, expected] of [
+      ["count --only quiet", 0],
+      ["count --only quiet --junit .", 3],
+    ]) {
+      const { code, output } = await trial(t, await mockServer(t), args, ["true"], env).result;
+      assert.equal(code, expected, output);
+    }
+  },
+);
+
 test("--junit creates missing folders", LIMIT, async (t) => {
   const { code, output } = await trial(t, await mockServer(t), "count --only quiet --junit a/b/t.xml", ["true"]).result;
   assert.equal(code, 0, output);

@@ -16,7 +16,7 @@ const SCRIPT = `
   const { verify } = await import(${JSON.stringify(import.meta.resolve("../deploy/verify.mjs"))});
   Date.now = () => (now += 5000);
   const [url, isNewUrl] = process.argv.slice(1);
-  await verify(url, { isNewUrl: isNewUrl === "true", needsCode: true }).catch(({ message }) => {
+  await verify(url, { isNewUrl: isNewUrl === "true", needsCode: true, code: process.env.CODE }).catch(({ message }) => {
     console.log(message);
     process.exitCode = 1;
   });`;
@@ -57,6 +57,17 @@ for (const [title, status, headers, body, cause] of [
     assert.deepEqual([code, requests], [0, 1]);
   });
 }
+
+test("a deployment that is rate limiting access codes from this address says so", async (t) => {
+  const problem = { type: "urn:fencepost:problem:access-limit", detail: "Too many incorrect access codes." };
+  const { url } = await listen(t, (request, response) => {
+    if (request.url === "/api/health") response.end(HEALTH);
+    else response.writeHead(429).end(JSON.stringify(problem));
+  });
+  const { stdout, code } = await verify(url, { env: { CODE: "open-sesame" } });
+  assert.equal(code, 0);
+  assert.match(stdout, /could not be checked\. Too many incorrect access codes/);
+});
 
 test("a new URL gets time to appear, and an existing one that is down fails with its status", async (t) => {
   let requests = 0;
