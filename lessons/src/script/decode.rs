@@ -18,9 +18,13 @@ pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
     }
 }
 
-/// Decodes a Windows-1252 byte: quotes and dashes become ASCII, and the rest is read as Latin-1.
+/// Decodes a Windows-1252 byte: quotes and dashes become ASCII. Rare symbols are not mapped.
 fn from_windows_1252(byte: u8) -> char {
     match byte {
+        0x80 => '€',
+        0x85 => '…',
+        0x91 | 0x92 => '\'',
+        0x95 => '•',
         0x84 | 0x93 | 0x94 => '"',
         0x96 | 0x97 => '-',
         _ => char::from(byte),
@@ -132,6 +136,7 @@ mod tests {
             assert_eq!(decode(&file).as_deref(), Ok(SCRIPT));
         }
         assert_eq!(decode(b"note \x93hi\x94").as_deref(), Ok("note \"hi\""));
+        assert_eq!(decode(b"\x95 It\x92s \x805\x85").as_deref(), Ok("• It's €5…"));
         assert!(decode(b"\x89PNG\r\n\x1a\n\0\0").unwrap_err().contains("not a text file"));
     }
 

@@ -192,6 +192,10 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     let (number, title) = (index + 1, stop.title.clone());
     let optional = if stop.is_optional { ", optional" } else { "" };
     let details = format!("{}, {} min{optional}", catalog::kind(&stop.content), stop.minutes);
+    let answers = match &stop.content {
+        Content::Question(choices) => Some(answer_list(choices)),
+        _ => None,
+    };
     let n_stops = editor.connection.plan.read_untracked().stops.len();
     let mover = |direction: &'static str, arrow: &'static str, to: Option<usize>| {
         let swap = move |_| {
@@ -214,7 +218,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     };
     view! {
         <li>
-            <span>{number} ". " {title} <small class="soft">{details}</small></span>
+            <span>{number} ". " {title} <small class="soft">{details}</small> {answers}</span>
             {mover("up", "↑", index.checked_sub(1))}
             {mover("down", "↓", (number < n_stops).then_some(number))}
             {button("Edit", move || editor.form.set(Some((Some(index), stop.clone()))))}
@@ -222,6 +226,16 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
         </li>
     }
     .into_any()
+}
+
+fn answer_list(Choices { answers, correct }: &Choices) -> AnyView {
+    let answer = |(index, text): (u8, &String)| {
+        let mark = (*correct == Some(index)).then(|| view! { <mark>"Correct:"</mark> " " });
+        view! { <small class="listed-answer">{mark} {text.clone()}</small> }
+    };
+    let no_answer =
+        correct.is_none().then(|| view! { <small class="soft">"No correct answer"</small> });
+    view! { {(0..).zip(answers).map(answer).collect_view()} {no_answer} }.into_any()
 }
 
 #[component]

@@ -3,12 +3,13 @@
 use leptos::prelude::*;
 use lessons::scenarios::SCENARIOS;
 use lessons::script;
-use protocol::room::plan::{CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
+use protocol::room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
 use super::course::Course;
 use crate::browser::focus::focus;
 use crate::browser::storage;
 use crate::room::catalog;
+use crate::room::plan_file::is_same_answer;
 use crate::room::storage::Scope;
 use crate::room::widgets::{alert, button};
 
@@ -75,6 +76,12 @@ fn finish(mut stop: Stop) -> Result<Stop, String> {
     stop.title = stop.title.trim().to_owned();
     if let Content::Question(Choices { answers, correct }) = &mut stop.content {
         let is_filled = |answer: &&String| !answer.trim().is_empty();
+        for (index, answer) in answers.iter().enumerate().filter(|(_, answer)| is_filled(answer)) {
+            if let Some(first) = answers[..index].iter().position(|a| is_same_answer(a, answer)) {
+                let (first, second) = (first + 1, index + 1);
+                return Err(format!("Answers {first} and {second} are the same. Change one."));
+            }
+        }
         if let Some(index) = correct.map(usize::from) {
             let blank = "The correct answer is blank. Fill it in, or mark another one.";
             answers.get(index).filter(is_filled).ok_or(blank)?;
@@ -192,15 +199,23 @@ fn question_fields(stop: RwSignal<Stop>) -> AnyView {
         }
     };
     let answer = move |index: usize| {
+        let n_chars = move || choices.read().answers[index].trim().chars().count();
+        let counter_id = format!("answer-length-{index}");
         view! {
             <div class="room-answer">
                 {mark(Some(index as u8), format!("Answer {} is correct", index + 1))}
                 <input
                     type="text"
                     aria-label=format!("Answer {}", index + 1)
+                    aria-describedby=counter_id.clone()
+                    aria-invalid=move || (n_chars() > ANSWER_CHARS_MAX).to_string()
                     prop:value=move || choices.read().answers[index].clone()
                     on:input=move |event| choices.write().answers[index] = event_target_value(&event)
                 />
+                <small id=counter_id class="room-counter">
+                    {move || format!("{}/{ANSWER_CHARS_MAX}", n_chars())}
+                    <span class="sr-only">" characters"</span>
+                </small>
             </div>
         }
     };

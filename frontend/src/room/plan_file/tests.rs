@@ -1,22 +1,163 @@
 use lessons::catalogue::Part;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use protocol::room::plan::Choices;
 
 use super::*;
 
 fn parse(bytes: impl AsRef<[u8]>) -> Result<Plan, String> {
-    let lesson = Entry {
-        number: 1,
-        slug: "the-paused-holder".to_owned(),
-        title: "The paused holder".to_owned(),
+    let course = [
+        (2, "the-paused-holder", "The paused holder: stale writes"),
+        (3, "the-fence", "The fence: fencing tokens"),
+        (7, "somebody-elses-store", "Fencing an external database"),
+        (8, "twin-one", "Twins: one"),
+        (9, "twin-two", "Twins: two"),
+        (26, "do-you-need-a-lock", "Do you need a lock?"),
+        (0, "the-fence-of-a-coordinator", "Fencing a coordinator: epochs"),
+        (0, "lose-an-update", "Lose an update"),
+    ];
+    let course = course.map(|(number, slug, title)| Entry {
+        number,
+        slug: slug.to_owned(),
+        title: title.to_owned(),
         part: Part::LeasesAndFences,
         summary: String::new(),
         minutes: 5,
         available: true,
         in_an_hour: true,
+    });
+    read(bytes.as_ref(), &course)
+}
+
+/// The answers of a question with these lines, with an asterisk before the correct one.
+fn answers(lines: &str) -> Result<String, String> {
+    let plan = parse(format!("question: Which?\n{}", lines.replace(" / ", "\n")))?;
+    let Content::Question(Choices { answers, correct }) = &plan.stops[0].content else {
+        panic!("not a question: {plan:?}")
     };
-    let challenge = Entry { number: 0, slug: "lose-an-update".to_owned(), ..lesson.clone() };
-    read(bytes.as_ref(), &[lesson, challenge])
+    let mark = |(index, text)| format!("{}{text}", if Some(index) == *correct { "*" } else { "" });
+    Ok((0..).zip(answers).map(mark).collect::<Vec<_>>().join(", "))
+}
+
+#[test]
+fn correct_marks_the_answer_that_it_repeats_or_adds_a_new_one() {
+    for (lines, expected) in [
+        ("answer: A lease / answer: A token / correct: A token", "A lease, *A token"),
+        ("correct: A token / answer: A lease / answer: A token", "A lease, *A token"),
+        ("answer: A lease / answer: A token / correct: a  token.", "A lease, *A token"),
+        ("answer: A lease / correct: A token / answer: A clock", "A lease, *A token, A clock"),
+        ("answer: commit / correct: COMMIT", "commit, *COMMIT"),
+        ("answer: B / answer: A / correct: B", "*B, A"),
+        ("answer: 3 / answer: 1 / answer: 2 / correct: 1", "3, *1, 2"),
+        ("answer: A / correct: B / answer: Both", "A, *B, Both"),
+        ("correct: A / answer: B / answer: Neither", "*A, B, Neither"),
+        ("answer: 0 / answer: 1 / correct: 2", "0, 1, *2"),
+        ("answer: 3 / correct: 1 / answer: 2", "3, *1, 2"),
+        ("answer: None / answer: All / correct: 42", "None, All, *42"),
+        ("- answer: Yes / * correct: No / 3. answer: Maybe", "Yes, *No, Maybe"),
+        ("- Yes: always / • No / correct: No", "Yes: always, *No"),
+        ("- [ ] Yes / - [x] No", "Yes, *No"),
+        ("answer: A long /   lease / answer: -5", "A long lease, -5"),
+    ] {
+        assert_eq!(answers(lines).as_deref(), Ok(expected), "{lines}");
+    }
+}
+
+#[test]
+fn ambiguous_and_repeated_answers_are_rejected() {
+    let position = "could be an answer, or the position of one. Repeat the answer's text, as in";
+    for (lines, line, expected) in [
+        ("answer: x / answer: y  z / answer: y z", 4, "repeats the answer on line 3"),
+        ("correct: x / answer: y / correct: x", 4, "already has a correct answer, on line 2"),
+        ("answer: A lease / answer: A token / correct: B", 4, "`correct: A token`"),
+        ("answer: A lease / answer: A token / correct: 2", 4, "`correct: A token`"),
+        ("correct: (a) / answer: A lease / answer: A token", 2, "`correct: A lease`"),
+        ("answer: Yes / answer: No / correct: b / answer: Maybe", 4, position),
+        ("answer: Yes / answer: No / correct: 0", 4, position),
+        ("answer: Yes / answer: No / correct: Option 1", 4, position),
+        ("answer: 95 / answer: 120 / correct: 2", 4, "`correct: 120`"),
+        ("A lease / correct: A token / answer: A clock", 2, "has no keyword"),
+        ("answer: A lease / A token / answer: A clock", 3, "has no keyword"),
+        ("- Yes / - No / - corect: No", 4, "Did you mean `correct`?"),
+        ("- Yes / - No / - Correct answer: No", 4, "Did you mean `correct:`?"),
+    ] {
+        let error = answers(lines).unwrap_err();
+        assert!(error.starts_with(&format!("Line {line}: ")), "{lines}: {error}");
+        assert!(error.contains(expected), "{lines}: {error}");
+    }
+}
+
+#[test]
+fn unambiguous_spellings_give_the_same_plan() {
+    let spellings: [(&str, &[&str]); 10] = [
+        (
+            "lesson: the-paused-holder",
+            &[
+                "Lesson: The-Paused-Holder",
+                "lesson: The paused holder",
+                "lesson: “The Paused Holder: stale writes”",
+                "lesson: 2",
+                "lesson: Lesson 2",
+                "lesson: 2. The paused holder",
+                "lesson: 03-the-paused-holder",
+                "lesson: https://example.com/lessons/the-paused-holder/?rules=strict#top",
+                "lesson: /lessons/the-paused-holder",
+                "1. lesson: the-paused-holder",
+            ],
+        ),
+        ("lesson: the-fence", &["lesson: The fence"]),
+        ("lesson: somebody-elses-store", &["lesson: Somebody else’s store"]),
+        ("lesson: do-you-need-a-lock", &["lesson: Do you need a lock?"]),
+        ("challenge: lose-an-update", &["challenge: Lose an update", "challenge: 1"]),
+        (
+            "article: in-our-system",
+            &["article: production-recipes", "article: http://localhost:8787/in-our-system"],
+        ),
+        (
+            "slide: a\nminutes: 7\noptional: yes",
+            &[
+                "slide: a\nminutes: 7 min\noptional: true",
+                "slide: a\n- minutes: 7M\n- optional: YES",
+            ],
+        ),
+        (
+            "plan: Locks: an introduction\nslide: a",
+            &["Locks: an introduction\n\nslide: a", "title: Locks: an introduction\nslide: a"],
+        ),
+        (
+            "question: A pauses. What is the answer to B?\nanswer: x\nanswer: y",
+            &[
+                "question: A pauses.\nWhat is\nthe answer to B?\nanswer: x\nanswer: y",
+                "question: A pauses. What is the\nanswer to B?\nanswer: x\nanswer: y",
+                "question:\n  A pauses. What is the answer to B?\nanswer: x\nanswer: y",
+            ],
+        ),
+        ("slide: a\nnotes: Ask the room.", &["slide: a\nnotes: Ask\n\tthe room."]),
+    ];
+    for (canonical, others) in spellings {
+        let expected = parse(canonical).unwrap();
+        for text in others {
+            assert_eq!(parse(text).as_ref(), Ok(&expected), "{text}");
+        }
+    }
+}
+
+#[test]
+fn an_unknown_page_gets_the_nearest_one_as_a_suggestion() {
+    for (text, expected) in [
+        ("lesson: the-pasued-holder", "Did you mean `lesson: the-paused-holder` (The paused"),
+        ("lesson: epochs", "Did you mean `lesson: the-fence-of-a-coordinator`"),
+        ("lesson: 3 The paused holder", "Did you mean `lesson: the-paused-holder`"),
+        ("lesson: Lose an update", "Did you mean `challenge: lose-an-update`"),
+        ("article: recipes", "Did you mean `article: in-our-system` (Production recipes)"),
+        ("lesson: Twins", "ambiguous. Write `lesson: twin-one` (Twins: one) or `lesson: twin-two`"),
+        ("lesson: 99", "There is no lesson “99”. Use its title or its URL."),
+        ("lesson: 0", "There is no lesson “0”."),
+        ("lesson:", "There is no lesson “”."),
+    ] {
+        let error = parse(text).unwrap_err();
+        assert!(error.starts_with("Line 1: ") && error.contains(expected), "{error}");
+    }
 }
 
 #[test]
@@ -47,6 +188,16 @@ fn errors_name_the_line() {
         ("minutes: 3", "Line 1: “minutes: 3” is outside a stop"),
         ("slide: a\nminutes: -1", "Line 2: `minutes` is “-1”"),
         ("slide: a\nminuts: 1", "Line 2: “minuts” is not a keyword"),
+        ("leson: the-fence\nslide: a", "Line 1: “leson” is not a keyword. Did you mean `lesson`?"),
+        ("lesson the-fence\nslide: a", "Line 1: “lesson the-fence” has no keyword"),
+        ("Locks\nplan: Leases\nslide: a", "Line 2: The plan already has a title, on line 1"),
+        ("slide: a\ntitle: b", "Line 2: `title` names the plan"),
+        ("slide: a\nSome text", "Line 2: “Some text” has no keyword"),
+        ("slide: a\nminutes: 1 h", "Line 2: `minutes` is “1 h”"),
+        ("slide: a\nminutes: 1\nminutes: 2", "Line 3: The stop already has `minutes`, on line 2"),
+        ("slide: a\noptional: no\noptional: yes", "Line 3: The stop already has `optional`"),
+        ("question: Pick one\nminutes 3", "Line 2: “minutes 3” has no keyword"),
+        ("question: Pick one\nTime: 3", "Line 2: “Time” is not a keyword"),
         ("slide: a\nquestion: b\nanswer: c", "Line 2: A question needs 2 to 6 answers"),
         ("question: a\ncorrect: b\ncorrect: c", "Line 3: The question already has"),
         ("scenario: a", "Line 1: The scenario has no script"),
@@ -67,9 +218,12 @@ proptest! {
     })]
 
     #[test]
-    fn any_text_survives_saving_and_loading(text in "[#|:=é<a]([ -~]|slide:){0,12}[#|:a]") {
+    fn any_text_survives_saving_and_loading(
+        text in "[-#|:=é<a1]([ -~]|slide:){0,12}[#|:a]",
+        correct in proptest::option::of(0..3_u8),
+    ) {
         let lines = format!("{text}\n\n{text}");
-        let choices = Choices { answers: vec![text.clone(); 2], correct: Some(1) };
+        let choices = Choices { answers: vec![text.clone(), "2".to_owned(), "Other".to_owned()], correct };
         let stops = [Content::Slide(lines.clone()), Content::Question(choices)]
             .map(|content| Stop { notes: lines.clone(), ..Stop::new(&text, content) });
         let plan = Plan { title: text, stops: stops.into() };
