@@ -19,9 +19,11 @@ use std::rc::Rc;
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
+use lessons::runner::Runner;
 use lessons::script::{Declarations, Predict, Script};
 
 use crate::browser::storage::{self, Place};
+use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
 pub(crate) use crate::client::lab_view::{CursorTarget, LabError, LabView, Mode};
@@ -86,8 +88,9 @@ struct Engine {
     last_step_end: usize,
     /// Whether this page only follows a presenter's run.
     is_viewer: bool,
-    /// Whether manual commands are appended to the script.
-    is_recording: bool,
+    /// Set if manual commands are appended to the script. A pointer keeps the code that titles the
+    /// recorded steps out of a lesson's download.
+    start_recording: Option<fn(&mut Runner<LabDriver>)>,
     /// Set if the script belongs to a lesson.
     answer_key: Option<AnswerKey>,
     /// Set if the lesson has two parts.

@@ -27,6 +27,7 @@ mod flight;
 mod gateway;
 mod injected;
 mod objects;
+mod step_title;
 mod ttl_scaling;
 mod redlock;
 mod report;
@@ -55,7 +56,7 @@ pub use report::{CommandReport, RunError, StepReport};
 
 use delivery::HeldMessage;
 use flight::InFlightRequest;
-use recording::RecordingPosition;
+use recording::Recording;
 use request::RequestContext;
 use ttl_scaling::TtlScaler;
 
@@ -87,7 +88,7 @@ pub struct Runner<D> {
     /// Whether the current command came from the user and not from the script.
     is_manual: bool,
     /// `Some` while manual commands are being recorded into the script.
-    recording: Option<RecordingPosition>,
+    recording: Option<Recording>,
     /// What the user did to held messages that the script may still refer to.
     manual_actions: Vec<(OutboxAction, HeldMessage)>,
 }

@@ -101,8 +101,8 @@ impl Session {
         let Some(driver) = self.create_and_attach(self.generation()).await else { return };
         let variant = self.variant.get_untracked();
         let mut runner = Runner::with_variant((*self.script()).clone(), &variant, driver);
-        if self.engine.with_value(|engine| engine.is_recording) {
-            runner.start_recording();
+        if let Some(start_recording) = self.engine.with_value(|engine| engine.start_recording) {
+            start_recording(&mut runner);
         }
         self.save_position();
         // An empty command makes the runner set up the declared nodes before the first step.

@@ -17,12 +17,12 @@ use crate::playback::Playback;
 impl Session {
     /// Records manual commands into the script, starting with the next lab.
     pub(crate) fn start_recording(self) {
-        self.engine.update_value(|engine| engine.is_recording = true);
+        self.engine.update_value(|engine| engine.start_recording = Some(Runner::start_recording));
     }
 
     /// Whether manual commands are recorded into the script.
     pub(crate) fn is_recording(self) -> bool {
-        self.engine.with_value(|engine| engine.is_recording)
+        self.engine.with_value(|engine| engine.start_recording.is_some())
     }
 
     /// Adds a client or object to the scenario.
@@ -58,9 +58,7 @@ impl Session {
 
     /// While recording, adopts the runner's updated script and opens its latest step.
     pub(super) fn sync_script(self, script: &Script) {
-        let (is_recording, is_same) =
-            self.engine.with_value(|engine| (engine.is_recording, *engine.script == *script));
-        if !is_recording || is_same {
+        if !self.is_recording() || self.engine.with_value(|engine| *engine.script == *script) {
             return;
         }
         let n_events = self.playback.with_untracked(Playback::len);

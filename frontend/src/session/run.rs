@@ -239,7 +239,8 @@ impl Session {
         }
         // While recording, every command is queued, so that the script has them in order.
         let has_jobs = |engine: &super::Engine| {
-            !engine.is_recording && engine.run.as_ref().is_some_and(|run| run.n_pending > 0)
+            engine.start_recording.is_none()
+                && engine.run.as_ref().is_some_and(|run| run.n_pending > 0)
         };
         let is_busy = self.engine.with_value(has_jobs);
         if let (true, Command::Object(object, action)) = (is_busy, &command)

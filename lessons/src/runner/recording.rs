@@ -11,6 +11,7 @@ use protocol::rules::RulesUpdate;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::report::{CommandReport, RunError};
+use super::step_title::step_title;
 use super::{EXPIRY_MARGIN_MS, Runner};
 use crate::client::Client;
 use crate::driver::Driver;
@@ -23,17 +24,27 @@ const WAIT_MAX_MS: u64 = 60_000;
 /// The playback bar would truncate a longer step title.
 const TITLE_MAX: usize = 60;
 
-/// The time and the log position after the last manual command.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct RecordingPosition {
+/// The state of a recording after its last manual command.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Recording {
     at_ms: u64,
+    /// The log position.
     seq: u64,
+    /// A pointer, so that pages that never record don't download the sentences.
+    describe: fn(&Command) -> String,
+}
+
+impl Recording {
+    fn title(self, command: &Command) -> String {
+        (self.describe)(command).chars().take(TITLE_MAX).collect()
+    }
 }
 
 impl<D: Driver + 'static> Runner<D> {
     /// Starts recording manual commands into the script.
     pub fn start_recording(&mut self) {
-        self.recording = Some(RecordingPosition { at_ms: self.driver.now_ms(), seq: 0 });
+        self.recording =
+            Some(Recording { at_ms: self.driver.now_ms(), seq: 0, describe: step_title });
     }
 
     /// Adds a client, or an object with `rules`, to the running script. Fails if the name is taken.
@@ -70,12 +81,12 @@ impl<D: Driver + 'static> Runner<D> {
     pub(super) async fn perform_and_record(
         &mut self,
         command: Command,
-        previous: RecordingPosition,
+        previous: Recording,
     ) -> Result<CommandReport, RunError> {
         let failed = |problem| RunError::at(&line(command.clone()), problem);
         self.read_log().await.map_err(failed)?;
         let waits = self.waits_since(previous);
-        let index = self.step_for(&command);
+        let index = self.step_for(previous.title(&command));
         let result = self.perform_manual(command.clone()).await;
         self.read_log().await.map_err(failed)?;
         let succeeded = result
@@ -92,19 +103,19 @@ impl<D: Driver + 'static> Runner<D> {
             let step = &mut self.script.steps[index];
             step.lines.extend(waits.into_iter().map(line));
             let replies = replies.into_iter().collect();
-            step.title = title(&command);
+            step.title = previous.title(&command);
             step.lines.push(Line { replies, ..line(command) });
         } else {
             self.discard_empty_step(index);
         }
         let seq = self.log.last().map_or(0, |event| event.seq);
-        self.recording = Some(RecordingPosition { at_ms: self.driver.now_ms(), seq });
+        self.recording = Some(Recording { at_ms: self.driver.now_ms(), seq, ..previous });
         result
     }
 
     /// Returns the index of the step to record into: the current recorded step if it has not ended
     /// (see [`ends_step`]), or else a new one.
-    fn step_for(&mut self, command: &Command) -> usize {
+    fn step_for(&mut self, title: String) -> usize {
         let before = self.next_step.checked_sub(1);
         let is_open =
             |step: &Step| step.id.starts_with(STEP_ID_PREFIX) && !step.lines.iter().any(ends_step);
@@ -117,7 +128,7 @@ impl<D: Driver + 'static> Runner<D> {
         let step = Step {
             number: 0,
             id,
-            title: title(command),
+            title,
             only: Default::default(),
             predicts: Vec::new(),
             lines: Vec::new(),
@@ -142,7 +153,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     /// The wait commands that reproduce the time since the last manual command.
-    fn waits_since(&self, previous: RecordingPosition) -> Vec<Command> {
+    fn waits_since(&self, previous: Recording) -> Vec<Command> {
         let now_ms = self.driver.now_ms();
         let has_elapsed = |until_ms: u64| previous.at_ms < until_ms && until_ms <= now_ms;
         let expired = self.expiries_ms.iter().filter(|(lease, until_ms)| {
@@ -183,10 +194,6 @@ fn was_released(log: &[TraceEvent], lease: &Name) -> bool {
 
 fn line(command: Command) -> Line {
     Line { number: 0, only: Default::default(), command, replies: Vec::new() }
-}
-
-fn title(command: &Command) -> String {
-    command.to_string().replace('"', "'").chars().take(TITLE_MAX).collect()
 }
 
 /// The next free name for another client: A to Z, then A2.
@@ -260,6 +267,7 @@ mod tests {
         let text = runner.script().to_string();
         assert!(text.contains("wait until orders expires\n  pause A\n"), "{text}");
         assert!(!text.contains("wait until orders expires\n  B"), "waited for once: {text}");
+        assert!(text.contains("step hand-1 \"A requests the lease on orders\""), "{text}");
         let reparsed = parse(&text).expect(&text);
         assert_eq!(reparsed.to_string(), text);
         let driver = Rc::new(SimDriver::new(5_000_000, Preset::Repaired));
