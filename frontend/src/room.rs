@@ -14,6 +14,7 @@ pub(crate) mod lesson_hooks;
 pub(crate) mod menu;
 mod mirror;
 pub(crate) mod notices;
+pub(crate) mod paging;
 pub(crate) mod plan_file;
 pub(crate) mod position;
 pub(crate) mod present_mode;

@@ -111,7 +111,7 @@ pub(crate) fn to_top(list: &Element) {
 }
 
 /// The nearest scrollable ancestor, or `None` if that is the page.
-fn scroller_of(list: &Element) -> Option<Element> {
+pub(crate) fn scroller_of(list: &Element) -> Option<Element> {
     let mut element = list.parent_element();
     while let Some(ancestor) = element {
         if ancestor

@@ -76,9 +76,9 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     // In a scrollable pane, the scrolling keys keep their default behavior. At the end of the pane,
     // Page Down advances to the next step.
     let closest = |selector| target.as_ref()?.closest(selector).ok()?;
-    let pane = closest(".pane, .tray")
-        .or_else(|| closest("main:has(.debrief)"))
-        .or_else(|| closest(".prose"));
+    // On a presenter's screen, Next and Back page through the text instead.
+    let text = closest("main:has(.debrief)").or_else(|| closest(".prose"));
+    let pane = closest(".pane, .tray").or(text.filter(|_| !is_inside("[data-role=drives]")));
     let scrolls = pane.is_some();
     let is_at_end = pane.is_none_or(|pane| {
         pane.scroll_top() + pane.client_height() >= pane.scroll_height() - SCROLL_SLACK

@@ -6,6 +6,7 @@ use super::attendee_bar::AttendeeBar;
 use super::context::{InRoom, LessonHooks};
 use super::menu::{RoomMenu, next_stop};
 use super::notices::{RoomNotices, missing_diagram};
+use super::paging::PageNumber;
 use super::vote::lesson_vote;
 
 pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
@@ -13,7 +14,10 @@ pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
     intercept_next: InRoom::intercept_next,
     intercept_back: InRoom::intercept_back,
     open_lesson: |room, slug| room.connection.open_lesson(slug),
-    menu: |room| view! { <RoomMenu connection=room.connection /> }.into_any(),
+    menu: |room| {
+        let page_number = use_context().map(PageNumber::view);
+        view! { {page_number} <RoomMenu connection=room.connection /> }.into_any()
+    },
     notices: |room| view! { <RoomNotices connection=room.connection /> }.into_any(),
     missing_diagram,
     attendee_bar: |room, session| view! { <AttendeeBar room session /> }.into_any(),

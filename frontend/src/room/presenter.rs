@@ -9,6 +9,7 @@ use protocol::room::{
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
+use super::paging;
 use super::position::{resume, variant_name};
 use super::sustained::sustained;
 use super::vote::{can_revote, undo_close};
@@ -28,6 +29,9 @@ impl InRoom {
             Some(bookmark) => spawn_local(resume(session, bookmark)),
             None => session.start(Start::default()),
         }
+        let page = Memo::new(move |_| (session.step.get(), session.variant.get()));
+        provide_context(paging::follow(move || page.track(), None));
+        paging::scroll_with_arrow_keys();
         provide_context(BackHandler {
             intercept: Callback::new(move |()| self.intercept_back(session)),
             works_at_start: self.has_other_stops(),
@@ -137,10 +141,10 @@ impl InRoom {
             .with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
     }
 
-    /// Handles Back where it doesn't open the previous step: it reopens a closed vote, or opens the
-    /// previous stop. Returns false elsewhere.
+    /// Handles Back where it doesn't open the previous step: it turns a page, reopens a closed vote,
+    /// or opens the previous stop. Returns false elsewhere.
     pub(crate) fn intercept_back(self, session: Session) -> bool {
-        if is_at_question(session) && undo_close(self.connection) {
+        if paging::turn(Press::Back) || (is_at_question(session) && undo_close(self.connection)) {
             return true;
         }
         let is_at_start = session.step.get_untracked() == 0;
@@ -171,9 +175,12 @@ impl InRoom {
         self.connection.is_voting_open()
     }
 
-    /// Handles Next at a question, which the presenter does not answer: the first press closes
-    /// voting and the second runs the step. Returns false if no question is open.
+    /// Handles Next in a long text, and at a question, which the presenter does not answer: the
+    /// first press closes voting and the second runs the step. Returns false elsewhere.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
+        if paging::turn(Press::Next) {
+            return true;
+        }
         let is_at_question = is_at_question(session);
         if is_at_question {
             if untrack(|| self.is_voting_open()) {

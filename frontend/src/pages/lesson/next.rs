@@ -86,29 +86,15 @@ pub(super) fn select_option(session: Session, lesson: &Lesson, nth: usize) -> bo
 /// Activates [`CONTINUE_BUTTON`]. If it is off screen, this press scrolls toward it instead.
 fn continue_after_lesson() {
     let Some(button) = by_id(CONTINUE_BUTTON) else { return };
-    // A presenter pages through the takeaways. The focus stays put, so the clicker's Back works.
-    if button.closest("[data-role=drives]").ok().flatten().is_some() {
-        if scroll::is_visible(&button) || !page_down(&button) {
-            button.click();
-        }
-        return;
-    }
+    // In a room, the presenter has paged through the text before this press arrives.
+    let is_presenter = button.closest("[data-role=drives]").ok().flatten().is_some();
     let has_focus =
         document().active_element().is_some_and(|active| button.is_same_node(Some(&active)));
-    if has_focus || scroll::is_visible(&button) {
+    if is_presenter || has_focus || scroll::is_visible(&button) {
         button.click();
     } else {
         reveal(&button);
     }
-}
-
-/// Scrolls toward an element below by most of a screen. Returns false if nothing moved.
-fn page_down(element: &HtmlElement) -> bool {
-    std::iter::successors(element.parent_element(), |pane| pane.parent_element()).any(|pane| {
-        let before = pane.scroll_top();
-        pane.set_scroll_top(before + pane.client_height() * 4 / 5);
-        pane.scroll_top() > before
-    })
 }
 
 /// Scrolls an element into view and focuses it.

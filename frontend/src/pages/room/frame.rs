@@ -11,6 +11,7 @@ use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
+use crate::room::paging;
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::room::vote::{can_revote, undo_close};
 
@@ -50,6 +51,7 @@ impl Advance {
 
 fn press(connection: RoomConnection, press: Press) {
     match (press, untrack(|| Advance::from_room(connection))) {
+        _ if paging::turn(press) => {}
         (Press::Back, _) if undo_close(connection) => {}
         (Press::Back, _) => connection.go(Target::Back),
         (_, Advance::CloseVoting) => connection.request_for_round(Request::CloseRound),
@@ -64,7 +66,8 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
     set_title(&format!("Room {}", connection.code.get_value().to_uppercase()));
     let presents = present_mode();
-    // Other keys keep their default action, such as scrolling an article.
+    let page_number = is_presenter.then(|| paging::follow(|| (), page_slot(connection)).view());
+    paging::scroll_with_arrow_keys();
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
         match keys::action_for(&event) {
             Some(KeyAction::Next) if is_presenter => press(connection, Press::Next),
@@ -80,6 +83,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     view! {
         <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
             <Toolbar>
+                {page_number}
                 <RoomMenu connection />
                 <PresentButton is_on=presents />
             </Toolbar>
@@ -89,6 +93,13 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
         </div>
     }
     .into_any()
+}
+
+/// Where this tab stores the current stop's page. The start time tells a rehearsal from the talk.
+fn page_slot(connection: RoomConnection) -> Option<String> {
+    let workshop = connection.workshop.get_untracked();
+    let (title, started_at_ms) = (workshop.stop?.title, workshop.backstage?.started_at_ms?);
+    Some(format!("page.{started_at_ms}.{}.{title}", workshop.position?))
 }
 
 fn bar(connection: RoomConnection) -> impl IntoView {

@@ -34,9 +34,20 @@ pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView
         Content::Scenario(script) => return scenario::screen(room, title, &script),
         Content::Question(choices) => return frame(room, kind, question(room, &title, &choices)),
         Content::Article(slug) => article(slug),
-        Content::Slide(text) => view! { <p class="slide-text">{text}</p> }.into_any(),
+        Content::Slide(text) => slide(&text),
     };
     frame(room, kind, view! { <h1 class="serif">{title}</h1> {body} }.into_any())
+}
+
+/// Each paragraph and each line is an element, so that a page can break between them.
+fn slide(text: &str) -> AnyView {
+    let lines: Vec<_> = text.lines().collect();
+    let paragraphs = lines.split(|line| line.trim().is_empty()).filter(|lines| !lines.is_empty());
+    let line = |line: &&str| view! { <span>{format!("{line}\n")}</span> };
+    let paragraph = |lines: &[&str]| {
+        view! { <p class="slide-text slide-lines">{lines.iter().map(line).collect_view()}</p> }
+    };
+    paragraphs.map(paragraph).collect_view().into_any()
 }
 
 fn lesson(room: InRoom, slug: Name) -> AnyView {
