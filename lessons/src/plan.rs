@@ -1,5 +1,7 @@
 //! Workshop plans: timed agendas with presenter notes.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 /// A workshop's agenda.
@@ -27,11 +29,23 @@ pub struct Stop {
     pub title: Option<String>,
     /// The planned duration.
     pub minutes: u32,
-    /// The presenter's talking points and questions.
+    /// The presenter's talking points and questions. A lesson or a challenge defaults to its note
+    /// in the [`PresenterGuide`].
+    #[serde(default)]
     pub notes: String,
     /// Whether the item can be skipped if time runs short.
     #[serde(default)]
     pub can_be_skipped: bool,
+}
+
+/// Text that only a presenter's pages download: the contents of `/presenter-guide.json`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PresenterGuide {
+    /// The text of each slide in the built-in plans, by title.
+    pub slides: BTreeMap<String, String>,
+    /// How to present each lesson and challenge, by slug.
+    pub notes: BTreeMap<String, String>,
 }
 
 /// A workshop's progress relative to its plan.

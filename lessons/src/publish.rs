@@ -27,7 +27,7 @@ use crate::challenge::Challenge;
 use crate::claim::{Claim, Findings};
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
-use crate::plan::Plan;
+use crate::plan::{Plan, PresenterGuide};
 use crate::script::{Script, Step, parse};
 
 pub use glossary::GlossaryEntry;
@@ -122,6 +122,7 @@ const CLAIMS: &str = include_str!("../claims.toml");
 const CASES: &str = include_str!("../cases.toml");
 const FOCUS: &str = include_str!("../focus.toml");
 const PLANS: &str = include_str!("../plans.toml");
+const PRESENTER_GUIDE: &str = include_str!("../presenter-guide.toml");
 
 /// Validation errors, one per line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -151,6 +152,8 @@ pub struct Course {
     pub findings: Findings,
     /// The workshop plans.
     pub plans: Vec<Plan>,
+    /// The plans' slides, and the presenter's notes.
+    pub presenter_guide: PresenterGuide,
     /// The terms on `/glossary`, in alphabetical order.
     pub glossary: Vec<GlossaryEntry>,
 }
@@ -163,12 +166,16 @@ impl Course {
         let challenge_slugs = challenges.iter().map(|challenge| challenge.summary.slug.as_str());
         let slugs: Vec<&str> =
             SOURCES.iter().map(|source| source.slug).chain(challenge_slugs).collect();
+        let articles = articles()?;
+        let titles: Vec<&str> = articles.iter().map(|article| article.title.as_str()).collect();
+        let presenter_guide = plans::read_guide(PRESENTER_GUIDE, &slugs).map_err(Problems)?;
         Ok(Self {
             focus: focus::read(FOCUS, &lessons).map_err(|problem| Problems(vec![problem]))?,
-            articles: articles()?,
             findings: Findings { claims: claims(&lessons)?, cases: cases()? },
-            plans: plans::read(PLANS, &slugs).map_err(Problems)?,
+            plans: plans::read(PLANS, &presenter_guide, &titles).map_err(Problems)?,
             glossary: glossary::entries(&lessons).map_err(Problems)?,
+            presenter_guide,
+            articles,
             challenges,
             lessons,
         })
@@ -194,6 +201,7 @@ impl Course {
         files.push(("claims.json".to_owned(), json(&self.findings.claims)?));
         files.push(("findings.json".to_owned(), json(&self.findings)?));
         files.push(("plans.json".to_owned(), json(&self.plans)?));
+        files.push(("presenter-guide.json".to_owned(), json(&self.presenter_guide)?));
         Ok(files)
     }
 }

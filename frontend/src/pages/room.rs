@@ -14,6 +14,7 @@ mod remote;
 mod lobby;
 mod notes;
 mod plan_editor;
+mod presenter_notes;
 mod results;
 mod scenario;
 mod schedule;

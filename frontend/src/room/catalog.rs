@@ -2,7 +2,7 @@
 
 use lessons::catalogue::{Entry, Part};
 use lessons::challenge::{ChallengeSummary, Topic};
-use lessons::scenarios::SCENARIOS;
+use lessons::plan::PresenterGuide;
 use lessons::{former_names, script};
 use protocol::room::plan::{Content, Plan, Stop};
 
@@ -56,22 +56,27 @@ pub(crate) fn scenario(text: &str) -> Option<Stop> {
     Some(Stop::new(title, Content::Scenario(text.trim_end().to_owned())))
 }
 
-/// Converts a plan from `plans.toml`. A stop's title selects the article or starter scenario with
-/// that title. Any other title becomes a slide.
-pub(crate) fn built_in(course: &[Entry], plan: &lessons::plan::Plan) -> Plan {
-    let articles = ARTICLES.iter().filter_map(|(slug, _)| article(slug));
-    let titled: Vec<_> = articles.chain(SCENARIOS.into_iter().filter_map(scenario)).collect();
+/// Converts a plan from `plans.toml`. A stop's title selects an article, or else one of the slides.
+pub(crate) fn built_in(
+    course: &[Entry],
+    guide: &PresenterGuide,
+    plan: &lessons::plan::Plan,
+) -> Plan {
     let stops = plan.stops.iter().map(|stop| {
         let title = stop.title.as_deref().unwrap_or_default();
         let found = match &stop.lesson {
             Some(slug) => lesson(course, slug),
-            None => titled.iter().find(|candidate| candidate.title == title).cloned(),
+            None => ARTICLES
+                .iter()
+                .find(|(_, known)| *known == title)
+                .and_then(|(slug, _)| article(slug)),
         };
+        let slide = || Content::Slide(guide.slides.get(title).cloned().unwrap_or_default());
         Stop {
             minutes: stop.minutes,
             notes: stop.notes.clone(),
             is_optional: stop.can_be_skipped,
-            ..found.unwrap_or_else(|| Stop::new(title, Content::Slide(String::new())))
+            ..found.unwrap_or_else(|| Stop::new(title, slide()))
         }
     });
     Plan { title: plan.title.clone(), stops: stops.collect() }

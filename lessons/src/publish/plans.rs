@@ -1,8 +1,8 @@
-//! Loads and validates the workshop plans.
+//! Loads and validates the workshop plans and the presenter's guide.
 
 use serde::Deserialize;
 
-use crate::plan::{Plan, Stop};
+use crate::plan::{Plan, PresenterGuide, Stop};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -10,25 +10,56 @@ struct File {
     plan: Vec<Plan>,
 }
 
-/// Parses the plans, or returns all of their problems. `lessons` includes the challenges' slugs.
-pub(super) fn read(text: &str, lessons: &[&str]) -> Result<Vec<Plan>, Vec<String>> {
-    let file: File = toml::from_str(text).map_err(|error| vec![format!("plans.toml: {error}")])?;
-    let problems: Vec<String> = file.plan.iter().flat_map(|plan| problems(plan, lessons)).collect();
-    if problems.is_empty() { Ok(file.plan) } else { Err(problems) }
+/// Parses the guide, which needs a note for each of the `slugs`, or returns all of its problems.
+pub(super) fn read_guide(text: &str, slugs: &[&str]) -> Result<PresenterGuide, Vec<String>> {
+    let with_context = |problem| format!("presenter-guide.toml: {problem}");
+    let guide: PresenterGuide =
+        toml::from_str(text).map_err(|error| vec![with_context(error.to_string())])?;
+    let missing = slugs.iter().filter(|slug| !has_text(guide.notes.get(**slug)));
+    let unknown = guide.notes.keys().filter(|slug| !slugs.contains(&slug.as_str()));
+    let problems: Vec<_> = missing
+        .map(|slug| format!("add a note for {slug}"))
+        .chain(unknown.map(|slug| format!("there is no lesson or challenge {slug}")))
+        .map(with_context)
+        .collect();
+    if problems.is_empty() { Ok(guide) } else { Err(problems) }
 }
 
-fn problems(plan: &Plan, lessons: &[&str]) -> Vec<String> {
+/// Parses the plans, or returns all of their problems. `articles` has the articles' titles.
+pub(super) fn read(
+    text: &str,
+    guide: &PresenterGuide,
+    articles: &[&str],
+) -> Result<Vec<Plan>, Vec<String>> {
+    let File { plan: mut plans } =
+        toml::from_str(text).map_err(|error| vec![format!("plans.toml: {error}")])?;
+    for stop in plans.iter_mut().flat_map(|plan| &mut plan.stops) {
+        let note = stop.lesson.as_ref().and_then(|slug| guide.notes.get(slug));
+        if let Some(note) = note.filter(|_| stop.notes.is_empty()) {
+            stop.notes.clone_from(note);
+        }
+    }
+    let problems: Vec<_> = plans.iter().flat_map(|plan| problems(plan, guide, articles)).collect();
+    if problems.is_empty() { Ok(plans) } else { Err(problems) }
+}
+
+fn problems(plan: &Plan, guide: &PresenterGuide, articles: &[&str]) -> Vec<String> {
     let mut problems = Vec::new();
     let minutes: u32 = plan.stops.iter().map(|stop| stop.minutes).sum();
     if minutes != plan.minutes {
         problems.push(format!("its stops take {minutes} minutes"));
     }
+    let has_content = |title| articles.contains(&title) || has_text(guide.slides.get(title));
     for Stop { lesson, title, notes, .. } in &plan.stops {
         match (lesson, title) {
-            (Some(lesson), _) if !lessons.contains(&lesson.as_str()) => {
+            (Some(lesson), _) if !guide.notes.contains_key(lesson) => {
                 problems.push(format!("there is no lesson or challenge {lesson}"));
             }
             (None, None) => problems.push("a stop has neither lesson nor title".to_owned()),
+            (None, Some(title)) if !has_content(title.as_str()) => problems.push(format!(
+                "the projector would show only the title {title:?}: add its slide to \
+                 presenter-guide.toml"
+            )),
             _ if notes.is_empty() => problems.push("a stop has no notes".to_owned()),
             _ => {}
         }
@@ -36,6 +67,10 @@ fn problems(plan: &Plan, lessons: &[&str]) -> Vec<String> {
     let with_context =
         |problem| format!("plans.toml, the plan of {} minutes: {problem}", plan.minutes);
     problems.into_iter().map(with_context).collect()
+}
+
+fn has_text(text: Option<&String>) -> bool {
+    text.is_some_and(|text| !text.trim().is_empty())
 }
 
 #[cfg(test)]
@@ -46,10 +81,30 @@ mod tests {
     fn invalid_plan_reports_every_problem() {
         let text = "[[plan]]\nminutes = 20\ntitle = \"x\"\n\
                     [[plan.stop]]\nminutes = 5\nlesson = \"no\"\nnotes = \"x\"\n\
-                    [[plan.stop]]\nminutes = 5\nnotes = \"x\"\n";
-        let problems = read(text, &["the-fence"]).expect_err("the plan is invalid").join("\n");
-        for expected in ["10 minutes", "no lesson or challenge no", "neither lesson nor title"] {
+                    [[plan.stop]]\nminutes = 5\nnotes = \"x\"\n\
+                    [[plan.stop]]\nminutes = 0\ntitle = \"Welcome\"\nnotes = \"x\"\n\
+                    [[plan.stop]]\nminutes = 0\ntitle = \"Recipes\"\n";
+        let problems = read(text, &PresenterGuide::default(), &["Recipes"]).unwrap_err().join("\n");
+        for expected in [
+            "10 minutes",
+            "no lesson or challenge no",
+            "neither lesson nor title",
+            "only the title \"Welcome\"",
+            "has no notes",
+        ] {
             assert!(problems.contains(expected), "{expected}: {problems}");
         }
+    }
+
+    #[test]
+    fn every_lesson_needs_a_note() {
+        let text = "[slides]\n[notes]\nblank = \" \"\nnoted = \"x\"\nremoved = \"x\"\n";
+        let problems = read_guide(text, &["absent", "blank", "noted"]).unwrap_err();
+        let expected = [
+            "add a note for absent",
+            "add a note for blank",
+            "there is no lesson or challenge removed",
+        ];
+        assert_eq!(problems, expected.map(|problem| format!("presenter-guide.toml: {problem}")));
     }
 }

@@ -10,6 +10,7 @@ use super::credentials::PRESENT;
 use super::lobby::lesson_list;
 use super::notes::Notes;
 use super::plan_editor::{Editor, plan_editor};
+use super::presenter_notes::presenter_notes;
 use super::results::{download_on_arrival, export_button};
 use super::schedule::stop_list;
 use super::stop_form::{StopForm, discard_draft};
@@ -19,7 +20,7 @@ use crate::components::keys::Dialog;
 use crate::room::attendee_bar::RaiseHandButton;
 use crate::room::connection::{Panel, RoomConnection};
 use crate::room::invitation::{Invitation, public_url, qr};
-use crate::room::storage;
+use crate::room::storage::{self, Identity};
 use crate::room::volunteers::Volunteers;
 use crate::room::widgets::{alert, button};
 
@@ -130,6 +131,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
                 {go("Show the join screen", Target::Lobby)}
                 {go("End workshop", Target::End)}
             </div>
+            {(connection.identity != Identity::Remote).then(|| presenter_notes(connection, true))}
             <Volunteers connection clients />
         </Show>
         <Show when=move || connection.is_host()>

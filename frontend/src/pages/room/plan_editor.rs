@@ -3,11 +3,13 @@
 use js_sys::Uint8Array;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
+use lessons::plan::PresenterGuide;
 use protocol::room::Request;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use super::course::Course;
+use super::presenter_notes::load_guide;
 use super::schedule::summary;
 use super::stop_form::{StopForm, discard_draft};
 use crate::browser::focus::{focus, is_lost};
@@ -241,10 +243,15 @@ fn answer_list(Choices { answers, correct }: &Choices) -> AnyView {
 #[component]
 pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
     let plans = start_loading(api::json_file::<Vec<lessons::plan::Plan>>("/plans.json"));
-    let offer = move |plan: lessons::plan::Plan| {
+    let guide = start_loading(load_guide());
+    let offer = move |plan: lessons::plan::Plan, guide: &PresenterGuide| {
+        let converted = editor.course.with_value(|course| catalog::built_in(course, guide, &plan));
         button(&format!("{} minutes: {}", plan.minutes, plan.title), move || {
-            editor.replace(&editor.course.with_value(|course| catalog::built_in(course, &plan)));
+            editor.replace(&converted)
         })
     };
-    move || Some(plans.get()?.ok()?.into_iter().map(offer).collect_view())
+    move || {
+        let (plans, guide) = (plans.get()?.ok()?, guide.get()?.ok()?);
+        Some(plans.into_iter().map(|plan| offer(plan, &guide)).collect_view())
+    }
 }

@@ -13,6 +13,7 @@ use super::dialogs::Dialogs;
 use super::frame::Advance;
 use super::lobby::plan_choice;
 use super::plan_editor::Editor;
+use super::presenter_notes::presenter_notes;
 use super::results::export_button;
 use super::schedule::{Schedule, stop_list};
 use crate::browser::tab_title::set_title;
@@ -227,6 +228,7 @@ impl Remote {
                 {move || self.place()}
                 <p class="soft">{presenter} {move || connection.head_count()} {fenced}</p>
                 {move || self.question()}
+                {presenter_notes(connection, false)}
                 <Schedule connection />
                 {move || connection.workshop.read().has_ended.then(|| export_button(connection))}
                 <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>

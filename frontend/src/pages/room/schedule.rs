@@ -1,4 +1,4 @@
-//! The presenter's view of the plan: timing, notes and a list of stops to jump to.
+//! The presenter's view of the plan: timing, and a list of stops to jump to.
 
 use gloo_timers::callback::Interval;
 use leptos::prelude::*;
@@ -45,7 +45,9 @@ pub(super) fn Schedule(connection: RoomConnection) -> impl IntoView {
     move || {
         tick.track();
         let (plan, index) = (connection.plan.get(), current_stop(connection)?);
-        let (here, now_ms) = (plan.stops.get(index)?, Clock::local().now_ms());
+        // The plan arrives after the position.
+        plan.stops.get(index)?;
+        let now_ms = Clock::local().now_ms();
         let minute = (now_ms.saturating_sub(connection.backstage().started_at_ms.unwrap_or(now_ms))
             / 60_000) as u32;
         let Progress { until_minute, n_late, to_skip } = progress(&plan, index, minute);
@@ -57,7 +59,6 @@ pub(super) fn Schedule(connection: RoomConnection) -> impl IntoView {
                     {format!("Minute {minute} of {} · stop {} should end at minute {until_minute}", minutes(&plan), index + 1)}
                 </p>
                 {(n_late > 0).then(|| view! { <p role="status"><b>{n_late} " min behind" {advice}</b></p> })}
-                <p class="slide-text">{here.notes.clone()}</p>
                 <p class="soft">{format!("Next stop: {next}")}</p>
             </section>
         })

@@ -242,7 +242,7 @@ fn planning_fields(stop: RwSignal<Stop>) -> AnyView {
                 on:change=move |event| stop.write().minutes = event_target_value(&event).parse().unwrap_or(0)
             />
         </label>
-        {text_area("Notes, shown only on your remote", stop, |stop| Some(&mut stop.notes))}
+        {text_area("Notes, shown on your remote and in your Room menu", stop, |stop| Some(&mut stop.notes))}
         <label class="room-answer">
             <input type="checkbox" prop:checked=move || stop.read().is_optional on:change=move |event| stop.write().is_optional = event_target_checked(&event) />
             "Suggest skipping this stop if I fall behind"
