@@ -69,6 +69,12 @@ async function buildPlan(page) {
   const error = page.locator("#stop-form").getByRole("alert").filter({ hasText: /./ });
   await error.waitFor();
   await fillQuestion(page, QUESTION);
+  await page.getByRole("textbox", { name: "Answer 2", exact: true }).fill("é".repeat(81));
+  await sees(page, "81/80");
+  await page.getByRole("textbox", { name: "Answer 2", exact: true }).fill("Yes");
+  await button(page, "Save stop").click();
+  await sees(page, "Answers 1 and 2 are the same");
+  await page.getByRole("textbox", { name: "Answer 2", exact: true }).clear();
   await error.waitFor({ state: "detached" });
   await inView(button(page, "Save stop"));
   await assertAccessible(page, "the question form");
@@ -160,7 +166,7 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await choose(page, "Production recipes");
       await phone.getByRole("navigation", { name: "On this page" }).waitFor();
       await reload("Stop 4 of 4");
-      await press("PageDown", "The workshop has ended");
+      await choose(page, "End workshop");
       await sees(phone, "It stores $95");
       const notes = await download(phone, "Download notes");
       assert.match(notes, /&lt;b&gt;"safe"/);

@@ -1,0 +1,166 @@
+// A two-button clicker is enough to present: it reaches all of a long text, and undoes its slips.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { until } from "../../worker/tests/support.mjs";
+import { LessonPage, assertAccessible, browserForTests, chunksLoaded } from "./pages.mjs";
+
+const browser = browserForTests();
+const PROJECTOR = { viewport: { width: 1280, height: 720 } };
+const PHONE = { viewport: { width: 390, height: 664 } };
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+async function createRoom(page) {
+  await page.goto("/room");
+  await page.getByTestId("open-room").click();
+  await sees(page, "Choose a lesson");
+}
+
+/** Loads a plan file, and opens its first stop in Present mode. */
+async function present(page, plan) {
+  await createRoom(page);
+  await button(page, "Create or load a plan").click();
+  await page.getByLabel("Load a file").setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
+  await button(page, "Save as a file").waitFor();
+  const listed = await page.getByTestId("stops").innerText();
+  await button(page, "Close").click();
+  await page.keyboard.press("p");
+  await page.keyboard.press("PageDown");
+  return listed;
+}
+
+/** How many pixels of each matching element are shown and hidden, and whether it fits on a page. */
+const measure = (page, selector) =>
+  page.evaluate(async (blocks) => {
+    const elements = [...document.querySelectorAll(blocks)].filter((element) => element.checkVisibility());
+    const entries = await new Promise((resolve) => {
+      const observer = new IntersectionObserver(resolve);
+      for (const element of elements) observer.observe(element);
+    });
+    return entries.map(({ target, intersectionRect, boundingClientRect: { height } }) => ({
+      text: target.textContent.slice(0, 60),
+      hidden: height - intersectionRect.height,
+      shown: intersectionRect.height,
+      fits: height < document.querySelector("main").clientHeight - 24,
+    }));
+  }, selector);
+
+/** Presses Next up to the last page, and checks that each block was shown whole, exactly once. */
+async function readAllPages(page, selector) {
+  const label = page.getByTestId("page-number");
+  await label.getByText(/^Page 1 of/).waitFor();
+  const nPages = Number(/\d+$/.exec(await label.innerText())[0]);
+  const seen = [];
+  for (let number = 1; number <= nPages; number += 1) {
+    if (number > 1) await page.keyboard.press("PageDown");
+    await label.getByText(`Page ${number} of ${nPages}`).waitFor();
+    const shown = (await measure(page, selector)).filter((block) => block.fits && block.shown > 2);
+    assert.deepEqual(shown.filter((block) => block.hidden > 2), [], `page ${number} cuts no block`);
+    seen.push(...shown.map((block) => block.text));
+  }
+  const all = (await measure(page, selector)).filter((block) => block.fits);
+  assert.deepEqual(seen, all.map((block) => block.text));
+  return nPages;
+}
+
+test("Next pages through a long slide and an article, and Up and Down scroll them", () =>
+  browser.visit(PROJECTOR, async (page, context) => {
+    const lines = Array.from({ length: 16 }, (_, n) => `| Line ${n + 1}`).join("\n");
+    await present(page, `slide: Agenda\n${lines}\n|\n| ${"A long paragraph. ".repeat(15)}\narticle: Production recipes`);
+    const nSlides = await readAllPages(page, ".slide-lines span");
+    await page.keyboard.press("PageUp");
+    await sees(page, `Page ${nSlides - 1} of`);
+    const remote = await context.newPage();
+    await remote.goto(`${page.url()}/lead`);
+    await button(remote, "Next").click();
+    await sees(page, `Page ${nSlides} of`);
+    await button(remote, "Next").click();
+    await remote.close();
+
+    await page.getByRole("button", { name: /^Run/ }).first().waitFor();
+    await chunksLoaded(page);
+    const position = () => page.getByRole("main").evaluate((main) => main.scrollTop);
+    await page.keyboard.press("ArrowDown");
+    await until(async () => (await position()) > 0, "Down to scroll");
+    await page.keyboard.press("ArrowUp");
+    await until(async () => (await position()) === 0, "Up to scroll back");
+    const nPages = await readAllPages(page, "main :is(h2, p, pre, li, tr)");
+    await page.reload();
+    await sees(page, `Page ${nPages} of ${nPages}`);
+    await page.keyboard.press("PageDown");
+    await sees(page, "The workshop has ended");
+  }));
+
+test("Back reopens a closed vote with its votes, and Next pages through the takeaways", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    const plan = "question: Which?\nanswer: A lease\nanswer: A token\ncorrect: A token\nlesson: The bootstrap cycle";
+    assert.match(await present(page, plan), /A lease\s+Correct: A token\s/);
+    const lesson = new LessonPage(page);
+    await browser.visit(PHONE, async (phone) => {
+      const closeAndReopen = async () => {
+        await sees(page, "1 of 1 have voted");
+        await page.keyboard.press("PageDown");
+        await sees(phone, "Voting is closed");
+        await page.keyboard.press("PageUp");
+        await sees(phone, "You have voted. You can still change your vote.");
+        await sees(page, "1 of 1 have voted");
+        assert.equal(await phone.getByTestId("split").count(), 0, "the totals are hidden again");
+      };
+      const vote = async (name) => {
+        await phone.getByRole("radio", { name }).first().check();
+        await phone.getByTestId("predict").click();
+        await sees(phone, "You have voted");
+      };
+      await phone.goto(page.url());
+      await vote("A lease");
+      await closeAndReopen();
+      await vote("A token");
+      for (const label of ["Close voting", "Show the answer", "Next"]) await button(page, label).click();
+
+      await lesson.ready();
+      await page.getByTestId("room").click();
+      await page.getByText("Presenter notes").click();
+      await sees(page, "rollback tool needs");
+      await assertAccessible(page, "the Room menu with notes");
+      await button(page, "Close").click();
+      while (!(await lesson.isAsked())) await lesson.run();
+      await vote(/./);
+      await closeAndReopen();
+    });
+    await until(async () => {
+      await lesson.settled();
+      if ((await lesson.stop()) === "debrief") return true;
+      await page.keyboard.press("PageDown");
+      return false;
+    }, "the takeaways");
+    await chunksLoaded(page);
+    await readAllPages(page, "[data-testid=debrief] :is(h2, p, pre, li)");
+    await page.keyboard.press("PageDown");
+    await sees(page, "The workshop has ended");
+  }));
+
+test("each kind of built-in stop puts its task on the projector and on phones", () =>
+  browser.visit(PROJECTOR, async (page, { request }) => {
+    await createRoom(page);
+    await page.getByRole("button", { name: /^90 minutes/ }).click();
+    await sees(page, "Each press of Next continues the plan");
+    await page.keyboard.press("p");
+    await browser.visit(PHONE, async (phone) => {
+      await phone.goto(page.url());
+      const { slides } = await (await request.get("/presenter-guide.json")).json();
+      const tasks = [
+        ...Object.entries(slides).map(([title, text]) => [title, text.split("\n").at(-1)]),
+        ["Production recipes", "Find the case closest to yours"],
+        ["Freeze the money", "leave both Alice and Bob unable to find out"],
+      ];
+      for (const [title, task] of tasks) {
+        await page.getByTestId("room").click();
+        await button(page, title).click();
+        await Promise.all([sees(page, task), sees(phone, task)]);
+      }
+      await sees(page, "Your turn: on your device");
+    });
+  }));
