@@ -1,6 +1,7 @@
 // Tests the files that `fencepost init` writes. The `examples` stage builds and runs the projects.
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -25,6 +26,17 @@ test("init writes each project with its own token and the tool versions that CI 
     tokens.add(files[".dev.vars"]);
   }
   assert.equal(tokens.size, 2);
+});
+
+test("the TypeScript project's generated types match its Wrangler config", LIMIT, async (t) => {
+  const computer = new Computer(t);
+  await computer.run("init typescript app");
+  const cwd = join(computer.home, "app");
+  const before = readFiles(cwd);
+  const [, ...args] = JSON.parse(before["package.json"]).scripts.types.split(" ");
+  const env = { ...computer.env, WRANGLER_SEND_METRICS: "false" };
+  execFileSync(process.execPath, [join(ROOT, "node_modules/wrangler/bin/wrangler.js"), ...args], { cwd, env });
+  assert.equal(readFileSync(join(cwd, "src/env.d.ts"), "utf8"), before["src/env.d.ts"]);
 });
 
 test("init changes nothing if a file is in the way", LIMIT, async (t) => {

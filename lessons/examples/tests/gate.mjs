@@ -1,38 +1,82 @@
-// Runs inside workerd. Wraps the built Worker, so that a test can delay or drop messages to an account.
+// Runs inside workerd. Wraps the built Worker, so that a test can delay or drop messages to an account,
+// and can read or write the storage of any Durable Object.
 
 import { env } from "cloudflare:workers";
 
-import { Account as RealAccount } from "./index.js";
+import * as worker from "./index.js";
 
-export * from "./index.js";
 export { default } from "./index.js";
 
-async function passGate(account, method) {
-  if (!account.startsWith("gated-")) return;
-  const response = await env.GATE.fetch(`http://gate/${account}/${method}`);
-  if (!response.ok) throw new Error("The test dropped this message.");
+const CONTROLS = {
+  async dump(storage) {
+    const { kv, sql } = storage;
+    const schema = sql.exec("SELECT name, sql FROM sqlite_master WHERE sql NOT NULL").toArray();
+    return {
+      schema: schema.filter(({ name }) => !name.startsWith("_")).map((row) => row.sql),
+      requests: schema.some(({ name }) => name === "requests") ? [...sql.exec("SELECT * FROM requests").raw()] : [],
+      kv: Object.fromEntries(kv.list()),
+      alarm: await storage.getAlarm(),
+    };
+  },
+
+  async restore(storage, { schema, requests, kv, alarm }) {
+    for (const statement of schema) storage.sql.exec(statement);
+    for (const row of requests) storage.sql.exec("INSERT INTO requests VALUES (?, ?, ?, ?)", ...row);
+    for (const [key, value] of Object.entries(kv)) storage.kv.put(key, value);
+    if (alarm) await storage.setAlarm(Date.now());
+  },
+
+  async skipToAlarm(storage) {
+    if (await storage.getAlarm()) await storage.setAlarm(Date.now());
+  },
+};
+
+const withControls = (Class) =>
+  class extends Class {
+    constructor(ctx, bindings) {
+      super(ctx, bindings);
+      this.context = ctx;
+    }
+
+    async fetch(request) {
+      const control = CONTROLS[new URL(request.url).searchParams.get("control")];
+      if (!control) return super.fetch(request);
+      return Response.json((await control(this.context.storage, await request.json())) ?? null);
+    }
+  };
+
+async function passGate(ctx, method) {
+  if (!ctx.id.name.startsWith("gated-")) return;
+  const fault = await (await env.GATE.fetch(`http://gate/${ctx.id.name}/${method}`)).json();
+  if (fault?.reset) ctx.abort("The test reset this Durable Object.");
+  if (fault) throw Object.assign(new Error("The test dropped this message."), fault);
 }
 
-export class Account extends RealAccount {
-  constructor(ctx, bindings) {
-    super(ctx, bindings);
-    this.accountName = ctx.id.name;
-  }
+export class Shard extends withControls(worker.Shard) {}
+export class LeaseAuthority extends withControls(worker.LeaseAuthority) {}
+export class FencedResource extends withControls(worker.FencedResource) {}
+export class TransactionCoordinator extends withControls(worker.TransactionCoordinator) {}
 
+export class Account extends withControls(worker.Account) {
   // The Rust Worker calls its Durable Objects with fetch.
   async fetch(request) {
-    await passGate(this.accountName, new URL(request.url).pathname.slice(1));
+    await passGate(this.context, new URL(request.url).pathname.slice(1));
     return super.fetch(request);
   }
 
   // The TypeScript Worker uses RPC.
   async prepare(request) {
-    await passGate(this.accountName, "prepare");
+    await passGate(this.context, "prepare");
     return super.prepare(request);
   }
 
   async commit(request) {
-    await passGate(this.accountName, "commit");
+    await passGate(this.context, "commit");
     return super.commit(request);
+  }
+
+  async abort(request) {
+    await passGate(this.context, "abort");
+    return super.abort(request);
   }
 }

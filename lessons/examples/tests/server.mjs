@@ -28,6 +28,16 @@ const modules = [
     .map((name) => ({ type: name.endsWith(".js") ? "ESModule" : "CompiledWasm", path: join(BUILD, name) })),
 ];
 
+export const LANGUAGE = modules.some(({ type }) => type === "CompiledWasm") ? "rust" : "typescript";
+
+const BINDINGS = {
+  shards: "SHARD",
+  leases: "LEASE",
+  resources: "RESOURCE",
+  accounts: "ACCOUNT",
+  transactions: "COORDINATOR",
+};
+
 // Miniflare does not expose the workerd process that it starts.
 const children = [];
 subscribe("child_process", ({ process: child }) => children.push(child));
@@ -35,19 +45,20 @@ subscribe("child_process", ({ process: child }) => children.push(child));
 export class Server {
   #folder = mkdtempSync(join(tmpdir(), "coordination-"));
   #gates = new Map();
+  #blocked = new Set();
   #logs = [];
   #miniflare;
   #workerd;
   #url;
 
-  async start(secrets = { API_TOKEN }) {
+  async start(variables = { API_TOKEN }) {
     const worker = {
       compatibilityDate,
       compatibilityFlags,
       durableObjects,
       modules,
       modulesRoot: BUILD,
-      bindings: { ...secrets, RETENTION_MS: String(RETENTION_MS) },
+      bindings: { RETENTION_MS: String(RETENTION_MS), ...variables },
       serviceBindings: { GATE: (request) => this.#gate(request) },
     };
     const handleStructuredLogs = ({ message }) => this.#logs.push(message);
@@ -64,12 +75,12 @@ export class Server {
   }
 
   /** Sends SIGKILL to workerd, then starts it again on the same storage. */
-  async crash() {
+  async crash(variables) {
     const exited = once(this.#workerd, "exit");
     assert(this.#workerd.kill("SIGKILL"));
     await Promise.all([exited, this.#miniflare.dispose()]);
     this.#gates.clear();
-    await this.start();
+    await this.start(variables);
   }
 
   async stop() {
@@ -93,17 +104,37 @@ export class Server {
     return JSON.parse(text);
   }
 
-  /** Holds the next `prepare` or `commit` to an account named `gated-*`. Resolves when that message arrives. */
-  intercept(account, method) {
-    return new Promise((resolve) => this.#gates.set(`/${account}/${method}`, resolve));
+  /** Runs one of the controls in gate.mjs on a Durable Object, such as `accounts/alice`. */
+  async control(object, control, body = null) {
+    const [kind, name] = object.split("/");
+    const namespace = await this.#miniflare.getDurableObjectNamespace(BINDINGS[kind]);
+    const init = { method: "POST", body: JSON.stringify(body) };
+    return (await namespace.getByName(name).fetch(`http://object/?control=${control}`, init)).json();
+  }
+
+  /** Holds the next call of any of `methods` to an account named `gated-*`. Resolves when that message arrives. */
+  intercept(account, ...methods) {
+    return new Promise((resolve) => this.#gates.set(account, { methods, onArrival: resolve }));
+  }
+
+  /** Drops every call of `method` to an account named `gated-*`, until the returned function is called. */
+  block(account, method) {
+    this.#blocked.add(`${account}/${method}`);
+    return () => this.#blocked.delete(`${account}/${method}`);
   }
 
   async #gate(request) {
-    const { pathname } = new URL(request.url);
-    const onArrival = this.#gates.get(pathname) ?? ((message) => message.deliver());
-    this.#gates.delete(pathname);
-    const status = await new Promise((resolve) => onArrival({ deliver: () => resolve(204), drop: () => resolve(503) }));
-    return new Response(null, { status });
+    const [, account, method] = new URL(request.url).pathname.split("/");
+    const gate = this.#gates.get(account);
+    const { promise, resolve } = Promise.withResolvers();
+    // `flags` are set on the error that the caller gets.
+    const message = { deliver: () => resolve(null), drop: (flags = {}) => resolve(flags) };
+    if (gate?.methods.includes(method)) {
+      this.#gates.delete(account);
+      gate.onArrival(message);
+    } else if (this.#blocked.has(`${account}/${method}`)) message.drop();
+    else message.deliver();
+    return Response.json(await promise);
   }
 }
 
@@ -115,7 +146,7 @@ export async function eventually(check) {
       return await check();
     } catch (error) {
       if (Date.now() > deadline) throw error;
-      await sleep(200);
+      await sleep(50);
     }
   }
 }

@@ -1,97 +1,10 @@
-// Tests the Worker through its HTTP API, on workerd. The Rust and TypeScript Workers share this suite.
+// Tests each Durable Object through the HTTP API, on workerd. The Rust and TypeScript Workers share these tests.
 
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { describe, test } from "node:test";
 
-import { API_TOKEN, eventually, RETENTION_MS, Server } from "./server.mjs";
-
-const MAX_AMOUNT = 1_000_000_000_000;
-const HOUR = 3_600_000;
-const LIMIT = { timeout: 120_000 };
-
-const server = new Server();
-before(() => server.start());
-after(() => server.stop());
-
-/** Calls a method, and checks the fields of its result that `expected` names. */
-async function expect(path, body, expected) {
-  const result = await server.call(path, body);
-  assert.deepEqual(result, { ...result, ...expected });
-  return result;
-}
-
-const range = (length) => Array.from({ length }, (_, index) => index);
-const open = (...names) =>
-  Promise.all(names.map((name) => expect(`accounts/${name}/open`, { balance: 100 }, { outcome: "opened" })));
-const settled = (name, balance) => expect(`accounts/${name}/read`, {}, { balance, available: balance, holds: [] });
-const finished = (id, outcome) => eventually(() => expect(`transactions/${id}/status`, {}, { outcome, pending: [] }));
-const leg = (account, delta) => ({ account, delta });
-const transfer = (from, to, amount) => ({ legs: [leg(from, -amount), leg(to, amount)] });
-
-describe("HTTP API", LIMIT, () => {
-  test("requires the bearer token", async () => {
-    for (const header of [
-      undefined,
-      "Bearer",
-      API_TOKEN,
-      `Bearer ${API_TOKEN}x`,
-      `Bearer ${API_TOKEN.toUpperCase()}`,
-    ]) {
-      const headers = header ? { Authorization: header } : {};
-      const response = await server.fetch("accounts/private/open", { headers, body: '{"balance":1}' });
-      assert.deepEqual([response.status, response.headers.get("WWW-Authenticate")], [401, "Bearer"]);
-    }
-    await expect("accounts/private/read", undefined, { outcome: "not-open" });
-  });
-
-  test("serves nothing until a token is configured", async (t) => {
-    const unconfigured = new Server();
-    t.after(() => unconfigured.stop());
-    await unconfigured.start({});
-    const response = await unconfigured.fetch("accounts/a/read", { headers: { Authorization: "Bearer undefined" } });
-    assert.equal(response.status, 500);
-    assert.match((await response.json()).error, /API_TOKEN is not set/);
-  });
-
-  test("rejects unknown routes and methods", async () => {
-    for (const path of ["", "locks/a/read", "accounts/a", "accounts/a/read/more", "transactions/a/alarm"]) {
-      assert.equal((await server.fetch(path)).status, 404, path);
-    }
-    assert.equal((await server.fetch("accounts/a/read", { method: "GET" })).status, 405);
-  });
-
-  test("names the invalid field and writes nothing", async () => {
-    const acquire = { holder: "a", requestId: "r", ttlMs: HOUR };
-    const write = { token: 1, writeId: "w", key: "k", value: "v" };
-    const rejects = async (path, body, field) => {
-      const response = await server.fetch(path, { body });
-      assert.equal(response.status, 400, `${path} ${body.slice(0, 200)}`);
-      assert.match((await response.json()).error, new RegExp(field));
-    };
-    for (const [path, valid, field, values] of [
-      ["leases/invalid/acquire", acquire, "ttlMs", [undefined, "1000", 0, -1, HOUR + 1]],
-      ["leases/invalid/acquire", acquire, "holder", [null, "", "a b", "x".repeat(65)]],
-      ["leases/invalid/acquire", acquire, "createdAt", [Math.floor(Date.now() / 1000), Date.now() * 1000]],
-      ["resources/invalid/claim", {}, "token", [undefined, null, "9", 5.5, 0, 2 ** 53]],
-      ["resources/invalid/write", write, "value", [7, "é".repeat(4097)]],
-      ["accounts/invalid/open", {}, "balance", [-1, MAX_AMOUNT + 1]],
-      ["accounts/invalid/prepare", { txnId: "t" }, "delta", ["-500", 0.1]],
-      ["transactions/invalid/run", {}, "legs", [undefined, [], range(17).map((n) => leg(`a${n}`, 0))]],
-      ["transactions/invalid/run", {}, "legs", [transfer("a", "a", 1).legs, [leg("a", -1), leg("b", 2)]]],
-    ]) {
-      for (const value of values) await rejects(path, JSON.stringify({ ...valid, [field]: value }), field);
-    }
-    for (const body of ["{", "null", "[]", "{}".padEnd(65_537)]) await rejects("accounts/invalid/read", body, "body");
-    for (const path of ["shards/07/seal", "shards/x/seal", "accounts/a%20b/read", "accounts//read"])
-      await rejects(path, "", "name");
-
-    await expect("leases/invalid/acquire", acquire, { outcome: "granted", token: 1 });
-    await expect("resources/invalid/claim", { token: 1 }, { outcome: "claimed" });
-    await expect("resources/invalid/write", { ...write, value: "\0".repeat(8192) }, { outcome: "applied", version: 1 });
-    await expect("accounts/invalid/read", {}, { outcome: "not-open" });
-    await expect("transactions/invalid/status", {}, { outcome: "unknown" });
-  });
-});
+import { eventually, RETENTION_MS } from "./server.mjs";
+import { expect, finished, HOUR, leg, LIMIT, MAX_AMOUNT, open, range, server, settled, transfer } from "./support.mjs";
 
 describe("shard", LIMIT, () => {
   test("applies concurrent, duplicated operations once each, without gaps", async () => {
@@ -152,6 +65,14 @@ describe("lease authority", LIMIT, () => {
     await expect("leases/stale/renew", { token: 1, ttlMs: HOUR }, { outcome: "lost" });
   });
 
+  test("checks the holder of a renewal or release, if there is one", async () => {
+    await expect("leases/holder/acquire", request("a"), { token: 1 });
+    await expect("leases/holder/renew", { token: 1, holder: "other", ttlMs: HOUR }, { outcome: "lost" });
+    await expect("leases/holder/release", { token: 1, holder: "other" }, { outcome: "lost" });
+    await expect("leases/holder/renew", { token: 1, holder: "worker", ttlMs: HOUR }, { outcome: "renewed" });
+    await expect("leases/holder/release", { token: 1, holder: "worker" }, { outcome: "released" });
+  });
+
   test("extends a lease on renewal, and never shortens it", async () => {
     await expect("leases/renew/acquire", request("a", HOUR / 4), { token: 1 });
     await expect("leases/renew/renew", { token: 1, ttlMs: HOUR }, { outcome: "renewed", token: 1, ttlMs: HOUR });
@@ -174,6 +95,17 @@ describe("fenced resource", LIMIT, () => {
     await expect("resources/fence/write", write(9, "d", "other"), fenced);
     await expect("resources/fence/read", { key: "k" }, { value: "b", version: 2 });
     await expect("resources/fence/read", { key: "other" }, { value: null, version: 0 });
+  });
+
+  test("applies a conditional write only to the version that it names", async () => {
+    const write = (writeId, ifVersion) => ({ token: 1, writeId, key: "k", value: writeId, ifVersion });
+    await server.call("resources/conditional/claim", { token: 1 });
+    await expect("resources/conditional/write", write("a", 0), { outcome: "applied", version: 1 });
+    await expect("resources/conditional/write", write("b", 0), { outcome: "changed", version: 1 });
+    await expect("resources/conditional/write", write("c", 1), { outcome: "applied", version: 2 });
+    await expect("resources/conditional/write", write("a", 0), { outcome: "duplicate", version: 1 });
+    await expect("resources/conditional/write", write("a", 2), { outcome: "conflict" });
+    await expect("resources/conditional/read", { key: "k" }, { value: "c", version: 2 });
   });
 
   test("recognizes a duplicate write under an old or a new token", async () => {
@@ -214,6 +146,7 @@ describe("account", LIMIT, () => {
     await expect("accounts/order/abort", { txnId: "a" }, { outcome: "aborted" });
     await expect("accounts/order/prepare", { txnId: "a", delta: -30 }, { vote: "no", reason: "settled" });
     await expect("accounts/order/prepare", { txnId: "b", delta: -30 }, { vote: "yes" });
+    await expect("accounts/order/commit", { txnId: "b", delta: -3 }, { outcome: "conflict" });
     for (const method of ["commit", "commit", "abort"]) {
       await expect(`accounts/order/${method}`, { txnId: "b" }, { outcome: "committed" });
     }
@@ -285,13 +218,20 @@ describe("coordinator", LIMIT, () => {
     await settled("gated-twice", 130);
   });
 
-  test("does not count a participant that an operator aborted as committed", async () => {
-    await open("mixed", "gated-mixed");
-    const run = server.call("transactions/mixed/run", transfer("mixed", "gated-mixed", 30));
-    const commit = await server.intercept("gated-mixed", "commit");
-    await expect("accounts/gated-mixed/abort", { txnId: "mixed" }, { outcome: "aborted" });
-    commit.deliver();
-    assert.deepEqual(await run, { outcome: "committed", pending: ["gated-mixed"] });
+  test("names the account and the reason of an abort", async () => {
+    await open("poor", "rich", "gated-down");
+    await server.call("accounts/full/open", { balance: MAX_AMOUNT });
+    server.block("gated-down", "prepare");
+    for (const [reason, account, legs] of [
+      ["insufficient-funds", "poor", [leg("gated-down", 101), leg("poor", -101)]],
+      ["not-open", "mistyped", [leg("rich", -1), leg("mistyped", 1)]],
+      ["overflow", "full", [leg("rich", -1), leg("full", 1)]],
+      ["no-response", "gated-down", [leg("rich", -1), leg("gated-down", 1)]],
+    ]) {
+      const aborted = { outcome: "aborted", account, reason, pending: [] };
+      assert.deepEqual(await server.call(`transactions/${reason}/run`, { legs }), aborted);
+      assert.deepEqual(await server.call(`transactions/${reason}/status`), aborted);
+    }
   });
 });
 
@@ -301,7 +241,7 @@ describe("recovery", { ...LIMIT, concurrency: true }, () => {
     await open("silent", "gated-silent");
     const run = server.call("transactions/silent/run", transfer("silent", "gated-silent", 30));
     await server.intercept("gated-silent", "prepare");
-    assert.deepEqual(await run, { outcome: "aborted", pending: [] });
+    assert.deepEqual(await run, { outcome: "aborted", account: "gated-silent", reason: "no-response", pending: [] });
     await settled("silent", 100);
   });
 
@@ -362,6 +302,7 @@ describe("kill -9", LIMIT, () => {
       Promise.all([settled("payer", 70), settled("gated-early", 100), settled("gated-late", 130)]),
     );
     await finished("early", "aborted");
+    await expect("transactions/early/status", {}, { reason: "interrupted" });
     await finished("late", "committed");
   });
 });

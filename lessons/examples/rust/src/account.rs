@@ -8,29 +8,32 @@ use crate::error::Error;
 use crate::idempotency::{Attempt, IdempotencyLog, Lookup};
 use crate::rpc::{parse, reply, serve};
 use crate::storage::Store;
-use crate::validate::{CreatedAt, Delta, Id, Integer, MAX_AMOUNT};
+use crate::validate::{Delta, Id, Integer, MAX_AMOUNT, NoFields, Timestamp};
 
 const MAX_HOLDS: usize = 1000;
 
 #[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
 struct Open {
     balance: Integer<0, MAX_AMOUNT>,
 }
 
 #[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Hold {
     pub txn_id: Id,
     pub delta: Delta,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub created_at: Option<CreatedAt>,
+    pub created_at: Option<Timestamp>,
 }
 
 #[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Settle {
     pub txn_id: Id,
-    pub created_at: Option<CreatedAt>,
+    /// Lets an operator send a hold as `read` returned it. It must match that hold.
+    pub delta: Option<Delta>,
+    pub created_at: Option<Timestamp>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -53,6 +56,7 @@ pub enum Decision {
 pub enum Settlement {
     Unknown,
     Expired,
+    Conflict,
     #[serde(untagged)]
     Settled(Decision),
 }
@@ -80,7 +84,7 @@ impl DurableObject for Account {
     async fn fetch(&self, request: Request) -> Result<Response> {
         serve(request, async |method, body| match method {
             "open" => reply(self.open(parse(body)?)),
-            "read" => reply(self.read()),
+            "read" => parse(body).and_then(|NoFields {}| reply(self.read())),
             "prepare" => reply(self.prepare(parse(body)?)),
             "commit" => reply(self.settle(parse(body)?, Decision::Committed)),
             "abort" => reply(self.settle(parse(body)?, Decision::Aborted)),
@@ -117,10 +121,16 @@ impl Account {
         };
 
         // Repeat the vote: a duplicate PREPARE must not reserve the funds twice, or change the amount.
+        let key = format!("hold:{}", hold.txn_id);
         if let Some(held) = holds.iter().find(|held| held.txn_id == hold.txn_id) {
-            return if held.delta == hold.delta { Ok(Vote::Yes) } else { no("conflict") };
+            if held.delta != hold.delta {
+                return no("conflict");
+            }
+            let created_at = keep_longer(held.created_at, hold.created_at);
+            self.store.put(&key, &Hold { created_at, ..hold })?;
+            return Ok(Vote::Yes);
         }
-        let attempt = Attempt { id: &hold.txn_id, args: json!([]), created_at: hold.created_at };
+        let attempt = attempt(&hold.txn_id, hold.created_at);
         let Lookup::New = self.settled.find::<Decision>(&attempt)? else { return no("settled") };
 
         let credits: i64 = holds.iter().map(|held| held.delta.get().max(0)).sum();
@@ -136,22 +146,31 @@ impl Account {
 
         // Holds never time out: after a yes vote, the coordinator may have committed at the other
         // participants.
-        self.store.put(&format!("hold:{}", hold.txn_id), &hold)?;
+        self.store.put(&key, &hold)?;
         Ok(Vote::Yes)
     }
 
     fn settle(&self, request: Settle, decision: Decision) -> Result<Settlement> {
         let key = format!("hold:{}", request.txn_id);
         let hold: Option<Hold> = self.store.get(&key)?;
-        let created_at = hold.as_ref().map_or(request.created_at, |hold| hold.created_at);
-        let attempt = Attempt { id: &request.txn_id, args: json!([]), created_at };
+        if hold.as_ref().zip(request.delta).is_some_and(|(hold, delta)| hold.delta != delta) {
+            return Ok(Settlement::Conflict);
+        }
+
+        // Keep heuristic decisions: an operator omits `createdAt`, so the record stays for the
+        // coordinator to find.
+        let created_at = match &hold {
+            Some(hold) => keep_longer(hold.created_at, request.created_at),
+            None => request.created_at,
+        };
+        let attempt = attempt(&request.txn_id, created_at);
 
         if hold.is_none() {
             match self.settled.find(&attempt)? {
                 Lookup::New if decision == Decision::Aborted => {}
-                Lookup::New | Lookup::Conflict => return Ok(Settlement::Unknown),
                 Lookup::Duplicate(earlier) => return Ok(Settlement::Settled(earlier)),
                 Lookup::Expired => return Ok(Settlement::Expired),
+                _ => return Ok(Settlement::Unknown),
             }
         }
 
@@ -167,4 +186,14 @@ impl Account {
         })?;
         Ok(Settlement::Settled(decision))
     }
+}
+
+fn attempt(txn_id: &Id, created_at: Option<Timestamp>) -> Attempt<'_> {
+    Attempt { id: txn_id.as_str(), args: json!([]), created_at, not_after_ms: None }
+}
+
+/// Picks the `createdAt` that keeps a record longer, so that an operator's call cannot get it
+/// pruned early.
+fn keep_longer(a: Option<Timestamp>, b: Option<Timestamp>) -> Option<Timestamp> {
+    Some(std::cmp::max_by_key(a?, b?, |time| time.get()))
 }

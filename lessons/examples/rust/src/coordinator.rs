@@ -4,50 +4,24 @@ use std::pin::pin;
 use std::time::Duration;
 
 use futures_util::future::{Either, join_all, select, try_join_all};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use worker::{Delay, DurableObject, Env, Request, Response, Result, State};
 use worker::{console_error, console_warn, durable_object};
 
 use crate::account::{Decision, Hold, Settle, Settlement, Vote};
 use crate::error::Error;
 use crate::idempotency::retention_ms;
-use crate::legs::{Leg, Legs};
-use crate::rpc::{call, parse, reply, serve};
+use crate::legs::Leg;
+use crate::rpc::{call_for_result, parse, reply, serve};
 use crate::storage::{Store, now};
-use crate::validate::{CreatedAt, Id};
+use crate::transaction::{Cause, Mismatch, Outcome, Run, Transaction};
+use crate::validate::{Id, NoFields};
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(3);
 const RECOVERY: Duration = Duration::from_secs(5);
 const MAX_BACKOFF: Duration = Duration::from_secs(60);
-
-#[derive(Clone, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Run {
-    txn_id: Id,
-    legs: Legs,
-    created_at: Option<CreatedAt>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Transaction {
-    run: Run,
-    decision: Option<Decision>,
-    /// The participants that have not acknowledged the decision.
-    pending: Vec<Id>,
-    retries: u32,
-}
-
-#[derive(Serialize)]
-#[serde(tag = "outcome", rename_all = "kebab-case")]
-enum Outcome {
-    Unknown { pending: Vec<Id> },
-    Preparing { pending: Vec<Id> },
-    Committed { pending: Vec<Id> },
-    Aborted { pending: Vec<Id> },
-    Conflict,
-    Expired,
-}
+const NO_RESPONSE: &str = "no-response";
 
 #[durable_object(alarm)]
 pub struct TransactionCoordinator {
@@ -64,7 +38,7 @@ impl DurableObject for TransactionCoordinator {
     async fn fetch(&self, request: Request) -> Result<Response> {
         serve(request, async |method, body| match method {
             "run" => reply(self.run(parse(body)?).await),
-            "status" => reply(self.status()),
+            "status" => parse(body).and_then(|NoFields {}| reply(self.status())),
             _ => Err(Error::UnknownRoute),
         })
         .await
@@ -72,7 +46,7 @@ impl DurableObject for TransactionCoordinator {
 
     async fn alarm(&self) -> Result<Response> {
         match self.load()? {
-            Some(txn) if txn.pending.is_empty() => self.prune(&txn.run).await?,
+            Some(txn) if txn.pending.is_empty() => self.prune(&txn).await?,
             Some(txn) => self.recover(txn).await?,
             None => {}
         }
@@ -97,28 +71,28 @@ impl TransactionCoordinator {
         }
 
         if txn.decision.is_none() {
-            let votes = join_all(run.legs.iter().map(|leg| self.prepare(&txn.run, leg))).await;
-            let all_yes = votes.iter().all(|vote| matches!(vote, Some(Vote::Yes)));
-            self.decide(if all_yes { Decision::Committed } else { Decision::Aborted })?;
+            let causes = join_all(run.legs.iter().map(|leg| self.prepare(&txn.run, leg))).await;
+            // A no vote tells the client more than a missing vote: trying again at once would fail
+            // too.
+            let cause =
+                causes.into_iter().flatten().min_by_key(|cause| cause.reason == NO_RESPONSE);
+            self.decide(
+                if cause.is_some() { Decision::Aborted } else { Decision::Committed },
+                cause,
+            )?;
         }
         self.finish().await?;
         self.status()
     }
 
     fn status(&self) -> Result<Outcome> {
-        Ok(match self.load()?.map(|txn| (txn.decision, txn.pending)) {
-            None => Outcome::Unknown { pending: Vec::new() },
-            Some((None, pending)) => Outcome::Preparing { pending },
-            Some((Some(Decision::Committed), pending)) => Outcome::Committed { pending },
-            Some((Some(Decision::Aborted), pending)) => Outcome::Aborted { pending },
-        })
+        Ok(self.load()?.map_or(Outcome::Unknown { pending: Vec::new() }, Transaction::into_outcome))
     }
 
     // Alarm before PREPARE: without it, a crash would leave the participants in doubt forever.
     // The record and the alarm commit together, because nothing is awaited between them.
     async fn begin(&self, run: Run) -> Result<Transaction> {
-        let pending = run.legs.iter().map(|leg| leg.account.clone()).collect();
-        let txn = Transaction { run, decision: None, pending, retries: 0 };
+        let txn = Transaction::new(run);
         self.save(&txn)?;
         self.state.storage().set_alarm(RECOVERY).await?;
         Ok(txn)
@@ -131,26 +105,35 @@ impl TransactionCoordinator {
         self.save(&Transaction { retries: txn.retries + 1, ..txn })?;
         self.state.storage().set_alarm(backoff).await?;
         // Log ABORT before sending it: a run that is still collecting votes could otherwise commit.
-        self.decide(Decision::Aborted)?;
+        self.decide(
+            Decision::Aborted,
+            Some(Cause { account: None, reason: "interrupted".into() }),
+        )?;
         self.finish().await
     }
 
-    async fn prepare(&self, run: &Run, leg: &Leg) -> Option<Vote> {
+    /// Returns a cause to abort, unless the participant votes yes.
+    async fn prepare(&self, run: &Run, leg: &Leg) -> Option<Cause> {
         let hold =
             Hold { txn_id: run.txn_id.clone(), delta: leg.delta, created_at: run.created_at };
-        self.try_call(&leg.account, "prepare", &hold).await
+        let reason = match self.try_call(&leg.account, "prepare", &hold).await {
+            Some(Vote::Yes) => return None,
+            Some(Vote::No { reason }) => reason,
+            None => NO_RESPONSE.into(),
+        };
+        Some(Cause { account: Some(leg.account.clone()), reason })
     }
 
     // Write-once decision: a retry or the alarm may have decided while this call awaited votes, and
     // a second decision would commit only part of the transfer. This write is the commit point.
-    fn decide(&self, decision: Decision) -> Result<()> {
+    fn decide(&self, decision: Decision, cause: Option<Cause>) -> Result<()> {
         let Some(txn) = self.load()?.filter(|txn| txn.decision.is_none()) else { return Ok(()) };
-        self.save(&Transaction { decision: Some(decision), ..txn })
+        self.save(&Transaction { decision: Some(decision), cause, ..txn })
     }
 
     async fn finish(&self) -> Result<()> {
         if let Some(Transaction { run, decision: Some(decision), pending, .. }) = self.load()? {
-            let request = Settle { txn_id: run.txn_id, created_at: run.created_at };
+            let request = Settle { txn_id: run.txn_id, delta: None, created_at: run.created_at };
             try_join_all(pending.iter().map(|to| self.send_decision(to, decision, &request)))
                 .await?;
         }
@@ -159,19 +142,19 @@ impl TransactionCoordinator {
 
     async fn send_decision(&self, to: &Id, decision: Decision, request: &Settle) -> Result<()> {
         let method = if decision == Decision::Committed { "commit" } else { "abort" };
-        let Some(response) = self.try_call(to, method, request).await else { return Ok(()) };
+        let Some(settlement) = self.try_call(to, method, request).await else { return Ok(()) };
+        let Some(mut txn) = self.load()?.filter(|txn| txn.pending.contains(to)) else {
+            return Ok(());
+        };
 
         // Check the acknowledgment: counting every response would hide a participant that did the
-        // opposite. `Expired` counts, because a participant prunes only transactions that it has
-        // settled.
-        if ![Settlement::Settled(decision), Settlement::Expired].contains(&response) {
+        // opposite, or that no longer knows what it did. Resending cannot change that, so record it
+        // for an operator.
+        if settlement != Settlement::Settled(decision) {
             let id = &request.txn_id;
-            console_error!(
-                "Transaction {id} is {decision:?}, but account {to} reports {response:?}."
-            );
-            return Ok(());
+            console_error!("Transaction {id} is {decision:?}, but {to} reports {settlement:?}.");
+            txn.mismatches.push(Mismatch { account: to.clone(), settlement });
         }
-        let Some(mut txn) = self.load()? else { return Ok(()) };
         txn.pending.retain(|account| account != to);
         self.save(&txn)
     }
@@ -186,11 +169,7 @@ impl TransactionCoordinator {
     ) -> Option<T> {
         let response = pin!(async {
             let stub = self.env.durable_object("ACCOUNT")?.get_by_name(account.as_str())?;
-            let mut response = call(&stub, method, body).await?;
-            match response.status_code() {
-                200 => response.json().await,
-                _ => Err(response.text().await?.into()),
-            }
+            call_for_result(&stub, method, body).await
         });
         let result = match select(response, pin!(Delay::from(CALL_TIMEOUT))).await {
             Either::Left((result, _)) => result,
@@ -201,8 +180,10 @@ impl TransactionCoordinator {
 
     // Prune late: a retry that found no record would start again. `run` rejects it after one
     // retention period, and the second period is a margin for clock skew.
-    async fn prune(&self, run: &Run) -> Result<()> {
-        let Some(created_at) = run.created_at else { return Ok(()) };
+    async fn prune(&self, txn: &Transaction) -> Result<()> {
+        let (Some(created_at), []) = (txn.run.created_at, &txn.mismatches[..]) else {
+            return Ok(());
+        };
         let wait_ms = created_at.get() + 2 * retention_ms(&self.env)? - now();
         let storage = self.state.storage();
         if wait_ms > 0 { storage.set_alarm(wait_ms).await } else { storage.delete_all().await }

@@ -1,11 +1,16 @@
 //! Stores the result of each request under its idempotency key.
 
+use std::cmp;
+
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+use worker::js_sys::{Number, Reflect};
 use worker::{Env, Result, SqlStorage, State};
 
 use crate::storage::{Store, now};
-use crate::validate::{CreatedAt, Id};
+use crate::validate::Timestamp;
 
 const DEFAULT_RETENTION_MS: i64 = 7 * 24 * 60 * 60 * 1000;
 const PRUNE_BATCH: i64 = 100;
@@ -17,20 +22,35 @@ const SCHEMA: &str = "
 
 /// How long a client can keep retrying a request and still learn its result.
 pub fn retention_ms(env: &Env) -> Result<i64> {
-    let Ok(text) = env.var("RETENTION_MS") else { return Ok(DEFAULT_RETENTION_MS) };
-    match text.to_string().parse() {
-        Ok(ms) if ms > 0 => Ok(ms),
-        _ => Err(format!("RETENTION_MS must be a positive integer, but is \"{text}\".").into()),
+    // `Env::var` accepts only strings, but an unquoted value in wrangler.toml is a number.
+    let value = Reflect::get(env, &"RETENTION_MS".into())?;
+    if value.is_undefined() {
+        return Ok(DEFAULT_RETENTION_MS);
+    }
+    match value.as_f64().or_else(|| value.as_string()?.parse().ok()) {
+        Some(ms) if ms > 0.0 && Number::is_safe_integer(&ms.into()) => Ok(ms as i64),
+        _ => Err(format!("RETENTION_MS must be a positive integer, but is {value:?}.").into()),
     }
 }
 
 pub struct Attempt<'a> {
     /// The idempotency key.
-    pub id: &'a Id,
+    pub id: &'a str,
     /// The arguments that a retry must repeat.
-    pub args: serde_json::Value,
-    /// Without this, the record is never pruned.
-    pub created_at: Option<CreatedAt>,
+    pub args: Value,
+    /// When the client first sent the request. Without this, the record is never pruned.
+    pub created_at: Option<Timestamp>,
+    /// The last time at which the request may take effect.
+    pub not_after_ms: Option<Timestamp>,
+}
+
+impl Attempt<'_> {
+    /// The arguments as JSON, and the SHA-256 digest of that text. A record holds either one.
+    fn fingerprints(&self) -> [String; 2] {
+        let json = self.args.to_string();
+        let digest = format!("{:x}", Sha256::digest(&json));
+        [json, digest]
+    }
 }
 
 pub enum Lookup<T> {
@@ -40,6 +60,8 @@ pub enum Lookup<T> {
     Conflict,
     /// The request is too old to tell whether it ran.
     Expired,
+    /// The request is new, but arrived after its deadline.
+    Timeout,
 }
 
 #[derive(Deserialize)]
@@ -58,45 +80,63 @@ pub struct IdempotencyLog {
 
 impl IdempotencyLog {
     pub fn new(state: &State, env: Env) -> Self {
-        let sql = state.storage().sql();
-        sql.exec(SCHEMA, None).expect("cannot create the requests table");
-        Self { sql, store: Store::new(state), env }
+        Self { sql: state.storage().sql(), store: Store::new(state), env }
     }
 
     pub fn find<T: DeserializeOwned>(&self, attempt: &Attempt<'_>) -> Result<Lookup<T>> {
-        self.prune()?;
-        let query = "SELECT * FROM requests WHERE id = ?";
-        let rows: Vec<Row> = self.sql.exec(query, vec![attempt.id.as_str().into()])?.to_array()?;
-        if let Some(row) = rows.first() {
+        if let Some(row) = self.load(attempt.id)? {
             // Compare the arguments: otherwise a reused key would report success for a request
             // that never ran.
-            if row.args != serde_json::to_string(&attempt.args)? {
+            if !attempt.fingerprints().contains(&row.args) {
                 return Ok(Lookup::Conflict);
             }
             return Ok(Lookup::Duplicate(serde_json::from_str(&row.result)?));
         }
         // Pruning watermark: a late retry of a pruned request looks new, and would be applied
         // twice. The watermark only rises, so this check holds even if a clock jumps.
-        match attempt.created_at {
-            Some(created_at) if created_at.get() <= self.watermark()? => Ok(Lookup::Expired),
-            _ => Ok(Lookup::New),
+        let watermark = self.watermark()?;
+        if attempt.created_at.is_some_and(|created_at| created_at.get() <= watermark) {
+            return Ok(Lookup::Expired);
         }
+
+        // Deadline: rejections are not recorded, so a late duplicate of a rejected request would
+        // take effect after its client gave up. This check comes last, so a late retry still
+        // learns that it was applied.
+        if attempt.not_after_ms.is_some_and(|deadline| now() > deadline.get()) {
+            return Ok(Lookup::Timeout);
+        }
+        Ok(Lookup::New)
     }
 
     /// Call this in the same transaction as the request's own writes.
     pub fn record(&self, attempt: &Attempt<'_>, result: &impl Serialize) -> Result<()> {
+        // Create the table late: in a constructor, a read of a mistyped name would leave a
+        // database behind.
+        self.sql.exec(SCHEMA, None)?;
+        let [json, digest] = attempt.fingerprints();
         let row = vec![
-            attempt.id.as_str().into(),
-            serde_json::to_string(&attempt.args)?.into(),
+            attempt.id.into(),
+            cmp::min_by_key(json, digest, String::len).into(),
             serde_json::to_string(result)?.into(),
-            attempt.created_at.map(CreatedAt::get).into(),
+            attempt.created_at.map(Timestamp::get).into(),
         ];
         self.sql.exec("INSERT INTO requests VALUES (?, ?, ?, ?)", row)?;
         Ok(())
     }
 
-    fn prune(&self) -> Result<()> {
+    /// Prunes old records, then returns the one for `id`.
+    fn load(&self, id: &str) -> Result<Option<Row>> {
         let cutoff = now() - retention_ms(&self.env)?;
+        let query = "SELECT name FROM sqlite_master WHERE name = 'requests'";
+        if self.sql.exec(query, None)?.to_array::<Value>()?.is_empty() {
+            return Ok(None);
+        }
+        self.prune(cutoff)?;
+        let query = "SELECT * FROM requests WHERE id = ?";
+        Ok(self.sql.exec(query, vec![id.into()])?.to_array()?.pop())
+    }
+
+    fn prune(&self, cutoff: i64) -> Result<()> {
         let query = "SELECT * FROM requests WHERE created_at < ? ORDER BY created_at LIMIT ?";
         let expired: Vec<Row> =
             self.sql.exec(query, vec![cutoff.into(), PRUNE_BATCH.into()])?.to_array()?;

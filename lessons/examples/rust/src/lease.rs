@@ -9,29 +9,33 @@ use crate::error::Error;
 use crate::idempotency::{Attempt, IdempotencyLog, Lookup};
 use crate::rpc::{parse, reply, serve};
 use crate::storage::{Store, now};
-use crate::validate::{CreatedAt, Id, Integer, Token};
+use crate::validate::{Id, Integer, Timestamp, Token};
 
 type Ttl = Integer<1, { 60 * 60 * 1000 }>;
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Acquire {
     holder: Id,
     request_id: Id,
     ttl_ms: Ttl,
-    created_at: Option<CreatedAt>,
+    created_at: Option<Timestamp>,
+    not_after_ms: Option<Timestamp>,
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Renew {
     token: Token,
+    holder: Option<Id>,
     ttl_ms: Ttl,
 }
 
 #[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
 struct Release {
     token: Token,
+    holder: Option<Id>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -39,6 +43,13 @@ struct Grant {
     holder: Id,
     token: i64,
     expires_at: i64,
+}
+
+impl Grant {
+    /// The token is enough to identify a grant, but a `holder` must match too.
+    fn matches(&self, token: Token, holder: Option<Id>) -> bool {
+        self.token == token.get() && holder.is_none_or(|holder| holder == self.holder)
+    }
 }
 
 #[derive(Serialize)]
@@ -51,6 +62,7 @@ enum Outcome {
     Lost,
     Conflict,
     Expired,
+    Timeout,
 }
 
 #[durable_object(fetch)]
@@ -77,13 +89,14 @@ impl DurableObject for LeaseAuthority {
 
 impl LeaseAuthority {
     fn acquire(&self, request: Acquire) -> Result<Outcome> {
-        let Acquire { holder, request_id, ttl_ms, created_at } = request;
+        let Acquire { holder, request_id, ttl_ms, created_at, not_after_ms } = request;
         let now = now();
         let active = self.active_grant(now)?;
 
         // Idempotency key: a client whose response was lost would be locked out by its own grant,
         // and a late duplicate would take the lease for a client that has already finished.
-        let attempt = Attempt { id: &request_id, args: json!([holder, ttl_ms]), created_at };
+        let args = json!([holder, ttl_ms]);
+        let attempt = Attempt { id: request_id.as_str(), args, created_at, not_after_ms };
         match (self.requests.find(&attempt)?, &active) {
             (Lookup::New, _) => {}
             (Lookup::Duplicate(token), Some(grant)) if grant.token == token => {
@@ -92,6 +105,7 @@ impl LeaseAuthority {
             (Lookup::Duplicate(_), _) => return Ok(Outcome::Lost),
             (Lookup::Conflict, _) => return Ok(Outcome::Conflict),
             (Lookup::Expired, _) => return Ok(Outcome::Expired),
+            (Lookup::Timeout, _) => return Ok(Outcome::Timeout),
         }
 
         // No reentry by name: two processes with the same name would both hold the lease.
@@ -112,13 +126,13 @@ impl LeaseAuthority {
         Ok(Outcome::Granted { token, ttl_ms: ttl_ms.get() })
     }
 
-    fn renew(&self, Renew { token, ttl_ms }: Renew) -> Result<Outcome> {
+    fn renew(&self, Renew { token, holder, ttl_ms }: Renew) -> Result<Outcome> {
         let now = now();
         let active = self.active_grant(now)?;
 
         // Renewal is not acquisition: a new token would let a paused holder write stale data past
         // the fence.
-        let Some(mut grant) = active.filter(|grant| grant.token == token.get()) else {
+        let Some(mut grant) = active.filter(|grant| grant.matches(token, holder)) else {
             return Ok(Outcome::Lost);
         };
 
@@ -128,9 +142,9 @@ impl LeaseAuthority {
         Ok(Outcome::Renewed { token: grant.token, ttl_ms: grant.expires_at - now })
     }
 
-    fn release(&self, Release { token }: Release) -> Result<Outcome> {
+    fn release(&self, Release { token, holder }: Release) -> Result<Outcome> {
         // Compare before releasing: a late release would end the next holder's lease.
-        if self.active_grant(now())?.is_none_or(|grant| grant.token != token.get()) {
+        if self.active_grant(now())?.is_none_or(|grant| !grant.matches(token, holder)) {
             return Ok(Outcome::Lost);
         }
         self.store.delete("grant")?;

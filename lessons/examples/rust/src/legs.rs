@@ -9,18 +9,26 @@ use crate::validate::{Delta, Id};
 const MAX_LEGS: usize = 16;
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Leg {
     pub account: Id,
     pub delta: Delta,
 }
 
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(try_from = "Vec<Leg>")]
 pub struct Legs(Vec<Leg>);
 
 impl Legs {
     pub fn iter(&self) -> impl Iterator<Item = &Leg> {
         self.0.iter()
+    }
+}
+
+// Legs are a set: a client that builds them from a hash map can retry with another order.
+impl PartialEq for Legs {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.len() == other.0.len() && self.iter().all(|leg| other.0.contains(leg))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Authenticates `POST /{kind}/{name}/{method}`, and calls that method on the named Durable Object.
 
 mod account;
+mod body;
 mod coordinator;
 mod error;
 mod idempotency;
@@ -10,17 +11,15 @@ mod resource;
 mod rpc;
 mod shard;
 mod storage;
+mod transaction;
 mod validate;
 
-use futures_util::TryStreamExt;
-use serde_json::{Map, Value};
+use sha2::{Digest, Sha256};
 use subtle::ConstantTimeEq;
 use worker::{Context, Env, Method, Request, Response, event};
 
 use crate::error::{Error, Result};
 use crate::validate::Id;
-
-const MAX_BODY_BYTES: usize = 65_536;
 
 #[event(fetch)]
 async fn fetch(request: Request, env: Env, _context: Context) -> worker::Result<Response> {
@@ -44,6 +43,12 @@ async fn route(mut request: Request, env: &Env) -> Result<Response> {
         "transactions" => "COORDINATOR",
         _ => return Err(Error::UnknownRoute),
     };
+
+    let mut body = body::read(&mut request).await?;
+    if let Some(query) = request.url()?.query().filter(|query| !query.is_empty()) {
+        let message = format!("Unknown query `?{query}`. Send fields in the JSON body.");
+        return Err(Error::InvalidInput(message));
+    }
     Id::try_from(name.to_owned()).map_err(|rule| Error::InvalidInput(format!("name {rule}")))?;
     // Canonical names: "7" and "07" are different Durable Objects, so one shard would have two
     // writers.
@@ -52,11 +57,15 @@ async fn route(mut request: Request, env: &Env) -> Result<Response> {
             "name must be a shard number without leading zeros.".into(),
         ));
     }
-
-    let mut body = read_body(&mut request).await?;
     if kind == "transactions" {
-        body.insert("txnId".into(), name.into());
+        if body.remove("txnId").is_some_and(|id| !id.is_null() && id != name) {
+            return Err(Error::InvalidInput("txnId must match the name in the URL.".into()));
+        }
+        if method == "run" {
+            body.insert("txnId".into(), name.into());
+        }
     }
+
     let stub = env.durable_object(binding)?.get_by_name(name)?;
     Ok(rpc::call(&stub, method, &body).await?)
 }
@@ -68,29 +77,11 @@ fn authorize(request: &Request, env: &Env) -> Result<()> {
     }
     let given = request.headers().get("Authorization")?.unwrap_or_default();
     // Constant-time comparison: response times must not reveal how much of a guess is right.
-    let matches = given.as_bytes().ct_eq(format!("Bearer {token}").as_bytes());
+    // Digests all have the same length, so the comparison does not reveal the token's length either.
+    let matches = Sha256::digest(given).ct_eq(&Sha256::digest(format!("Bearer {token}")));
     if matches.into() { Ok(()) } else { Err(Error::Unauthorized) }
 }
 
 fn is_canonical_number(name: &str) -> bool {
     name.bytes().all(|byte| byte.is_ascii_digit()) && (name == "0" || !name.starts_with('0'))
-}
-
-async fn read_body(request: &mut Request) -> Result<Map<String, Value>> {
-    let mut bytes = Vec::new();
-    if request.inner().body().is_some() {
-        let mut stream = request.stream()?;
-        while let Some(chunk) = stream.try_next().await? {
-            bytes.extend(chunk);
-            if bytes.len() > MAX_BODY_BYTES {
-                let message = format!("body must be at most {MAX_BODY_BYTES} bytes.");
-                return Err(Error::InvalidInput(message));
-            }
-        }
-    }
-    if bytes.is_empty() {
-        return Ok(Map::new());
-    }
-    serde_json::from_slice(&bytes)
-        .map_err(|error| Error::InvalidInput(format!("body must be a JSON object: {error}")))
 }

@@ -9,28 +9,33 @@ use crate::error::Error;
 use crate::idempotency::{Attempt, IdempotencyLog, Lookup};
 use crate::rpc::{parse, reply, serve};
 use crate::storage::Store;
-use crate::validate::{CreatedAt, Id, Text, Token};
+use crate::validate::{Id, Integer, MAX_SAFE_INTEGER, Text, Timestamp, Token};
 
 type Value = Text<8192>;
 
 #[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
 struct Claim {
     token: Token,
 }
 
 #[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
 struct Read {
     key: Id,
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Write {
     token: Token,
     write_id: Id,
     key: Id,
     value: Value,
-    created_at: Option<CreatedAt>,
+    /// Applies the write only if the key has this version.
+    if_version: Option<Integer<0, MAX_SAFE_INTEGER>>,
+    created_at: Option<Timestamp>,
+    not_after_ms: Option<Timestamp>,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -46,10 +51,12 @@ enum Outcome {
     Claimed,
     Applied { version: i64 },
     Duplicate { version: i64 },
+    Changed { version: i64 },
     Fenced { high_water_mark: i64 },
     Unclaimed,
     Conflict,
     Expired,
+    Timeout,
 }
 
 #[durable_object(fetch)]
@@ -91,16 +98,23 @@ impl FencedResource {
         Ok(self.store.get(&format!("entry:{key}"))?.unwrap_or_default())
     }
 
-    fn write(&self, Write { token, write_id, key, value, created_at }: Write) -> Result<Outcome> {
+    fn write(&self, request: Write) -> Result<Outcome> {
+        let Write { token, write_id, key, value, if_version, created_at, not_after_ms } = request;
+        let args = match if_version {
+            Some(version) => json!([key, value, version]),
+            None => json!([key, value]),
+        };
+
         // Idempotency key: a retry would be applied twice. This check comes before the fence and
         // ignores the token, so a client that has since lost its lease still learns that its write
         // was applied.
-        let attempt = Attempt { id: &write_id, args: json!([key, value]), created_at };
+        let attempt = Attempt { id: write_id.as_str(), args, created_at, not_after_ms };
         match self.writes.find(&attempt)? {
             Lookup::New => {}
             Lookup::Duplicate(version) => return Ok(Outcome::Duplicate { version }),
             Lookup::Conflict => return Ok(Outcome::Conflict),
             Lookup::Expired => return Ok(Outcome::Expired),
+            Lookup::Timeout => return Ok(Outcome::Timeout),
         }
 
         // Fencing check: a holder that paused past its expiry would overwrite its successor's data.
@@ -109,13 +123,36 @@ impl FencedResource {
         if token.get() < high_water_mark {
             return Ok(Outcome::Fenced { high_water_mark });
         }
+
+        // Remember an unclaimed write: after the claim, its late duplicate would pass the fence and
+        // overwrite a newer value. From now on, it applies only while the key has the version that
+        // it has now.
+        let current = self.read(&key)?.version;
+        let id = format!("{write_id}:unclaimed:{}", token.get());
+        let unclaimed = Attempt { id: &id, args: attempt.args.clone(), ..attempt };
+        let rejected_at = match self.writes.find(&unclaimed)? {
+            Lookup::New => None,
+            Lookup::Duplicate(version) => Some(version),
+            Lookup::Conflict => return Ok(Outcome::Conflict),
+            Lookup::Expired => return Ok(Outcome::Expired),
+            Lookup::Timeout => return Ok(Outcome::Timeout),
+        };
         if token.get() > high_water_mark {
+            if rejected_at.is_none() {
+                self.writes.record(&unclaimed, &current)?;
+            }
             return Ok(Outcome::Unclaimed);
+        }
+
+        // Conditional write: writes with the same token all pass the fence, so a late one would
+        // replace a newer one.
+        if if_version.map(Integer::get).or(rejected_at).is_some_and(|version| version != current) {
+            return Ok(Outcome::Changed { version: current });
         }
 
         // No await between check and write: a newer holder could write in the gap, and then be
         // overwritten.
-        let entry = Entry { value: Some(value), version: self.read(&key)?.version + 1 };
+        let entry = Entry { value: Some(value), version: current + 1 };
         self.store.transaction(|| {
             self.store.put(&format!("entry:{key}"), &entry)?;
             self.writes.record(&attempt, &entry.version)

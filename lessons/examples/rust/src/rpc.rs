@@ -13,6 +13,19 @@ pub async fn call(stub: &Stub, method: &str, body: &impl Serialize) -> worker::R
     stub.fetch_with_request(request).await
 }
 
+/// Like [`call`], but parses the result, and turns any other response into an error.
+pub async fn call_for_result<T: DeserializeOwned>(
+    stub: &Stub,
+    method: &str,
+    body: &impl Serialize,
+) -> worker::Result<T> {
+    let mut response = call(stub, method, body).await?;
+    match response.status_code() {
+        200 => response.json().await,
+        _ => Err(response.text().await?.into()),
+    }
+}
+
 /// Reads the whole body before it calls `dispatch`, because that await opens the input gate.
 pub async fn serve(
     mut request: Request,

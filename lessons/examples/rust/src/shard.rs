@@ -9,18 +9,20 @@ use crate::error::Error;
 use crate::idempotency::{Attempt, IdempotencyLog, Lookup};
 use crate::rpc::{parse, reply, serve};
 use crate::storage::Store;
-use crate::validate::{CreatedAt, Delta, Id, MAX_AMOUNT};
+use crate::validate::{Delta, Id, MAX_AMOUNT, NoFields, Timestamp};
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Apply {
     op_id: Id,
     key: Id,
     delta: Delta,
-    created_at: Option<CreatedAt>,
+    created_at: Option<Timestamp>,
+    not_after_ms: Option<Timestamp>,
 }
 
 #[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
 struct Read {
     key: Id,
 }
@@ -40,6 +42,7 @@ enum Outcome {
     Overflow,
     Conflict,
     Expired,
+    Timeout,
 }
 
 #[durable_object(fetch)]
@@ -57,7 +60,7 @@ impl DurableObject for Shard {
         serve(request, async |method, body| match method {
             "apply" => reply(self.apply(parse(body)?)),
             "read" => reply(self.read(&parse::<Read>(body)?.key)),
-            "seal" => reply(self.seal()),
+            "seal" => parse(body).and_then(|NoFields {}| reply(self.seal())),
             _ => Err(Error::UnknownRoute),
         })
         .await
@@ -66,14 +69,18 @@ impl DurableObject for Shard {
 
 impl Shard {
     /// Adds `delta` to a counter, and gives the operation the shard's next sequence number.
-    fn apply(&self, Apply { op_id, key, delta, created_at }: Apply) -> Result<Outcome> {
+    fn apply(&self, request: Apply) -> Result<Outcome> {
+        let Apply { op_id, key, delta, created_at, not_after_ms } = request;
+
         // Idempotency key: a client whose response was lost retries, and would add its delta twice.
-        let attempt = Attempt { id: &op_id, args: json!([key, delta]), created_at };
+        let attempt =
+            Attempt { id: op_id.as_str(), args: json!([key, delta]), created_at, not_after_ms };
         match self.operations.find(&attempt)? {
             Lookup::New => {}
             Lookup::Duplicate(counter) => return Ok(Outcome::Duplicate(counter)),
             Lookup::Conflict => return Ok(Outcome::Conflict),
             Lookup::Expired => return Ok(Outcome::Expired),
+            Lookup::Timeout => return Ok(Outcome::Timeout),
         }
 
         // Seal before resharding: a client with the old shard map would make this shard a second

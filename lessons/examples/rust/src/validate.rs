@@ -4,13 +4,19 @@ use serde::{Deserialize, Serialize};
 
 /// The largest amount, balance or counter. Sums of these stay exact in a JavaScript number.
 pub const MAX_AMOUNT: i64 = 1_000_000_000_000;
-const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
+pub const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
 
 pub type Delta = Integer<{ -MAX_AMOUNT }, MAX_AMOUNT>;
 pub type Token = Integer<1, MAX_SAFE_INTEGER>;
-/// When the client first sent the request, in Unix milliseconds. The range covers 2001 to 2096,
-/// which catches timestamps in seconds or microseconds.
-pub type CreatedAt = Integer<1_000_000_000_000, 4_000_000_000_000>;
+/// A time in Unix milliseconds. The range covers 2001 to 2096, which catches timestamps in seconds
+/// or microseconds.
+pub type Timestamp = Integer<1_000_000_000_000, 4_000_000_000_000>;
+
+// Reject unknown fields: a misspelled `ifVersion` would turn a conditional write into an
+// unconditional one. Every request type has this attribute, including this one for empty bodies.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NoFields {}
 
 // Fail closed: a missing or malformed token is rejected here, before any guard compares it.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]

@@ -1,33 +1,41 @@
+import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
-import type { Env } from "./env";
 import { IdempotencyLog, type Retryable } from "./idempotency";
-import { checkCreatedAt, checkId, checkInteger, MAX_AMOUNT } from "./validate";
+import { checkId, checkInteger, checkTime, MAX_AMOUNT, rejectUnknown } from "./validate";
 
 const MAX_HOLDS = 1000;
 
 export type Decision = "committed" | "aborted";
 export type TxnRequest = { txnId: string } & Retryable;
 export type Hold = TxnRequest & { delta: number };
-export type Vote =
-  | { vote: "yes" }
-  | { vote: "no"; reason: "not-open" | "insufficient-funds" | "overflow" | "busy" | "conflict" | "settled" };
+/** `delta` lets an operator send a hold as `read` returned it. It must match that hold. */
+export type SettleRequest = TxnRequest & { delta?: number };
+export type NoReason = "not-open" | "insufficient-funds" | "overflow" | "busy" | "conflict" | "settled";
+export type Vote = { vote: "yes" } | { vote: "no"; reason: NoReason };
 /** What happened to the transaction at this account, which may not be what the caller asked for. */
-export type Settlement = { outcome: Decision | "unknown" | "expired" };
+export type Settlement = { outcome: Decision | "unknown" | "expired" | "conflict" };
 export type Statement = { outcome: "open"; balance: number; available: number; holds: Hold[] };
 
 /** A participant in two-phase commit. Amounts are integers, such as cents. */
 export class Account extends DurableObject<Env> {
+  static {
+    // The runtime may run these again after a dropped connection. A second `open` would report `exists`.
+    retryable(this.prototype.read, this.prototype.prepare, this.prototype.commit, this.prototype.abort);
+  }
+
   readonly #settled = new IdempotencyLog<Decision>(this.ctx.storage, this.env);
 
-  open({ balance }: { balance: number }): { outcome: "opened" | "exists" } {
+  open({ balance, ...unknown }: { balance: number }): { outcome: "opened" | "exists" } {
+    rejectUnknown(unknown);
     checkInteger("balance", balance, 0, MAX_AMOUNT);
     if (this.ctx.storage.kv.get("balance") !== undefined) return { outcome: "exists" };
     this.ctx.storage.kv.put("balance", balance);
     return { outcome: "opened" };
   }
 
-  read(): Statement | { outcome: "not-open" } {
+  read(unknown = {}): Statement | { outcome: "not-open" } {
+    rejectUnknown(unknown);
     const { kv } = this.ctx.storage;
     const balance = kv.get<number>("balance");
     if (balance === undefined) return { outcome: "not-open" };
@@ -38,10 +46,11 @@ export class Account extends DurableObject<Env> {
     return { outcome: "open", balance, available, holds };
   }
 
-  prepare({ txnId, delta, createdAt }: Hold): Vote {
+  prepare({ txnId, delta, createdAt, ...unknown }: Hold): Vote {
+    rejectUnknown(unknown);
     checkId("txnId", txnId);
     checkInteger("delta", delta, -MAX_AMOUNT, MAX_AMOUNT);
-    checkCreatedAt(createdAt);
+    checkTime("createdAt", createdAt);
 
     // Explicit opening: a credit to a mistyped name would create an account and strand the money.
     const account = this.read();
@@ -49,7 +58,11 @@ export class Account extends DurableObject<Env> {
 
     // Repeat the vote: a duplicate PREPARE must not reserve the funds twice, or change the amount.
     const held = account.holds.find((hold) => hold.txnId === txnId);
-    if (held) return held.delta === delta ? { vote: "yes" } : { vote: "no", reason: "conflict" };
+    if (held) {
+      if (held.delta !== delta) return { vote: "no", reason: "conflict" };
+      this.ctx.storage.kv.put<Hold>(`hold:${txnId}`, { ...held, createdAt: keepLonger(held.createdAt, createdAt) });
+      return { vote: "yes" };
+    }
     if (this.#settled.find({ id: txnId, args: [], createdAt })) return { vote: "no", reason: "settled" };
 
     const highest = account.holds.reduce((sum, hold) => sum + Math.max(hold.delta, 0), account.balance);
@@ -62,20 +75,25 @@ export class Account extends DurableObject<Env> {
     return { vote: "yes" };
   }
 
-  commit(request: TxnRequest): Settlement {
+  commit(request: SettleRequest): Settlement {
     return this.#settle(request, "committed");
   }
 
-  abort(request: TxnRequest): Settlement {
+  abort(request: SettleRequest): Settlement {
     return this.#settle(request, "aborted");
   }
 
-  #settle({ txnId, createdAt }: TxnRequest, decision: Decision): Settlement {
+  #settle({ txnId, delta, createdAt, ...unknown }: SettleRequest, decision: Decision): Settlement {
+    rejectUnknown(unknown);
     checkId("txnId", txnId);
-    checkCreatedAt(createdAt);
+    if (delta !== undefined) checkInteger("delta", delta, -MAX_AMOUNT, MAX_AMOUNT);
+    checkTime("createdAt", createdAt);
     const { kv } = this.ctx.storage;
     const hold = kv.get<Hold>(`hold:${txnId}`);
-    const attempt = { id: txnId, args: [], createdAt: hold ? hold.createdAt : createdAt };
+    if (hold && delta !== undefined && delta !== hold.delta) return { outcome: "conflict" };
+
+    // Keep heuristic decisions: an operator omits `createdAt`, so the record stays for the coordinator to find.
+    const attempt = { id: txnId, args: [], createdAt: hold ? keepLonger(hold.createdAt, createdAt) : createdAt };
 
     if (!hold) {
       const earlier = this.#settled.find(attempt);
@@ -91,4 +109,9 @@ export class Account extends DurableObject<Env> {
     });
     return { outcome: decision };
   }
+}
+
+/** Picks the `createdAt` that keeps a record longer, so that an operator's call cannot get it pruned early. */
+function keepLonger(a: number | undefined, b: number | undefined): number | undefined {
+  return a === undefined || b === undefined ? undefined : Math.max(a, b);
 }

@@ -1,32 +1,51 @@
+import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
-import type { Decision, TxnRequest } from "./account";
-import type { Env } from "./env";
+import type { Decision, NoReason, Settlement, TxnRequest } from "./account";
 import { retentionMs, type Unrepeatable } from "./idempotency";
-import { checkCreatedAt, checkId, checkInteger, InvalidInput, MAX_AMOUNT } from "./validate";
+import { checkLegs, isSameTransfer, type Leg } from "./legs";
+import { checkId, checkTime, rejectUnknown } from "./validate";
 
-const MAX_LEGS = 16;
 const CALL_TIMEOUT_MS = 3000;
 const RECOVERY_MS = 5000;
 const MAX_BACKOFF_MS = 60_000;
 
-export type Leg = { account: string; delta: number };
 export type RunRequest = TxnRequest & { legs: Leg[] };
-/** `pending` lists the participants that have not acknowledged the decision. */
-export type Status = { outcome: Decision | "preparing" | "unknown"; pending: string[] };
-type Transaction = RunRequest & { decision?: Decision; pending: string[]; retries: number };
+/** Why a transaction aborted. `interrupted` means that the alarm found it undecided. */
+type Cause = { account: string; reason: NoReason | "no-response" } | { reason: "interrupted" };
+/** A participant's final response that does not confirm the decision. */
+type Mismatch = { account: string } & Settlement;
+/** `pending` lists the participants that have not responded to the decision. */
+export type Status = { pending: string[]; account?: string; reason?: Cause["reason"] } & (
+  { outcome: Decision | "preparing" | "unknown" } | { outcome: "mixed"; decision: Decision; mismatches: Mismatch[] }
+);
+
+interface Transaction extends RunRequest {
+  decision?: Decision;
+  cause?: Cause;
+  pending: string[];
+  mismatches?: Mismatch[];
+  retries: number;
+}
 
 /** Runs two-phase commit for one transaction. Always address it with `getByName(txnId)`. */
 export class TransactionCoordinator extends DurableObject<Env> {
-  async run({ txnId, legs: requested, createdAt }: RunRequest): Promise<Status | Unrepeatable> {
+  static {
+    // These methods are idempotent, so the runtime may run them again after a dropped connection.
+    retryable(this.prototype.run, this.prototype.status);
+  }
+
+  async run({ txnId, legs, createdAt, ...unknown }: RunRequest): Promise<Status | Unrepeatable> {
+    rejectUnknown(unknown);
     checkId("txnId", txnId);
-    checkCreatedAt(createdAt);
-    const legs = parseLegs(requested);
+    checkTime("createdAt", createdAt);
+    checkLegs(legs);
+    const cutoff = Date.now() - retentionMs(this.env);
 
     let txn = this.#load();
     if (!txn) {
       // Reject old transactions: this one may have finished and been pruned.
-      if (createdAt !== undefined && createdAt < Date.now() - retentionMs(this.env)) return { outcome: "expired" };
+      if (createdAt !== undefined && createdAt < cutoff) return { outcome: "expired" };
       // Alarm before PREPARE: without it, a crash would leave the participants in doubt forever.
       // The record and the alarm commit together, because nothing is awaited between them.
       txn = { txnId, legs, createdAt, pending: legs.map((leg) => leg.account), retries: 0 };
@@ -34,19 +53,25 @@ export class TransactionCoordinator extends DurableObject<Env> {
       await this.ctx.storage.setAlarm(Date.now() + RECOVERY_MS);
     }
     // Compare the legs: otherwise a reused ID would report success for a transfer that never ran.
-    if (txn.txnId !== txnId || JSON.stringify(txn.legs) !== JSON.stringify(legs)) return { outcome: "conflict" };
+    if (txn.txnId !== txnId || !isSameTransfer(txn.legs, legs)) return { outcome: "conflict" };
 
     if (!txn.decision) {
-      const votes = await Promise.all(legs.map((leg) => this.#prepare(txn, leg)));
-      this.#decide(votes.every(Boolean) ? "committed" : "aborted");
+      const causes = (await Promise.all(legs.map((leg) => this.#prepare(txn, leg)))).filter((cause) => !!cause);
+      // A no vote tells the client more than a missing vote: trying again at once would fail too.
+      const cause = causes.find(({ reason }) => reason !== "no-response") ?? causes.at(0);
+      this.#decide(cause ? "aborted" : "committed", cause);
     }
     await this.#finish();
     return this.status();
   }
 
-  status(): Status {
+  status(unknown = {}): Status {
+    rejectUnknown(unknown);
     const txn = this.#load();
-    return txn ? { outcome: txn.decision ?? "preparing", pending: txn.pending } : { outcome: "unknown", pending: [] };
+    if (!txn) return { outcome: "unknown", pending: [] };
+    const { decision, cause, pending, mismatches } = txn;
+    if (decision && mismatches) return { outcome: "mixed", decision, ...cause, pending, mismatches };
+    return { outcome: decision ?? "preparing", ...cause, pending };
   }
 
   override async alarm(): Promise<void> {
@@ -58,20 +83,22 @@ export class TransactionCoordinator extends DurableObject<Env> {
     this.#save({ ...txn, retries: txn.retries + 1 });
     await this.ctx.storage.setAlarm(Date.now() + Math.min(RECOVERY_MS * 2 ** txn.retries, MAX_BACKOFF_MS));
     // Log ABORT before sending it: a run that is still collecting votes could otherwise commit.
-    this.#decide("aborted");
+    this.#decide("aborted", { reason: "interrupted" });
     await this.#finish();
   }
 
-  async #prepare({ txnId, createdAt }: Transaction, { account, delta }: Leg): Promise<boolean> {
+  /** Returns a cause to abort, unless the participant votes yes. */
+  async #prepare({ txnId, createdAt }: Transaction, { account, delta }: Leg): Promise<Cause | undefined> {
     const response = await tryCall(this.env.ACCOUNT.getByName(account).prepare({ txnId, delta, createdAt }));
-    return response?.vote === "yes";
+    if (!response) return { account, reason: "no-response" };
+    return response.vote === "yes" ? undefined : { account, reason: response.reason };
   }
 
   // Write-once decision: a retry or the alarm may have decided while this call awaited votes,
   // and a second decision would commit only part of the transfer. This write is the commit point.
-  #decide(decision: Decision): void {
+  #decide(decision: Decision, cause?: Cause): void {
     const txn = this.#load();
-    if (txn && !txn.decision) this.#save({ ...txn, decision });
+    if (txn && !txn.decision) this.#save({ ...txn, decision, cause });
   }
 
   async #finish(): Promise<void> {
@@ -83,22 +110,22 @@ export class TransactionCoordinator extends DurableObject<Env> {
     const stub = this.env.ACCOUNT.getByName(account);
     const request = { txnId, createdAt };
     const response = await tryCall(decision === "committed" ? stub.commit(request) : stub.abort(request));
-    if (!response) return;
-
-    // Check the acknowledgment: counting every response would hide a participant that did the opposite.
-    // "expired" counts, because a participant prunes only transactions that it has settled.
-    if (response.outcome !== decision && response.outcome !== "expired") {
-      console.error(`Transaction ${txnId} is ${decision}, but account ${account} reports ${response.outcome}.`);
-      return;
-    }
     const txn = this.#load();
-    if (txn) this.#save({ ...txn, pending: txn.pending.filter((name) => name !== account) });
+    if (!response || !txn?.pending.includes(account)) return;
+
+    // Check the acknowledgment: counting every response would hide a participant that did the opposite,
+    // or that no longer knows what it did. Resending cannot change that, so record it for an operator.
+    if (response.outcome !== decision) {
+      console.error(`Transaction ${txnId} is ${decision}, but account ${account} reports ${response.outcome}.`);
+      txn.mismatches = [...(txn.mismatches ?? []), { account, outcome: response.outcome }];
+    }
+    this.#save({ ...txn, pending: txn.pending.filter((name) => name !== account) });
   }
 
   // Prune late: a retry that found no record would start again. `run` rejects it after
   // one retention period, and the second period is a margin for clock skew.
-  async #prune({ createdAt }: Transaction): Promise<void> {
-    if (createdAt === undefined) return;
+  async #prune({ createdAt, mismatches }: Transaction): Promise<void> {
+    if (createdAt === undefined || mismatches) return;
     const pruneAt = createdAt + 2 * retentionMs(this.env);
     await (Date.now() < pruneAt ? this.ctx.storage.setAlarm(pruneAt) : this.ctx.storage.deleteAll());
   }
@@ -110,22 +137,6 @@ export class TransactionCoordinator extends DurableObject<Env> {
   #save(txn: Transaction): void {
     this.ctx.storage.kv.put("transaction", txn);
   }
-}
-
-function parseLegs(legs: Leg[]): Leg[] {
-  if (!Array.isArray(legs) || legs.length < 2 || legs.length > MAX_LEGS) {
-    throw new InvalidInput(`legs must be an array of 2 to ${MAX_LEGS} entries.`);
-  }
-  for (const leg of legs) {
-    checkId("account", leg?.account);
-    checkInteger("delta", leg.delta, -MAX_AMOUNT, MAX_AMOUNT);
-  }
-  // One leg per account: a participant would take a second leg for a duplicate, and drop it.
-  if (new Set(legs.map((leg) => leg.account)).size < legs.length) {
-    throw new InvalidInput("legs must name each account only once.");
-  }
-  if (legs.reduce((sum, leg) => sum + leg.delta, 0) !== 0) throw new InvalidInput("legs must add up to zero.");
-  return legs.map(({ account, delta }) => ({ account, delta }));
 }
 
 // Timeout on every call: one unresponsive participant would block the client and the alarm handler.

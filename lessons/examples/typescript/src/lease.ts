@@ -1,19 +1,22 @@
+import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
-import type { Env } from "./env";
-import { IdempotencyLog, type Retryable, type Unrepeatable } from "./idempotency";
-import { checkCreatedAt, checkId, checkInteger } from "./validate";
+import { type Deadline, IdempotencyLog, type Retryable, type Timeout, type Unrepeatable } from "./idempotency";
+import { checkId, checkInteger, checkTime, rejectUnknown } from "./validate";
 
 const MAX_TTL_MS = 60 * 60 * 1000;
 
 type Grant = { holder: string; token: number; expiresAt: number };
 
-export type AcquireRequest = { holder: string; requestId: string; ttlMs: number } & Retryable;
+export type AcquireRequest = { holder: string; requestId: string; ttlMs: number } & Retryable & Deadline;
 export type AcquireResult =
   | { outcome: "granted"; token: number; ttlMs: number }
   | { outcome: "held"; holder: string; ttlMs: number }
   | { outcome: "lost" }
-  | Unrepeatable;
+  | Unrepeatable
+  | Timeout;
+/** Identifies a grant. The token is enough, but a `holder` must match too. */
+export type GrantId = { token: number; holder?: string };
 export type RenewResult = { outcome: "renewed"; token: number; ttlMs: number } | { outcome: "lost" };
 
 /**
@@ -21,19 +24,26 @@ export type RenewResult = { outcome: "renewed"; token: number; ttlMs: number } |
  * A holder can pause past its expiry without noticing, so the resource must check that token.
  */
 export class LeaseAuthority extends DurableObject<Env> {
+  static {
+    // The runtime may run these again after a dropped connection. A second `release` would report `lost`.
+    retryable(this.prototype.acquire, this.prototype.renew);
+  }
+
   readonly #requests = new IdempotencyLog<number>(this.ctx.storage, this.env);
 
-  acquire({ holder, requestId, ttlMs, createdAt }: AcquireRequest): AcquireResult {
+  acquire({ holder, requestId, ttlMs, createdAt, notAfterMs, ...unknown }: AcquireRequest): AcquireResult {
+    rejectUnknown(unknown);
     checkId("holder", holder);
     checkId("requestId", requestId);
     checkInteger("ttlMs", ttlMs, 1, MAX_TTL_MS);
-    checkCreatedAt(createdAt);
+    checkTime("createdAt", createdAt);
+    checkTime("notAfterMs", notAfterMs);
     const now = Date.now();
     const active = this.#activeGrant(now);
 
     // Idempotency key: a client whose response was lost would be locked out by its own grant,
     // and a late duplicate would take the lease for a client that has already finished.
-    const attempt = { id: requestId, args: [holder, ttlMs], createdAt };
+    const attempt = { id: requestId, args: [holder, ttlMs], createdAt, notAfterMs };
     const earlier = this.#requests.find(attempt);
     if (earlier) {
       if (earlier.outcome !== "duplicate") return earlier;
@@ -56,14 +66,15 @@ export class LeaseAuthority extends DurableObject<Env> {
     return { outcome: "granted", token, ttlMs };
   }
 
-  renew({ token, ttlMs }: { token: number; ttlMs: number }): RenewResult {
-    checkInteger("token", token, 1);
+  renew({ token, holder, ttlMs, ...unknown }: GrantId & { ttlMs: number }): RenewResult {
+    rejectUnknown(unknown);
+    checkGrantId({ token, holder });
     checkInteger("ttlMs", ttlMs, 1, MAX_TTL_MS);
     const now = Date.now();
     const active = this.#activeGrant(now);
 
     // Renewal is not acquisition: a new token would let a paused holder write stale data past the fence.
-    if (active?.token !== token) return { outcome: "lost" };
+    if (!active || !matches(active, { token, holder })) return { outcome: "lost" };
 
     // Never shorten a lease: a late renewal would take away time that the holder is counting on.
     const expiresAt = Math.max(active.expiresAt, now + ttlMs);
@@ -71,10 +82,12 @@ export class LeaseAuthority extends DurableObject<Env> {
     return { outcome: "renewed", token, ttlMs: expiresAt - now };
   }
 
-  release({ token }: { token: number }): { outcome: "released" | "lost" } {
-    checkInteger("token", token, 1);
+  release({ token, holder, ...unknown }: GrantId): { outcome: "released" | "lost" } {
+    rejectUnknown(unknown);
+    checkGrantId({ token, holder });
     // Compare before releasing: a late release would end the next holder's lease.
-    if (this.#activeGrant(Date.now())?.token !== token) return { outcome: "lost" };
+    const active = this.#activeGrant(Date.now());
+    if (!active || !matches(active, { token, holder })) return { outcome: "lost" };
     this.ctx.storage.kv.delete("grant");
     return { outcome: "released" };
   }
@@ -84,4 +97,13 @@ export class LeaseAuthority extends DurableObject<Env> {
     const grant = this.ctx.storage.kv.get<Grant>("grant");
     return grant && now < grant.expiresAt ? grant : undefined;
   }
+}
+
+function checkGrantId({ token, holder }: GrantId): void {
+  checkInteger("token", token, 1);
+  if (holder !== undefined) checkId("holder", holder);
+}
+
+function matches(grant: Grant, { token, holder = grant.holder }: GrantId): boolean {
+  return grant.token === token && grant.holder === holder;
 }

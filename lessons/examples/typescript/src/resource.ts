@@ -1,8 +1,16 @@
+import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
-import type { Env } from "./env";
-import { IdempotencyLog, type Retryable, type Unrepeatable } from "./idempotency";
-import { checkCreatedAt, checkId, checkInteger, checkText } from "./validate";
+import { sha256 } from "./digest";
+import {
+  type Attempt,
+  type Deadline,
+  IdempotencyLog,
+  type Retryable,
+  type Timeout,
+  type Unrepeatable,
+} from "./idempotency";
+import { checkId, checkInteger, checkText, checkTime, rejectUnknown } from "./validate";
 
 const MAX_VALUE_BYTES = 8192;
 
@@ -10,15 +18,32 @@ const MAX_VALUE_BYTES = 8192;
 export type Entry = { value: string | null; version: number };
 type Fenced = { outcome: "fenced"; highWaterMark: number };
 
-export type WriteRequest = { token: number; writeId: string; key: string; value: string } & Retryable;
+export interface WriteRequest extends Retryable, Deadline {
+  token: number;
+  writeId: string;
+  key: string;
+  value: string;
+  /** Applies the write only if the key has this version. */
+  ifVersion?: number;
+}
 export type WriteResult =
-  { outcome: "applied" | "duplicate"; version: number } | { outcome: "unclaimed" } | Fenced | Unrepeatable;
+  | { outcome: "applied" | "duplicate" | "changed"; version: number }
+  | { outcome: "unclaimed" }
+  | Fenced
+  | Unrepeatable
+  | Timeout;
 
 /** A key-value store guarded by the fencing tokens of one lease. A holder claims it, then reads, then writes. */
 export class FencedResource extends DurableObject<Env> {
+  static {
+    // These methods are idempotent, so the runtime may run them again after a dropped connection.
+    retryable(this.prototype.claim, this.prototype.read, this.prototype.write);
+  }
+
   readonly #writes = new IdempotencyLog<number>(this.ctx.storage, this.env);
 
-  claim({ token }: { token: number }): { outcome: "claimed" } | Fenced {
+  claim({ token, ...unknown }: { token: number }): { outcome: "claimed" } | Fenced {
+    rejectUnknown(unknown);
     checkInteger("token", token, 1);
     const highWaterMark = this.#highWaterMark();
     if (token < highWaterMark) return { outcome: "fenced", highWaterMark };
@@ -29,21 +54,33 @@ export class FencedResource extends DurableObject<Env> {
     return { outcome: "claimed" };
   }
 
-  read({ key }: { key: string }): Entry {
+  read({ key, ...unknown }: { key: string }): Entry {
+    rejectUnknown(unknown);
     checkId("key", key);
     return this.ctx.storage.kv.get<Entry>(`entry:${key}`) ?? { value: null, version: 0 };
   }
 
-  write({ token, writeId, key, value, createdAt }: WriteRequest): WriteResult {
+  async write(request: WriteRequest): Promise<WriteResult> {
+    const { token, writeId, key, value, ifVersion, createdAt, notAfterMs, ...unknown } = request;
+    rejectUnknown(unknown);
     checkInteger("token", token, 1);
     checkId("writeId", writeId);
     checkId("key", key);
     checkText("value", value, MAX_VALUE_BYTES);
-    checkCreatedAt(createdAt);
+    if (ifVersion !== undefined) checkInteger("ifVersion", ifVersion, 0);
+    checkTime("createdAt", createdAt);
+    checkTime("notAfterMs", notAfterMs);
 
+    // Hash before reading storage: only awaits on storage are guaranteed to keep other requests out.
+    // Everything after this await is synchronous.
+    const args = ifVersion === undefined ? [key, value] : [key, value, ifVersion];
+    const digest = await sha256(JSON.stringify(args));
+    return this.#write(request, { id: writeId, args, digest, createdAt, notAfterMs });
+  }
+
+  #write({ token, key, value, ifVersion }: WriteRequest, attempt: Attempt): WriteResult {
     // Idempotency key: a retry would be applied twice. This check comes before the fence and ignores
     // the token, so a client that has since lost its lease still learns that its write was applied.
-    const attempt = { id: writeId, args: [key, value], createdAt };
     const earlier = this.#writes.find(attempt);
     if (earlier) return earlier.outcome === "duplicate" ? { outcome: "duplicate", version: earlier.result } : earlier;
 
@@ -51,10 +88,24 @@ export class FencedResource extends DurableObject<Env> {
     // An equal token passes, so one grant covers many writes.
     const highWaterMark = this.#highWaterMark();
     if (token < highWaterMark) return { outcome: "fenced", highWaterMark };
-    if (token > highWaterMark) return { outcome: "unclaimed" };
+
+    // Remember an unclaimed write: after the claim, its late duplicate would pass the fence and overwrite
+    // a newer value. From now on, it applies only while the key has the version that it has now.
+    const current = this.read({ key }).version;
+    const unclaimed = { ...attempt, id: `${attempt.id}:unclaimed:${token}` };
+    const rejection = this.#writes.find(unclaimed);
+    if (rejection && rejection.outcome !== "duplicate") return rejection;
+    if (token > highWaterMark) {
+      if (!rejection) this.#writes.record(unclaimed, current);
+      return { outcome: "unclaimed" };
+    }
+
+    // Conditional write: writes with the same token all pass the fence, so a late one would replace a newer one.
+    const expected = ifVersion ?? rejection?.result ?? current;
+    if (expected !== current) return { outcome: "changed", version: current };
 
     // No await between check and write: a newer holder could write in the gap, and then be overwritten.
-    const version = this.read({ key }).version + 1;
+    const version = current + 1;
     this.ctx.storage.transactionSync(() => {
       this.ctx.storage.kv.put<Entry>(`entry:${key}`, { value, version });
       this.#writes.record(attempt, version);

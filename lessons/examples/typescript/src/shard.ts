@@ -1,28 +1,35 @@
+import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
-import type { Env } from "./env";
-import { IdempotencyLog, type Retryable, type Unrepeatable } from "./idempotency";
-import { checkCreatedAt, checkId, checkInteger, MAX_AMOUNT } from "./validate";
+import { type Deadline, IdempotencyLog, type Retryable, type Timeout, type Unrepeatable } from "./idempotency";
+import { checkId, checkInteger, checkTime, MAX_AMOUNT, rejectUnknown } from "./validate";
 
-export type ApplyRequest = { opId: string; key: string; delta: number } & Retryable;
+export type ApplyRequest = { opId: string; key: string; delta: number } & Retryable & Deadline;
 type Applied = { sequence: number; value: number };
 export type ApplyResult =
-  ({ outcome: "applied" | "duplicate" } & Applied) | { outcome: "sealed" | "overflow" } | Unrepeatable;
+  ({ outcome: "applied" | "duplicate" } & Applied) | { outcome: "sealed" | "overflow" } | Unrepeatable | Timeout;
 
 /** The single writer for a set of counters. Each name has one Durable Object, so there is no leader to elect. */
 export class Shard extends DurableObject<Env> {
+  static {
+    // These methods are idempotent, so the runtime may run them again after a dropped connection.
+    retryable(this.prototype.apply, this.prototype.read, this.prototype.seal);
+  }
+
   readonly #operations = new IdempotencyLog<Applied>(this.ctx.storage, this.env);
 
   /** Adds `delta` to a counter, and gives the operation the shard's next sequence number. */
-  apply({ opId, key, delta, createdAt }: ApplyRequest): ApplyResult {
+  apply({ opId, key, delta, createdAt, notAfterMs, ...unknown }: ApplyRequest): ApplyResult {
+    rejectUnknown(unknown);
     checkId("opId", opId);
     checkId("key", key);
     checkInteger("delta", delta, -MAX_AMOUNT, MAX_AMOUNT);
-    checkCreatedAt(createdAt);
+    checkTime("createdAt", createdAt);
+    checkTime("notAfterMs", notAfterMs);
     const { kv } = this.ctx.storage;
 
     // Idempotency key: a client whose response was lost retries, and would add its delta twice.
-    const attempt = { id: opId, args: [key, delta], createdAt };
+    const attempt = { id: opId, args: [key, delta], createdAt, notAfterMs };
     const earlier = this.#operations.find(attempt);
     if (earlier) return earlier.outcome === "duplicate" ? { outcome: "duplicate", ...earlier.result } : earlier;
 
@@ -43,14 +50,16 @@ export class Shard extends DurableObject<Env> {
     return { outcome: "applied", ...applied };
   }
 
-  read({ key }: { key: string }): Applied {
+  read({ key, ...unknown }: { key: string }): Applied {
+    rejectUnknown(unknown);
     checkId("key", key);
     const { kv } = this.ctx.storage;
     return { sequence: kv.get<number>("sequence") ?? 0, value: kv.get<number>(`counter:${key}`) ?? 0 };
   }
 
   /** Makes the shard read-only for good, so that its counters can be copied to other shards. */
-  seal(): { outcome: "sealed" } {
+  seal(unknown = {}): { outcome: "sealed" } {
+    rejectUnknown(unknown);
     this.ctx.storage.kv.put("sealed", true);
     return { outcome: "sealed" };
   }

@@ -1,10 +1,14 @@
 // Types are not checked at runtime, so every RPC method validates its arguments before it writes.
 
+import { InvalidInput } from "./errors";
+
 /** The largest amount, balance or counter. Sums of these stay exact in a JavaScript number. */
 export const MAX_AMOUNT = 1_000_000_000_000;
 
-export class InvalidInput extends Error {
-  override name = "InvalidInput";
+// Reject unknown fields: a misspelled `ifVersion` would turn a conditional write into an unconditional one.
+export function rejectUnknown(fields: object): void {
+  const [field] = Object.keys(fields);
+  if (field !== undefined) throw new InvalidInput(`Unknown field \`${field}\`. API.md lists each method's fields.`);
 }
 
 // Fail closed: NaN and undefined make every comparison false, so they would pass a guard like `token < highWaterMark`.
@@ -23,7 +27,8 @@ export function checkText(field: string, value: string, maxBytes: number): void 
   throw new InvalidInput(`${field} must be a string of at most ${maxBytes} bytes of UTF-8.`);
 }
 
-export function checkCreatedAt(createdAt: number | undefined): void {
+/** Checks an optional time in Unix milliseconds. */
+export function checkTime(field: string, value: number | undefined): void {
   // The range covers 2001 to 2096, which catches timestamps in seconds or microseconds.
-  if (createdAt !== undefined) checkInteger("createdAt", createdAt, 1_000_000_000_000, 4_000_000_000_000);
+  if (value !== undefined) checkInteger(field, value, 1_000_000_000_000, 4_000_000_000_000);
 }
