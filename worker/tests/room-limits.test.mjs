@@ -98,23 +98,24 @@ test("only the presenter of an open room creates labs beyond the budget, and onl
   assertProblem(await create(tokenOf(attendee)), 429, /budget/);
 });
 
-test("a presenter who stops acknowledging presses is away until they rejoin", async () => {
-  /** Opens a room, and presses Next on its remote. */
-  async function pressNext(transport, optsIn = true) {
+test("a presenter who stops acknowledging commands is away until they rejoin", async () => {
+  /** Opens a room, and sends a command from its remote. */
+  async function command(transport, { optsIn = true, message = { press: "next" } } = {}) {
     const room = await openRoom();
     const presenter = await room[transport]({ key: room.key });
     if (optsIn) await presenter.send("received");
     await presenter.send("call_all");
     const remote = await room.join({ key: room.key });
     await remote.until(({ room }) => room.n_calls === 1);
-    remote.send({ press: "next" });
+    remote.send(message);
     return { ...room, presenter, remote };
   }
-  const released = await pressNext("join", false);
-  const responsive = await pressNext("join");
+  const released = await command("join", { optsIn: false });
+  const responsive = await command("join");
   await responsive.presenter.until(({ press }) => press);
   responsive.presenter.send("received");
-  const [polling, stalled] = [await pressNext("poll"), await pressNext("join")];
+  const polling = await command("poll", { message: { go: { visit: 0, to: "end" } } });
+  const stalled = await command("join");
   stalled.presenter.stall();
 
   for (const { remote } of [polling, stalled]) await remote.until(({ room }) => room.workshop.is_presenter_away);

@@ -131,11 +131,13 @@ impl RoomConnection {
         });
     }
 
-    /// Tells the room, on each connection, that this presenter's page acknowledges commands.
-    pub(super) fn offer_acknowledgments(self) {
+    /// As the presenter, acknowledges each new connection, stop and round.
+    pub(super) fn acknowledge_changes(self) {
+        let screen = Memo::new(move |_| self.workshop.with(|now| (now.visit, now.round)));
         let is_presenter = Memo::new(move |_| self.is_presenter());
         Effect::new(move |_| {
             self.session.track();
+            screen.track();
             if is_presenter.get() {
                 self.transmit(&Acknowledgment::Received);
             }

@@ -31,7 +31,7 @@ impl RoomConnection {
         let connection = Self::new(code, identity, key);
         connection.open_socket();
         connection.fetch_on_change();
-        connection.offer_acknowledgments();
+        connection.acknowledge_changes();
         connection
     }
 

@@ -17,7 +17,7 @@ pub(super) struct Attachment {
     /// The rate limit's current window: its start time, and the messages counted in it.
     #[serde(default)]
     pub(super) rate_window: (u64, u32),
-    /// Whether the client acknowledges the commands that the room forwards to it.
+    /// Whether the client has opted in to acknowledging commands.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(super) acknowledges: bool,
     /// A snapshot of `StoredRoom::used`.

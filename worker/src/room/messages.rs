@@ -103,6 +103,8 @@ impl RoomObject {
             socket.close(CLOSE_POLICY, "rate limit exceeded: send at most 150 messages in 10 s");
             return Ok(());
         }
+        let is_remote = leads && stored.room.record().presenter() != Some(seat);
+        let screen_before = is_remote.then(|| stored.screen());
         let result = match parse(text) {
             Ok(Incoming::Action(message)) => {
                 return self.handle_action(stored, socket, (seat, leads), message);
@@ -120,6 +122,9 @@ impl RoomObject {
             Err(error) => return send_message(socket, &ServerMessage::Refused(error.to_string())),
         };
         stored.save(&self.state, Writes::default())?;
+        if screen_before.is_some_and(|before| before != stored.screen()) {
+            self.expect_acknowledgment(stored);
+        }
         if let Some(reply) = reply {
             socket.send(&serde_json::to_string(&reply)?);
         }

@@ -64,7 +64,7 @@ pub(super) struct StoredRoom {
     /// Attendees who have ever presented the room's key.
     pub(super) hosts: BTreeSet<AttendeeId>,
     pub(super) present: BTreeMap<AttendeeId, Attendee>,
-    /// Runs while a forwarded command awaits the presenter's acknowledgment.
+    /// Runs while a command awaits the presenter's acknowledgment.
     pub(super) deadline: Option<Deadline>,
     /// Usage since the last flush.
     pub(super) used: Usage,

@@ -1,15 +1,16 @@
 //! Detects a presenter whose connection is half-open, as after a laptop falls asleep.
 //!
-//! The presenter's page acknowledges each command that the room forwards. If it does not, the room
-//! closes its connection, so the remote and the attendees see that the presenter is away until the
-//! page rejoins. No timer runs between commands, so the room can still hibernate.
+//! The presenter's page acknowledges each forwarded command, and each change of stop or round. If
+//! another device caused one and no acknowledgment follows, the room closes the connection. The
+//! remote and the attendees then see that the presenter is away, until the page rejoins. No timer
+//! runs between commands, so the room can still hibernate.
 
 use std::rc::Rc;
 use std::time::Duration;
 
 use futures_channel::oneshot::{Sender, channel};
 use futures_util::future::{Either, select};
-use protocol::room::{Acknowledgment, AttendeeId, ServerMessage};
+use protocol::room::{Acknowledgment, AttendeeId, RoundId, ServerMessage, Workshop};
 use worker::{Delay, console_warn};
 
 use crate::problem::Problem;
@@ -30,7 +31,7 @@ pub(super) struct Deadline {
 }
 
 impl RoomObject {
-    /// Starts the timer for a forwarded command, unless it is running for an earlier one.
+    /// Starts the timer for a command, unless it is running for an earlier one.
     pub(super) fn expect_acknowledgment(self: &Rc<Self>, stored: &mut StoredRoom) {
         let presenter = stored.room.record().presenter().and_then(|seat| stored.present.get(&seat));
         let Some(Attendee { attachment, socket }) = presenter else { return };
@@ -59,6 +60,12 @@ impl RoomObject {
 }
 
 impl StoredRoom {
+    /// Identifies the current stop and round.
+    pub(super) fn screen(&self) -> (u32, Option<RoundId>) {
+        let Workshop { visit, round, .. } = self.room.snapshot(&[]).workshop;
+        (visit, round)
+    }
+
     /// Cancels the sender's timer, and tells the other hosts if the run has stopped.
     pub(super) fn acknowledge(
         &mut self,

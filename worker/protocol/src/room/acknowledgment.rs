@@ -1,11 +1,12 @@
-//! The presenter's response to a command that the room forwards from a remote or an attendee.
+//! The presenter's response to a command from a remote or an attendee.
 
 use serde::{Deserialize, Serialize};
 
 /// A message from the presenter's page to the room.
 ///
 /// Acknowledging is optional. A connection opts in with its first acknowledgment, and from then on
-/// the room closes it if a forwarded command is not acknowledged in time.
+/// it must acknowledge each forwarded command, and each change of stop or round. Otherwise the room
+/// closes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
