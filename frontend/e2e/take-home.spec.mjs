@@ -69,6 +69,13 @@ test("a schedule file shows its messages and rows, and survives a bad file and a
         .setInputFiles({ name: "schedule.json", mimeType: "application/json", buffer: Buffer.from(text) });
     const heading = page.getByRole("heading", { name: "Invariant violated: <b>Once</b>" });
     await page.goto("/schedule");
+    await choose(
+      JSON.stringify({
+        ...SCHEDULE,
+        events: SCHEDULE.events.with(-1, { ...SCHEDULE.events.at(-1), at_ms: 2_728_740_300 }),
+      }),
+    );
+    await page.getByText("ledger · 31 days 13 h").waitFor();
     await choose(JSON.stringify({ ...SCHEDULE, invariant: "<b>Once</b>" }));
     await heading.waitFor();
     const rows = () => page.getByRole("region", { name: "Storage" }).locator("tbody tr").allTextContents();

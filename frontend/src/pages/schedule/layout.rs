@@ -128,12 +128,23 @@ impl Layout {
 
     /// Labels the axis if the time has changed and the label fits.
     fn add_tick(&mut self, index: usize, elapsed_ms: u64) {
-        let (x, text) = (self.picture.dots[index].x, span(elapsed_ms));
+        let (x, text) =
+            (self.picture.dots[index].x, long_span(elapsed_ms).unwrap_or_else(|| span(elapsed_ms)));
         if self.picture.ticks.last().is_none_or(|(last_x, last_text)| {
             *last_text != text && x - last_x > measure::mono(&text, SMALL) + 2.0 * LABEL_GAP
         }) {
             self.picture.ticks.push((x, text));
         }
+    }
+}
+
+/// A time of two hours or more, in hours or days.
+pub(super) fn long_span(ms: u64) -> Option<String> {
+    let minutes = ms / 60_000;
+    match minutes / 60 {
+        0..2 => None,
+        hours @ 2..48 => Some(format!("{hours} h {} min", minutes % 60)),
+        hours => Some(format!("{} days {} h", hours / 24, hours % 24)),
     }
 }
 

@@ -6,7 +6,7 @@ use leptos::html::Ol;
 use leptos::prelude::*;
 
 use super::format::Schedule;
-use super::layout::style;
+use super::layout::{long_span, style};
 use super::storage::storage;
 use super::timeline::timeline;
 use crate::browser::scroll;
@@ -83,7 +83,9 @@ fn event_list(schedule: &Schedule, selected: RwSignal<usize>) -> AnyView {
             Tone::Fault => "fault",
             _ => "plain",
         };
-        let seconds = event.at_ms.saturating_sub(schedule.events[0].at_ms) as f64 / 1000.0;
+        let elapsed_ms = event.at_ms.saturating_sub(schedule.events[0].at_ms);
+        let time =
+            long_span(elapsed_ms).unwrap_or_else(|| format!("{:.3} s", elapsed_ms as f64 / 1000.0));
         view! {
             <li class=class>
                 <button
@@ -95,7 +97,7 @@ fn event_list(schedule: &Schedule, selected: RwSignal<usize>) -> AnyView {
                     <span class="transcript-number mono">{index + 1}</span>
                     <span class="transcript-text">
                         {with_code(&schedule.describe(index))}
-                        <span class="transcript-where">{format!("{} · {seconds:.3} s", event.node)}</span>
+                        <span class="transcript-where">{format!("{} · {time}", event.node)}</span>
                     </span>
                 </button>
             </li>
