@@ -68,11 +68,16 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
     await page.goto(`/status${INVITATION}`);
     await page.getByText("Show the invitation link").click();
     await page.getByText(`${holder.server.url}/${INVITATION}`).waitFor();
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await press(page, "Copy link");
+    await page.getByText("Copied").waitFor();
+    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `${holder.server.url}/${INVITATION}`);
     await press(page, "Run self-test");
     await page.getByText("All checks passed.").waitFor();
-    await page.getByText(/^[1-9]\d* of 50,000 requests$/).waitFor();
+    await page.getByText(/^[1-9]\d* of 50,000 requests, \d+ of 50,000 seconds of active time$/).waitFor();
     const { version, commit } = await (await holder.server.fetch("/api/health")).json();
     assert.deepEqual(await page.locator("#version, #commit").allInnerTexts(), [version, commit ?? "Unknown"]);
+    assert.doesNotMatch(await page.getByRole("main").innerText(), /Cloudflare|quota|R2/);
     await assertAccessible(page, "the status page");
 
     await page.routeWebSocket(/socket/, (socket) => socket.close());
@@ -86,6 +91,24 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
 
     await press(page, "Remove the code");
     await page.getByRole("button", { name: "Enter access code" }).waitFor();
+  }));
+
+test("on Cloudflare, the status page shows the quota, and a lesson names the budget in the same words", () =>
+  visit(async (page) => {
+    const reached = /This deployment has reached its daily budget\. It resets at 00:00 UTC\./;
+    const amend = (path, fields) =>
+      page.route(`**/api/${path}`, async (route) =>
+        route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }),
+      );
+    await amend("health", { is_local: false });
+    await amend("usage", { awake_ms: 50_000_000 });
+    await page.goto("/status");
+    for (const text of [reached, "Cloudflare's free daily quota", "R2 bucket"]) await page.getByText(text).waitFor();
+
+    const json = { type: "urn:fencepost:problem:used-up", status: 429, reason: "budget" };
+    await page.route("**/api/labs", (route) => route.fulfill({ status: 429, json }));
+    await new LessonPage(page).open("the-fence");
+    assert.match(await page.getByTestId("trouble").innerText(), reached);
   }));
 
 test("at the spending limit, a lesson is simulated and says that the owner can raise the limit", () =>

@@ -196,7 +196,7 @@ test("when the day is used up the lesson goes on in the page, from the same step
     );
     await lesson.answer(/./);
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
-    assert.match(await page.getByTestId("trouble").innerText(), /daily quota\. It resets at \d\d:\d\d\./);
+    assert.match(await page.getByTestId("trouble").innerText(), /Cloudflare's free daily quota\. It resets at 00:00 UTC\./);
     assert.equal(await lesson.step(), step);
     await lesson.runToEnd();
   }));

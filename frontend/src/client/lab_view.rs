@@ -67,7 +67,7 @@ pub(crate) enum LabError {
     Rejected(String),
     /// A file or a link that cannot be opened.
     Unreadable(String),
-    /// The deployment has reached its daily quota, so the page falls back to the simulator.
+    /// The deployment has reached a quota or its budget, so the page falls back to the simulator.
     QuotaExceeded(String),
     /// The deployment requires an access code, so the page falls back to the simulator.
     AccessRequired,

@@ -26,6 +26,7 @@ async function showDeployment() {
   show("version", health.version);
   show("commit", health.commit ?? "Unknown");
   show("bucket", health.has_bucket ? "Connected" : "None");
+  for (const row of document.querySelectorAll("[data-cloudflare]")) row.toggleAttribute("hidden", health.is_local);
   const code = health.needs_access_code ? savedAccessCode() : null;
   const hasAccess = code !== null && (await isAccepted(code));
   const required = hasAccess ? "Required, and saved in this browser" : "Required";
@@ -39,16 +40,30 @@ async function showDeployment() {
 async function showUsage() {
   const { requests, rows_written, awake_ms, share_of_free_day, budget } = await request("GET", "usage");
   if (requests === null) throw new Error("Today's usage is unavailable. Check the deployment's D1 database.");
+  const seconds = Math.floor(awake_ms / 1000);
   show("requests", format(requests));
   show("rows", format(rows_written));
-  show("active", `${format(awake_ms / 1000)} s`);
+  show("active", `${format(seconds)} seconds`);
   show("quota", `${format(share_of_free_day * 100)}%`);
   element("budget-meter").hidden = !budget;
   if (!budget) return show("budget", "None");
-  element("budget-meter").setAttribute("value", String(requests / budget));
-  const used = `${format(requests)} of ${format(budget)} requests`;
-  if (requests < budget) show("budget", used);
-  else show("budget", `${used}. No new labs or rooms until 00:00 UTC.`, "bad");
+  const share = Math.max(requests, seconds) / budget;
+  element("budget-meter").setAttribute("value", String(share));
+  const used = `${format(requests)} of ${format(budget)} requests, ${format(seconds)} of ${format(budget)} seconds of active time`;
+  if (share < 1) show("budget", used);
+  else show("budget", `${used}. This deployment has reached its daily budget. It resets at 00:00 UTC.`, "bad");
+}
+
+async function copyInvitation() {
+  const link = element("invitation-link");
+  try {
+    await navigator.clipboard.writeText(link.textContent);
+    show("copy-result", "Copied");
+  } catch {
+    // A page served over plain HTTP has no clipboard.
+    getSelection()?.selectAllChildren(link);
+    show("copy-result", "The link is selected. Copy it manually.");
+  }
 }
 
 async function refresh() {
@@ -105,6 +120,7 @@ button.addEventListener("click", async () => {
   button.ariaDisabled = "false";
   await refresh();
 });
+element("copy-link").addEventListener("click", copyInvitation);
 element("forget-code").addEventListener("click", () => {
   saveAccessCode(null);
   location.reload();

@@ -13,12 +13,16 @@ pub(crate) enum ApiError {
     Unreachable,
     /// An error response from the server.
     Problem(Problem),
-    /// The deployment has reached its daily quota. Holds the reset time in Unix milliseconds.
+    /// The account has reached Cloudflare's daily quota. Holds the reset time in Unix milliseconds.
     QuotaExceeded(u64),
+    /// The deployment has reached the daily budget that its owner set.
+    BudgetReached,
     /// The Cloudflare account has reached its spending limit.
     SpendingLimit,
     /// The deployment is private, and this browser has no valid access code.
     AccessRequired,
+    /// Too many wrong access codes came from this address, so the server did not check the code.
+    TooManyWrongCodes,
     /// This lab has reached its hourly rate limit. Holds the reset time in Unix milliseconds.
     RateLimited(u64),
     /// The message could not be encoded or decoded, for example because of version skew.
@@ -46,10 +50,14 @@ impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unreachable => f.write_str("The server did not respond."),
-            Self::QuotaExceeded(until_ms) => write!(
-                f,
-                "This deployment has reached its daily quota. It resets at {}.",
-                clock::time_of_day(*until_ms)
+            Self::QuotaExceeded(_) => f.write_str(
+                "This deployment has reached Cloudflare's free daily quota. It resets at 00:00 UTC.",
+            ),
+            Self::BudgetReached => {
+                f.write_str("This deployment has reached its daily budget. It resets at 00:00 UTC.")
+            }
+            Self::TooManyWrongCodes => f.write_str(
+                "Too many incorrect access codes came from your network address. Retry in 10 minutes.",
             ),
             Self::SpendingLimit => f.write_str(
                 "This deployment has reached its spending limit. Its owner can raise it.",
@@ -70,9 +78,15 @@ impl fmt::Display for ApiError {
 }
 
 impl ApiError {
-    /// Whether a limit of the whole deployment was reached, so that a new lab would not help.
+    /// Whether a limit beyond one lab was reached, so that a new lab would not help.
     pub(crate) fn is_over_quota(&self) -> bool {
-        matches!(self, Self::QuotaExceeded(_) | Self::SpendingLimit)
+        matches!(
+            self,
+            Self::QuotaExceeded(_)
+                | Self::BudgetReached
+                | Self::SpendingLimit
+                | Self::TooManyWrongCodes
+        )
     }
 
     /// Whether the lab, room or file does not exist. An unknown route does not count: during a
@@ -106,6 +120,8 @@ fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiErr
         (_, Some("interrupted"), _) => return ApiError::Unreachable,
         (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
         (401, Some("access-code"), _) => return ApiError::AccessRequired,
+        (429, Some("access-limit"), _) => return ApiError::TooManyWrongCodes,
+        (429, ..) if problem.reason.as_deref() == Some("budget") => return ApiError::BudgetReached,
         (429, ..) if problem.reason.as_deref() == Some("spending-limit") => {
             return ApiError::SpendingLimit;
         }
