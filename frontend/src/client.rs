@@ -2,6 +2,7 @@
 
 pub(crate) mod transport;
 pub(crate) mod api;
+pub(crate) mod idle;
 mod lab_polling;
 pub(crate) mod lesson;
 pub(crate) mod live;

@@ -10,6 +10,7 @@ pub(crate) mod context;
 pub(crate) mod csv;
 pub(crate) mod endpoint;
 pub(crate) mod invitation;
+mod keep_alive;
 pub(crate) mod lesson_hooks;
 pub(crate) mod menu;
 mod mirror;

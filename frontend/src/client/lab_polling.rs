@@ -12,6 +12,7 @@ use protocol::trace::TraceEvent;
 use serde::Deserialize;
 
 use crate::browser::clock::uptime_ms;
+use crate::client::idle;
 use crate::client::live::log::EventLog;
 use crate::client::polling::{Channel, WAIT_MS, request};
 use crate::client::transport::{Closed, TransportEvent};
@@ -30,6 +31,14 @@ pub(super) struct Frame {
     pub(super) events: Vec<TraceEvent>,
     #[serde(default)]
     pub(super) more: bool,
+}
+
+/// Appends the events that either transport received. Returns `false` on a gap.
+pub(super) fn receive(log: &EventLog, events: Vec<TraceEvent>) -> bool {
+    if !events.is_empty() {
+        idle::record_lab_event();
+    }
+    log.append(events)
 }
 
 /// Polls until a request fails.
@@ -54,15 +63,15 @@ pub(super) async fn run(lab: String, log: Rc<EventLog>, channel: Channel) -> Clo
             }
             return None;
         };
-        let is_idle = events.is_empty() && !is_viewer;
-        if !log.append(events) {
+        let is_quiet = events.is_empty() && !is_viewer;
+        if !receive(&log, events) {
             return None;
         }
         is_current = !more;
         channel.emit(if is_current { TransportEvent::Open } else { TransportEvent::Behind });
         if is_current {
             let pause_ms = pacer.pause_ms(uptime_ms());
-            TimeoutFuture::new(if is_idle { INTERVAL_MS } else { pause_ms }).await;
+            TimeoutFuture::new(if is_quiet { INTERVAL_MS } else { pause_ms }).await;
         }
     }
 }

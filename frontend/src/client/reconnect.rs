@@ -2,10 +2,11 @@
 //!
 //! Each attempt starts with a WebSocket. If that fails or hangs, polling takes over until a later
 //! WebSocket opens. The connection closes when the tab has been hidden for a while, and reopens
-//! when the tab becomes visible. An [`Endpoint`] supplies the path and handles messages.
+//! when the tab becomes visible. Polling also pauses while the page is idle. An [`Endpoint`]
+//! supplies the path and handles messages.
 
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use futures_util::future::LocalBoxFuture;
 use gloo_timers::callback::Timeout;
@@ -14,6 +15,7 @@ use leptos::prelude::{
 };
 
 use crate::browser::clock::Clock;
+use crate::client::idle;
 use crate::client::polling::{Channel, PollingTransport, is_polling};
 use crate::client::transport::{Closed, Listener, TransportEvent};
 use crate::client::websocket::SocketTransport;
@@ -38,6 +40,8 @@ pub(crate) enum ConnectionState {
     Open,
     /// Disconnected and retrying.
     Lost,
+    /// Polling has stopped because the page is idle.
+    Paused,
     /// The lab or room no longer exists.
     Gone,
     /// The server sent a message that this version cannot parse.
@@ -125,7 +129,9 @@ impl State {
 impl<E: Endpoint> ReconnectingSocket<E> {
     pub(crate) fn open(endpoint: E) -> Self {
         let inner = Rc::new(Inner { endpoint, status: Cell::default(), state: RefCell::default() });
+        idle::record_input();
         Inner::add_listeners(&inner);
+        wasm_bindgen_futures::spawn_local(Inner::follow_idleness(Rc::downgrade(&inner)));
         Inner::connect(&inner);
         Self(inner)
     }
@@ -167,6 +173,9 @@ impl<E: Endpoint> Inner<E> {
     }
 
     fn fall_back(this: &Rc<Self>) {
+        if idle::is_idle() {
+            return this.pause();
+        }
         let polling = PollingTransport::open(
             this.endpoint.greeting(),
             |channel| this.endpoint.poll(channel),
@@ -239,6 +248,7 @@ impl<E: Endpoint> Inner<E> {
 
     fn report(&self, status: ConnectionState) {
         if self.status.replace(status) != status {
+            idle::set_paused(status == ConnectionState::Paused);
             self.endpoint.on_state_change(status);
         }
     }
@@ -335,8 +345,29 @@ impl<E: Endpoint> Inner<E> {
         this.state.borrow_mut().hidden =
             is_hidden.then(|| Self::after(this, HIDDEN_TIMEOUT_MS, Self::suspend));
         if !is_hidden {
+            idle::record_input();
             Self::resume(this);
         }
+    }
+
+    /// Pauses polling when the page becomes idle, and reconnects when it becomes active.
+    async fn follow_idleness(weak: Weak<Self>) {
+        while idle::changed().await.is_ok()
+            && let Some(this) = weak.upgrade()
+        {
+            let is_polling = this.state.borrow().polling.is_some();
+            if idle::is_idle() && is_polling {
+                this.pause();
+            } else if !idle::is_idle() && this.status.get() == ConnectionState::Paused {
+                this.report(ConnectionState::Connecting);
+                Self::resume(&this);
+            }
+        }
+    }
+
+    fn pause(&self) {
+        self.state.borrow_mut().disconnect();
+        self.report(ConnectionState::Paused);
     }
 
     fn after(this: &Rc<Self>, delay_ms: u32, callback: fn(&Rc<Self>)) -> Timeout {

@@ -60,7 +60,7 @@ impl Endpoint for LabEndpoint {
 
     fn on_message(&self, text: &str) -> bool {
         match serde_json::from_str::<Frame>(text) {
-            Ok(frame) => self.log.append(frame.events),
+            Ok(frame) => lab_polling::receive(&self.log, frame.events),
             Err(_) => {
                 self.on_state_change(ConnectionState::Outdated);
                 self.is_outdated.set(true);

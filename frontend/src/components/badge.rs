@@ -15,6 +15,7 @@ pub(crate) fn Badge(#[prop(into)] lab_view: LabView) -> impl IntoView {
         (Mode::Recorded, ..) | (_, true, _) => ("recorded", "RECORDED"),
         (Mode::Simulated, ..) => ("simulated", "SIMULATED"),
         (Mode::Live(_), _, ConnectionState::Lost) => ("lost", "RECONNECTING"),
+        (Mode::Live(_), _, ConnectionState::Paused) => ("lost", "PAUSED"),
         (Mode::Live(_), _, ConnectionState::Gone) => ("lost", "EXPIRED"),
         (Mode::Live(_), _, ConnectionState::Outdated) => ("lost", "OUTDATED"),
         (Mode::Live(_), _, ConnectionState::Connecting) => ("starting", "CONNECTING"),

@@ -7,6 +7,7 @@ use protocol::room::{Acknowledgment, JoinRequest, Reply, ServerMessage, Workshop
 use serde::Deserialize;
 
 use super::connection::{CloseReason, RoomConnection};
+use super::keep_alive::keep_alive;
 use super::storage::{self, HostedRoom, Identity, Scope};
 use crate::browser::storage::set_last_room;
 use crate::client::polling::Channel;
@@ -32,6 +33,7 @@ impl RoomConnection {
         connection.open_socket();
         connection.fetch_on_change();
         connection.acknowledge_changes();
+        keep_alive(connection);
         connection
     }
 

@@ -32,6 +32,10 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
             && connection.backstage().host == connection.presenter()
     });
     move || {
+        // `PollingNotice` explains a pause.
+        if connection.link.get() == ConnectionState::Paused {
+            return None;
+        }
         let (text, action) = if !connection.is_connected() {
             let effect =
                 if connection.is_presenter() { " Attendees can't follow this screen." } else { "" };

@@ -7,6 +7,7 @@ use protocol::room::{Press, Target};
 use super::closed;
 use super::frame::unavailable;
 use crate::components::keys::{self, KeyAction};
+use crate::components::polling_notice::PollingNotice;
 use crate::loading::{load_into, start_loading};
 use crate::pages::challenge::game::Game;
 use crate::pages::challenge::load;
@@ -54,7 +55,7 @@ fn page(room: InRoom, game: Game) -> AnyView {
             {is_presenter.then(|| view! { <PresentButton is_on=presents /> })}
         }
         .into_any(),
-        notices: view! { {instructions} <RoomNotices connection /> }.into_any(),
+        notices: view! { {instructions} <RoomNotices connection /><PollingNotice /> }.into_any(),
         controls: is_presenter.then(|| presenter_controls(room, game, presents)),
         is_presenting: Signal::derive(move || is_presenter && presents.get()),
     };
