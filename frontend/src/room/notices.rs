@@ -43,7 +43,9 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
         } else if let Some(problem) = connection.error.get() {
             (problem, Some(button("Dismiss", move || connection.error.set(None))))
         } else if is_away.get() {
-            let text = match is_remote {
+            // After a handover, the presenter's screen is an attendee's device.
+            let is_projector = connection.backstage().host == connection.presenter();
+            let text = match is_remote && is_projector {
                 true => {
                     "The projector is not responding. Check its connection, or open the presenter link on it."
                 }
