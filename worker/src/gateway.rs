@@ -103,9 +103,10 @@ fn is_upgrade(request: &Request) -> worker::Result<bool> {
     Ok(to.is_some_and(|to| to.eq_ignore_ascii_case("websocket")))
 }
 
-/// Whether the action injects a crash, in which case the object may abort before it responds.
+/// Whether the action injects a crash or can trigger an armed one, in which case the object may
+/// abort before it responds.
 fn is_crash(action: ObjectAction) -> bool {
-    action == ObjectAction::Control(ControlKind::Crash)
+    matches!(action, ObjectAction::Control(ControlKind::Crash | ControlKind::Alarm))
 }
 
 /// Whether `lab` has the form of a read-only lab ID but is not a valid ID in this deployment.

@@ -279,3 +279,37 @@ test("one more fault leaves those in place that are not used up", async () => {
   assertProblem(await lab.call("POST", "/objects/lease/orders/fault", [once("A")]), 400);
   assert.equal((await lab.inspect("leases/orders")).faults.length, 2);
 });
+
+test("an after_send crash between the halves of a write aborts the object and stores nothing", async () => {
+  const lab = await newLab();
+  await lab.rules("resource/ledger", { store: "table" });
+  await lab.control("resource/ledger", "crash", { at: "after_send" });
+  const write = { lease: "orders", token: 1, key: "k", value: 5 };
+  assertProblem(await lab.call("POST", "/resources/ledger/write", write), 503, /crashed/);
+  const read = () => lab.call("POST", "/resources/ledger/read", { key: "k" });
+  await until(async () => (await read()).status === 200, "the object to restart");
+  assert.equal((await lab.ask("resources/ledger/read", { key: "k" })).version, 0);
+});
+
+test("the claim of a follow-up does not start another follow-up", async () => {
+  const lab = await newLab();
+  await lab.acquire({ holder: "A" });
+  await lab.control("resource/ledger", "faults", [{ message: "claim", action: "drop", then: "another_holder" }]);
+  assertProblem(await lab.call("POST", "/resources/ledger/claim", { lease: "orders", token: 1 }), 503);
+  assert.equal((await lab.acquire({ holder: "B" })).token, 3);
+});
+
+test("firing an alarm that triggers an armed crash is not an error", async () => {
+  const lab = await newLab();
+  await lab.ask("accounts/a/open", { balance: 5 });
+  await lab.control("transaction/t", "faults", [{ message: "prepare", action: "drop" }]);
+  await lab.control("transaction/t", "crash", { at: "after_decision", stay_down: true });
+  const legs = [
+    { account: "a", delta: -1 },
+    { account: "b", delta: 1 },
+  ];
+  const run = lab.call("POST", "/transactions/t/run", { legs, vote_within_ms: 600_000 });
+  await until(async () => (await lab.log()).some((event) => event.kind === "preparing_recorded"));
+  assert.deepEqual(await lab.control("transaction/t", "alarm", { action: "fire" }), { outcome: "crashed" });
+  assertProblem(await run, 503, /crashed/);
+});

@@ -82,7 +82,11 @@ impl<M: Addressed> Host<M> {
                 AlarmAction::Fire => {
                     let mut turn = self.alarm(now_ms, true);
                     turn.host_changed = true;
-                    return Ok((turn, ControlReply::AlarmFired));
+                    let reply = match turn.crash {
+                        Some(_) => ControlReply::Crashed,
+                        None => ControlReply::AlarmFired,
+                    };
+                    return Ok((turn, reply));
                 }
                 AlarmAction::Suppress => {
                     self.record.alarm_suppressed = true;

@@ -136,7 +136,7 @@ fn describe(control: ControlKind) -> Call {
             id: "alarm",
             summary: "Control the alarm",
             description: "Fires, suspends or resumes the object's alarm.",
-            outcomes: "alarm_fired alarm_suppressed alarm_resumed refused",
+            outcomes: "alarm_fired alarm_suppressed alarm_resumed crashed refused",
             example: json!({ "action": "fire" }),
         },
     }
