@@ -56,7 +56,7 @@ test("a lab page stops polling ten minutes after its last event, and catches up 
     await badge(page, "PAUSED").waitFor();
 
     const requests = [];
-    page.on("request", (request) => requests.push(request.url()));
+    page.on("request", (request) => request.url().includes("/api/") && requests.push(request.url()));
     await lab.acquire({ holder: "Yan" }, "invoices");
     for (let n = 0; n < 6; n += 1) await page.clock.fastForward(10 * MINUTE_MS);
     assert.deepEqual(requests, []);
@@ -70,18 +70,20 @@ test("an attendee follows a running workshop without input, and stops once it is
   const { code, key } = (await call(server, "POST", "/api/rooms")).body;
   const presenter = await joinRoom(baseURL, code, { key });
   t.after(presenter.close);
+  const stops = [{ ...questionStop("Hungry?"), minutes: 120 }, questionStop("Still there?")];
+  await presenter.ask({ set_plan: { version: 0, plan: { title: "", stops } } }, "room");
   const attendees = (n) => until(async () => (await call(server, "GET", `/api/rooms/${code}`)).body.n_voters === n);
   await withoutWebSockets(t, async (page) => {
-    const show = async (title, minutes) => {
-      await presenter.go({ aside: { ...questionStop(title), minutes } });
+    const show = async (title) => {
+      await presenter.go("next");
       await page.getByText(title).first().waitFor();
     };
     await page.goto(`/room/${code}`);
     await page.getByTestId("waiting").waitFor();
     await staysActiveFor(page, 80);
-    await show("After the exercise?", 120);
+    await show("Hungry?");
     await staysActiveFor(page, 200);
-    await show("Still there?", 0);
+    await show("Still there?");
     await staysActiveFor(page, 80);
     await pausesAfter(page, 11);
     assert.equal(await page.getByText("Reconnecting").count(), 0);

@@ -50,6 +50,13 @@ impl Room {
         Some(Stop::new(&stop.title, stop.content.clone()))
     }
 
+    /// The planned duration of the current stop, or 0 if it has none.
+    pub(super) fn planned_minutes(&self) -> u32 {
+        let Navigation { aside, screen, position, .. } = &self.record.navigation;
+        let planned = position.filter(|_| *screen == Screen::Planned);
+        aside.as_ref().or_else(|| self.plan.stops.get(planned?)).map_or(0, |stop| stop.minutes)
+    }
+
     pub(super) fn script_name(&self) -> Option<Name> {
         self.stop()?.content.script_name()
     }

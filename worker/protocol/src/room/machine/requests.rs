@@ -128,7 +128,9 @@ impl Room {
 
     /// The public snapshot. `present` has each connected attendee and whether they are a host.
     pub fn snapshot(&self, present: &[(AttendeeId, bool)]) -> Snapshot {
-        let (record, mut stop) = (&self.record, self.stop());
+        let record = &self.record;
+        // Pages that poll need the duration, to tell a long stop from an abandoned workshop.
+        let mut stop = self.stop().map(|stop| Stop { minutes: self.planned_minutes(), ..stop });
         if let Some(Stop { content: Content::Question(choices), .. }) = &mut stop {
             choices.correct = choices.correct.filter(|_| record.is_revealed);
         }
