@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 
 import { browserForTests } from "../../../frontend/e2e/pages.mjs";
@@ -43,6 +43,22 @@ function commitPrebuiltTree(folder) {
   git("commit", "--quiet", "--message=release");
 }
 
+/**
+ * Links the dependencies of an earlier installation into npx's folder for `spec`, which saves unpacking 300 MB again.
+ * npx still downloads and installs the package itself.
+ */
+function reuseDependencies(spec) {
+  const installs = join(NPM.npm_config_cache, "_npx");
+  const folder = join(installs, createHash("sha512").update(spec).digest("hex").slice(0, 16));
+  const [earlier] = globSync(join(installs, "*/node_modules/fencepost"));
+  if (!earlier || existsSync(folder)) return;
+  mkdirSync(folder);
+  execFileSync("cp", ["-al", dirname(earlier), folder]);
+  for (const name of ["fencepost", ".bin/fencepost", ".package-lock.json"]) {
+    rmSync(join(folder, "node_modules", name), { recursive: true, force: true });
+  }
+}
+
 /** Opens a page, and returns its CLI command that ends with these arguments. */
 async function copyCommand(page, url, args) {
   await page.goto(url);
@@ -50,12 +66,13 @@ async function copyCommand(page, url, args) {
   return lines.find((line) => line.endsWith(`.tgz ${args}`)) ?? assert.fail(`${url} has no command "${args}"`);
 }
 
-/** Asserts that a site's command downloads the released archive from that site, and that its page has the checksum. */
+/** Asserts that a site offers the released archive and its checksum, and returns the URL in its commands. */
 async function assertOffersRelease(page, site) {
   const [url] = /http\S+/.exec(await copyCommand(page, `${site}/docs/cli`, "--help"));
   assert.equal(new URL(url).origin, site);
   assert.equal(sha256(await download(url)), RELEASED);
   await page.getByText(`SHA-256: ${RELEASED}`).waitFor();
+  return url;
 }
 
 test("the npm archive serves, keeps its labs, runs a trial and writes a project", LIMIT, async (t) => {
@@ -88,7 +105,7 @@ test("commands copied from a site solve an exercise, start a second site, and de
   const visitor = new Computer(t, { ...NPM, ...cloudflare.env, GITHUB_ACTIONS: "" }, SHELL);
 
   await browser.visit({}, async (page) => {
-    await assertOffersRelease(page, first.url);
+    reuseDependencies(await assertOffersRelease(page, first.url));
     const exercise = `${first.url}/exercises/renewal`;
     await visitor.run([await copyCommand(page, exercise, "exercise renewal renewal")]);
     const failing = visitor.start([await copyCommand(page, exercise, "check renewal --watch")]);
@@ -100,7 +117,7 @@ test("commands copied from a site solve an exercise, start a second site, and de
 
     const serving = visitor.start([await copyCommand(page, `${first.url}/docs/deployment`, "--port 0 --data my-labs")]);
     const [, second] = await serving.until(SERVING);
-    await assertOffersRelease(page, second);
+    reuseDependencies(await assertOffersRelease(page, second));
     await stop(first);
 
     // The command in the folder's README works after its site is gone.
@@ -163,9 +180,10 @@ test("the package runs from a Git branch", LIMIT, async (t) => {
   const computer = new Computer(t, { ...NPM, npm_config_prefer_offline: "true" }, ["npx"]);
   const repository = join(computer.home, "repository");
   commitPrebuiltTree(repository);
+  const url = `git+file://${repository}#release`;
+  reuseDependencies(url);
   // Node 22 ships with npm 10, and npm 12 rejects Git URLs by default.
   for (const npm of ["npm@10", "npm@12"]) {
-    const url = `git+file://${repository}#release`;
     const { stdout } = await computer.run([npm, "exec", "--yes", "--allow-git=all", "--", url, "--help"]);
     assert.match(stdout, /Deploy to your Cloudflare account/, npm);
   }

@@ -1,7 +1,7 @@
 // `fencepost deploy` and `remove`, with the real Wrangler and a mock Cloudflare account.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -9,7 +9,7 @@ import { Cloudflare } from "../cloudflare.mjs";
 import stored from "../../../worker/tests/stored/format-8/lab.json" with { type: "json" };
 // The Worker that the `deploy` command of that release left in the mock account.
 import released from "./deployed-e3e6d91.json" with { type: "json" };
-import { CODE, Computer, LIMIT, MANIFEST, ROOT, createLab, request } from "./support.mjs";
+import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, ROOT, createLab, request } from "./support.mjs";
 
 const LOGGED_OUT = { CLOUDFLARE_API_TOKEN: undefined };
 
@@ -268,8 +268,11 @@ test("invalid settings and credentials are rejected before any upload", LIMIT, a
 });
 
 test("a temporary account gets a deployment and a claim URL", LIMIT, async (t) => {
-  const { computer } = await setUp(t);
+  const { cloudflare, computer } = await setUp(t);
   const { stdout, stderr } = await computer.run("deploy --temporary", { env: LOGGED_OUT });
   assert.match(stderr, /Claim URL: https:\/\/dash\.example\.test\/claim/);
   assert.match(stdout, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
+  const fits = statSync(join(ROOT, ARCHIVE)).size <= 5 * 2 ** 20;
+  assert.equal(`/${ARCHIVE}` in cloudflare.assets.manifests.get("fencepost"), fits);
+  assert.equal(stdout.includes("will not offer the CLI as a download"), !fits);
 });
