@@ -14,7 +14,7 @@ const POLL_MS = 250;
 function snapshot(folder) {
   try {
     return readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((path) => /^[^.].*\.([cm]?[jt]s|json)$/.test(basename(path)))
+      .filter((path) => /^[^.].*\.([cm]?[jt]s|json|sql|txt)$/.test(basename(path)))
       .map((path) => `${path} ${statSync(join(folder, path), { throwIfNoEntry: false })?.ctimeMs}`)
       .join("\n");
   } catch {
