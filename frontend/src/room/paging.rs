@@ -18,8 +18,8 @@ use crate::browser::scroll::{after_paint, by_id, scroller_of};
 use breaks::Layout;
 
 /// The texts that have pages: articles, slides, takeaways, and a projected lesson's introduction.
-const TEXT: &str = ".room-screen:is([data-kind=article], [data-kind=slide]) > div, .debrief, \
-    [data-presents] [data-words]:not([data-page]) .prose > div";
+const TEXT: &str = ".room-screen:is([data-kind=article], [data-kind=slide]) > div, \
+    main:not([data-page]) .debrief, [data-presents] [data-words]:not([data-page]) .prose > div";
 /// The texts that Up and Down scroll.
 const SCROLLED_TEXT: &str = ".room-screen > div, .prose > div";
 /// How far Up and Down scroll, in pixels.

@@ -29,8 +29,11 @@ impl InRoom {
             Some(bookmark) => spawn_local(resume(session, bookmark)),
             None => session.start(Start::default()),
         }
-        let page = Memo::new(move |_| (session.step.get(), session.variant.get()));
-        provide_context(paging::follow(move || page.track(), None));
+        let track_text = move || {
+            session.step.track();
+            session.variant.track();
+        };
+        provide_context(paging::follow(track_text, None));
         paging::scroll_with_arrow_keys();
         provide_context(BackHandler {
             intercept: Callback::new(move |()| self.intercept_back(session)),
