@@ -80,7 +80,7 @@ test("Next pages through a long slide and an article, and Up and Down scroll the
     await button(remote, "Next").click();
     await remote.close();
 
-    await page.getByRole("button", { name: /^Run/ }).first().waitFor();
+    await page.getByRole("button", { name: "Pause the job" }).waitFor();
     await chunksLoaded(page);
     const position = () => page.getByRole("main").evaluate((main) => main.scrollTop);
     await page.keyboard.press("ArrowDown");
@@ -163,4 +163,18 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       }
       await sees(page, "Your turn: on your device");
     });
+  }));
+
+test("a question about a listing shows all of it, and a scenario without steps sets a task", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "scenario: Explore\n| clients A\n| lease orders\nlesson: Do you need a lock?");
+    await sees(page, "Your turn: select Try it yourself");
+    const lesson = new LessonPage(page);
+    await lesson.ready();
+    await page.keyboard.press("PageDown");
+    await sees(page, "Page 1 of 2");
+    await lesson.ready();
+    await lesson.ask();
+    const [listing] = await measure(page, "main .text pre");
+    assert.ok(listing.shown > 0 && listing.hidden < 1, JSON.stringify(listing));
   }));

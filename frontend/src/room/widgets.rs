@@ -21,8 +21,3 @@ pub(crate) fn alert(problem: RwSignal<Option<String>>) -> AnyView {
 pub(crate) fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
 }
-
-/// What attendees should do at a hands-on stop.
-pub(crate) fn task(text: &'static str) -> AnyView {
-    view! { <p class="room-task" data-testid="task">{text}</p> }.into_any()
-}

@@ -19,10 +19,13 @@ use crate::components::money_line::MoneyLine;
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
 use crate::playback::{Consequence, Snapshot, Tone};
+use crate::room::context::Role;
 use crate::wording::plain;
 
 const TITLE_ID: &str = "challenge-title";
 const FIRST_CAPTION: &str = "Your move. You decide what runs next, and what fails.";
+const FIRST_CAPTION_ON_PROJECTOR: &str =
+    "Your turn: on your device, choose moves until you reach the goal.";
 
 /// What the standalone page and a workshop room add to the layout.
 pub(crate) struct Slots {
@@ -114,9 +117,11 @@ fn figure(game: Game) -> AnyView {
         }
         staged
     });
+    let is_projected = game.role == Some(Role::Presenter);
+    let first_caption = if is_projected { FIRST_CAPTION_ON_PROJECTOR } else { FIRST_CAPTION };
     let caption = Memo::new(move |_| match game.lab.current_step() {
         Some(step) => game.view.read().replay.steps.get(step).map(|step| step.meaning.clone()),
-        None if game.screen.read().is_playable() => Some(FIRST_CAPTION.to_owned()),
+        None if game.screen.read().is_playable() => Some(first_caption.to_owned()),
         None => Some(String::new()),
     });
     let is_lost = Memo::new(move |_| {

@@ -18,7 +18,7 @@ use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::room::storage::Scope;
-use crate::room::widgets::{button, task};
+use crate::room::widgets::button;
 
 pub(super) fn screen(room: InRoom, slug: String) -> AnyView {
     let slug = StoredValue::new(slug);
@@ -43,19 +43,13 @@ fn page(room: InRoom, game: Game) -> AnyView {
     game.open_link(&Scope::Tab.get(&key).unwrap_or_default());
     Effect::new(move |_| Scope::Tab.set(&key, &game.place.read().to_fragment()));
     let presents = present_mode();
-    let is_their_turn = Memo::new(move |_| is_presenter && game.place.read().attack.is_empty());
-    let instructions = move || {
-        is_their_turn
-            .get()
-            .then(|| task("Your turn: on your device, choose moves until you reach the goal."))
-    };
     let slots = Slots {
         toolbar: view! {
             <RoomMenu connection />
             {is_presenter.then(|| view! { <PresentButton is_on=presents /> })}
         }
         .into_any(),
-        notices: view! { {instructions} <RoomNotices connection /><PollingNotice /> }.into_any(),
+        notices: view! { <RoomNotices connection /><PollingNotice /> }.into_any(),
         controls: is_presenter.then(|| presenter_controls(room, game, presents)),
         is_presenting: Signal::derive(move || is_presenter && presents.get()),
     };

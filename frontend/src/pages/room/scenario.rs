@@ -18,7 +18,6 @@ use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
 use crate::room::notices::{RoomNotices, attendee_lab_notice};
 use crate::room::present_mode::{PresentButton, present_mode};
-use crate::room::widgets::task;
 use crate::session::Session;
 use crate::session::steps::Press;
 
@@ -77,14 +76,12 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
     let step_title = move || chapters.read().get(session.step.get().checked_sub(1)?).cloned();
     let crumb = view! { <p class="crumb"><b>{title.clone()}</b></p> }.into_any();
     // A scenario without steps is there to be explored.
-    let instructions = (untrack(|| session.n_steps()) == 0).then(|| match room.role {
-        Role::Solo => task(
-            "Select a client to send its requests, or inject faults. Can you violate an invariant?",
-        ),
-        _ => task(
-            "Your turn: select Try it yourself on your device, and try to violate an invariant.",
-        ),
-    });
+    let task = match room.role {
+        Role::Solo => "Select a client to send its requests. Can you violate an invariant?",
+        _ => "Your turn: select Try it yourself on your device, and try to violate an invariant.",
+    };
+    let instructions =
+        (untrack(|| session.n_steps()) == 0).then(|| view! { <p class="room-task">{task}</p> });
     let end_label = if room.role == Role::Solo { "Finish" } else { "Next stop" };
     view! {
         <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
