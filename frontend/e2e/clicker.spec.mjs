@@ -23,7 +23,9 @@ async function createRoom(page) {
 async function present(page, plan) {
   await createRoom(page);
   await button(page, "Create or load a plan").click();
-  await page.getByLabel("Load a file").setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
+  await page
+    .getByLabel("Load a file")
+    .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
   await button(page, "Save as a file").waitFor();
   const listed = await page.getByTestId("stops").innerText();
   await button(page, "Close").click();
@@ -58,18 +60,28 @@ async function readAllPages(page, selector) {
     if (number > 1) await page.keyboard.press("PageDown");
     await label.getByText(`Page ${number} of ${nPages}`).waitFor();
     const shown = (await measure(page, selector)).filter((block) => block.fits && block.shown > 2);
-    assert.deepEqual(shown.filter((block) => block.hidden > 2), [], `page ${number} cuts no block`);
+    assert.deepEqual(
+      shown.filter((block) => block.hidden > 2),
+      [],
+      `page ${number} cuts no block`,
+    );
     seen.push(...shown.map((block) => block.text));
   }
   const all = (await measure(page, selector)).filter((block) => block.fits);
-  assert.deepEqual(seen, all.map((block) => block.text));
+  assert.deepEqual(
+    seen,
+    all.map((block) => block.text),
+  );
   return nPages;
 }
 
 test("Next pages through a long slide and an article, and Up and Down scroll them", () =>
   browser.visit(PROJECTOR, async (page, context) => {
     const lines = Array.from({ length: 16 }, (_, n) => `| Line ${n + 1}`).join("\n");
-    await present(page, `slide: Agenda\n${lines}\n|\n| ${"A long paragraph. ".repeat(15)}\narticle: Production recipes`);
+    await present(
+      page,
+      `slide: Agenda\n${lines}\n|\n| ${"A long paragraph. ".repeat(15)}\narticle: Production recipes`,
+    );
     const nSlides = await readAllPages(page, ".slide-lines span");
     await page.keyboard.press("PageUp");
     await sees(page, `Page ${nSlides - 1} of`);
