@@ -27,10 +27,10 @@ async function showDeployment() {
   show("commit", health.commit ?? "Unknown");
   show("bucket", health.has_bucket ? "Connected" : "None");
   for (const row of document.querySelectorAll("[data-cloudflare]")) row.toggleAttribute("hidden", health.is_local);
+  show("access", health.needs_access_code ? "Required" : "Not required");
   const code = health.needs_access_code ? savedAccessCode() : null;
   const hasAccess = code !== null && (await isAccepted(code));
-  const required = hasAccess ? "Required, and saved in this browser" : "Required";
-  show("access", health.needs_access_code ? required : "Not required");
+  if (hasAccess) show("access", "Required, and saved in this browser");
   element("enter-code").hidden = hasAccess || !health.needs_access_code;
   element("has-code").hidden = !hasAccess;
   const origin = (LOOPBACK.includes(location.hostname) && health.addresses[0]) || location.origin;
