@@ -7,6 +7,7 @@ use super::client_controls::ClientControls;
 use super::connection::RoomConnection;
 use super::context::InRoom;
 use crate::browser::scroll;
+use crate::client::reconnect::ConnectionState;
 use crate::session::Session;
 
 /// Replaces the Back and Next bar for attendees.
@@ -20,6 +21,7 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
             </button>
         }
         .into_any(),
+        _ if connection.link.get() == ConnectionState::Paused => "Paused".into_any(),
         _ if !connection.is_connected() => "Reconnecting…".into_any(),
         (_, Some(presenter)) if !connection.is_presenter_away() => {
             format!("{} is presenting", name_of(presenter)).into_any()
