@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::release::{branch, deploy};
-use crate::{bench, dev, smoke, test};
+use crate::{bench, dev, differential, smoke, test};
 
 /// Build, test and deploy Fencepost.
 #[derive(Parser)]
@@ -112,6 +112,8 @@ pub(crate) enum Command {
     Check(Forwarded),
     /// Run the lesson scripts, or your own script, against a running deployment
     Smoke(smoke::Options),
+    /// Run generated scripts in the simulator and on the Worker, and compare the results
+    Differential(differential::Options),
     /// Benchmark the release build against a no-op object and the paper's TypeScript
     Bench(bench::Options),
     /// Run the site generator; the build calls this in a subprocess

@@ -8,6 +8,7 @@ mod bench;
 mod build;
 mod cli;
 mod dev;
+mod differential;
 mod fingerprint;
 mod install;
 mod process;
@@ -78,6 +79,7 @@ fn run(cli: Cli) -> Result<()> {
         Command::Exercise(rest) => package::run_from_source(project, "exercise", &rest.args),
         Command::Check(rest) => package::run(project, "check", &rest.args),
         Command::Smoke(options) => smoke::run(project, &options),
+        Command::Differential(options) => differential::run(project, &options),
         Command::Bench(options) => bench::run(project, &options),
         Command::Publish { folder } => build::publish::write(project, &folder),
     }

@@ -10,8 +10,8 @@
 //! sandbox.
 
 mod cost;
-mod driver;
-mod lab;
+pub(crate) mod driver;
+pub(crate) mod lab;
 mod tls;
 
 use std::collections::VecDeque;
@@ -41,8 +41,8 @@ use driver::HttpDriver;
 use lab::Lab;
 
 /// Prefixes of result lines. A failure's details follow, indented.
-const OK: &str = "ok    ";
-const FAIL: &str = "FAIL  ";
+pub(crate) const OK: &str = "ok    ";
+pub(crate) const FAIL: &str = "FAIL  ";
 
 /// Scripts mostly wait, but more concurrency would disturb their timing on a small machine.
 const THREADS: usize = 4;

@@ -68,7 +68,12 @@ const STAGES: &[Stage] = &[
     tests("deploy", Foreground, "the npm package, and deploys to a mock account", dry_run),
     tests("worker", Foreground, "the Worker on the real runtime", worker),
     tests("examples", Foreground, "the reference Workers on the real runtime", examples),
-    tests("live", Foreground, "every lesson and challenge on the real runtime", live),
+    tests(
+        "live",
+        Foreground,
+        "lessons, challenges and generated scripts on the real runtime",
+        live,
+    ),
     tests("browser", Foreground, "the site in a browser", browser),
 ];
 
@@ -316,6 +321,14 @@ fn live(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
     let server = TestServer::start(context.project, context.profile)?;
     let mut report = run_smoke(context, "lesson scripts", &[server.url()], context.filter)?;
+    if context.filter.is_none() {
+        let mut command = context.project.command(context.xtask);
+        report += run_scripts(
+            context,
+            "differential test",
+            command.args(["differential", server.url()]),
+        )?;
+    }
     drop(server);
     // The golden stage covers reordering for every lesson. One lesson here tests the option itself.
     let one_lesson = context.filter.or(Some("the-decision-you-make-twice"));
@@ -338,7 +351,12 @@ fn run_smoke(
     if let Some(lesson) = lesson {
         command.args(["--lesson", lesson]);
     }
-    let outcome = progress::attempt(context.project, label, &mut command)?;
+    run_scripts(context, label, &mut command)
+}
+
+/// Runs a command that prints its results as `smoke` does.
+fn run_scripts(context: &Context<'_>, label: &str, command: &mut Command) -> Result<Report> {
+    let outcome = progress::attempt(context.project, label, command)?;
     if !outcome.success {
         progress::show_output(&outcome);
     }

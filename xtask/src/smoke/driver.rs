@@ -19,13 +19,13 @@ use super::lab::Lab;
 /// The polling interval while all futures are pending.
 const IDLE: Duration = Duration::from_millis(1);
 
-pub(super) struct HttpDriver {
+pub(crate) struct HttpDriver {
     lab: Lab,
     created_at: Instant,
 }
 
 impl HttpDriver {
-    pub(super) fn new(lab: Lab) -> Self {
+    pub(crate) fn new(lab: Lab) -> Self {
         Self { lab, created_at: Instant::now() }
     }
 

@@ -23,11 +23,11 @@ const LEGACY_ACCESS_HEADER: &str = "fencepost-access";
 const PAGE: usize = 1_000;
 
 /// A header's name and value.
-pub(super) type Header<'a> = (&'a str, &'a str);
+pub(crate) type Header<'a> = (&'a str, &'a str);
 
 /// A temporary lab for one script.
 #[derive(Clone)]
-pub(super) struct Lab {
+pub(crate) struct Lab {
     agent: Agent,
     /// `http://127.0.0.1:8787/api/labs/…`
     url: String,
@@ -82,7 +82,7 @@ pub(super) fn access_header<'a>(server: &str, code: Option<&'a str>) -> Result<O
 }
 
 impl Lab {
-    pub(super) fn create(server: &str, preset: Preset, access: Option<Header<'_>>) -> Result<Self> {
+    pub(crate) fn create(server: &str, preset: Preset, access: Option<Header<'_>>) -> Result<Self> {
         let mut lab =
             Self { agent: agent(server), url: format!("{server}/api/labs"), created_at_ms: 0 };
         let created = lab.post("", &json!({ "preset": preset }), access)?.expect(201)?;
@@ -104,7 +104,7 @@ impl Lab {
         body["evicted"].as_u64().context("the response has no `evicted`")
     }
 
-    pub(super) fn delete(&self) -> Result<()> {
+    pub(crate) fn delete(&self) -> Result<()> {
         let response = self.agent.delete(&self.url).call()?;
         ParsedResponse::read(response)?.expect(200).map(|_| ())
     }
@@ -145,7 +145,7 @@ impl Lab {
         self.post("/events", &json!({ "events": events }), None)?.expect(200).map(|_| ())
     }
 
-    pub(super) fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>> {
+    pub(crate) fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>> {
         let (mut after, mut log) = (seq, Vec::new());
         loop {
             let url = format!("{}/events?after={after}&limit={PAGE}", self.url);
