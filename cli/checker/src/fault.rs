@@ -28,6 +28,18 @@ pub(crate) enum FaultKind {
     CrashBeforeSend,
 }
 
+impl FaultKind {
+    /// Whether this fault starts a recovery path that `second` interrupts.
+    pub(crate) fn is_interrupted_by(self, second: Self) -> bool {
+        matches!(
+            (self, second),
+            (Self::Crash | Self::RaceAlarm, Self::Lose | Self::CrashBeforeSend)
+                | (Self::CrashBeforeSend, Self::Outage)
+                | (Self::Lose, Self::Crash | Self::Lose)
+        )
+    }
+}
+
 /// A place for a fault. It is a description, not a step number, so it survives shrinking.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Point {

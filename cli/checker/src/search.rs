@@ -21,7 +21,7 @@ const MAX_RANDOM_FAULTS: usize = 4;
 /// How much to do after every single fault has been tried.
 #[derive(Clone, Copy)]
 pub(crate) struct Effort {
-    /// For each scenario that gets pairs of faults.
+    /// For the pairs of faults that do not interrupt a recovery, in each scenario that gets pairs.
     pub(crate) pair_turns: usize,
     pub(crate) random_turns: usize,
     /// A class that keeps all its state in one value must still fit the limit of 2 MB.
@@ -29,7 +29,7 @@ pub(crate) struct Effort {
 }
 
 impl Effort {
-    pub(crate) const NORMAL: Self = Self { pair_turns: 3000, random_turns: 4000, bulk_ids: 2100 };
+    pub(crate) const NORMAL: Self = Self { pair_turns: 2000, random_turns: 4000, bulk_ids: 2100 };
     pub(crate) const THOROUGH: Self =
         Self { pair_turns: 40_000, random_turns: 60_000, bulk_ids: 5100 };
 }
@@ -95,20 +95,28 @@ impl Search<'_> {
         Ok(pairs)
     }
 
+    /// Tries every pair that interrupts a recovery, then as many others as the effort allows.
     async fn try_pairs(&self, scenario: &Scenario, pairs: Vec<[Fault; 2]>) -> Result<(), Report> {
         let case = format!("{}, with two faults", scenario.title);
         let (mut turns, mut done) = (0, 0);
-        for pair in most_varied_first(pairs) {
+        let (required, others): (Vec<_>, Vec<_>) = most_varied_first(pairs)
+            .into_iter()
+            .partition(|[first, second]| first.kind.is_interrupted_by(second.kind));
+        let required_count = required.len();
+        for pair in required.into_iter().chain(others) {
             if turns >= self.effort.pair_turns {
                 break;
             }
-            self.progress(&case, 100 * turns / self.effort.pair_turns, 100).await;
+            let percent = 50 * done.min(required_count) / required_count.max(1)
+                + 50 * turns / self.effort.pair_turns;
+            self.progress(&case, percent, 100).await;
             let faults = pair.map(|fault| Fault {
                 duration: (fault.kind == FaultKind::Outage).then_some(SHORT_OUTAGE),
                 ..fault
             });
             let schedule = Schedule { faults: faults.into(), ..Schedule::default() };
-            turns += self.judge(&case, scenario, &schedule).await?.turns;
+            let run = self.judge(&case, scenario, &schedule).await?;
+            turns += if done < required_count { 0 } else { run.turns };
             done += 1;
         }
         self.passed(&case, done).await;
