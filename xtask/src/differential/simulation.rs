@@ -21,6 +21,10 @@ use super::observe::{CommandResult, State, perform};
 use super::random::Random;
 
 const START_MS: u64 = 1_800_000_000_000;
+/// A step lasts until nothing is due this soon, which covers the outbox's resend after a crash.
+const QUIET_MS: u64 = 1_500;
+/// A step that needs more pauses has started a timer that keeps repeating.
+const PAUSES_MAX: u32 = 12;
 
 /// The timing of a simulated run.
 #[derive(Clone, Copy)]
@@ -35,9 +39,9 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    /// No latency. The pause covers short delays and the outbox's resend after a crash.
-    pub(super) const FAST: Self =
-        Self { seed: 0, latency_ms: 1, command_ms: 1_200, pause_ms: 1_500 };
+    /// No latency, and pauses so short that no long timer expires, such as a participant's
+    /// retention period.
+    pub(super) const FAST: Self = Self { seed: 0, latency_ms: 1, command_ms: 1_200, pause_ms: 250 };
 
     /// An overloaded host that reorders messages.
     pub(super) const fn slow(seed: u64) -> Self {
@@ -75,9 +79,16 @@ impl Simulation {
         let Schedule { command_ms, pause_ms, .. } = self.schedule;
         let results = commands.iter().map(|command| self.perform(command, command_ms));
         let results = results.collect::<Option<Vec<_>>>()?;
-        self.perform(&Command::Wait(pause_ms), u64::MAX)?;
+        (0..PAUSES_MAX).find(|_| {
+            self.perform(&Command::Wait(pause_ms), u64::MAX).is_some() && self.is_quiet()
+        })?;
         self.state.extend(&self.driver.inner.world().log()[self.state.last_seq() as usize..]);
         Some(results)
+    }
+
+    fn is_quiet(&self) -> bool {
+        let world = self.driver.inner.world();
+        world.next_event_ms().is_none_or(|at_ms| at_ms > world.now_ms() + QUIET_MS)
     }
 
     fn perform(&mut self, command: &Command, within_ms: u64) -> Option<CommandResult> {
