@@ -11,7 +11,7 @@ import { expect, HOUR, MAX_AMOUNT, open, range, server, settled, transfer } from
 
 const SEED = Number(process.env.SEED ?? 1);
 const ROUNDS = Number(process.env.ROUNDS ?? 25);
-const CLIENTS = 3;
+const CLIENTS = 5;
 const ROUNDS_PER_KILL = 10;
 const ACCOUNTS = ["a", "b", "c"];
 
@@ -23,7 +23,7 @@ const pick = (...choices) => choices[below(choices.length)];
 let ids = 0;
 /** Returns a new idempotency key, or now and then one that may be in use. */
 const id = () => `id${below(8) === 0 ? below(ids) : ++ids}`;
-const deadline = () => pick(undefined, undefined, Date.now() + 24 * HOUR, Date.now() - HOUR);
+const deadline = () => (below(10) === 0 ? Date.now() - HOUR : pick(undefined, Date.now() + 24 * HOUR));
 const near = (number, min) => Math.max(min, number + pick(0, 0, 0, -1, 1));
 
 /** Each `generate` returns a method and a body that suit `state`, a possible state of the model. */
@@ -48,7 +48,7 @@ const OBJECTS = {
     model: RESOURCE,
     generate(state) {
       const [token, key] = [near(state.token, 1), pick("x", "y")];
-      const ifVersion = pick(undefined, near(RESOURCE.read(state, { key }).version, 0));
+      const ifVersion = pick(undefined, RESOURCE.read(state, { key }).version, below(3));
       const write = ["write", { token, writeId: id(), key, value: `v${ids}`, ifVersion, notAfterMs: deadline() }];
       return pick(write, write, write, ["claim", { token }], ["read", { key }]);
     },
@@ -56,12 +56,22 @@ const OBJECTS = {
 };
 
 /** Returns the requests of one round. Some are new, and some duplicate a request of this or any earlier round. */
-function nextRequests(history, generate) {
-  return range(CLIENTS).map(() => {
+function nextRequests(history, generate, clients = CLIENTS) {
+  return range(clients).map(() => {
     if (history.length > 0 && below(3) === 0) return pick(history.at(-1), history[below(history.length)]);
     history.push(generate());
     return history.at(-1);
   });
+}
+
+/** Sends `requests` concurrently and checks their results. Returns the requests that got no response. */
+async function check(object, requests, send) {
+  const call = async ([method, body]) => ({ method, body, result: await send(`${object.path}/${method}`, body) });
+  const calls = await Promise.all(requests.map(call));
+  const before = object.states;
+  object.states = nextStates(object.model, before, calls);
+  assert(object.states.length > 0, `No order explains ${JSON.stringify({ calls, before })}`);
+  return requests.filter((_, index) => !calls[index].result);
 }
 
 function newTransfer() {
@@ -88,28 +98,22 @@ test(`a random workload matches the model (seed ${SEED})`, { timeout: 120_000 + 
       responses.push(server.call(path, body).catch((error) => assert(isKilled, error)));
       return responses.at(-1);
     };
-    const checks = objects.map(async (object) => {
+    const checks = objects.map((object) => {
       const requests = nextRequests(object.history, () => object.generate(object.states[0]));
-      const calls = await Promise.all(
-        requests.map(async ([method, body]) => ({
-          method,
-          body,
-          result: await send(`${object.path}/${method}`, body),
-        })),
-      );
-      const before = object.states;
-      object.states = nextStates(object.model, before, calls);
-      assert(object.states.length > 0, `Round ${round}: no order explains ${JSON.stringify({ calls, before })}`);
+      return check(object, requests, send);
     });
-    const runs = nextRequests(transfers, newTransfer).map(async ([txnId, body]) => {
+    const runs = nextRequests(transfers, newTransfer, 2).map(async ([txnId, body]) => {
       const result = await send(`transactions/${txnId}/run`, body);
       if (result) outcomes.push([txnId, result.outcome]);
     });
     const kill = isKilled && pick(...responses).then(() => server.crash());
-    await Promise.all([...checks, ...runs, kill]);
+    const [unanswered] = await Promise.all([Promise.all(checks), ...runs, kill]);
+    // Retries reveal which interrupted requests ran. Otherwise, every kill would multiply the possible states.
+    const retry = (path, body) => server.call(path, body);
+    await Promise.all(objects.map((object, index) => check(object, unanswered[index], retry)));
   }
 
-  // No client retries from here on, so alarms must finish the interrupted transfers.
+  // Alarms must finish the interrupted transfers that no client happened to retry.
   const balances = Object.fromEntries(ACCOUNTS.map((account) => [account, 100]));
   for (const [txnId, { legs }] of transfers) {
     const { outcome } = await eventually(() => expect(`transactions/${txnId}/status`, {}, { pending: [] }));
