@@ -116,6 +116,11 @@ pub(crate) enum Command {
     Differential(differential::Options),
     /// Benchmark the release build against a no-op object and the paper's TypeScript
     Bench(bench::Options),
+    /// Regenerate the link previews and the README's animation
+    Images {
+        /// Only these images: the slug of a lesson or challenge, or `readme`
+        names: Vec<String>,
+    },
     /// Run the site generator; the build calls this in a subprocess
     #[command(hide = true)]
     Publish { folder: PathBuf },

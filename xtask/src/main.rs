@@ -10,6 +10,7 @@ mod cli;
 mod dev;
 mod differential;
 mod fingerprint;
+mod images;
 mod install;
 mod process;
 mod progress;
@@ -81,6 +82,7 @@ fn run(cli: Cli) -> Result<()> {
         Command::Smoke(options) => smoke::run(project, &options),
         Command::Differential(options) => differential::run(project, &options),
         Command::Bench(options) => bench::run(project, &options),
+        Command::Images { names } => images::generate(project, &names),
         Command::Publish { folder } => build::publish::write(project, &folder),
     }
 }

@@ -87,6 +87,11 @@ impl Page {
         }
     }
 
+    /// Whether `cargo xtask images` draws a link preview for this page.
+    fn has_own_preview(&self) -> bool {
+        self.path.starts_with("lessons/") || self.path.starts_with("challenges/")
+    }
+
     fn is_lesson(&self, entry: &Entry) -> bool {
         self.path.strip_prefix("lessons/") == Some(entry.slug.as_str())
     }

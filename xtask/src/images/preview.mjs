@@ -1,0 +1,88 @@
+// Draws a page's link preview: its title beside its diagram.
+
+import sharp from "sharp";
+
+import { LessonPage } from "../../../frontend/e2e/pages.mjs";
+
+/** @import { Page } from "playwright-core" */
+
+const SIZE = { width: 1200, height: 630 };
+const STYLES = `
+  .preview { position: fixed; inset: 0; z-index: 1000; display: grid; grid-template-columns: 400px 800px;
+    background: var(--paper); color: var(--ink); }
+  .preview-text { display: flex; flex-direction: column; padding: 44px 36px 44px 44px; background: var(--wash);
+    border-right: 2px solid var(--line); }
+  .preview-text p { margin: 0; font-size: 26px; color: var(--soft); }
+  .preview-text .preview-site { margin-bottom: auto; font-size: 30px; font-weight: 700; color: var(--blue); }
+  .preview-text h1 { margin: 8px 0 12px; font-size: 46px; line-height: 1.1; }
+  .preview > .stage { position: static; display: block; height: 630px; max-height: none; padding: 32px; }
+  .preview > .stage > svg { position: static; width: 736px; height: 566px; max-height: none; }`;
+
+/**
+ * Shows the diagram after the lesson's first question, which is the moment that the lesson is about.
+ *
+ * @param {Page} page
+ * @param {string} slug
+ */
+export async function lessonPreview(page, slug) {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  const lesson = new LessonPage(page);
+  await lesson.open(slug);
+  while (!(await lesson.isAsked())) await lesson.run();
+  await lesson.answer(/./);
+  return photograph(page, "Interactive lesson");
+}
+
+/**
+ * @param {Page} page
+ * @param {string} slug
+ */
+export async function challengePreview(page, slug) {
+  await page.goto(`/challenges/${slug}`);
+  await page.locator("#app .stage svg text").first().waitFor();
+  return photograph(page, "Challenge");
+}
+
+/**
+ * @param {Page} page
+ * @param {string} kind
+ */
+async function photograph(page, kind) {
+  await page.addStyleTag({ content: STYLES });
+  await page.evaluate(compose, kind);
+  await page.setViewportSize(SIZE);
+  const screenshot = await page.screenshot({ animations: "disabled" });
+  return sharp(screenshot).png({ palette: true, colors: 64, dither: 0 }).toBuffer();
+}
+
+/**
+ * Covers the page with the preview. Runs in the browser.
+ *
+ * @param {string} kind
+ */
+async function compose(kind) {
+  await document.fonts.ready;
+  await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+  /** @type {(tag: string, className: string, ...children: (Node | string)[]) => HTMLElement} */
+  const element = (tag, className, ...children) => {
+    const created = Object.assign(document.createElement(tag), { className });
+    created.append(...children);
+    return created;
+  };
+  const drawing = /** @type {SVGSVGElement} */ (document.querySelector("#app .stage svg"));
+  const copy = /** @type {SVGSVGElement} */ (drawing.cloneNode(true));
+  const { x, y, width, height } = drawing.getBBox();
+  copy.setAttribute("viewBox", `${x - 4} ${y - 4} ${width + 8} ${height + 8}`);
+  const fullTitle = document.querySelector("meta[property='og:title']")?.getAttribute("content") ?? "";
+  const [title, subtitle = ""] = fullTitle.replace(/^\d+ /, "").split(": ");
+  const text = [
+    element("p", "preview-site", "Fencepost"),
+    element("p", "", kind),
+    element("h1", "serif", title),
+    element("p", "", subtitle.charAt(0).toUpperCase() + subtitle.slice(1)),
+  ];
+  const figure = element("div", drawing.closest(".stage")?.className ?? "", copy);
+  const preview = element("div", "preview", element("div", "preview-text", ...text), figure);
+  // The copy's patterns must be the only ones with their IDs.
+  document.body.replaceChildren(preview);
+}
