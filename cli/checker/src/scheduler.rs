@@ -214,8 +214,9 @@ impl<'a> Scheduler<'a> {
                 }
                 idle_tasks -= 1;
             }
+            // The task stays in the queue for this, because a timer or response prevents hibernation.
+            self.hibernate_before(self.queue[index].at).await;
             let pending = self.queue.remove(index);
-            self.hibernate_before(pending.at).await;
             self.now = self.now.max(pending.at);
             self.perform(pending).await?;
         }

@@ -156,15 +156,19 @@ fn search_turns<State: Default>(
         Coroutine::new(async move |runtime| search(runtime, &contract, effort).await);
     let mut state = State::default();
     let mut result = None;
+    let mut is_running = false;
     loop {
         match coroutine.resume(result.take()) {
-            Command::Turn { input, clock, .. } => result = Some(handle(&mut state, input, clock)),
-            Command::Reset { .. } => state = State::default(),
+            Command::Turn { input, clock, .. } => {
+                is_running |= matches!(input, Input::Start { .. });
+                assert!(is_running, "an input reached an instance whose constructor has not run");
+                result = Some(handle(&mut state, input, clock));
+            }
+            Command::Reset { .. } => (state, is_running) = (State::default(), false),
+            Command::Crash | Command::Hibernate => is_running = false,
             Command::Report {
                 report: Report::Progress { .. } | Report::CasePassed { .. } | Report::Shrinking,
-            }
-            | Command::Crash
-            | Command::Hibernate => {}
+            } => {}
             Command::Report { report } => return report,
         }
     }

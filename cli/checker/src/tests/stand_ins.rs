@@ -313,6 +313,20 @@ fn a_coordinator_needs_its_decision_for_exactly_the_retry_window() {
 }
 
 #[test]
+fn a_pending_timer_prevents_hibernation() {
+    let sets_a_timer = |state: &mut Coordinator, input, now| {
+        let is_first_request = matches!(input, Input::Request { .. }) && state.legs.is_empty();
+        let mut turn = state.handle(input, now, RETENTION);
+        if is_first_request {
+            let timer = Output::SetTimer { handle: 1000, delay: 12 * SECOND, is_internal: false };
+            turn.outputs.push(timer);
+        }
+        turn
+    };
+    assert_survives(verdict(search_turns("TransactionCoordinator", EFFORT, sets_a_timer)));
+}
+
+#[test]
 fn an_idle_object_loses_its_memory_without_a_fault() {
     let skips_first_alarm = |state: &mut Coordinator, input, now| {
         let is_skipped = matches!(input, Input::Alarm { .. }) && state.alarms == 0;
