@@ -26,7 +26,8 @@ FENCEPOST_ACCESS_CODE instead of the flag.`;
 
 const USAGE_CONTROLS = `A lab is one learner's private set of Durable Objects, and a room is one
 workshop. Forty learners make up to about 40,000 requests in an hour, so
---budget 50000 covers such a workshop.
+--budget 50000 covers such a workshop. The budget also allows that many
+seconds of active time.
 
 ${SECRECY}`;
 

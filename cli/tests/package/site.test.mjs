@@ -30,6 +30,8 @@ test("every page of a server has its origin in each command and link preview", L
     assert.equal(html.includes(sha256), commands > 0, path);
     assert.doesNotMatch(html, /<meta property="og:\w+" content="\//, path);
   }
+  const preview = `<meta property="og:image" content="${ORIGIN}/pictures/lessons/the-fence.png"`;
+  assert.ok((await text("lessons/the-fence")).includes(preview));
   assert.ok(archive.equals(await download(`${server.url}/cli/fencepost-0.0.1-00000000.tgz`)), "an older build's URL");
   const { headers, body } = await fetch(`${server.url}/cli/any.tgz`);
   assert.equal(headers.get("content-encoding"), null, "the archive is not compressed again");
