@@ -78,7 +78,7 @@ export class Host extends DurableObject {
   alarm() {}
 
   #createInstance() {
-    return new Instance(this.ctx, /** @type {{ HOST: DurableObjectNamespace }} */ (this.env).HOST);
+    return new Instance(this.ctx, Reflect.get(this.env, "HOST"));
   }
 
   /** @param {boolean} isRecorded */

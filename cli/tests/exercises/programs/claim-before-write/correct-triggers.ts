@@ -29,7 +29,12 @@ export class FencedResource extends DurableObject {
   }
 
   read({ key }: { key: string }): Entry {
-    return this.sql.exec<Entry>("SELECT value, version FROM entries WHERE key = ?", key).toArray()[0] ?? { value: null, version: 0 };
+    return (
+      this.sql.exec<Entry>("SELECT value, version FROM entries WHERE key = ?", key).toArray()[0] ?? {
+        value: null,
+        version: 0,
+      }
+    );
   }
 
   write({ token, writeId, key, value }: Write) {

@@ -37,6 +37,9 @@ export class FencedResource extends DurableObject {
   }
 
   private isStale(token: number) {
-    return this.ctx.storage.sql.exec("SELECT 1 FROM settings WHERE name = 'fence' AND value > ?", String(token)).toArray().length > 0;
+    return (
+      this.ctx.storage.sql.exec("SELECT 1 FROM settings WHERE name = 'fence' AND value > ?", String(token)).toArray()
+        .length > 0
+    );
   }
 }

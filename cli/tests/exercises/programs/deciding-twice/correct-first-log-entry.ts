@@ -59,6 +59,8 @@ export class TransactionCoordinator extends DurableObject<Env> {
   }
 
   private first(kind: string): string | undefined {
-    return this.ctx.storage.sql.exec<{ data: string }>("SELECT data FROM log WHERE kind = ? ORDER BY seq LIMIT 1", kind).toArray()[0]?.data;
+    return this.ctx.storage.sql
+      .exec<{ data: string }>("SELECT data FROM log WHERE kind = ? ORDER BY seq LIMIT 1", kind)
+      .toArray()[0]?.data;
   }
 }

@@ -53,7 +53,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
     const { txnId, legs } = storage.kv.get<Transaction>("transaction")!;
     await storage.setAlarm(Date.now() + 40_000);
     const method = decision === "committed" ? "commit" : "abort";
-    const results = await Promise.allSettled(legs.map(async ({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })));
+    const results = await Promise.allSettled(
+      legs.map(async ({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })),
+    );
     if (results.every(({ status }) => status === "fulfilled")) await storage.deleteAlarm();
     return decision;
   }

@@ -50,7 +50,10 @@ export class TransactionCoordinator extends DurableObject<Env> {
     using deadline = new Deadline(2000);
     const unanimous = Promise.all(
       legs.map(async ({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
-    ).then((votes) => votes.every(({ vote }) => vote === "yes"), () => false);
+    ).then(
+      (votes) => votes.every(({ vote }) => vote === "yes"),
+      () => false,
+    );
     return await Promise.race([unanimous, deadline.expired]);
   }
 

@@ -17,7 +17,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
     if (this.#kv.get("transaction")) return { outcome: this.#kv.get<Decision>("decision") ?? "preparing" };
     this.#kv.put("transaction", { txnId, legs });
     await this.#wakeIn({ seconds: 5 });
-    const votes = await Promise.allSettled(legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })));
+    const votes = await Promise.allSettled(
+      legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
+    );
     const canCommit = votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes");
     return { outcome: this.#decide(canCommit ? "committed" : "aborted") };
   }
@@ -31,7 +33,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
     }
     const { txnId, legs } = transaction;
     const method = this.#decide("aborted") === "committed" ? "commit" : "abort";
-    const results = await Promise.allSettled(legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })));
+    const results = await Promise.allSettled(
+      legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })),
+    );
     if (results.some(({ status }) => status === "rejected")) await this.#wakeIn({ seconds: 40 });
     else this.#kv.put("forgetAt", await this.#wakeIn({ hours: 1 }));
   }

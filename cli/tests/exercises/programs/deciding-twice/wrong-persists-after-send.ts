@@ -20,7 +20,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
       const votes = await Promise.allSettled(
         legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
       );
-      this.decision ??= votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes") ? "committed" : "aborted";
+      this.decision ??= votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes")
+        ? "committed"
+        : "aborted";
       await this.broadcast();
     }
     return { outcome: this.decision ?? "preparing" };
@@ -36,7 +38,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
     const { txnId, legs } = storage.kv.get<Transaction>("transaction")!;
     await storage.setAlarm(Date.now() + 30_000);
     const method = this.decision === "committed" ? "commit" : "abort";
-    const results = await Promise.allSettled(legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })));
+    const results = await Promise.allSettled(
+      legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })),
+    );
     storage.kv.put("decision", this.decision);
     if (results.every(({ status }) => status === "fulfilled")) await storage.deleteAlarm();
   }

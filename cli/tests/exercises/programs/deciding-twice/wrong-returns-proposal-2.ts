@@ -22,8 +22,12 @@ export class TransactionCoordinator extends DurableObject<Env> {
     if (known) return { outcome: known.decision ?? "preparing" };
     sql.exec("INSERT INTO txn VALUES (?, NULL)", JSON.stringify({ txnId, legs }));
     await this.ctx.storage.setAlarm(Date.now() + 5000);
-    const votes = await Promise.allSettled(legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })));
-    const outcome = votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes") ? "committed" : "aborted";
+    const votes = await Promise.allSettled(
+      legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
+    );
+    const outcome = votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes")
+      ? "committed"
+      : "aborted";
     await this.settle(outcome);
     return { outcome };
   }
@@ -34,12 +38,17 @@ export class TransactionCoordinator extends DurableObject<Env> {
 
   private async settle(proposal: Decision) {
     const { body, decision } = this.ctx.storage.sql
-      .exec<{ body: string; decision: Decision }>("UPDATE txn SET decision = coalesce(decision, ?) RETURNING *", proposal)
+      .exec<{ body: string; decision: Decision }>(
+        "UPDATE txn SET decision = coalesce(decision, ?) RETURNING *",
+        proposal,
+      )
       .one();
     const { txnId, legs } = JSON.parse(body) as Transaction;
     await this.ctx.storage.setAlarm(Date.now() + 30_000);
     const method = decision === "committed" ? "commit" : "abort";
-    const results = await Promise.allSettled(legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })));
+    const results = await Promise.allSettled(
+      legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })),
+    );
     if (results.every(({ status }) => status === "fulfilled")) await this.ctx.storage.deleteAlarm();
   }
 }

@@ -37,7 +37,7 @@ export class FencedResource extends DurableObject {
   override async alarm() {
     const { storage } = this.ctx;
     let remaining = 0;
-    for (const [name, { expiresAt }] of [...storage.kv.list<Receipt>({ prefix: "receipt:" })]) {
+    for (const [name, { expiresAt }] of Array.from(storage.kv.list<Receipt>({ prefix: "receipt:" }))) {
       if (expiresAt <= Date.now()) storage.kv.delete(name);
       else remaining++;
     }

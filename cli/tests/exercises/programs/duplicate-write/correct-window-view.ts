@@ -24,14 +24,20 @@ export class FencedResource extends DurableObject {
   }
 
   read({ key }: { key: string }): Entry {
-    const latest = this.#first<Entry>("SELECT value, version FROM history WHERE key = ? ORDER BY version DESC LIMIT 1", key);
+    const latest = this.#first<Entry>(
+      "SELECT value, version FROM history WHERE key = ? ORDER BY version DESC LIMIT 1",
+      key,
+    );
     return latest ?? { value: null, version: 0 };
   }
 
   write({ token, writeId, key, value }: Write) {
     const inserted = this.#first(
       "INSERT OR IGNORE INTO log (id, key, value) SELECT ?, ?, ? WHERE NOT EXISTS (SELECT 1 FROM fence WHERE token > ?) RETURNING seq",
-      writeId, key, value, token,
+      writeId,
+      key,
+      value,
+      token,
     );
     const row = this.#first<{ version: number }>("SELECT version FROM history WHERE key = ? AND id = ?", key, writeId);
     return row ? { outcome: inserted ? "applied" : "duplicate", version: row.version } : { outcome: "fenced" };

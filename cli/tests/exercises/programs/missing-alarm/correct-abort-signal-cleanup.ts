@@ -27,7 +27,10 @@ export class TransactionCoordinator extends DurableObject<Env> {
     await this.ctx.storage.setAlarm(Date.now() + 30_000);
     const unanimous = Promise.all(
       legs.map(async ({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
-    ).then((votes) => votes.every(({ vote }) => vote === "yes"), () => false);
+    ).then(
+      (votes) => votes.every(({ vote }) => vote === "yes"),
+      () => false,
+    );
     const canCommit = await Promise.race([unanimous, aborted(AbortSignal.timeout(3000))]);
     const outcome = this.#decide(canCommit ? "committed" : "aborted");
     await this.ctx.storage.setAlarm(Date.now() + 1);

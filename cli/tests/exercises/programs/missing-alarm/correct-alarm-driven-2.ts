@@ -28,11 +28,15 @@ export class TransactionCoordinator extends DurableObject<Env> {
       const votes = await Promise.allSettled(
         legs.map(async ({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
       );
-      decision = votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes") ? "committed" : "aborted";
+      decision = votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes")
+        ? "committed"
+        : "aborted";
       storage.kv.put("decision", decision);
     }
     const method = decision === "committed" ? "commit" : "abort";
-    const results = await Promise.allSettled(legs.map(async ({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })));
+    const results = await Promise.allSettled(
+      legs.map(async ({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })),
+    );
     if (results.some(({ status }) => status === "rejected")) await storage.setAlarm(Date.now() + 45_000);
   }
 }

@@ -51,7 +51,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
   }
 
   private decide(proposal: Decision) {
-    return this.sql.exec<Row>("UPDATE txn SET decision = coalesce(decision, ?), attempts = attempts + 1 RETURNING *", proposal).one();
+    return this.sql
+      .exec<Row>("UPDATE txn SET decision = coalesce(decision, ?), attempts = attempts + 1 RETURNING *", proposal)
+      .one();
   }
 
   private pending() {

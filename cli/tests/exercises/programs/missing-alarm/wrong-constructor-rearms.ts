@@ -26,7 +26,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
     const state: State = (this.#state = { txnId, legs });
     this.ctx.storage.kv.put("state", state);
     await this.#arm();
-    const votes = await Promise.allSettled(legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })));
+    const votes = await Promise.allSettled(
+      legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
+    );
     const canCommit = votes.every((result) => result.status === "fulfilled" && result.value.vote === "yes");
     await this.#finish(state, canCommit ? "committed" : "aborted");
     return { outcome: state.decision };

@@ -17,7 +17,10 @@ export class TransactionCoordinator extends DurableObject<Env> {
     await Promise.all([storage.put("transaction", { txnId, legs }), storage.setAlarm(Date.now() + 5000)]);
     const canCommit = await Promise.all(
       legs.map(({ account, delta }) => this.env.ACCOUNT.getByName(account).prepare({ txnId, delta })),
-    ).then((votes) => votes.every(({ vote }) => vote === "yes"), () => false);
+    ).then(
+      (votes) => votes.every(({ vote }) => vote === "yes"),
+      () => false,
+    );
     const outcome = await this.decide(canCommit ? "committed" : "aborted");
     await storage.setAlarm(Date.now() + 1);
     return { outcome };
@@ -26,7 +29,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
   override async alarm() {
     const { txnId, legs } = (await this.ctx.storage.get<Transaction>("transaction"))!;
     const method = (await this.decide("aborted")) === "committed" ? "commit" : "abort";
-    const results = await Promise.allSettled(legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })));
+    const results = await Promise.allSettled(
+      legs.map(({ account }) => this.env.ACCOUNT.getByName(account)[method]({ txnId })),
+    );
     const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
     if (errors.length) throw new AggregateError(errors, `Transaction ${txnId} has unacknowledged participants.`);
   }

@@ -20,7 +20,9 @@ export class TransactionCoordinator extends DurableObject<Env> {
     await this.ctx.storage.setAlarm(Date.now() + 8000);
     const votes = await Promise.all(
       legs.map(async ({ account, delta }) => {
-        const { vote } = await this.env.ACCOUNT.getByName(account).prepare({ txnId, delta }).catch(() => ({ vote: "no" }));
+        const { vote } = await this.env.ACCOUNT.getByName(account)
+          .prepare({ txnId, delta })
+          .catch(() => ({ vote: "no" }));
         if (vote === "no") this.#kv.delete(`notify:${account}`);
         return vote;
       }),

@@ -24,7 +24,11 @@ export class LeaseAuthority extends DurableObject {
   }
 
   renew({ token, ttlMs }: Renew) {
-    const renewed = this.update(`SET expires = max(expires, ${NOW} + ?) WHERE token = ? AND NOT released`, ttlMs, token);
+    const renewed = this.update(
+      `SET expires = max(expires, ${NOW} + ?) WHERE token = ? AND NOT released`,
+      ttlMs,
+      token,
+    );
     return renewed === undefined ? { outcome: "lost" } : { outcome: "renewed", token };
   }
 
@@ -33,6 +37,8 @@ export class LeaseAuthority extends DurableObject {
   }
 
   private update(clause: string, ...bindings: number[]): number | undefined {
-    return this.ctx.storage.sql.exec<{ token: number }>(`UPDATE lease ${clause} RETURNING token`, ...bindings).toArray()[0]?.token;
+    return this.ctx.storage.sql
+      .exec<{ token: number }>(`UPDATE lease ${clause} RETURNING token`, ...bindings)
+      .toArray()[0]?.token;
   }
 }

@@ -10,7 +10,9 @@ export class LeaseAuthority extends DurableObject {
 
   constructor(ctx: DurableObjectState, env: Cloudflare.Env) {
     super(ctx, env);
-    this.#sql.exec("CREATE TABLE IF NOT EXISTS grants (token INTEGER PRIMARY KEY AUTOINCREMENT, holder TEXT, expires INTEGER)");
+    this.#sql.exec(
+      "CREATE TABLE IF NOT EXISTS grants (token INTEGER PRIMARY KEY AUTOINCREMENT, holder TEXT, expires INTEGER)",
+    );
   }
 
   acquire({ holder, ttlMs }: Acquire) {
@@ -18,7 +20,11 @@ export class LeaseAuthority extends DurableObject {
       this.#sql.exec("DELETE FROM grants WHERE expires < ?", Date.now());
       if (this.#sql.exec("SELECT 1 FROM grants").toArray().length) return { outcome: "held" };
       const { token } = this.#sql
-        .exec<{ token: number }>("INSERT INTO grants (holder, expires) VALUES (?, ?) RETURNING token", holder, Date.now() + ttlMs)
+        .exec<{ token: number }>(
+          "INSERT INTO grants (holder, expires) VALUES (?, ?) RETURNING token",
+          holder,
+          Date.now() + ttlMs,
+        )
         .one();
       return { outcome: "granted", token };
     });

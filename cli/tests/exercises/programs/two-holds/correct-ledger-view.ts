@@ -29,7 +29,8 @@ export class Account extends DurableObject {
   prepare({ txnId, delta }: Prepare) {
     this.#sql.exec(
       "INSERT OR IGNORE INTO ledger SELECT ?1, ?2, CASE WHEN ?2 >= 0 OR available + ?2 >= 0 THEN 'held' ELSE 'aborted' END FROM totals",
-      txnId, delta,
+      txnId,
+      delta,
     );
     const { state } = this.#sql.exec("SELECT state FROM ledger WHERE id = ?", txnId).one();
     return { vote: state === "aborted" ? "no" : "yes" };
@@ -41,7 +42,10 @@ export class Account extends DurableObject {
   }
 
   abort({ txnId }: Txn) {
-    this.#sql.exec("INSERT INTO ledger VALUES (?, 0, 'aborted') ON CONFLICT (id) DO UPDATE SET state = 'aborted'", txnId);
+    this.#sql.exec(
+      "INSERT INTO ledger VALUES (?, 0, 'aborted') ON CONFLICT (id) DO UPDATE SET state = 'aborted'",
+      txnId,
+    );
     return { outcome: "aborted" };
   }
 }

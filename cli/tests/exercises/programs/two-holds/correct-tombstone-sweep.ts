@@ -7,7 +7,9 @@ type Prepare = Txn & { delta: number };
 export class Account extends DurableObject {
   constructor(ctx: DurableObjectState, env: Cloudflare.Env) {
     super(ctx, env);
-    ctx.storage.sql.exec("CREATE TABLE IF NOT EXISTS tombstones (id TEXT PRIMARY KEY, at TEXT DEFAULT CURRENT_TIMESTAMP)");
+    ctx.storage.sql.exec(
+      "CREATE TABLE IF NOT EXISTS tombstones (id TEXT PRIMARY KEY, at TEXT DEFAULT CURRENT_TIMESTAMP)",
+    );
   }
 
   open({ balance }: { balance: number }) {
@@ -23,8 +25,10 @@ export class Account extends DurableObject {
     const { kv, sql } = this.ctx.storage;
     if (sql.exec("SELECT 1 FROM tombstones WHERE id = ?", txnId).toArray().length) return { vote: "no" };
     if (kv.get(`hold:${txnId}`) !== undefined) return { vote: "yes" };
-    const available = Iterator.from(kv.list<number>({ prefix: "hold:" }))
-      .reduce((sum, [, held]) => sum + Math.min(held, 0), this.read().balance);
+    const available = Iterator.from(kv.list<number>({ prefix: "hold:" })).reduce(
+      (sum, [, held]) => sum + Math.min(held, 0),
+      this.read().balance,
+    );
     if (delta < 0 && -delta > available) return { vote: "no" };
     kv.put(`hold:${txnId}`, delta);
     return { vote: "yes" };
