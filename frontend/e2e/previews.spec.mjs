@@ -30,7 +30,7 @@ test("each lesson and challenge has its own preview image, and other pages share
 });
 
 test("the README's animation is short and under 1.5 MB", async () => {
-  const file = `${import.meta.dirname}/../../docs/demo.gif`;
+  const file = `${import.meta.dirname}/../../.github/demo.gif`;
   const { pages, delay } = await sharp(file).metadata();
   assert.ok(pages > 1 && delay.reduce((sum, ms) => sum + ms) < 30_000);
   assert.ok(statSync(file).size < 1_500_000);

@@ -32,7 +32,7 @@ function previews(section, sources, draw) {
 const images = [
   ...previews("lessons", "lessons/scripts", lessonPreview),
   ...previews("challenges", "lessons/challenges", challengePreview),
-  { name: "readme", file: "docs/demo.gif", draw: recordAnimation },
+  { name: "readme", file: ".github/demo.gif", draw: recordAnimation },
 ];
 
 const names = process.argv.slice(2);
