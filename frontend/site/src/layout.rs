@@ -20,12 +20,6 @@ pub(crate) enum Kind {
     Static,
 }
 
-impl Kind {
-    fn stylesheet(self) -> &'static str {
-        if self == Self::Home { "home" } else { "app" }
-    }
-}
-
 #[derive(Template)]
 #[template(path = "layout.html")]
 struct Layout<'a> {
@@ -71,6 +65,14 @@ impl Page {
 
     pub(crate) fn with_topics(self, has_topics: bool) -> Self {
         Self { has_topics, ..self }
+    }
+
+    fn stylesheet(&self) -> &'static str {
+        match (self.kind, self.path.as_str()) {
+            (Kind::Home, _) => "home",
+            (_, "room") => "app-room",
+            _ => "app",
+        }
     }
 
     /// The wasm chunks that the page needs at startup. See `frontend/src/chunks.rs`.
