@@ -143,7 +143,7 @@ test("those who look on leave places for whoever acts", async () => {
   const lab = await newLab();
   const shown = new Lab(holder.server, (await lab.inspect()).view);
   const sockets = [];
-  while (sockets.length < 1000) {
+  while (sockets.length < 1200) {
     sockets.push(...(await Promise.all(Array.from({ length: 50 }, () => shown.socket()))));
   }
   await assert.rejects(shown.socket(), /429/);
