@@ -313,3 +313,13 @@ test("firing an alarm that triggers an armed crash is not an error", async () =>
   assert.deepEqual(await lab.control("transaction/t", "alarm", { action: "fire" }), { outcome: "crashed" });
   assertProblem(await run, 503, /crashed/);
 });
+
+test("a follow-up continues after the lease authority responds to it and crashes", async () => {
+  const lab = await newLab();
+  await lab.acquire({ holder: "A" });
+  await lab.control("lease/orders", "crash", { at: "after_send" });
+  await lab.control("resource/ledger", "faults", [{ message: "write", action: "drop", times: 1, then: "another_holder" }]);
+  const write = { lease: "orders", token: 1, key: "k", value: 1 };
+  assertProblem(await lab.call("POST", "/resources/ledger/write", write), 503);
+  assert.equal((await lab.ask("resources/ledger/write", write)).outcome, "fenced");
+});

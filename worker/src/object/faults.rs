@@ -22,6 +22,9 @@ use crate::runtime::crash::{abort_after_reply, abort_soon};
 
 /// How often an injected store delay checks whether the faults were cleared.
 const HEAL_POLL_MS: u64 = 20;
+/// A takeover's pause after each response, which stands in for a client's round trip. Without it,
+/// the next request could reach an object that has responded and is about to crash.
+const TAKEOVER_PAUSE: Duration = Duration::from_millis(5);
 
 impl<M: Addressed + 'static> MachineObject<M> {
     /// Aborts the object for an injected crash, after the crash is persisted and reported. Returns
@@ -96,6 +99,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 return Ok(());
             };
             granted = self.send_takeover_request(&lab, &to, &request).await?;
+            Delay::from(TAKEOVER_PAUSE).await;
         }
         Err(Problem::Unavailable(Unavailable::Crashed))
     }
