@@ -102,3 +102,18 @@ test("an account that is gone for good is written off, and the transfer ends", a
   const told = await one.ask("transactions/t/run", { legs: legs("a", "b", 30) });
   assert.deepEqual([told.outcome, told.written_off], ["committed", ["b"]]);
 });
+
+test("an object with archived entries can lose its storage after a request that wrote nothing", async () => {
+  const one = await Lab.create(holder.server, { tracing: false });
+  const lease = { name: "job", spec: { holderIdentity: "a", leaseDurationSeconds: 60 }, version: 0 };
+  // Several rounds, because garbage collection can close a leaked cursor in time.
+  for (let round = 0; round < 5; round += 1) {
+    await one.ask("apiservers/cluster/put", lease);
+    await one.ask("apiservers/cluster/delete", { name: "job" });
+    assert.equal((await one.ask("apiservers/cluster/put", lease)).outcome, "stored");
+    await one.control("apiserver/cluster", "crash", { at: "after_persist", storage: "lost" });
+    await one.inspect("apiservers/cluster");
+    const { body } = await one.call("POST", "/apiservers/cluster/delete", { name: "job" });
+    assert.equal(body.reason, "crashed", body.detail);
+  }
+});

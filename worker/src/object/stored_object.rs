@@ -511,7 +511,8 @@ impl<M: Addressed> StoredObject<M> {
 
     /// Reads one row, so that the runtime detects a stale instance even if it writes nothing.
     pub(super) fn touch(&self, state: &State) -> Result<(), Problem> {
-        state.storage().sql().exec(TOUCH, None)?;
+        // An unread cursor would make `DROP TABLE` fail until it is garbage collected.
+        state.storage().sql().exec(TOUCH, None)?.raw().for_each(drop);
         Ok(())
     }
 
