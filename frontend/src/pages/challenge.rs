@@ -11,6 +11,7 @@ pub(super) mod game;
 mod lab;
 pub(super) mod place;
 pub(super) mod player;
+mod widgets;
 
 use leptos::prelude::*;
 use lessons::challenge::Challenge;

@@ -6,7 +6,7 @@ use super::board::board;
 use super::game::{Game, Hint};
 use super::lab::LiveRun;
 use super::place::Screen;
-use super::player::{action, count_moves, reveal};
+use super::widgets::{action, count_moves, reveal};
 use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::scroll::after_paint;
 use crate::client::api::ApiError;

@@ -7,7 +7,7 @@ use search::challenge::{FixVerdict, SLUGS};
 use super::board::board;
 use super::game::Game;
 use super::place::Screen;
-use super::player::{action, count_moves};
+use super::widgets::{action, count_moves};
 use crate::components::inline_code::with_code;
 use crate::wording::thousands;
 

@@ -8,9 +8,10 @@ use search::challenge::SLUGS;
 
 use super::game::Game;
 use super::place::Screen;
+use super::widgets::{action, count_moves, reveal};
 use super::{attack, fixes};
 use crate::browser::focus::focus_in_place;
-use crate::browser::scroll::{after_paint, by_id};
+use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
@@ -221,24 +222,4 @@ fn parts(game: Game) -> AnyView {
         </nav>
     }
     .into_any()
-}
-
-pub(super) fn action(label: &str, class: &'static str, on_click: impl Fn() + 'static) -> AnyView {
-    let on_click: Box<dyn Fn()> = Box::new(on_click);
-    view! { <button class=class type="button" on:click=move |_| on_click()>{label.to_owned()}</button> }
-        .into_any()
-}
-
-/// Focuses an element, and scrolls to it within its `scroll-margin`.
-pub(super) fn reveal(id: &str) {
-    focus_in_place(id);
-    if let Some(element) = by_id(id) {
-        let options = web_sys::ScrollIntoViewOptions::new();
-        options.set_block(web_sys::ScrollLogicalPosition::Nearest);
-        element.scroll_into_view_with_scroll_into_view_options(&options);
-    }
-}
-
-pub(super) fn count_moves(n: usize) -> String {
-    crate::room::widgets::count(n, "move")
 }
