@@ -4,7 +4,8 @@ use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::message::{Answer, Message, NoReason, Vote};
 
-use super::system::{Event, Route, Transition};
+use super::moves::Route;
+use super::system::{Event, Transition};
 use super::{CommitGame, NAMES, State, TRANSACTIONS};
 use crate::challenge::game::dollars;
 

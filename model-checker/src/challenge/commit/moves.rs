@@ -5,14 +5,65 @@ use core::fmt;
 use protocol::transaction::Decision;
 use protocol::transaction::account::HoldState;
 use protocol::transaction::coordinator::Phase;
+use protocol::transaction::message::Message;
 
-use super::system::{Kind, Route};
 use super::{ACCOUNTS, ALICE, BOB, CommitGame, NAMES, OnTimeout, State, TRANSACTIONS};
 use crate::challenge::Choice;
 use crate::challenge::game::{Game as _, budget_note};
 
 /// The app's name in scripts.
 pub(super) const APP: &str = "App";
+
+/// A message's type and its two endpoints.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Route {
+    pub(super) txn: usize,
+    pub(super) account: usize,
+    pub(super) kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Kind {
+    Prepare,
+    Vote,
+    Commit,
+    Abort,
+    Ack,
+    Inquire,
+    Status,
+}
+
+impl Kind {
+    pub(super) fn of(message: &Message) -> Self {
+        match message {
+            Message::Prepare { .. } => Self::Prepare,
+            Message::Vote { .. } => Self::Vote,
+            Message::Commit { .. } => Self::Commit,
+            Message::Abort { .. } => Self::Abort,
+            Message::Ack { .. } => Self::Ack,
+            Message::Inquire { .. } => Self::Inquire,
+            Message::Status { .. } => Self::Status,
+            _ => unreachable!("the challenges use only two-phase commit"),
+        }
+    }
+
+    /// The message type's name in scripts and in move IDs.
+    pub(super) fn operation(self) -> &'static str {
+        match self {
+            Self::Prepare => "prepare",
+            Self::Vote => "vote",
+            Self::Commit => "commit",
+            Self::Abort => "abort",
+            Self::Ack => "ack",
+            Self::Inquire => "inquire",
+            Self::Status => "status",
+        }
+    }
+
+    pub(super) fn is_from_coordinator(self) -> bool {
+        !matches!(self, Self::Vote | Self::Ack | Self::Inquire)
+    }
+}
 
 /// Identifies a message in flight. An attempt sends at most one message on each route.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,8 +4,9 @@
 //! Each change that the model computed becomes an assertion.
 
 use super::caption::caption;
+use super::moves::Route;
 use super::moves::{APP, Move};
-use super::system::{Event, Route, Transition, UNILATERAL_REASON};
+use super::system::{Event, Transition, UNILATERAL_REASON};
 use super::{ACCOUNTS, ALICE, BOB, CommitGame, Goal, OnTimeout, State, TRANSACTIONS};
 use crate::challenge::game::{Game as _, begin_damage_step};
 use crate::replay::{Replay, rule_overrides};

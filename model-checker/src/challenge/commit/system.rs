@@ -9,7 +9,7 @@ use protocol::transaction::coordinator::{Run, TxnCoordinator, TxnInput, TxnRecor
 use protocol::transaction::message::Message;
 use protocol::transaction::{Decision, Leg};
 
-use super::moves::{MessageId, Move};
+use super::moves::{Kind, MessageId, Move, Route};
 use super::{ACCOUNTS, ALICE, BOB, Budget, CommitGame, OnTimeout, TRANSACTIONS};
 use crate::challenge::game::valid;
 use crate::hashed_arc::HashedArc;
@@ -28,25 +28,6 @@ pub(in crate::challenge) struct State {
     pub(super) is_down: bool,
     /// The last outcome that the app received for the first transaction.
     pub(super) outcome: Option<Decision>,
-}
-
-/// A message's type and its two endpoints.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Route {
-    pub(super) txn: usize,
-    pub(super) account: usize,
-    pub(super) kind: Kind,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Kind {
-    Prepare,
-    Vote,
-    Commit,
-    Abort,
-    Ack,
-    Inquire,
-    Status,
 }
 
 /// Something that happened during a move. Each `usize` is an index.
@@ -80,38 +61,6 @@ pub(super) struct Transition<'a> {
     game: &'a CommitGame,
     pub(super) events: Vec<Event>,
     pub(super) after: State,
-}
-
-impl Kind {
-    fn of(message: &Message) -> Self {
-        match message {
-            Message::Prepare { .. } => Self::Prepare,
-            Message::Vote { .. } => Self::Vote,
-            Message::Commit { .. } => Self::Commit,
-            Message::Abort { .. } => Self::Abort,
-            Message::Ack { .. } => Self::Ack,
-            Message::Inquire { .. } => Self::Inquire,
-            Message::Status { .. } => Self::Status,
-            _ => unreachable!("the challenges use only two-phase commit"),
-        }
-    }
-
-    /// The message type's name in scripts and in move IDs.
-    pub(super) fn operation(self) -> &'static str {
-        match self {
-            Self::Prepare => "prepare",
-            Self::Vote => "vote",
-            Self::Commit => "commit",
-            Self::Abort => "abort",
-            Self::Ack => "ack",
-            Self::Inquire => "inquire",
-            Self::Status => "status",
-        }
-    }
-
-    pub(super) fn is_from_coordinator(self) -> bool {
-        !matches!(self, Self::Vote | Self::Ack | Self::Inquire)
-    }
 }
 
 impl State {
