@@ -3,25 +3,15 @@
 //! Only the presenter of an open room is exempt, and only for a fixed number of labs. The count is
 //! persisted before the lab is created, and resetting the room does not renew it.
 
-use serde::{Deserialize, Serialize};
-
 use crate::problem::Problem;
 use crate::room::instance::RoomObject;
-use crate::room::stored_room::StoredRoom;
+use crate::room::stored_room::{Allowance, StoredRoom};
 use crate::rpc::room::RoomReply;
 use crate::storage::sql::Writes;
 use crate::storage::usage::today;
 
 /// A lesson takes up to two labs, so this covers the longest built-in plan with reruns.
 const LABS_PER_DAY: u32 = 30;
-
-/// The labs that a room has created beyond the budget. Field names must not change.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Allowance {
-    /// The UTC date.
-    day: String,
-    n_labs: u32,
-}
 
 impl RoomObject {
     /// Takes one lab from today's allowance, if `secret` is the presenter's.

@@ -5,16 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use futures_channel::oneshot::Sender;
 use protocol::room::{Admission, AttendeeId, Room, RoomRecord, SoloPosition};
 use serde::{Deserialize, Serialize};
 use worker::State;
 
 use crate::problem::Problem;
-use crate::room::allowance::Allowance;
 use crate::room::attachment::Attachment;
 use crate::room::connection::Connection;
 use crate::room::history;
-use crate::room::watchdog::Deadline;
 use crate::runtime::clock::now_ms;
 use crate::runtime::crash::abort_soon;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
@@ -47,6 +46,21 @@ pub(super) struct Metadata {
     /// Absent until the presenter creates a lab beyond the daily budget.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) allowance: Option<Allowance>,
+}
+
+/// The labs that a room has created beyond the budget. Field names must not change.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Allowance {
+    /// The UTC date.
+    pub(super) day: String,
+    pub(super) n_labs: u32,
+}
+
+/// A running timer. Dropping it cancels the timer.
+pub(super) struct Deadline {
+    /// The attendee ID and fencing token of the connection that must acknowledge.
+    pub(super) connection: (AttendeeId, u32),
+    pub(super) _cancel: Sender<()>,
 }
 
 /// A connected attendee.

@@ -8,7 +8,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use futures_channel::oneshot::{Sender, channel};
+use futures_channel::oneshot::channel;
 use futures_util::future::{Either, select};
 use protocol::room::{Acknowledgment, AttendeeId, RoundId, ServerMessage, Workshop};
 use worker::{Delay, console_warn};
@@ -17,18 +17,11 @@ use crate::problem::Problem;
 use crate::room::broadcast::send_message;
 use crate::room::connection::{CLOSE_SERVICE_RESTART, Connection};
 use crate::room::instance::RoomObject;
-use crate::room::stored_room::{Attendee, StoredRoom};
+use crate::room::stored_room::{Attendee, Deadline, StoredRoom};
 
 const ACKNOWLEDGE_WITHIN_MS: u64 = 6_000;
 
 const RUN_STOPPED: &str = "The run has stopped. Follow the notice on the projector to continue.";
-
-/// A running timer. Dropping it cancels the timer.
-pub(super) struct Deadline {
-    /// The attendee ID and fencing token of the connection that must acknowledge.
-    connection: (AttendeeId, u32),
-    _cancel: Sender<()>,
-}
 
 impl RoomObject {
     /// Starts the timer for a command, unless it is running for an earlier one.
