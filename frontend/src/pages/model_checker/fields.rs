@@ -1,9 +1,12 @@
 //! Input fields shared by the model checker's forms.
 
 use leptos::prelude::*;
+use protocol::ids::ObjectKind;
 use wasm_bindgen::JsCast as _;
 
 use super::query::Limit;
+use crate::components::case_link::CaseLink;
+use crate::kinds;
 
 /// Looks up a query value in `choices`, whose entries are (query value, label, value).
 pub(super) fn parse_choice<T: Copy>(
@@ -105,4 +108,58 @@ pub(super) fn select_field<T: Copy + PartialEq + Send + Sync + 'static>(
         </label>
     }
     .into_any()
+}
+
+/// A button that applies a preset, and stays pressed while the model matches it.
+pub(super) fn preset_button(
+    label: &'static str,
+    is_selected: impl Fn() -> bool + Send + 'static,
+    select: impl Fn() + 'static,
+) -> AnyView {
+    view! {
+        <button type="button" aria-pressed=move || is_selected().to_string() on:click=move |_| select()>
+            {label}
+        </button>
+    }
+    .into_any()
+}
+
+/// A checkbox for a setting that is not a rule.
+pub(super) fn check_field(
+    name: &'static str,
+    label: &'static str,
+    get: impl Fn() -> bool + Send + 'static,
+    set: impl Fn(bool) + 'static,
+) -> AnyView {
+    view! { <label class="break-check">{checkbox(name, get, set)} <span>{label}</span></label> }
+        .into_any()
+}
+
+/// A checkbox for a rule, with its description.
+pub(super) fn rule_field(
+    kind: ObjectKind,
+    rule: &'static str,
+    get: impl Fn() -> bool + Send + 'static,
+    set: impl Fn(bool) + 'static,
+) -> AnyView {
+    let info = kinds::rule_info(kind, rule, None);
+    view! {
+        <label class="break-check" data-rule=rule>
+            {checkbox(rule, get, set)}
+            <span>
+                <code>{rule}</code>
+                <small>{info.sentence} " " <CaseLink case=info.case /></small>
+            </span>
+        </label>
+    }
+    .into_any()
+}
+
+fn checkbox(
+    name: &'static str,
+    get: impl Fn() -> bool + Send + 'static,
+    set: impl Fn(bool) + 'static,
+) -> AnyView {
+    let on_change = move |event: web_sys::Event| set(event_target_checked(&event));
+    view! { <input type="checkbox" name=name prop:checked=get on:change=on_change /> }.into_any()
 }

@@ -7,10 +7,10 @@ use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules as _};
 use search::lease::model::{LeaseBounds, LeaseModel, Workload};
 
-use super::fields::{choice_param, limit_fields, parse_choice, select_field};
+use super::fields::{
+    check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field, select_field,
+};
 use super::query::{self, Limit};
-use crate::components::case_link::CaseLink;
-use crate::kinds;
 
 /// The lease authority's rules, in declaration order.
 const LEASE_RULES: [&str; 10] = [
@@ -180,16 +180,14 @@ pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
             let (now, preset) = (model.get(), preset());
             (now.lease, now.fence) == (preset.lease, preset.fence)
         };
-        let set = move |_| {
+        let select = move || {
             let LeaseModel { lease, fence, claims, .. } = preset();
             model.update(|model| *model = LeaseModel { lease, fence, claims, ..*model });
         };
-        view! {
-            <button type="button" aria-pressed=move || is_selected().to_string() on:click=set>{label}</button>
-        }
+        preset_button(label, is_selected, select)
     };
     let rules = |kind, rules: &[&'static str]| {
-        rules.iter().map(|rule| rule_field(model, kind, rule)).collect_view()
+        rules.iter().map(|rule| rule_switch(model, kind, rule)).collect_view()
     };
     view! {
         <fieldset class="break-rules">
@@ -217,25 +215,15 @@ pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
             {select_field("clients", "The two clients", &WORKLOADS, move || model.get().story, move |workload| {
                 model.update(|model| model.story = workload);
             })}
-            <label class="break-check">
-                <input
-                    type="checkbox"
-                    prop:checked=move || model.get().claims
-                    on:change=move |event| {
-                        let claims = event_target_checked(&event);
-                        model.update(|model| model.claims = claims);
-                    }
-                />
-                <span>"Clients claim the resource before they read"</span>
-            </label>
+            {check_field("claims", "Clients claim the resource before they read", move || model.get().claims, move |claims| {
+                model.update(|model| model.claims = claims);
+            })}
         </fieldset>
     }
 }
 
-fn rule_field(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str) -> AnyView {
-    let info = kinds::rule_info(kind, rule, None);
-    let on_change = move |event: web_sys::Event| {
-        let on = event_target_checked(&event);
+fn rule_switch(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str) -> AnyView {
+    let set = move |on: bool| {
         model.update(|model| {
             set_rule(model, rule, on);
             if !on && model.story == Workload::Write {
@@ -250,21 +238,13 @@ fn rule_field(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str)
             }
         });
     };
-    view! {
-        <label class="break-check" data-rule=rule>
-            <input type="checkbox" prop:checked=move || is_on(&model.get(), rule) on:change=on_change />
-            <span>
-                <code>{rule}</code>
-                <small>{info.sentence} " " <CaseLink case=info.case /></small>
-            </span>
-        </label>
-    }
-    .into_any()
+    rule_field(kind, rule, move || is_on(&model.get(), rule), set)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::kinds;
 
     #[test]
     fn form_lists_and_describes_every_relevant_rule() {

@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
-use super::fields::{choice_param, limit_fields, parse_choice};
+use super::fields::{
+    check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field,
+};
 use super::query::{self, Limit};
-use crate::components::case_link::CaseLink;
-use crate::kinds;
 
 const PROTOCOLS: [(&str, &str, Protocol); 2] = [
     ("three-phase", "Three-phase commit", Protocol::ThreePhase),
@@ -84,15 +84,8 @@ pub(super) fn write_query(model: &NonblockingModel, query: &web_sys::UrlSearchPa
 #[component]
 pub(super) fn NonblockingFields(model: RwSignal<NonblockingModel>) -> impl IntoView {
     let protocols = PROTOCOLS.map(|(_, label, protocol)| {
-        view! {
-            <button
-                type="button"
-                aria-pressed=move || (model.get().protocol == protocol).to_string()
-                on:click=move |_| model.set(default_model(protocol))
-            >
-                {label}
-            </button>
-        }
+        let select = move || model.set(default_model(protocol));
+        preset_button(label, move || model.get().protocol == protocol, select)
     });
     let has_acceptors = move || model.get().protocol == Protocol::Paxos;
     view! {
@@ -114,7 +107,7 @@ pub(super) fn NonblockingFields(model: RwSignal<NonblockingModel>) -> impl IntoV
             {RULES
                 .map(|rule| {
                     let is_shown = move || !rule.1 || has_acceptors();
-                    view! { <Show when=is_shown>{rule_field(model, rule)}</Show> }
+                    view! { <Show when=is_shown>{rule_switch(model, rule)}</Show> }
                 })
                 .into_iter()
                 .collect_view()}
@@ -122,45 +115,22 @@ pub(super) fn NonblockingFields(model: RwSignal<NonblockingModel>) -> impl IntoV
         <fieldset class="break-faults">
             <legend>"Bounds (maximum per schedule)"</legend>
             {limit_fields(&LIMITS, model, |model| &mut model.times)}
-            <label class="break-check">
-                <input
-                    type="checkbox"
-                    name="late"
-                    prop:checked=move || !model.get().is_timely
-                    on:change=move |event| {
-                        let is_timely = !event_target_checked(&event);
-                        model.update(|model| model.is_timely = is_timely);
-                    }
-                />
-                <span>"An alarm can fire while a message is still in flight"</span>
-            </label>
+            {check_field("late", "An alarm can fire while a message is still in flight", move || !model.get().is_timely, move |is_late| {
+                model.update(|model| model.is_timely = !is_late);
+            })}
             <p class="soft small">"Messages can always be reordered."</p>
         </fieldset>
     }
 }
 
-fn rule_field(model: RwSignal<NonblockingModel>, (rule, _, accessor): Rule) -> AnyView {
-    let info = kinds::rule_info(ObjectKind::Acceptor, rule, None);
-    view! {
-        <label class="break-check" data-rule=rule>
-            <input
-                type="checkbox"
-                prop:checked=move || *accessor(&mut model.get())
-                on:change=move |event| {
-                    let is_on = event_target_checked(&event);
-                    model.update(|model| {
-                        *accessor(model) = is_on;
-                        if rule == "notice_lost_storage" && !is_on {
-                            model.times.disks = 1;
-                        }
-                    });
-                }
-            />
-            <span>
-                <code>{rule}</code>
-                <small>{info.sentence} " " <CaseLink case=info.case /></small>
-            </span>
-        </label>
-    }
-    .into_any()
+fn rule_switch(model: RwSignal<NonblockingModel>, (rule, _, accessor): Rule) -> AnyView {
+    let set = move |on: bool| {
+        model.update(|model| {
+            *accessor(model) = on;
+            if rule == "notice_lost_storage" && !on {
+                model.times.disks = 1;
+            }
+        });
+    };
+    rule_field(ObjectKind::Acceptor, rule, move || *accessor(&mut model.get()), set)
 }

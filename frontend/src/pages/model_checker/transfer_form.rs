@@ -6,10 +6,10 @@ use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::TwoPhaseRules;
 use search::{Bounds, ExtraRequest, Transfer};
 
-use super::fields::limit_fields;
+use super::fields::{
+    check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field, select_field,
+};
 use super::query::{self, Limit};
-use crate::components::case_link::CaseLink;
-use crate::kinds;
 
 /// The rules that can affect a search, in declaration order.
 const RULES: [&str; 12] = [
@@ -80,10 +80,7 @@ pub(super) fn from_url() -> Transfer {
         model.n_accounts = 3;
     }
     model.says_no = query.get("no").is_some();
-    let selected = query.get("also").unwrap_or_default();
-    if let Some((_, _, also)) = EXTRA_REQUESTS.iter().find(|(param, _, _)| *param == selected) {
-        model.also = *also;
-    }
+    model.also = parse_choice(&EXTRA_REQUESTS, query.get("also")).unwrap_or(model.also);
     model
 }
 
@@ -108,11 +105,8 @@ pub(super) fn write_query(model: &Transfer, query: &web_sys::UrlSearchParams) {
     if model.says_no {
         query.set("no", "1");
     }
-    if let Some((param, _, _)) = EXTRA_REQUESTS
-        .iter()
-        .find(|(_, _, also)| *also == model.also && *also != ExtraRequest::Nothing)
-    {
-        query.set("also", param);
+    if model.also != defaults.also {
+        query.set("also", choice_param(&EXTRA_REQUESTS, &model.also));
     }
 }
 
@@ -137,13 +131,6 @@ pub(super) fn redundant_rules_off(model: &Transfer) -> Option<String> {
     are_redundant.then(|| off.join(", "))
 }
 
-fn extra_request_param(also: ExtraRequest) -> &'static str {
-    EXTRA_REQUESTS
-        .iter()
-        .find(|(_, _, candidate)| *candidate == also)
-        .map_or("nothing", |(param, _, _)| param)
-}
-
 fn is_on(model: &Transfer, rule: &str) -> bool {
     let entries = model.rules.entries();
     entries.iter().any(|(name, value)| *name == rule && *value == RuleValue::Switch(true))
@@ -153,15 +140,8 @@ fn is_on(model: &Transfer, rule: &str) -> bool {
 #[component]
 pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
     let preset = move |rules: fn() -> TwoPhaseRules, label: &'static str| {
-        view! {
-            <button
-                type="button"
-                aria-pressed=move || (model.get().rules == rules()).to_string()
-                on:click=move |_| model.update(|model| model.rules = rules())
-            >
-                {label}
-            </button>
-        }
+        let select = move || model.update(|model| model.rules = rules());
+        preset_button(label, move || model.get().rules == rules(), select)
     };
     view! {
         <fieldset class="break-rules">
@@ -170,7 +150,7 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
                 {preset(TwoPhaseRules::repaired, "Fixed")}
                 {preset(published, "2PC paper's version")}
             </div>
-            {RULES.map(|rule| rule_field(model, rule)).into_iter().collect_view()}
+            {RULES.map(|rule| rule_switch(model, rule)).into_iter().collect_view()}
             <p class="soft small">
                 "Three rules guard against double spending and invalid requests. Disabling one of \
                  them also selects the special case below that exercises it."
@@ -182,28 +162,9 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
             <p class="soft small">
                 "Messages can always be reordered."
             </p>
-            <label class="break-number">
-                <span>"Special case"</span>
-                <select
-                    class="wide"
-                    name="also"
-                    prop:value=move || extra_request_param(model.get().also)
-                    on:change=move |event| {
-                        let param = event_target_value(&event);
-                        let entry = EXTRA_REQUESTS.iter().find(|(candidate, _, _)| *candidate == param);
-                        let also = entry.map_or(ExtraRequest::Nothing, |(_, _, also)| *also);
-                        model.update(|model| model.also = also);
-                    }
-                >
-                    {EXTRA_REQUESTS
-                        .map(|(param, label, also)| {
-                            let is_selected = move || model.get().also == also;
-                            view! { <option value=param selected=is_selected>{label}</option> }
-                        })
-                        .into_iter()
-                        .collect_view()}
-                </select>
-            </label>
+            {select_field("also", "Special case", &EXTRA_REQUESTS, move || model.get().also, move |also| {
+                model.update(|model| model.also = also);
+            })}
             <label class="break-number">
                 <span>"Participants"</span>
                 <select
@@ -217,25 +178,15 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
                     <option value="3">"3"</option>
                 </select>
             </label>
-            <label class="break-check">
-                <input
-                    type="checkbox"
-                    prop:checked=move || model.get().says_no
-                    on:change=move |event| {
-                        let says_no = event_target_checked(&event);
-                        model.update(|model| model.says_no = says_no);
-                    }
-                />
-                <span>"The last participant has no funds and votes no"</span>
-            </label>
+            {check_field("no", "The last participant has no funds and votes no", move || model.get().says_no, move |says_no| {
+                model.update(|model| model.says_no = says_no);
+            })}
         </fieldset>
     }
 }
 
-fn rule_field(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
-    let info = kinds::rule_info(ObjectKind::Transaction, rule, None);
-    let on_change = move |event: web_sys::Event| {
-        let on = event_target_checked(&event);
+fn rule_switch(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
+    let set = move |on: bool| {
         model.update(|model| {
             // Cannot fail: a test checks `RULES` against the state machine's rules.
             let _ = model.rules.set(rule, &RuleValue::Switch(on));
@@ -251,25 +202,13 @@ fn rule_field(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
             }
         });
     };
-    view! {
-        <label class="break-check" data-rule=rule>
-            <input
-                type="checkbox"
-                prop:checked=move || is_on(&model.get(), rule)
-                on:change=on_change
-            />
-            <span>
-                <code>{rule}</code>
-                <small>{info.sentence} " " <CaseLink case=info.case /></small>
-            </span>
-        </label>
-    }
-    .into_any()
+    rule_field(ObjectKind::Transaction, rule, move || is_on(&model.get(), rule), set)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::kinds;
 
     #[test]
     fn form_lists_and_describes_every_relevant_rule() {
