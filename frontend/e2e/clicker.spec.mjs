@@ -106,6 +106,34 @@ test("Next pages through a long slide and an article, and Up and Down scroll the
     await sees(page, "The workshop has ended");
   }));
 
+test("scrolling a long text does not measure its blocks again", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "article: Production recipes");
+    await page.getByRole("button", { name: "Pause the job" }).waitFor();
+    await chunksLoaded(page);
+    await sees(page, "Page 1 of");
+    const nMeasuredPerScroll = await page.getByRole("main").evaluate(async (main) => {
+      const { getBoundingClientRect } = Element.prototype;
+      const counts = [];
+      Element.prototype.getBoundingClientRect = function () {
+        counts[counts.length - 1] += 1;
+        return getBoundingClientRect.call(this);
+      };
+      while (counts.length < 10) {
+        counts.push(0);
+        main.scrollTop += 200;
+        await new Promise((resolve) => main.addEventListener("scroll", resolve, { once: true }));
+      }
+      return counts;
+    });
+    // A late font or experiment may resize the text, which does need a new measurement.
+    assert.ok(nMeasuredPerScroll.filter((n) => n === 0).length > 5, String(nMeasuredPerScroll));
+    await page
+      .getByTestId("page-number")
+      .getByText(/^Page [2-9] of/)
+      .waitFor();
+  }));
+
 test("Back reopens a closed vote with its votes, and Next pages through the takeaways", () =>
   browser.visit(PROJECTOR, async (page) => {
     const plan = "question: Which?\nanswer: A lease\nanswer: A token\ncorrect: A token\nlesson: The bootstrap cycle";

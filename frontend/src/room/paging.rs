@@ -54,6 +54,8 @@ pub(crate) fn follow(track_text: impl Fn() + 'static, slot: Option<String>) -> P
     // `None` while the text is scrolled to a position between two pages.
     let page = RwSignal::new(saved.or(Some(0_usize)));
     let (number, element) = (RwSignal::new(None), RwSignal::new_local(None::<Element>));
+    // Measuring reads every block's position, so scrolling reuses the last result.
+    let measured = StoredValue::new_local(None::<Text>);
     let restore = move || {
         let Some(page) = page.try_get_untracked() else { return };
         let text = Text::find();
@@ -63,16 +65,20 @@ pub(crate) fn follow(track_text: impl Fn() + 'static, slot: Option<String>) -> P
             text.scroll_to(start.copied().unwrap_or(text.scroller.scroll_top()));
         }
         number.set(text.as_ref().and_then(Text::page_number));
-        let found = text.map(|text| text.element);
+        let found = text.as_ref().map(|text| text.element.clone());
+        measured.set_value(text);
         if element.get_untracked() != found {
             element.set(found);
         }
     };
     on_any_scroll(move || {
-        let Some(text) = Text::find() else { return };
-        text.clip();
-        page.set(text.layout.page_at(text.scroller.scroll_top()));
-        number.set(text.page_number());
+        measured.update_value(|text| {
+            *text = text.take().filter(Text::is_current).or_else(Text::find);
+            let Some(text) = text else { return };
+            text.clip();
+            page.set(text.layout.page_at(text.scroller.scroll_top()));
+            number.set(text.page_number());
+        });
     });
     Effect::new(move |ran_before: Option<()>| {
         track_text();
@@ -114,18 +120,26 @@ pub(crate) fn scroll_with_arrow_keys() {
     on_cleanup(move || listener.remove());
 }
 
-/// The text on the screen, as it is laid out now.
+/// The text on the screen, and its measured layout.
 struct Text {
     element: Element,
     scroller: Element,
     layout: Layout,
+    /// The [`extent`] of the scroller when the text was measured.
+    extent: [i32; 3],
 }
 
 impl Text {
     fn find() -> Option<Self> {
         let element = query(TEXT)?;
         let scroller = scroller_of(&element)?;
-        Some(Self { layout: measure::layout(&element, &scroller), element, scroller })
+        let layout = measure::layout(&element, &scroller);
+        Some(Self { layout, extent: extent(&scroller), element, scroller })
+    }
+
+    /// Whether the text has been neither replaced nor resized since it was measured.
+    fn is_current(&self) -> bool {
+        query(TEXT).as_ref() == Some(&self.element) && extent(&self.scroller) == self.extent
     }
 
     /// Returns the position that the text has reached.
@@ -157,6 +171,10 @@ impl Text {
         let n_started = pages.iter().filter(|start| **start <= position + breaks::SLACK).count();
         (pages.len() > 1).then_some((n_started, pages.len()))
     }
+}
+
+fn extent(scroller: &Element) -> [i32; 3] {
+    [scroller.client_width(), scroller.client_height(), scroller.scroll_height()]
 }
 
 /// Scroll events don't bubble, so this listens in the capture phase.
