@@ -2,11 +2,11 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
-import { subscribe } from "node:diagnostics_channel";
 import { readFile } from "node:fs/promises";
-import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+
+import { onRuntimeSpawn } from "../serve/runtime-process.mjs";
 
 /** @import { ChildProcess } from "node:child_process" */
 
@@ -48,13 +48,9 @@ async function enforceLimit(child, onExceeded) {
   }
 }
 
-// Miniflare does not expose its process.
-subscribe("child_process", (message) => {
-  const child = /** @type {{ process: ChildProcess }} */ (message).process;
+onRuntimeSpawn((child) => {
   const onExceeded = exceededHandler.getStore();
-  child.once("spawn", () => {
-    if (onExceeded && basename(child.spawnfile).startsWith("workerd")) void enforceLimit(child, onExceeded);
-  });
+  if (onExceeded) void enforceLimit(child, onExceeded);
 });
 
 /**

@@ -1,24 +1,20 @@
 // Stops the runtime if this process gets SIGKILL, which no exit handler can catch.
 
 import { spawn } from "node:child_process";
-import { subscribe } from "node:diagnostics_channel";
-import { basename } from "node:path";
+
+import { onRuntimeSpawn } from "./runtime-process.mjs";
 
 /** The operating system closes the watchdog's standard input when this process exits, for any reason. */
 const WATCHDOG = 'process.stdin.resume().on("close", () => process.kill(Number(process.argv[1]), "SIGKILL"))';
 
-/** Starts a watchdog for each runtime that Miniflare spawns from now on. Miniflare does not expose these processes. */
+/** Starts a watchdog for each runtime that Miniflare spawns from now on. */
 export function watchRuntimes() {
-  subscribe("child_process", (message) => {
-    const child = /** @type {{ process: import("node:child_process").ChildProcess }} */ (message).process;
-    child.once("spawn", () => {
-      if (!basename(child.spawnfile).startsWith("workerd")) return;
-      const watchdog = spawn(process.execPath, ["--eval", WATCHDOG, String(child.pid)], {
-        stdio: ["pipe", "ignore", "ignore"],
-        windowsHide: true,
-      });
-      // After the runtime exits, another process may get its ID.
-      child.once("exit", () => watchdog.kill());
+  onRuntimeSpawn((child) => {
+    const watchdog = spawn(process.execPath, ["--eval", WATCHDOG, String(child.pid)], {
+      stdio: ["pipe", "ignore", "ignore"],
+      windowsHide: true,
     });
+    // After the runtime exits, another process may get its ID.
+    child.once("exit", () => watchdog.kill());
   });
 }
