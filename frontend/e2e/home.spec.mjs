@@ -96,12 +96,15 @@ test("a page that is left alone asks the server for nothing", () =>
     page.on("request", (request) => {
       if (new URL(request.url()).pathname.startsWith("/api/")) asked.push(request.url());
     });
+    await page.clock.install();
     const home = new HomePage(page);
     await home.open();
     assert.match(await home.badge.innerText(), /RECORDED/);
     // It has shown what it shows, and rests.
     await page.getByTestId("opening-stage").getByText("value $100").first().waitFor();
-    await page.waitForTimeout(3_000);
+    await page.clock.runFor(10_000);
+    // Requests are reported in order, so any that a timer sent has been reported before this one.
+    await page.evaluate(() => fetch("/glossary.json").then((response) => response.text()));
     assert.deepEqual(asked, []);
     await home.pauseA();
     await page.locator("[data-testid=badge][data-state=live]").waitFor();

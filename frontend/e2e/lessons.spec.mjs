@@ -51,6 +51,7 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
 
 test("the token survives a crash, and the stale write is refused twice", () =>
   browser.visit({}, async (page) => {
+    await page.clock.install();
     const lesson = new LessonPage(page);
     await lesson.open("the-fence");
     for (let step = 1; step <= 3; step += 1) await lesson.run();
@@ -63,7 +64,8 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     // The picture rests on the refusal, not on the bookkeeping after it.
     const caption = page.locator(".stage-caption");
     await caption.getByText(/rejected/).waitFor();
-    await page.waitForTimeout(3_500);
+    await lesson.settled();
+    await page.clock.runFor(3_500);
     assert.match(await caption.innerText(), /rejected/);
     assert.match(await lesson.badge.innerText(), /LIVE/);
     // The transcript has opened at the cursor.

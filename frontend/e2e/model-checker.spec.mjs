@@ -101,13 +101,18 @@ test("a waiting message is delivered, doubled and dropped by hand", () =>
 test("whatever moment a button is pressed at, it does what it says", () =>
   browser.visit({}, async (page) => {
     const { tray } = await messagesThatWait(page);
-    // Between two steps the page listens for replies. A button that is pressed just then does what
-    // it says all the same.
-    for (let n = 0; n < 8; n += 1) {
-      await page.waitForTimeout(380 + 10 * n);
-      await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).first().click();
-      await tray.getByText(`${n + 3} messages to deliver`).waitFor();
-    }
+    // The first press comes while the page is idle, and each later one while a request is in flight.
+    const duplicate = () => tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).first().click();
+    let nPresses = 1;
+    await page.route("**/api/labs/**", async (route) => {
+      if (route.request().method() === "POST" && nPresses < 8) {
+        nPresses += 1;
+        await duplicate();
+      }
+      await route.continue();
+    });
+    await duplicate();
+    await tray.getByText("10 messages to deliver").waitFor();
   }));
 
 test("what else is asked breaks the rules about money and legs", () =>
