@@ -20,9 +20,12 @@ fn every_published_file_deserializes() {
     for (path, text) in publish::all().unwrap() {
         if path == "lessons/index.json" {
             let entries: Vec<lessons::catalogue::Entry> = serde_json::from_str(&text).unwrap();
-            let numbers: Vec<_> = entries.iter().map(|entry| entry.number).collect();
-            // The last is an extra lesson.
-            assert_eq!(numbers, (0..=26).chain([0]).collect::<Vec<_>>());
+            assert_eq!(entries.len(), publish::SOURCES.len());
+            // The numbered lessons count up from 0. The extra lessons follow, and all have 0.
+            let is_extra = |entry: &lessons::catalogue::Entry| entry.place().starts_with("Extra ");
+            let (numbered, extra) = entries.split_at(entries.iter().position(is_extra).unwrap());
+            assert!(numbered.iter().zip(0..).all(|(entry, number)| entry.number == number));
+            assert!(extra.iter().all(|entry| is_extra(entry) && entry.number == 0));
             assert_eq!(entries[0].slug, lessons::catalogue::FIRST_LESSON);
             assert!(entries[0].place().starts_with("Lesson 0 "));
             assert!(entries.last().unwrap().place().starts_with("Extra lesson "));
