@@ -107,7 +107,8 @@ test("the replay command keeps package URLs, and quotes for Windows", () => {
     npxCommand("git+https://example.test/f#release"),
     "npx --allow-git=all 'git+https://example.test/f#release'",
   );
-  assert.equal(npxCommand(resolve("f.tgz"), "exercise"), "npx ../f.tgz");
+  assert.equal(npxCommand("/downloads/f.tgz", "exercise"), "npx file:/downloads/f.tgz");
+  assert.equal(npxCommand(resolve("f.tgz"), "exercise"), `npx ${quote(`file:${resolve("f.tgz")}`)}`);
   assert.equal(
     npxCommand("https://example.test/f.tgz"),
     "npx --allow-remote=all --prefer-offline https://example.test/f.tgz",

@@ -1,7 +1,7 @@
 // Builds the shell command that replays one case of a trial.
 
 import { readFileSync } from "node:fs";
-import { isAbsolute, join, relative } from "node:path";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
 
 const HTTP_URL = /^https?:/;
 
@@ -19,29 +19,36 @@ export function quote(word, platform = process.platform) {
 /**
  * The npx command for a package.
  *
- * @param {string} spec a path or URL, as npx recorded it
+ * @param {string} spec an absolute path, a URL or a package name
  * @param {string} folder where the command will be run
  */
 export function npxCommand(spec, folder = ".") {
-  // Without "./", npx would treat a relative path as a package name or a GitHub repository.
-  const path = isAbsolute(spec) ? relative(folder, spec) || "." : undefined;
-  if (path) return `npx ${quote(isAbsolute(path) || /^\.\.?([\\/]|$)/.test(path) ? path : `./${path}`)}`;
+  if (isAbsolute(spec)) {
+    const path = relative(folder, spec);
+    // npx tries to execute a path that leaves the folder, unless it has the prefix "file:".
+    const isOutside = isAbsolute(path) || path.split(sep)[0] === "..";
+    // Without "./", npx would treat a relative path as a package name or a GitHub repository.
+    return `npx ${quote(isOutside ? `file:${spec}` : `./${path}`)}`;
+  }
   // npm 12 rejects a URL by default. The site may be gone by now, and npx would contact it on every run.
   if (HTTP_URL.test(spec)) return `npx --allow-remote=all --prefer-offline ${quote(spec)}`;
   return `npx ${spec.startsWith("git") ? "--allow-git=all " : ""}${quote(spec)}`;
 }
 
 /**
- * The command that started this CLI. npx records its argument next to the packages it installs.
+ * The command that started this CLI. npx records its source next to the packages it installs.
  *
  * @param {string} folder where the command will be run
  */
 export function launcher(folder = ".") {
   if (process.env.FENCEPOST_CALLED_AS) return process.env.FENCEPOST_CALLED_AS;
   try {
-    const { _npx, dependencies } = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package.json"), "utf8"));
-    // npm 10 records only the dependency.
-    return npxCommand(HTTP_URL.test(dependencies.fencepost) ? dependencies.fencepost : _npx.packages[0], folder);
+    const installation = join(import.meta.dirname, "../../..");
+    const { _npx, dependencies } = JSON.parse(readFileSync(join(installation, "package.json"), "utf8"));
+    // `_npx` has the argument as typed, so a path in it may not be valid here. npm 10 does not write it.
+    const source = dependencies.fencepost;
+    if (source.startsWith("file:")) return npxCommand(resolve(installation, source.slice("file:".length)), folder);
+    return npxCommand(HTTP_URL.test(source) || source.startsWith("git") ? source : _npx.packages[0], folder);
   } catch {
     return `node ${quote(relative(folder, process.argv[1]))}`;
   }

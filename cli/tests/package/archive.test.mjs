@@ -96,6 +96,15 @@ test("the npm archive serves, keeps its labs, runs a trial and writes a project"
 
   await computer.run("init rust project");
   assert(existsSync(join(computer.home, "project/tests/worker.test.mjs")));
+
+  // The exercise's README is read in a folder that does not contain the archive.
+  await computer.run("exercise renewal my-lease");
+  const [, command] = /^(npx .+) check --watch$/m.exec(readFileSync(join(computer.home, "my-lease/README.md"), "utf8"));
+  reuseDependencies(command.slice("npx ".length));
+  computer.launcher = SHELL;
+  const { stdout } = await computer.run([`cd my-lease && ${command} check`], { code: 1 });
+  assert.match(stdout, /FAILED/);
+  assert(stdout.includes(`${command} check`), stdout);
 });
 
 test("commands copied from a site solve an exercise, start a second site, and deploy from that", LIMIT, async (t) => {
