@@ -21,6 +21,7 @@ use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use lessons::runner::Runner;
 use lessons::script::{Declarations, Predict, Script};
+use protocol::hash::fnv1a_32;
 
 use crate::browser::storage::{self, Place};
 use crate::client::live::LabDriver;
@@ -144,7 +145,7 @@ impl Session {
         session.engine.update_value(|engine| {
             engine.answer_key = Some(divergence::answer_key(lesson));
             engine.outline = lesson.then.as_ref().map(|then| Outline::new(&engine.script, then));
-            engine.digest = fnv1a(&lesson.script);
+            engine.digest = fnv1a_32(lesson.script.bytes());
         });
         session
     }
@@ -267,10 +268,6 @@ impl Session {
         });
         on_cleanup(move || handle.remove());
     }
-}
-
-fn fnv1a(text: &str) -> u32 {
-    text.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 
 /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.

@@ -2,6 +2,8 @@
 //!
 //! It recognizes line comments, strings, numbers, keywords and capitalized names.
 
+use crate::html::escape_text;
+
 /// Rust's keywords.
 pub const RUST: &[&str] = &[
     "as", "const", "else", "enum", "false", "fn", "for", "if", "impl", "in", "let", "loop",
@@ -19,7 +21,7 @@ pub const JAVASCRIPT: &[&str] = &[
 pub fn line_html(line: &str, keywords: &[&str]) -> String {
     let (mut html, mut rest) = (String::new(), line);
     while let Some((class, length)) = next_token(rest, keywords) {
-        let text = rest[..length].replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+        let text = escape_text(&rest[..length]);
         match class {
             Some(class) => html += &format!("<span class=\"{class}\">{text}</span>"),
             None => html += &text,

@@ -3,6 +3,7 @@
 //! Prose is trusted HTML, rendered from Markdown at build time. The script is plain text, which
 //! the front end parses ([`crate::script::parse`]) and runs.
 
+use protocol::hash::fnv1a_64;
 use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
@@ -121,10 +122,9 @@ impl Prediction {
     /// The option indices in display order: a deterministic shuffle by FNV-1a hash. Saved answers
     /// use the original indices.
     pub fn shown_order(&self) -> Vec<usize> {
-        let fnv = |state: u64, byte: u8| (state ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
         let hash = |index: &usize| {
             let text = self.options[*index].text_html.bytes();
-            self.id.bytes().chain(text).fold(0xcbf2_9ce4_8422_2325, fnv)
+            fnv1a_64(self.id.bytes().chain(text))
         };
         let mut order: Vec<usize> = (0..self.options.len()).collect();
         crate::small_sort::sort_by_key(&mut order, hash);

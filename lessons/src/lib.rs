@@ -36,6 +36,7 @@ pub mod claim;
 pub mod catalogue;
 pub mod former_names;
 pub mod highlight;
+pub mod html;
 #[cfg(feature = "publish")]
 pub mod publish;
 

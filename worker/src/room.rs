@@ -11,6 +11,7 @@ mod attachment;
 mod broadcast;
 mod connection;
 mod history;
+mod incoming;
 mod instance;
 mod joining;
 mod mailbox;

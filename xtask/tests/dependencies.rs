@@ -20,6 +20,9 @@ const STRUM: &[&str] = &["strum", "strum_macros", "heck"];
 /// Applies a `macro_rules!` macro as a derive. Compile time only.
 const MACROS: &[&str] = &["macro_rules_attribute", "macro_rules_attribute-proc_macro", "pastey"];
 
+/// A seeded generator. Without its optional features, it cannot reach a source of entropy.
+const SPLITMIX: &[&str] = &["rand_xoshiro", "rand_core"];
+
 fn tree(args: &[&str], format: &str) -> BTreeSet<String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent();
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
@@ -68,8 +71,8 @@ fn search_adds_no_dependencies_to_protocol() {
 }
 
 #[test]
-fn checker_depends_only_on_serde() {
-    check("checker", &[&["checker"], SERDE, SERDE_JSON]);
+fn checker_depends_only_on_serde_and_a_seeded_generator() {
+    check("checker", &[&["checker"], SERDE, SERDE_JSON, SPLITMIX]);
 }
 
 #[test]

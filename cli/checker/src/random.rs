@@ -1,5 +1,8 @@
 //! Seeded randomness. SplitMix64 gives the same sequence on every platform and in every release.
 
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore as _, SeedableRng as _};
+
 use crate::time::{DAY, HOUR, MINUTE, Millis, SECOND};
 
 /// Spaced roughly geometrically, so that each time scale is equally likely.
@@ -27,19 +30,16 @@ const DURATIONS: [Millis; 20] = [
 ];
 
 #[derive(Clone)]
-pub(crate) struct Random(u64);
+pub(crate) struct Random(SplitMix64);
 
 impl Random {
     pub(crate) fn new(seed: u64) -> Self {
-        Self(seed)
+        Self(SplitMix64::seed_from_u64(seed))
     }
 
     /// A number from 0 to `bound - 1`.
     pub(crate) fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ (mixed >> 31)) % bound as u64) as usize
+        (self.0.next_u64() % bound as u64) as usize
     }
 
     pub(crate) fn one_in(&mut self, odds: usize) -> bool {
@@ -65,5 +65,16 @@ impl Random {
     /// How many items to go back in a list. The latest is the most likely.
     pub(crate) fn recency(&mut self) -> usize {
         self.pick(&[0, 0, 0, 0, 0, 1, 1, 2, 4])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_seed_keeps_its_sequence() {
+        let mut random = Random::new(7);
+        assert_eq!([(); 4].map(|()| random.below(1000)), [487, 804, 346, 203]);
     }
 }

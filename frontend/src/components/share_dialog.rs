@@ -1,6 +1,7 @@
 //! Sharing and export: a link to the scenario, images of the diagram, and the event log.
 
 use leptos::prelude::*;
+use lessons::html::escape_attribute;
 use lessons::script::Script;
 use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
@@ -195,9 +196,9 @@ fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl Into
     };
     let link = Memo::new(move |_| page_url("lab"));
     let embed_code = Memo::new(move |_| {
-        let title = title.get().replace('&', "&amp;").replace('"', "&quot;");
+        let title = escape_attribute(&title.get());
         page_url("embed").map(|url| {
-            let url = url.replace('&', "&amp;");
+            let url = escape_attribute(&url);
             format!(
                 "<iframe src=\"{url}\" title=\"{title}\" width=\"720\" height=\"520\" style=\"max-width:100%;border:0\" loading=\"lazy\"></iframe>"
             )

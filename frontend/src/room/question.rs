@@ -1,5 +1,6 @@
 //! One model for the questions of lessons and those that a presenter writes.
 
+use lessons::html::escape_text;
 use lessons::lesson::{Lesson, Prediction};
 use protocol::room::plan::Choices;
 use protocol::room::{Round, Topic};
@@ -43,11 +44,11 @@ impl Question {
     pub(crate) fn custom(text: &str, choices: &Choices) -> Self {
         let answers = choices.answers.iter().enumerate().map(|(index, text)| Answer {
             index,
-            html: escape(text),
+            html: escape_text(text),
             explanation_html: String::new(),
         });
         let correct = choices.correct.map(usize::from);
-        Self { html: escape(text), answers: answers.collect(), correct }
+        Self { html: escape_text(text), answers: answers.collect(), correct }
     }
 
     /// Returns `None` if the round's question is no longer in its lesson.
@@ -65,10 +66,6 @@ impl Question {
     pub(crate) fn answer(&self, index: usize) -> Option<&Answer> {
         self.answers.iter().find(|answer| answer.index == index)
     }
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// The text of a question's or an answer's HTML.

@@ -11,6 +11,7 @@
 
 use super::simulate;
 use crate::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
+use crate::html::escape_attribute;
 use crate::script::parse;
 
 const SCRIPTS: &[(&str, &str)] =
@@ -31,12 +32,12 @@ pub(super) fn html(name: &str, outputs: &str) -> Result<String, String> {
         return Err(problems.join("\n"));
     }
     let rows = script.steps.iter().zip(&postgres).map(|(step, output)| {
-        let (title, output) = (escaped(&step.title), escaped(output));
+        let (title, output) = (escape_attribute(&step.title), escape_attribute(output));
         format!("<tr><th scope=\"row\">{title}</th><td>…</td><td><code>{output}</code></td></tr>")
     });
     let rows: String = rows.collect();
     let button_label = script.variants.first().map_or("Run it", |variant| variant.title.as_str());
-    let button_label = escaped(button_label);
+    let button_label = escape_attribute(button_label);
     let experiment = Experiment { script: (*text).to_owned(), postgres };
     let json = serde_json::to_string(&experiment).map_err(|error| error.to_string())?;
     Ok(format!(
@@ -45,11 +46,6 @@ pub(super) fn html(name: &str, outputs: &str) -> Result<String, String> {
          <tbody>{rows}</tbody></table>\
          <div class=\"experiment-run\"><button class=\"button primary\" type=\"button\">{button_label}\
          </button><p>{READY}</p></div></div>\n",
-        escaped(&json)
+        escape_attribute(&json)
     ))
-}
-
-pub(super) fn escaped(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('<', "&lt;");
-    text.replace('>', "&gt;").replace('"', "&quot;")
 }

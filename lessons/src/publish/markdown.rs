@@ -17,6 +17,7 @@ use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd,
 use super::glossary::annotate;
 use super::{ARTICLES, experiments};
 use crate::highlight::{JAVASCRIPT, line_html};
+use crate::html::escape_attribute;
 use crate::lesson::source_url;
 
 /// Embeds a source file, keyed by the path that trace events use.
@@ -280,7 +281,7 @@ impl Renderer {
 
 /// A term with a tooltip that works by mouse, touch and keyboard.
 fn term_html(word: &str, definition: &str) -> String {
-    let (word, definition) = (experiments::escaped(word), experiments::escaped(definition));
+    let (word, definition) = (escape_attribute(word), escape_attribute(definition));
     format!(
         "<dfn tabindex=\"0\" aria-description=\"{definition}\" data-says=\"{definition}\">{word}</dfn>"
     )

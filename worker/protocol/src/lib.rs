@@ -13,6 +13,7 @@
 #![forbid(unsafe_code)]
 
 pub mod json;
+pub mod hash;
 pub mod ids;
 pub mod event;
 pub mod machine;

@@ -3,16 +3,14 @@
 use std::rc::Rc;
 
 use protocol::room::plan::PLAN_BYTES_MAX;
-use protocol::room::{
-    Acknowledgment, AttendeeId, ClientMessage, Outcome, Recipients, Refusal, Request, RoundRequest,
-    ServerMessage,
-};
+use protocol::room::{AttendeeId, ClientMessage, Outcome, Recipients, Refusal, ServerMessage};
 use worker::console_warn;
 
 use crate::problem::Problem;
 use crate::room::attachment::Attachment;
 use crate::room::broadcast::send_message;
 use crate::room::connection::{CLOSE_REPLACED, Connection};
+use crate::room::incoming::Incoming;
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
@@ -26,32 +24,6 @@ const MODERATOR_MESSAGE_BYTES_MAX: usize = PLAN_BYTES_MAX + MESSAGE_BYTES_MAX;
 /// The rate limit per connection and window. A fast presenter sends about five messages a second.
 const RATE_LIMIT_MESSAGES: u32 = 150;
 const RATE_LIMIT_WINDOW_MS: u64 = 10_000;
-
-/// A message from an attendee who has joined, in any of the wire types.
-enum Incoming {
-    Action(ClientMessage),
-    Request(Request),
-    Round(RoundRequest),
-    Acknowledgment(Acknowledgment),
-}
-
-/// Tries each wire type until one knows the message's name.
-fn parse(text: &str) -> serde_json::Result<Incoming> {
-    let is_unknown = |error: &serde_json::Error| error.to_string().starts_with("unknown variant");
-    match serde_json::from_str(text) {
-        Err(error) if is_unknown(&error) => {}
-        parsed => return parsed.map(Incoming::Action),
-    }
-    match serde_json::from_str(text) {
-        Err(error) if is_unknown(&error) => {
-            let round = serde_json::from_str(text).map(Incoming::Round);
-            round
-                .or_else(|_| serde_json::from_str(text).map(Incoming::Acknowledgment))
-                .map_err(|_| error)
-        }
-        parsed => parsed.map(Incoming::Request),
-    }
-}
 
 impl RoomObject {
     /// Handles a message. `text` is `None` for a binary one.
@@ -105,7 +77,7 @@ impl RoomObject {
         }
         let is_remote = leads && stored.room.record().presenter() != Some(seat);
         let screen_before = is_remote.then(|| stored.screen());
-        let result = match parse(text) {
+        let result = match Incoming::parse(text) {
             Ok(Incoming::Action(message)) => {
                 return self.handle_action(stored, socket, (seat, leads), message);
             }

@@ -1,21 +1,20 @@
 //! A seeded random number generator (SplitMix64). A seed means the same script on every platform.
 
-use std::cell::Cell;
+use std::cell::RefCell;
 
-pub(super) struct Random(Cell<u64>);
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore as _, SeedableRng as _};
+
+pub(super) struct Random(RefCell<SplitMix64>);
 
 impl Random {
     pub(super) fn new(seed: u64) -> Self {
-        Self(Cell::new(seed))
+        Self(RefCell::new(SplitMix64::seed_from_u64(seed)))
     }
 
     /// A number from 0 to `n - 1`.
     pub(super) fn below(&self, n: u64) -> u64 {
-        self.0.update(|state| state.wrapping_add(0x9e37_79b9_7f4a_7c15));
-        let mut bits = self.0.get();
-        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (bits ^ (bits >> 31)) % n
+        self.0.borrow_mut().next_u64() % n
     }
 
     pub(super) fn one_in(&self, n: u64) -> bool {

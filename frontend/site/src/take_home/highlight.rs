@@ -2,6 +2,7 @@
 //! and passes only the code between them to the lessons' line highlighter.
 
 use lessons::highlight::{JAVASCRIPT, RUST, line_html};
+use lessons::html::escape_text;
 
 const MORE_RUST: &[&str] =
     &["async", "await", "break", "continue", "crate", "mod", "move", "trait", "type"];
@@ -53,9 +54,9 @@ pub(super) fn lines_html(source: &str, language: &str) -> Vec<String> {
         let (class, length) = next_segment(rest, delimiters);
         let lines = rest[..length].split('\n').map(|text| match (class, &keywords) {
             _ if text.is_empty() => String::new(),
-            (Some(class), _) => format!("<span class=\"{class}\">{}</span>", escape(text)),
+            (Some(class), _) => format!("<span class=\"{class}\">{}</span>", escape_text(text)),
             (None, Some(keywords)) => line_html(text, keywords),
-            (None, None) => escape(text),
+            (None, None) => escape_text(text),
         });
         html += &lines.collect::<Vec<_>>().join("\n");
         rest = &rest[length..];
@@ -78,10 +79,6 @@ fn next_segment(text: &str, delimiters: &[Delimited]) -> (Option<&'static str>, 
         is_escaped = class == "s" && !is_escaped && text[at..].starts_with('\\');
     }
     (Some(class), text.len())
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::catalogue::{Entry, Part};
+use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
 use lessons::script;
 use search::Plan;
@@ -118,7 +119,7 @@ pub(super) fn lesson(
         ),
     };
     let rules = cause(relevant_rules, |rule| format!("<code>{rule}</code>"));
-    let url = url(plan, invariant).replace('&', "&amp;");
+    let url = escape_attribute(&url(plan, invariant));
     let meanings = counterexample.meanings.join(" ");
     // The last step states the violation, because the event log cannot check every invariant.
     let n_steps = replay.steps.len();

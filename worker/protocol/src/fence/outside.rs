@@ -17,6 +17,7 @@ use super::{
     Write, fingerprint, token,
 };
 use crate::event::{TraceKind, decided};
+use crate::hash::content_hash;
 use crate::ids::{FencingToken, Label};
 
 #[cfg(test)]
@@ -402,7 +403,7 @@ impl Memory {
                 return StoreResponse::Refused(row);
             }
             let content = content(value, token, *has_fence);
-            let Some(row) = parse_row(&content, hash(&content)) else {
+            let Some(row) = parse_row(&content, content_hash(&content)) else {
                 return StoreResponse::Row(current);
             };
             row
@@ -410,13 +411,6 @@ impl Memory {
         self.rows.insert(row_key, row);
         StoreResponse::Row(Some(row))
     }
-}
-
-/// Stands in for a real bucket's content hash. The algorithm does not matter.
-fn hash(content: &str) -> u64 {
-    let fnv =
-        |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3) & 0xffff_ffff;
-    content.bytes().fold(0xcbf2_9ce4, fnv)
 }
 
 // Deprecated aliases of released names.

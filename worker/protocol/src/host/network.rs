@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Host, HostRecord, Turn, Unavailable};
 use crate::control::{ControlReply, FaultAction, OutboxAction};
+use crate::hash::fnv1a_64;
 use crate::ids::{Label, NAME_LENGTH_MAX, NodeId};
 use crate::object::Addressed;
 use crate::trace::{DeliveryMode, MessageId, TraceKind};
@@ -314,8 +315,7 @@ impl<M: Addressed> Host<M> {
         };
         let id = format!("{kind}.{name}:{number}");
         let id = if id.len() > NAME_LENGTH_MAX {
-            let fnv = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-            let sum = name.bytes().fold(0xcbf2_9ce4_8422_2325, fnv);
+            let sum = fnv1a_64(name.bytes());
             format!("{kind}.{}_{sum:016x}:{number}", &name[..12])
         } else {
             id

@@ -7,8 +7,9 @@ use serde::{Deserialize, Serialize};
 /// Acknowledging is optional. A connection opts in with its first acknowledgment, and from then on
 /// it must acknowledge each forwarded command, and each change of stop or round. Otherwise the room
 /// closes it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum Acknowledgment {
     /// The page has received every command so far.

@@ -32,8 +32,9 @@ pub struct JoinRequest {
 }
 
 /// A message from an attendee to the room.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum ClientMessage {
     /// Updates the presenter's position.
     Show(PresenterPosition),

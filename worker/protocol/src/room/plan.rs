@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::hash::fnv1a_64;
 use crate::ids::Name;
 
 /// The maximum number of stops in a plan.
@@ -140,9 +141,7 @@ impl Content {
         match self {
             Self::Lesson(slug) => Some(slug.clone()),
             Self::Scenario(script) => {
-                let mix = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-                let hash = script.bytes().fold(0xcbf2_9ce4_8422_2325, mix);
-                format!("scenario-{hash}").try_into().ok()
+                format!("scenario-{}", fnv1a_64(script.bytes())).try_into().ok()
             }
             _ => None,
         }

@@ -14,8 +14,9 @@ use super::{PresenterPosition, Refusal, Round, RoundId};
 use crate::ids::Name;
 
 /// A request from a client to the room.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum Request {
     /// Casts or changes a vote. The reply is [`Reply::Counted`] or [`Reply::NotCounted`].
     Cast(Ballot),
@@ -55,8 +56,9 @@ pub enum Request {
 }
 
 /// Further requests about a round. They are separate from [`Request`], which is exhaustive.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum RoundRequest {
     /// Undoes [`Request::CloseRound`] and keeps the votes, unless the answer has been revealed.

@@ -1,0 +1,22 @@
+//! HTML escaping, for the markup that is built as a string.
+
+/// Escapes an element's text.
+pub fn escape_text(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
+
+/// Escapes an attribute value that stands in double quotes. The result is also safe as text.
+pub fn escape_attribute(text: &str) -> String {
+    escape_text(text).replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn markup_is_escaped_exactly_once() {
+        assert_eq!(escape_text(r#"<a>&lt;""#), r#"&lt;a&gt;&amp;lt;""#);
+        assert_eq!(escape_attribute(r#"<a>&lt;""#), "&lt;a&gt;&amp;lt;&quot;");
+    }
+}
