@@ -34,12 +34,24 @@ addEventListener("error", ({ error }) => fail(error));
 
 /** The runtime's own way to a task costs a request a tenth of its time; a promise's costs little. */
 const settled = Promise.resolve();
+const queued = new Set();
+const schedule = (task) => settled.then(() => queued.delete(task) && task()).catch(fail);
 globalThis.queueMicrotask = (task) => {
-  settled.then(task).catch(fail);
+  queued.add(task);
+  schedule(task);
 };
+
+/**
+ * When the platform terminates a call, it also discards the pending microtasks. If Rust's executor
+ * was among them, it would never be scheduled again, and every request would hang. Running it late
+ * throws, which restarts the program. rpc/transport.rs calls this when a Durable Object call fails.
+ */
+const rescheduleLostTasks = () => queued.forEach(schedule);
+globalThis.rescheduleOnRejection = (promise) => void promise.catch(rescheduleLostTasks);
 
 /** Calls the program, and waits for it no longer than it lives. */
 function served(call) {
+  rescheduleLostTasks();
   return new Promise((resolve, reject) => {
     const settle = (finish) => (result) => {
       open.delete(reject);

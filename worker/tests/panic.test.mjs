@@ -21,6 +21,8 @@ export * from "./worker.mjs";
 
 const { now } = Date;
 let cutsOff = false;
+let hasPendingTask = false;
+let newest;
 
 export class LeaseAuthority extends program.LeaseAuthority {
   constructor(ctx, env) {
@@ -29,18 +31,22 @@ export class LeaseAuthority extends program.LeaseAuthority {
     sql.exec = function (statement, ...values) {
       if (cutsOff && /^(INSERT|UPDATE)/.test(statement)) {
         cutsOff = false;
-        ctx.abort("cut off for the test");
+        // Any call into the program queues a task.
+        if (hasPendingTask) newest.object.alarm().catch(() => {});
+        newest.ctx.abort("cut off for the test");
       }
       return this.whole(statement, ...values);
     };
     super(ctx, env);
+    newest = { object: this, ctx };
   }
 }
 
 export default {
   async fetch(request, env, ctx) {
-    if (request.url.endsWith("/cut-off")) {
+    if (request.url.includes("/cut-off")) {
       cutsOff = true;
+      hasPendingTask = request.url.endsWith("?pending");
       return new Response();
     }
     if (!request.url.endsWith("/break")) return new Worker(ctx, env).fetch(request);
@@ -112,13 +118,18 @@ test("a request that is open when the program ends is answered", async () => {
   assert.equal((await lab.ask("transactions/t/run", body)).outcome, "committed");
 });
 
-test("after a call that was cut off in the middle the next one is served", async () => {
-  const lab = await Lab.create(server);
-  for (let token = 1; token < 4; token += 1) {
-    assert.equal((await lab.acquire({ holder: "A" })).token, token);
-    await call(server, "POST", "/cut-off");
-    assertProblem(await lab.call("POST", "/leases/orders/release", { token }), 500);
-    assert.equal((await lab.ask("leases/orders/release", { token })).outcome, "released", "it was still held");
-  }
-  assertNumbered(await lab.log());
-});
+for (const [title, path] of [
+  ["after a call that was cut off in the middle the next one is served", "/cut-off"],
+  ["a call that is terminated with a task pending does not hang the isolate", "/cut-off?pending"],
+]) {
+  test(title, async () => {
+    const lab = await Lab.create(server);
+    for (let token = 1; token < 4; token += 1) {
+      assert.equal((await lab.acquire({ holder: "A" })).token, token);
+      await call(server, "POST", path);
+      assertProblem(await lab.call("POST", "/leases/orders/release", { token }), 500);
+      assert.equal((await lab.ask("leases/orders/release", { token })).outcome, "released", "it was still held");
+    }
+    assertNumbered(await lab.log());
+  });
+}

@@ -29,6 +29,10 @@ extern "C" {
         from: Option<&str>,
         body: &str,
     ) -> Result<Promise, JsValue>;
+
+    /// Defined in `entry.js`. A terminated callee may have taken this isolate's executor with it.
+    #[wasm_bindgen(js_name = rescheduleOnRejection)]
+    fn reschedule_on_rejection(call: &Promise);
 }
 
 /// Total attempts per call. The runtime itself retries calls that never reached the object.
@@ -66,6 +70,7 @@ pub(crate) async fn send(
     let ApiRequest { method, path, trace, from, body } = request;
     let object = stub(env, binding, name)?.unchecked_into::<RpcStub>();
     let response = object.handle(method, path, trace.as_deref(), from.as_deref(), body)?;
+    reschedule_on_rejection(&response);
     decode_response(&JsFuture::from(response).await?)
 }
 

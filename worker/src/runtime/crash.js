@@ -3,7 +3,8 @@
 
 /** Before anything that was written in this turn is durable. */
 export function abortSoon(ctx, reason) {
-  queueMicrotask(() => ctx.abort(reason));
+  // Not `queueMicrotask`, because entry.js may run its tasks during a later request.
+  Promise.resolve().then(() => ctx.abort(reason));
 }
 
 /** Once its answer is on the way. */
