@@ -13,6 +13,10 @@ concurrency:
   group: test-${{ github.ref }}
   cancel-in-progress: true
 
+env:
+  # Incremental compilation only pays off after an edit.
+  CARGO_INCREMENTAL: 0
+
 jobs:
   test:
     runs-on: ubuntu-24.04
@@ -25,6 +29,7 @@ jobs:
       # The runner image already has Chrome and PostgreSQL.
       - run: sudo apt-get update && sudo apt-get install --yes redis-server
       - run: cargo xtask test
+      - run: cargo xtask test --extended
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

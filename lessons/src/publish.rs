@@ -161,7 +161,13 @@ pub struct Course {
 impl Course {
     /// Parses the content and checks it against the simulator.
     pub fn load() -> Result<Self, Problems> {
-        let lessons = lessons()?;
+        Self::load_with_prose(|source| source.markdown)
+    }
+
+    /// Like [`Self::load`], but `prose` supplies each lesson's Markdown.
+    pub fn load_with_prose(prose: impl Fn(&Source) -> &'static str) -> Result<Self, Problems> {
+        let sources = SOURCES.iter().map(|source| Source { markdown: prose(source), ..*source });
+        let lessons = compile(&sources.collect::<Vec<_>>())?;
         let challenges = challenges::load(&catalogue(&lessons))?;
         let challenge_slugs = challenges.iter().map(|challenge| challenge.summary.slug.as_str());
         let slugs: Vec<&str> =
@@ -252,8 +258,12 @@ pub fn catalogue(lessons: &[Lesson]) -> Vec<Entry> {
 
 /// Compiles and validates all lessons, in course order.
 pub fn lessons() -> Result<Vec<Lesson>, Problems> {
+    compile(SOURCES)
+}
+
+fn compile(sources: &[Source]) -> Result<Vec<Lesson>, Problems> {
     let (mut lessons, mut problems) = (Vec::new(), Vec::new());
-    for source in SOURCES {
+    for source in sources {
         match lesson(source) {
             Ok(lesson) => lessons.push(lesson),
             Err(errors) => {

@@ -13,13 +13,13 @@ mod site;
 pub(crate) mod sizes;
 mod worker;
 
-use std::path::PathBuf;
+use std::panic::resume_unwind;
 use std::thread;
 
 use anyhow::Result;
 
 use crate::project::{Profile, Project};
-use crate::setup;
+use crate::setup::{self, tools};
 
 /// A staged build.
 pub(crate) struct Prepared {
@@ -41,7 +41,6 @@ impl Prepared {
 
 /// `cargo xtask build`: installs prerequisites, builds, and checks a release's size budgets.
 pub(crate) fn build(project: &Project, profile: Profile) -> Result<()> {
-    setup::ensure(project)?;
     prepare(project, profile)?.install(project, profile)?;
     if profile == Profile::Release {
         sizes::report(project)?;
@@ -49,21 +48,36 @@ pub(crate) fn build(project: &Project, profile: Profile) -> Result<()> {
     Ok(())
 }
 
-/// Builds incrementally. Call [`setup::ensure`] first.
+/// Installs what is missing, and builds incrementally.
 pub(crate) fn prepare(project: &Project, profile: Profile) -> Result<Prepared> {
-    let (worker, page) = compile_together(project, profile)?;
-    let published = publish::run(project)?;
+    let javascript = setup::ensure_rust(project)?;
+    let (compiled, published) = in_parallel(
+        || bundles::compile(project, profile),
+        || {
+            javascript.ensure(project)?;
+            let published = publish::run(project)?;
+            tools::worker_build(project)?;
+            if profile == Profile::Release {
+                tools::WASM_SPLIT.ensure(project)?;
+            }
+            Ok(published)
+        },
+    )?;
+    // Both are mostly single-threaded.
+    let (page, worker) = in_parallel(
+        || bundles::finish(project, profile, compiled),
+        || worker::compile(project, profile),
+    )?;
     let site = site::assemble(project, profile, &page, &published, worker.digest())?;
     Ok(Prepared { worker, site })
 }
 
-/// Compiles the Worker and the bundles in parallel. This overlaps compilation with tool
-/// installation, and with the single-threaded optimization of release binaries.
-fn compile_together(project: &Project, profile: Profile) -> Result<(worker::Built, PathBuf)> {
+fn in_parallel<A: Send, B>(
+    first: impl FnOnce() -> Result<A> + Send,
+    second: impl FnOnce() -> Result<B>,
+) -> Result<(A, B)> {
     thread::scope(|scope| {
-        let page = scope.spawn(|| bundles::compile(project, profile));
-        let worker = worker::compile(project, profile);
-        let page = page.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic));
-        Ok((worker?, page?))
+        let (first, second) = (scope.spawn(first), second());
+        Ok((first.join().unwrap_or_else(|panic| resume_unwind(panic))?, second?))
     })
 }

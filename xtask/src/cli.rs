@@ -56,19 +56,9 @@ pub(crate) enum Command {
         #[arg(long)]
         release: bool,
     },
-    /// Run all checks and tests
+    /// Run the quick tier of checks and tests, on the development build
     #[command(after_help = test::stages_help())]
-    Test {
-        /// Run only these stages
-        #[arg(long, value_name = "STAGE[,STAGE]")]
-        only: Option<String>,
-        /// Run only the tests whose names contain this text
-        #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
-        test: Option<String>,
-        /// Test the development build, which compiles faster
-        #[arg(long)]
-        dev: bool,
-    },
+    Test(test::Options),
     /// Check that the public libraries are compatible with the last release
     Semver,
     /// Create an npm archive that needs only Node to run
@@ -156,6 +146,7 @@ mod tests {
             "",
             "build --release",
             "test --only=lint,unit --test --host --dev",
+            "test --dev",
             "package --branch release",
             "smoke http://x --lesson 03 --think 60",
             "smoke http://x --script=a.txt",

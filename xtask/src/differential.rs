@@ -27,7 +27,7 @@ use crate::runtime::TestServer;
 use crate::smoke::driver::HttpDriver;
 use crate::smoke::lab::Lab;
 use crate::smoke::{FAIL, OK};
-use crate::{build, progress, setup};
+use crate::{build, progress};
 use generate::{Generated, SCRIPTS_FOR_COVERAGE, Step, generate};
 use observe::{State, perform};
 
@@ -59,7 +59,6 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
         return run_against(url.trim_end_matches('/'), options);
     }
     let profile = Profile::from_release_flag(!options.dev);
-    setup::ensure(project)?;
     build::prepare(project, profile)?.install(project, profile)?;
     let server = TestServer::start(project, profile)?;
     run_against(server.url(), options)

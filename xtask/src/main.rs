@@ -64,9 +64,7 @@ fn run(cli: Cli) -> Result<()> {
             dev::dev(project, Profile::from_release_flag(release), port, watch)
         }
         Command::Build { release } => build::build(project, Profile::from_release_flag(release)),
-        Command::Test { only, test, dev } => {
-            test::test(project, Profile::from_release_flag(!dev), only.as_deref(), test.as_deref())
-        }
+        Command::Test(options) => test::run(project, &options),
         Command::Semver => semver::check(project),
         Command::Package { branch, repository } => {
             package::package(project, branch.as_deref(), repository.as_deref())

@@ -38,15 +38,27 @@ pub(crate) struct Outcome {
 
 /// Runs a step that must succeed, and returns what it printed.
 pub(crate) fn run(project: &Project, label: &str, command: &mut Command) -> Result<String> {
-    let outcome = attempt(project, label, command)?;
+    let outcome = attempt_and_show(project, label, command)?;
     if !outcome.success {
-        show_output(&outcome);
         bail!("{label} failed; the full output is in {}", outcome.log.display());
     }
     Ok(outcome.output)
 }
 
-/// Runs a step that may fail; the caller shows the output.
+/// Runs a step that may fail, and prints its output if it does.
+pub(crate) fn attempt_and_show(
+    project: &Project,
+    label: &str,
+    command: &mut Command,
+) -> Result<Outcome> {
+    let outcome = attempt(project, label, command)?;
+    if !outcome.success {
+        show_output(&outcome);
+    }
+    Ok(outcome)
+}
+
+/// Runs a step that may fail, without printing its output.
 pub(crate) fn attempt(project: &Project, label: &str, command: &mut Command) -> Result<Outcome> {
     let log = log_path(project, label)?;
     let file = File::create(&log).with_context(|| format!("cannot write {}", log.display()))?;
@@ -114,7 +126,7 @@ pub(crate) fn line(text: &str) {
 }
 
 /// Prints the tail of a failed step's output.
-pub(crate) fn show_output(outcome: &Outcome) {
+fn show_output(outcome: &Outcome) {
     let lines: Vec<&str> = outcome.output.lines().collect();
     let skipped = lines.len().saturating_sub(LINES_SHOWN_MAX);
     if skipped > 0 {

@@ -22,6 +22,7 @@ impl Profile {
         if release { Self::Release } else { Self::Dev }
     }
 
+    /// Also the name of cargo's profile.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Dev => "dev",
@@ -29,10 +30,10 @@ impl Profile {
         }
     }
 
-    /// The cargo profile for the bundles and the Worker.
-    pub(crate) fn cargo(self) -> &'static str {
+    /// The folder that cargo writes to, below its target directory.
+    pub(crate) fn cargo_folder(self) -> &'static str {
         match self {
-            Self::Dev => "wasm-dev",
+            Self::Dev => "debug",
             Self::Release => "release",
         }
     }
@@ -46,12 +47,20 @@ pub(crate) enum Priority {
     Idle,
 }
 
+/// What has changed since the last build under `dev --watch`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Edit {
+    /// Only assets and lessons' prose, which the build reads at run time.
+    Content,
+    Anything,
+}
+
 #[derive(Clone)]
 pub(crate) struct Project {
     root: PathBuf,
     /// Overrides `PATH` for child processes.
     path: OnceLock<OsString>,
-    is_watched: bool,
+    edit: Option<Edit>,
 }
 
 impl Project {
@@ -66,16 +75,16 @@ impl Project {
     }
 
     pub(crate) fn at(root: &Path) -> Self {
-        Self { root: root.into(), path: OnceLock::new(), is_watched: false }
+        Self { root: root.into(), path: OnceLock::new(), edit: None }
     }
 
-    pub(crate) fn watched(&self, is_watched: bool) -> Self {
-        Self { is_watched, ..self.clone() }
+    pub(crate) fn after(&self, edit: Option<Edit>) -> Self {
+        Self { edit, ..self.clone() }
     }
 
-    /// Whether builds must include edits made after xtask was compiled, as in `dev --watch`.
-    pub(crate) fn is_watched(&self) -> bool {
-        self.is_watched
+    /// What may have changed since xtask was compiled. It is `None` except under `dev --watch`.
+    pub(crate) fn edit(&self) -> Option<Edit> {
+        self.edit
     }
 
     /// Resolves a path relative to the repository root.
@@ -135,7 +144,7 @@ impl Project {
     /// Incremental compilation slows down the first build, and only pays off after an edit. It
     /// starts with the second build, or with `--watch`.
     pub(crate) fn wasm_env(&self, profile: Profile) -> Option<(&'static str, &'static str)> {
-        (!self.is_watched && !self.dist(profile).exists()).then_some(("CARGO_INCREMENTAL", "0"))
+        (self.edit.is_none() && !self.dist(profile).exists()).then_some(("CARGO_INCREMENTAL", "0"))
     }
 
     pub(crate) fn cargo(&self) -> Command {

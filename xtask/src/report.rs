@@ -15,8 +15,6 @@ const FAILURES_SHOWN_MAX: usize = 12;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
     pub(crate) name: String,
-    /// The test's file, if it can be rerun on its own.
-    pub(crate) file: Option<String>,
     pub(crate) message: String,
 }
 
@@ -24,8 +22,6 @@ pub(crate) struct Failure {
 pub(crate) struct Report {
     pub(crate) passed: u32,
     pub(crate) failures: Vec<Failure>,
-    /// Tests that failed but passed on a rerun. They also count as passed.
-    pub(crate) flaky: Vec<Failure>,
     /// Tests that could not run here, each with the reason.
     pub(crate) skipped: Vec<String>,
 }
@@ -41,7 +37,7 @@ impl Report {
 
     pub(crate) fn failed(name: &str, message: &str) -> Self {
         let (name, message) = (name.to_owned(), message.to_owned());
-        Self { failures: vec![Failure { name, file: None, message }], ..Self::default() }
+        Self { failures: vec![Failure { name, message }], ..Self::default() }
     }
 
     /// Adds a failure if the run failed without naming a test, as after a compile error or a crash.
@@ -52,33 +48,18 @@ impl Report {
         self
     }
 
-    /// Reruns each failed test with `rerun`, which returns whether it passed. Skips the reruns if
-    /// many tests failed, since that indicates a real defect.
-    pub(crate) fn retried(self, mut rerun: impl FnMut(&Failure) -> bool) -> Self {
-        const RETRIED_MAX: usize = 5;
-        if self.failures.len() > RETRIED_MAX {
-            return self;
-        }
-        let (flaky, failures): (Vec<_>, Vec<_>) =
-            self.failures.into_iter().partition(|failure| rerun(failure));
-        let passed = self.passed + u32::try_from(flaky.len()).unwrap_or(0);
-        Self { passed, failures, flaky, skipped: self.skipped }
-    }
-
-    /// Formats a stage's skipped, flaky and failed tests for the final recap.
+    /// Formats a stage's skipped and failed tests for the final recap.
     pub(crate) fn recap(&self, stage: &str) -> String {
         let mut text = String::new();
         for skipped in &self.skipped {
             text += &format!("skipped: {stage}: {skipped}\n");
         }
-        for (what, failures) in [("flaky", &self.flaky), ("failed", &self.failures)] {
-            for (nth, Failure { name, message, .. }) in failures.iter().enumerate() {
-                text += &format!("{what}: {stage}: {name}\n");
-                if nth < FAILURES_SHOWN_MAX {
-                    let lines = message.lines().filter(|line| !line.trim().is_empty());
-                    for line in lines.take(LINES_SHOWN_MAX) {
-                        text += &format!("    {line}\n");
-                    }
+        for (nth, Failure { name, message }) in self.failures.iter().enumerate() {
+            text += &format!("failed: {stage}: {name}\n");
+            if nth < FAILURES_SHOWN_MAX {
+                let lines = message.lines().filter(|line| !line.trim().is_empty());
+                for line in lines.take(LINES_SHOWN_MAX) {
+                    text += &format!("    {line}\n");
                 }
             }
         }
@@ -90,7 +71,6 @@ impl AddAssign for Report {
     fn add_assign(&mut self, other: Self) {
         self.passed += other.passed;
         self.failures.extend(other.failures);
-        self.flaky.extend(other.flaky);
         self.skipped.extend(other.skipped);
     }
 }
@@ -135,26 +115,26 @@ mod tests {
     }
 
     #[test]
-    fn a_test_is_flaky_only_if_its_rerun_passes() {
+    fn the_recap_lists_each_failure_with_its_message() {
         let mut report = Report { passed: 1, ..Report::default() };
         report += Report::failed("slow", "too late");
         report += Report::failed("wrong", "1 is not 2");
-        let report = report.retried(|failure| failure.name == "slow");
-        assert_eq!(report.to_string(), "2 passed, 1 failed");
+        assert_eq!(report.to_string(), "1 passed, 2 failed");
         assert_eq!(
             report.recap("worker"),
-            "flaky: worker: slow\n    too late\nfailed: worker: wrong\n    1 is not 2\n"
+            "failed: worker: slow\n    too late\nfailed: worker: wrong\n    1 is not 2\n"
         );
     }
 
     #[test]
-    fn reruns_are_skipped_when_many_tests_fail() {
+    fn the_recap_only_names_the_last_of_many_failures() {
         let mut report = Report::default();
         for n in 0..20 {
             report += Report::failed(&format!("t{n}"), "broken");
         }
-        let report = report.retried(|_| panic!("no test should be rerun"));
-        assert_eq!(report.failures.len(), 20);
+        let recap = report.recap("unit");
+        assert_eq!(recap.matches("failed: ").count(), 20);
+        assert_eq!(recap.matches("broken").count(), FAILURES_SHOWN_MAX);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Checks and installs build prerequisites.
 //!
-//! Missing tools, libraries and disk space are reported together, and an unreachable registry is
+//! Missing tools and disk space are reported together, and an unreachable registry is
 //! detected before the build starts. Node, the wasm target and npm packages are installed
 //! automatically.
 
@@ -15,6 +15,7 @@ pub(crate) mod tools;
 
 use std::env;
 use std::fs;
+use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::{Context as _, Result, bail};
@@ -24,34 +25,58 @@ use crate::fingerprint::{self, Stamp};
 use crate::progress;
 use crate::project::Project;
 use crate::report;
-use crate::setup::tools::{WASM_BINDGEN, WORKER_BUILD};
 
 const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// Disk space for a first `cargo xtask test`, rounded up. A first `dev` needs less than half.
 const FIRST_BUILD_GB: u64 = 10;
+/// Stored in `node_modules`, so that deleting the folder invalidates it.
+const PACKAGES_STAMP: &str = "node_modules/.fencepost-stamp";
 
 /// Checks or installs everything that a build needs.
 pub(crate) fn ensure(project: &Project) -> Result<()> {
+    ensure_rust(project)?.ensure(project)
+}
+
+/// Checks all prerequisites, and installs what cargo needs. The rest can install while it compiles.
+pub(crate) fn ensure_rust(project: &Project) -> Result<JavaScriptTools> {
     let node_version = check(project)?;
     let lockfile = fs::read(project.path("package-lock.json"))
         .context("package-lock.json is missing: the clone is not complete")?;
     let digest = fingerprint::of_bytes(&lockfile);
-    // Stored in `node_modules`, so that deleting the folder invalidates it.
-    let stamp = project.path("node_modules/.fencepost-stamp");
-    let has_packages = fs::read_to_string(&stamp).is_ok_and(|stored| stored == digest);
-    if !has_packages || node::needs_install(&node_version) {
+    let stamp = fs::read_to_string(project.path(PACKAGES_STAMP));
+    let new_stamp = stamp.ok().is_none_or(|stored| stored != digest).then_some(digest);
+    if new_stamp.is_some() || node::needs_install(&node_version) {
         check_npm_registry(project)?;
     }
-    node::ensure(project, &node_version)?;
     add_wasm_target(project)?;
     fetch_crates(project)?;
-    if !has_packages {
+    Ok(JavaScriptTools { node_version, new_stamp })
+}
+
+/// Node and the npm packages, which may not be installed yet.
+#[must_use]
+pub(crate) struct JavaScriptTools {
+    node_version: String,
+    /// The lockfile's hash, or `None` if the installed packages match it.
+    new_stamp: Option<String>,
+}
+
+impl JavaScriptTools {
+    pub(crate) fn ensure(self, project: &Project) -> Result<()> {
+        node::ensure(project, &self.node_version)?;
+        let Some(digest) = self.new_stamp else { return Ok(()) };
         let mut command = project.command("npm");
         command.args(["ci", "--no-audit", "--no-fund"]);
         progress::run(project, "install the npm packages", &mut command)?;
-        fs::write(&stamp, digest).with_context(|| format!("cannot write {}", stamp.display()))?;
+        fs::write(project.path(PACKAGES_STAMP), digest)
+            .with_context(|| format!("cannot write {PACKAGES_STAMP}"))
     }
-    Ok(())
+}
+
+/// Finds a program in the folders of `PATH`.
+fn find_in_path(program: &str) -> Option<PathBuf> {
+    let path = env::var_os("PATH")?;
+    env::split_paths(&path).map(|folder| folder.join(program)).find(|file| file.is_file())
 }
 
 /// Reports all missing prerequisites at once. Returns the system's Node version.
@@ -68,9 +93,6 @@ fn check(project: &Project) -> Result<String> {
     need("git", "install it from https://git-scm.com");
     let node_version = need("node", "install Node.js from https://nodejs.org");
     need("npm", "it comes with Node.js, or as the package `npm`");
-    if !WORKER_BUILD.is_installed() || !WASM_BINDGEN.is_installed() {
-        missing.extend(missing_for_compiling());
-    }
     missing.extend(missing_disk_space(project));
     if missing.is_empty() {
         return Ok(node_version);
@@ -82,38 +104,6 @@ fn check(project: &Project) -> Result<String> {
 fn version_of(program: &str) -> Option<String> {
     let output = Command::new(program).arg("--version").output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
-}
-
-/// worker-build compiles C, and on Linux links to the system's OpenSSL.
-fn missing_for_compiling() -> Option<String> {
-    let compiler = env::var("CC").unwrap_or_else(|_| "cc".to_owned());
-    let mut missing = Vec::new();
-    if version_of(&compiler).is_none() {
-        missing.push("a C compiler");
-    }
-    if cfg!(target_os = "macos") {
-        let advice = "install it with `xcode-select --install`";
-        return missing.first().map(|what| format!("{what} is missing: {advice}"));
-    }
-    let has_openssl = |pkg_config: &mut Command| {
-        let found = pkg_config.args(["--exists", "openssl"]).status();
-        found.is_ok_and(|status| status.success())
-    };
-    if env::var_os("OPENSSL_DIR").is_none() {
-        if version_of("pkg-config").is_none() {
-            missing.push("pkg-config");
-        }
-        if !has_openssl(&mut Command::new("pkg-config")) {
-            missing.push("OpenSSL's headers");
-        }
-    }
-    let what = missing.join(", ");
-    (!missing.is_empty()).then(|| {
-        format!(
-            "missing to compile the tools: {what}. Debian, Ubuntu: `sudo apt-get install gcc \
-             pkg-config libssl-dev`; Fedora: `sudo dnf install gcc pkgconf-pkg-config openssl-devel`"
-        )
-    })
 }
 
 /// Checks free disk space, before the first build only.

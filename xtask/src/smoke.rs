@@ -35,7 +35,6 @@ use crate::progress;
 use crate::project::{Profile, Project};
 use crate::report::Report;
 use crate::runtime::TestServer;
-use crate::setup;
 use cost::{Cost, Costs};
 use driver::HttpDriver;
 use lab::Lab;
@@ -125,7 +124,6 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
         Some(url) => run_against(url.trim_end_matches('/'), options),
         None => {
             let profile = Profile::from_release_flag(!options.dev);
-            setup::ensure(project)?;
             build::prepare(project, profile)?.install(project, profile)?;
             let server = TestServer::start_harness(project, profile, options.latency)?;
             run_against(server.url(), options)

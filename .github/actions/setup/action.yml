@@ -11,5 +11,5 @@ runs:
         path: |
           ~/.cache/fencepost
           ~/.cargo/registry/cache
-        key: tools-${{ runner.os }}-${{ github.job }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'xtask/src/setup/**') }}
+        key: tools-${{ runner.os }}-${{ github.job }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'xtask/src/setup/**', 'xtask/tools/**') }}
         restore-keys: tools-${{ runner.os }}-

@@ -1,4 +1,4 @@
-// Judges every known program, or those whose names match a regular expression. Too slow for CI.
+// Judges every known program, or those whose names match a regular expression. CI runs it weekly.
 //
 // Usage: node cli/tests/exercises/all.mjs [PATTERN]
 

@@ -1,5 +1,5 @@
 // Measures the checker on mutants of the solutions. Fails unless `survivors.json` explains exactly
-// the mutants that survive. Too slow for CI.
+// the mutants that survive. CI runs it weekly.
 //
 // Usage: node cli/tests/exercises/mutants.mjs [PATTERN]
 

@@ -20,16 +20,21 @@ mod redirects;
 mod service_worker;
 mod take_home;
 
+use std::collections::BTreeMap;
+use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
-use lessons::publish::Course;
+use lessons::publish::{Course, SOURCES};
 
 pub use service_worker::service_worker;
 
+/// The folder of the lessons' prose. An edit there takes effect without compiling this crate again.
+pub const PROSE: &str = "lessons/content";
+
 /// Generates the site from the repository at `root`: each file's path and contents.
 pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
-    let mut course = Course::load().context("the course has errors")?;
+    let mut course = load_course(root)?;
     let outline = navigation::Outline::new(&course.lessons);
     let take_home = take_home::TakeHome::load(root, &outline.catalog)?;
     for lesson in &mut course.lessons {
@@ -53,4 +58,16 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
         ("again.js".to_owned(), include_str!("../scripts/again.js").to_owned()),
     ]);
     Ok(files)
+}
+
+fn load_course(root: &Path) -> Result<Course> {
+    let mut prose = BTreeMap::new();
+    for source in SOURCES {
+        let file = root.join(PROSE).join(format!("{}.md", source.slug));
+        let text =
+            fs::read_to_string(&file).with_context(|| format!("cannot read {}", file.display()))?;
+        // A `Source` holds static text. Each process generates the site only once.
+        prose.insert(source.slug, &*text.leak());
+    }
+    Course::load_with_prose(|source| prose[source.slug]).context("the course has errors")
 }

@@ -7,7 +7,6 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::thread;
 
 use anyhow::{Context as _, Result};
 
@@ -26,7 +25,9 @@ const SOURCES: &[&str] = &[
     "frontend/Cargo.toml",
     "frontend/build.rs",
     "frontend/src",
-    "lessons",
+    "lessons/Cargo.toml",
+    "lessons/scenes",
+    "lessons/src",
     "worker/protocol",
     "model-checker",
     SCRIPTS,
@@ -46,28 +47,37 @@ const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
 /// The scripts that the boot scripts import.
 const IMPORTS: [&str; 4] = ["shell.js", "translation.js", "fetch_chunk.js", "read_chunk.js"];
 
-/// Compiles the bundles if their sources changed, and returns the output folder.
-pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
-    let output = project.scratch(profile.name()).join("page");
+/// Cargo's output, before it is turned into bundles.
+pub(crate) struct Compiled {
+    stamp: Stamp,
+    /// The folder of the wasm modules, or `None` if the bundles are up to date.
+    folder: Option<PathBuf>,
+}
+
+/// Runs cargo if the sources changed. This step needs neither Node nor the build tools.
+pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Compiled> {
     let digest = Fingerprint::new(concat!(file!(), " 8"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
-        .text(profile.cargo())
+        .text(profile.name())
         .finish();
     let stamp = Stamp::new(project, &format!("page-{}", profile.name()), digest);
-    let label = format!("page ({})", profile.cargo());
-    if stamp.is_fresh(&output.join("app.wasm")) {
+    let label = format!("page ({})", profile.name());
+    if stamp.is_fresh(&output(project, profile).join("app.wasm")) {
         progress::unchanged(&label);
-        return Ok(output);
+        return Ok(Compiled { stamp, folder: None });
     }
+    Ok(Compiled { stamp, folder: Some(run_cargo(project, profile, &label)?) })
+}
 
-    let compiled = thread::scope(|scope| {
-        if profile == Profile::Release {
-            // Installs while cargo compiles. `chunks::split` reports a failure.
-            scope.spawn(|| tools::WASM_SPLIT.ensure(project));
-        }
-        run_cargo(project, profile, &label)
-    })?;
+fn output(project: &Project, profile: Profile) -> PathBuf {
+    project.scratch(profile.name()).join("page")
+}
+
+/// Writes the bundles, and returns their folder.
+pub(crate) fn finish(project: &Project, profile: Profile, compiled: Compiled) -> Result<PathBuf> {
+    let output = output(project, profile);
+    let Compiled { stamp, folder: Some(compiled) } = compiled else { return Ok(output) };
     let staging = project.scratch(profile.name()).join("page-staging");
     for folder in [&staging, &output] {
         install::remove(folder)?;
@@ -101,7 +111,7 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
 
 /// Runs wasm-bindgen, which writes `NAME.js` and `NAME_bg.wasm` to `folder`.
 fn bind(project: &Project, profile: Profile, name: &str, wasm: &Path, folder: &Path) -> Result<()> {
-    let mut command = project.command(tools::WASM_BINDGEN.ensure(project)?);
+    let mut command = project.command(tools::wasm_bindgen(project)?);
     command
         .args(["--target", "web", "--no-typescript", "--out-name", name])
         // Function names are 40% of a development build, and static assets are limited to 25 MiB
@@ -129,10 +139,10 @@ fn minify_imports(project: &Project, name: &str, folder: &Path) -> Result<()> {
 fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf> {
     const TARGET: &str = "wasm32-unknown-unknown";
     let mut command = project.cargo();
-    command.args(["build", "--target", TARGET, "--profile", profile.cargo()]);
+    command.args(["build", "--target", TARGET, "--profile", profile.name()]);
     command.args(worker::WASM_PACKAGES).envs(project.wasm_env(profile));
     progress::run(project, &format!("{label}: cargo build"), &mut command)?;
-    Ok(project.target()?.join(TARGET).join(profile.cargo()))
+    Ok(project.target()?.join(TARGET).join(profile.cargo_folder()))
 }
 
 fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Result<()> {

@@ -93,7 +93,8 @@ fn characters(project: &Project) -> Result<String> {
         for file in fingerprint::files_below(&project.path(folder))? {
             let text = fs::read_to_string(&file)
                 .with_context(|| format!("cannot read {}", file.display()))?;
-            found.extend(text.chars().filter(|c| !c.is_control()));
+            let other_lines = text.lines().filter(|line| !line.is_ascii());
+            found.extend(other_lines.flat_map(str::chars).filter(|c| !c.is_control()));
         }
     }
     Ok(found.into_iter().collect())

@@ -1,7 +1,7 @@
 //! Runs the site generator (`frontend/site`).
 //!
 //! Lessons and templates are compiled into xtask, so under `dev --watch` the running process holds
-//! old versions. The generator then runs in a subprocess, through cargo.
+//! old versions. The generator is then rebuilt, and runs in a subprocess.
 //!
 //! This step is never skipped: cargo tracks every included file, and a list of inputs would not.
 
@@ -12,20 +12,24 @@ use anyhow::{Context as _, Result};
 
 use crate::install;
 use crate::progress;
-use crate::project::Project;
+use crate::project::{Edit, Project};
 use crate::version;
 
 /// Generates the site and returns its folder.
 pub(crate) fn run(project: &Project) -> Result<PathBuf> {
     let output = project.scratch("published");
     install::remove(&output)?;
-    if project.is_watched() {
-        let mut command = project.cargo();
-        command.args(["run", "--quiet", "--package", "xtask", "--", "publish"]).arg(&output);
-        progress::run(project, "lessons, pages and docs", &mut command)?;
-    } else {
+    let Some(edit) = project.edit() else {
         write(project, &output).context("cannot generate the lessons, pages and docs")?;
+        return Ok(output);
+    };
+    if edit == Edit::Anything {
+        let mut command = project.cargo();
+        command.args(["build", "--package", "xtask"]);
+        progress::run(project, "site generator: cargo build", &mut command)?;
     }
+    let mut command = project.command(project.target()?.join("debug/xtask"));
+    progress::run(project, "lessons, pages and docs", command.arg("publish").arg(&output))?;
     Ok(output)
 }
 

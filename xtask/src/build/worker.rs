@@ -53,10 +53,10 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
     let digest = Fingerprint::new(concat!(file!(), " 4"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
-        .text(profile.cargo())
+        .text(profile.name())
         .finish();
     let stamp = Stamp::new(project, &format!("worker-{}", profile.name()), digest);
-    let label = format!("worker ({})", profile.cargo());
+    let label = format!("worker ({})", profile.name());
     if stamp.is_fresh(&project.worker_build(profile).join("index.js")) {
         progress::unchanged(&label);
         return Ok(Built { stamp, next: None });
@@ -81,13 +81,16 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
 
 /// A worker-build command that writes to `output`.
 pub(super) fn worker_build(project: &Project, profile: Profile, output: &Path) -> Result<Command> {
-    let mut command = project.command(tools::WORKER_BUILD.ensure(project)?);
+    let mut command = project.command(tools::worker_build(project)?);
     command
         .envs(project.wasm_env(profile))
-        .env("WASM_BINDGEN_BIN", tools::WASM_BINDGEN.ensure(project)?)
+        .env("WASM_BINDGEN_BIN", tools::wasm_bindgen(project)?)
         .env("WASM_OPT_BIN", project.node_bin("wasm-opt"))
         .env("ESBUILD_BIN", project.node_bin("esbuild"))
-        .args(["--profile", profile.cargo()])
+        .args(match profile {
+            Profile::Dev => &["--dev"][..],
+            Profile::Release => &["--profile", "release"],
+        })
         .arg("--out-dir")
         .arg(output);
     Ok(command)

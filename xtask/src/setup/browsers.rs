@@ -2,7 +2,6 @@
 //!
 //! Firefox and WebKit are optional. `frontend/e2e/engines.spec.mjs` skips a missing engine.
 
-use std::env;
 use std::path::PathBuf;
 use std::sync::Mutex;
 use std::thread::{self, JoinHandle};
@@ -11,12 +10,15 @@ use anyhow::Result;
 
 use crate::progress;
 use crate::project::Project;
-use crate::setup::{apt, chromium};
+use crate::setup::{apt, chromium, find_in_path};
 
-/// Each Debian package, with the programs that make it unnecessary.
-const OPTIONAL: &[(&str, &[&str])] = &[
-    // The tests use about a quarter less CPU time with it than with the full browser.
-    ("chromium-headless-shell", &["chromium-headless-shell"]),
+/// A Debian package, and the programs that make it unnecessary.
+type Package = (&'static str, &'static [&'static str]);
+
+/// The tests use about a quarter less CPU time with it than with the full browser.
+const HEADLESS_SHELL: Package = ("chromium-headless-shell", &["chromium-headless-shell"]);
+
+const OTHER_ENGINES: &[Package] = &[
     ("firefox-esr", &["firefox-esr", "firefox"]),
     ("webkit2gtk-driver", &["WebKitWebDriver"]),
     // WebKitGTK has no headless mode.
@@ -25,10 +27,10 @@ const OPTIONAL: &[(&str, &[&str])] = &[
 
 static INSTALLING: Mutex<Option<JoinHandle<()>>> = Mutex::new(None);
 
-pub(crate) fn install_in_background(project: &Project) {
+pub(crate) fn install_in_background(project: &Project, needs_all_engines: bool) {
     let project = project.clone();
     if let (true, Ok(mut installing)) = (apt::is_available(), INSTALLING.lock()) {
-        *installing = Some(thread::spawn(move || install(&project)));
+        *installing = Some(thread::spawn(move || install(&project, needs_all_engines)));
     }
 }
 
@@ -40,19 +42,15 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
     chromium::ensure(project)
 }
 
-fn install(project: &Project) {
+fn install(project: &Project, needs_all_engines: bool) {
     // `ensure` tries again and reports the error.
     _ = chromium::ensure(project);
-    for (package, programs) in OPTIONAL {
-        if !programs.iter().any(|program| is_in_path(program))
+    let engines = if needs_all_engines { OTHER_ENGINES } else { &[] };
+    for (package, programs) in [HEADLESS_SHELL].iter().chain(engines) {
+        if !programs.iter().any(|program| find_in_path(program).is_some())
             && let Err(error) = apt::install(project, package, "PATH")
         {
             progress::line(&format!("  · continuing without {package}: {error:#}"));
         }
     }
-}
-
-fn is_in_path(program: &str) -> bool {
-    let path = env::var_os("PATH").unwrap_or_default();
-    env::split_paths(&path).any(|folder| folder.join(program).is_file())
 }

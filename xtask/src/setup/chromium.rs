@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result, bail};
 
 use crate::project::Project;
-use crate::setup::apt;
+use crate::setup::{apt, find_in_path};
 
 const NAMES: &[&str] = &["chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
 const FALLBACK_PATHS: &[&str] = &[
@@ -40,9 +40,6 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
 }
 
 fn find() -> Option<PathBuf> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let in_path = NAMES
-        .iter()
-        .flat_map(|name| std::env::split_paths(&path).map(move |folder| folder.join(name)));
-    in_path.chain(FALLBACK_PATHS.iter().map(PathBuf::from)).find(|candidate| candidate.is_file())
+    let in_path = NAMES.iter().find_map(|name| find_in_path(name));
+    in_path.or_else(|| FALLBACK_PATHS.iter().map(PathBuf::from).find(|file| file.is_file()))
 }

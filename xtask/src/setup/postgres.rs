@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result};
 
 use crate::project::Project;
-use crate::setup::apt;
+use crate::setup::{apt, find_in_path};
 
 /// Debian and Homebrew (on Apple silicon and on Intel) install each version in a subfolder of
 /// these, and do not add it to `PATH`.
@@ -26,9 +26,9 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
 
 fn find() -> Option<PathBuf> {
     let versions = VERSION_FOLDERS.iter().flat_map(fs::read_dir).flatten().flatten();
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    versions
-        .map(|version| version.path().join("bin"))
-        .chain(std::env::split_paths(&path))
-        .find(|folder| folder.join("initdb").is_file())
+    let initdb = versions
+        .map(|version| version.path().join("bin/initdb"))
+        .find(|file| file.is_file())
+        .or_else(|| find_in_path("initdb"))?;
+    initdb.parent().map(PathBuf::from)
 }

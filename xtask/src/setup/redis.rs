@@ -3,12 +3,11 @@
 use anyhow::Result;
 
 use crate::project::Project;
-use crate::setup::apt;
+use crate::setup::{apt, find_in_path};
 
 /// Makes sure that `redis-server` is on the `PATH`. The tests start their own server.
 pub(crate) fn ensure(project: &Project) -> Result<()> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    if std::env::split_paths(&path).any(|folder| folder.join("redis-server").is_file()) {
+    if find_in_path("redis-server").is_some() {
         return Ok(());
     }
     let package = if cfg!(target_os = "macos") { "redis" } else { "redis-server" };

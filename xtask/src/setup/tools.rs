@@ -1,19 +1,57 @@
-//! Installs pinned cargo tools into the per-user cache.
+//! Installs pinned cargo tools into the per-user cache, each with its own lockfile.
 //!
-//! They are built unoptimized and without unused features, which halves the install time. Only the
-//! crates that process wasm are optimized: that costs 30 s once and saves 15 s per build. A shared
-//! target folder would not help, since the tools share only 18 of 150 crates.
-//!
-//! Copies on `PATH` are ignored, because the versions must match exactly.
+//! They are built unoptimized, which halves the install time. Copies on `PATH` are ignored, because
+//! the versions must match exactly.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 
+use crate::fingerprint::Fingerprint;
+use crate::install;
 use crate::progress;
-use crate::project::Project;
+use crate::project::{Priority, Project};
 use crate::setup::cache;
 
+/// The workspace of the tools that every build needs.
+pub(crate) const WORKSPACE: &str = "xtask/tools";
+
+/// The executables in [`WORKSPACE`]. Each has the name of its package.
+const WORKER_BUILD: &str = "worker-build";
+const WASM_BINDGEN: &str = "bindgen-command";
+
+pub(crate) fn worker_build(project: &Project) -> Result<PathBuf> {
+    from_workspace(project, WORKER_BUILD)
+}
+
+pub(crate) fn wasm_bindgen(project: &Project) -> Result<PathBuf> {
+    from_workspace(project, WASM_BINDGEN)
+}
+
+/// Compiles both executables unless they are cached, and returns the path of one.
+fn from_workspace(project: &Project, executable: &str) -> Result<PathBuf> {
+    let digest = Fingerprint::new("").inputs(project, &[WORKSPACE])?.finish();
+    cache::ensure(&format!("build-tools-{digest}"), Path::new(executable), |folder| {
+        let target = folder.join("target");
+        // The wasm compiles at the same time, and ends with a long single-threaded step.
+        let mut command = project.cargo_at(Priority::Idle);
+        command.current_dir(project.path(WORKSPACE));
+        command.args(["build", "--locked", "--target-dir"]).arg(&target);
+        for name in [WORKER_BUILD, WASM_BINDGEN] {
+            command.args(["--package", name, "--bin", name]);
+        }
+        let label = "compile worker-build and wasm-bindgen (once per user)";
+        progress::run(project, label, &mut command)?;
+        for name in [WORKER_BUILD, WASM_BINDGEN] {
+            fs::rename(target.join("debug").join(name), folder.join(name))
+                .with_context(|| format!("cargo did not write {name} to {}", target.display()))?;
+        }
+        install::remove(&target)
+    })
+}
+
+/// A tool from crates.io that only some commands need.
 pub(crate) struct Tool {
     name: &'static str,
     version: &'static str,
@@ -21,31 +59,12 @@ pub(crate) struct Tool {
     args: &'static [&'static str],
 }
 
-/// Must match the version of the `worker` crate.
-pub(crate) const WORKER_BUILD: Tool =
-    Tool { name: "worker-build", version: "0.8.7", binary: "worker-build", args: &["--locked"] };
-
-/// Must be exactly the version of the crate `wasm-bindgen` in Cargo.toml.
-pub(crate) const WASM_BINDGEN: Tool = Tool {
-    name: "wasm-bindgen-cli",
-    version: "0.2.130",
-    binary: "wasm-bindgen",
-    // No `--locked`, because its lockfile has a yanked version. The default features only add TLS
-    // to its test runner.
-    args: &[
-        "--no-default-features",
-        "--config=profile.dev.package.walrus.opt-level=1",
-        "--config=profile.dev.package.wasmparser.opt-level=1",
-        "--config=profile.dev.package.wasm-encoder.opt-level=1",
-    ],
-};
-
 /// Splits the release wasm at the points that Leptos' `wasm_split` macro marks.
 pub(crate) const WASM_SPLIT: Tool = Tool {
     name: "wasm_split_cli_support",
     version: "0.2.4",
     binary: "wasm-split-cli",
-    args: &["--locked", "--features=build-binary"],
+    args: &["--features=build-binary"],
 };
 
 /// Must support the rustdoc JSON format of the toolchain in rust-toolchain.toml.
@@ -53,25 +72,15 @@ pub(crate) const SEMVER_CHECKS: Tool = Tool {
     name: "cargo-semver-checks",
     version: "0.51.0",
     binary: "cargo-semver-checks",
-    args: &["--locked"],
+    args: &[],
 };
 
 impl Tool {
     /// Installs the tool if needed, and returns its path.
     pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {
-        cache::ensure(&self.home(), &self.file(), |folder| self.install(project, folder))
-    }
-
-    pub(crate) fn is_installed(&self) -> bool {
-        cache::has(&self.home(), &self.file())
-    }
-
-    fn home(&self) -> String {
-        format!("{}-{}", self.name, self.version)
-    }
-
-    fn file(&self) -> PathBuf {
-        Path::new("bin").join(self.binary)
+        let entry = format!("{}-{}", self.name, self.version);
+        let file = Path::new("bin").join(self.binary);
+        cache::ensure(&entry, &file, |folder| self.install(project, folder))
     }
 
     fn install(&self, project: &Project, folder: &Path) -> Result<()> {
@@ -79,7 +88,7 @@ impl Tool {
         command
             .arg("install")
             .arg(format!("{}@{}", self.name, self.version))
-            .args(["--debug", "--bin", self.binary])
+            .args(["--locked", "--debug", "--bin", self.binary])
             .args(self.args)
             .arg("--root")
             .arg(folder)
@@ -94,16 +103,19 @@ impl Tool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     #[test]
-    fn pins_what_the_manifest_pins() {
-        let manifest = include_str!("../../../Cargo.toml");
-        for (name, tool) in [("wasm-bindgen", &WASM_BINDGEN), ("worker", &WORKER_BUILD)] {
-            let line = format!("{name} = \"={}\"", tool.version);
-            assert!(
-                manifest.contains(&line),
-                "Cargo.toml must have `{line}`: the tool and the crate go together"
+    fn each_tool_has_the_version_of_its_crate() {
+        let pinned = |manifest: &'static str, name: &str| {
+            let prefix = format!("{name} = \"=");
+            manifest.lines().find_map(|line| line.strip_prefix(&prefix)).expect(name)
+        };
+        for (library, tool) in
+            [("wasm-bindgen", "wasm-bindgen-cli-support"), ("worker", "worker-build")]
+        {
+            assert_eq!(
+                pinned(include_str!("../../../Cargo.toml"), library),
+                pinned(include_str!("../../tools/Cargo.toml"), tool),
+                "upgrade {library} and {tool} together"
             );
         }
     }

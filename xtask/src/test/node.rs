@@ -1,8 +1,8 @@
 //! Runs JavaScript tests with `node --test`, adding a machine-readable reporter.
 
+use std::ffi::OsStr;
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 
 use anyhow::{Context as _, Result, bail};
 use serde::Deserialize;
@@ -21,6 +21,8 @@ pub(crate) struct NodeTests<'a> {
     pub(crate) folder: &'a str,
     /// The file name suffix.
     pub(crate) ending: &'a str,
+    /// Further environment variables.
+    pub(crate) env: &'a [(&'a str, &'a OsStr)],
 }
 
 /// One line of output from `reporter.mjs`.
@@ -36,39 +38,34 @@ struct TestResult {
 
 impl NodeTests<'_> {
     /// Runs all tests, or those whose names contain `filter`.
-    pub(crate) fn run(
+    pub(crate) fn run(&self, label: &str, filter: Option<&str>) -> Result<Report> {
+        self.run_files(label, filter, |_| true)
+    }
+
+    /// Like [`Self::run`], in the files whose names `is_wanted` accepts.
+    pub(crate) fn run_files(
         &self,
         label: &str,
         filter: Option<&str>,
-        prepare: impl FnOnce(&mut Command),
+        is_wanted: impl Fn(&str) -> bool,
     ) -> Result<Report> {
-        let pattern = filter.map(escape);
-        self.start(label, pattern, &self.files()?, prepare)
+        let mut files = self.files()?;
+        files.retain(|file| is_wanted(&file.file_name().unwrap_or_default().to_string_lossy()));
+        self.start(label, filter.map(escape), &files)
     }
 
-    /// Reruns one test and returns whether it passed.
-    pub(crate) fn run_alone(
-        &self,
-        failure: &Failure,
-        prepare: impl FnOnce(&mut Command),
-    ) -> Result<bool> {
-        let Failure { name, file, .. } = failure;
-        let label = format!("rerun: {name}");
-        let files = file.as_ref().map_or_else(|| self.files(), |file| Ok(vec![file.into()]))?;
-        // A file that fails to load is reported as a test named after the file.
-        let is_file = file.as_ref().is_some_and(|file| file.ends_with(name.as_str()));
-        let pattern = (!is_file).then(|| format!("^{}$", escape(name)));
-        let report = self.start(&label, pattern, &files, prepare)?;
-        Ok(report.failures.is_empty() && report.passed > 0)
+    /// Runs exactly these tests, each given by its file's name and its title.
+    pub(crate) fn run_listed(&self, label: &str, tests: &[(&str, &str)]) -> Result<Report> {
+        let folder = self.project.path(self.folder);
+        let mut files: Vec<_> = tests.iter().map(|(file, _)| folder.join(file)).collect();
+        files.dedup();
+        let titles: Vec<_> = tests.iter().map(|(_, title)| escape(title)).collect();
+        let report = self.start(label, Some(format!("^({})$", titles.join("|"))), &files)?;
+        let is_complete = report.passed as usize == tests.len();
+        Ok(report.or_failed(label, is_complete, "a listed test did not run: check its title"))
     }
 
-    fn start(
-        &self,
-        label: &str,
-        pattern: Option<String>,
-        files: &[PathBuf],
-        prepare: impl FnOnce(&mut Command),
-    ) -> Result<Report> {
+    fn start(&self, label: &str, pattern: Option<String>, files: &[PathBuf]) -> Result<Report> {
         let lines = self.project.scratch("logs/node-tests.jsonl");
         // Clear the previous run's results.
         fs::create_dir_all(self.project.scratch("logs"))?;
@@ -76,6 +73,7 @@ impl NodeTests<'_> {
         let mut command = self.project.command("node");
         command
             .env("FENCEPOST_PROFILE", self.profile.name())
+            .envs(self.env.iter().copied())
             .args(["--test", &format!("--test-concurrency={}", self.concurrency())])
             .args(["--test-reporter=spec", "--test-reporter-destination=stdout"])
             .arg(format!(
@@ -94,11 +92,7 @@ impl NodeTests<'_> {
             let is_slow = SLOWEST.iter().any(|name| file.ends_with(name));
             command.arg(if is_slow { file.as_path() } else { relative });
         }
-        prepare(&mut command);
-        let outcome = progress::attempt(self.project, label, &mut command)?;
-        if !outcome.success {
-            progress::show_output(&outcome);
-        }
+        let outcome = progress::attempt_and_show(self.project, label, &mut command)?;
         let report = read(&fs::read_to_string(&lines)?)?;
         Ok(report.or_failed(label, outcome.success, &outcome.output))
     }
@@ -139,7 +133,7 @@ fn read(lines: &str) -> Result<Report> {
             let is_file = file.as_ref().is_some_and(|file| file.ends_with(name.as_str()));
             report.passed += u32::from(!is_file);
         } else {
-            report.failures.push(Failure { name, file, message });
+            report.failures.push(Failure { name, message });
         }
     }
     Ok(report)
@@ -158,7 +152,7 @@ mod tests {
     #[test]
     fn a_skipped_test_is_reported_with_its_reason() {
         let line = r#"{"name":"a","passed":true,"message":"","skipped":"no Firefox"}"#;
-        let report = read(line).unwrap().retried(|_| false);
+        let report = read(line).unwrap();
         assert_eq!(report.to_string(), "0 passed, 0 failed, 1 skipped");
         assert_eq!(report.recap("browser"), "skipped: browser: a (no Firefox)\n");
     }
@@ -170,7 +164,7 @@ mod tests {
 {"name":"b","file":"/x/a.test.mjs","passed":false,"message":"1 is not 2"}"#;
         let report = read(lines).unwrap();
         assert_eq!(report.to_string(), "1 passed, 1 failed");
-        assert_eq!(report.failures[0].file.as_deref(), Some("/x/a.test.mjs"));
+        assert_eq!(report.failures[0].message, "1 is not 2");
         assert!(read("not JSON").is_err());
     }
 

@@ -11,7 +11,8 @@ use anyhow::Result;
 use crate::fingerprint;
 use crate::project::Project;
 use crate::report::{Failure, Report};
-use crate::test::Context;
+use crate::setup::{postgres, redis};
+use crate::test::context::{Context, Tier};
 
 /// Name prefixes of the test files that have their own stage.
 const STAGE_PREFIXES: &[&str] = &["model", "golden", "dependencies"];
@@ -31,8 +32,45 @@ const CRATES: &[&str] = &[
 const LIBRARIES: &[(&str, &str)] =
     &[("protocol", "worker/protocol/src"), ("lessons", "lessons/src")];
 
+pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
+    let mut command = unit_tests(context)?;
+    command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
+    redis::ensure(context.project)?;
+    run(context, "unit tests", command)
+}
+
+pub(super) fn gate(context: &Context<'_>) -> Result<Report> {
+    run(context, "dependency gate", named(context, "dependencies")?)
+}
+
+pub(super) fn golden(context: &Context<'_>) -> Result<Report> {
+    run(context, "golden tests", named(context, "golden")?)
+}
+
+pub(super) fn model(context: &Context<'_>) -> Result<Report> {
+    run(context, "model tests", named(context, "model")?)
+}
+
+pub(super) fn docs(context: &Context<'_>) -> Result<Report> {
+    let mut report = Report::default();
+    if context.includes(Tier::Quick) {
+        report += run(context, "documentation tests", doc_tests(context)?)?;
+    }
+    if context.includes(Tier::Extended) && context.filter.is_none() {
+        report += context.check("rustdoc", &mut rustdoc(context))?;
+    }
+    Ok(report)
+}
+
+fn run(context: &Context<'_>, label: &str, mut command: Command) -> Result<Report> {
+    if let Some(filter) = context.filter {
+        command.args(["--", filter]);
+    }
+    context.run_tests(label, &mut command, read)
+}
+
 /// All tests without a stage of their own.
-pub(super) fn unit(context: &Context<'_>) -> Result<Command> {
+fn unit_tests(context: &Context<'_>) -> Result<Command> {
     let mut command = cargo_test(context);
     // Skip the front end's binaries, which are thin wrappers. Testing them would compile its
     // library a second time, the slowest step of the run.
@@ -46,7 +84,7 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Command> {
 }
 
 /// The test files whose name starts with `start`.
-pub(super) fn named(context: &Context<'_>, start: &str) -> Result<Command> {
+fn named(context: &Context<'_>, start: &str) -> Result<Command> {
     let mut command = cargo_test(context);
     for file in files(context.project)?.iter().filter(|file| file.starts_with(start)) {
         command.args(["--test", file]);
@@ -58,8 +96,8 @@ pub(super) fn named(context: &Context<'_>, start: &str) -> Result<Command> {
 ///
 /// Selecting xtask and its profile reuses the crates that `cargo xtask` has compiled. A library with
 /// no code block is left out, because its dev-dependencies could change their features.
-pub(super) fn docs(context: &Context<'_>) -> Result<Command> {
-    let mut command = context.project.cargo_at(context.priority);
+fn doc_tests(context: &Context<'_>) -> Result<Command> {
+    let mut command = context.cargo();
     command.args(["test", "--profile", "dev", "--doc", "--package", "xtask"]);
     for (package, folder) in LIBRARIES {
         let sources = fingerprint::files_below(&context.project.path(folder))?;
@@ -71,7 +109,7 @@ pub(super) fn docs(context: &Context<'_>) -> Result<Command> {
 }
 
 /// Builds the documentation of all items, so that a broken link in any doc comment fails.
-pub(super) fn rustdoc(context: &Context<'_>) -> Command {
+fn rustdoc(context: &Context<'_>) -> Command {
     let mut command = context.cargo();
     command.args(["doc", "--workspace", "--no-deps", "--document-private-items", "--keep-going"]);
     command.env("RUSTDOCFLAGS", "--deny warnings");
@@ -103,7 +141,7 @@ fn cargo_test(context: &Context<'_>) -> Command {
 }
 
 /// Parses the output of `cargo test`.
-pub(crate) fn read(output: &str) -> Report {
+fn read(output: &str) -> Report {
     let mut report = Report::default();
     let mut lines = output.lines().peekable();
     while let Some(line) = lines.next() {
@@ -119,7 +157,7 @@ pub(crate) fn read(output: &str) -> Report {
                 message.push(line);
             }
             let (name, message) = (name.to_owned(), message.join("\n"));
-            report.failures.push(Failure { name, file: None, message });
+            report.failures.push(Failure { name, message });
         }
     }
     report

@@ -1,0 +1,117 @@
+//! The table of stages, and the stages that only check source code.
+
+use anyhow::Result;
+
+use crate::build;
+use crate::report::Report;
+use crate::setup::tools;
+use crate::test::context::{Context, Tier};
+use crate::test::{rust, web_lint, workerd};
+use Phase::{Background, First, Foreground};
+
+type Run = fn(&Context<'_>) -> Result<Report>;
+
+/// When a stage runs in a whole tier.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Phase {
+    /// Alone and before the others, because it finds the most common mistakes.
+    First,
+    /// After those, one at a time.
+    Foreground,
+    /// Beside the foreground stages, so its result must not depend on timing.
+    Background,
+}
+
+pub(super) struct Stage {
+    pub(super) name: &'static str,
+    /// The tiers in which it has tests. A stage in neither runs only if `--only` names it.
+    pub(super) tiers: &'static [Tier],
+    pub(super) phase: Phase,
+    pub(super) description: &'static str,
+    /// Whether `--test` can select individual tests in this stage.
+    pub(super) has_names: bool,
+    pub(super) run: Run,
+}
+
+const QUICK: &[Tier] = &[Tier::Quick];
+const EXTENDED: &[Tier] = &[Tier::Extended];
+const BOTH: &[Tier] = &[Tier::Quick, Tier::Extended];
+
+const fn check(
+    name: &'static str,
+    tiers: &'static [Tier],
+    phase: Phase,
+    description: &'static str,
+    run: Run,
+) -> Stage {
+    Stage { name, tiers, phase, description, has_names: false, run }
+}
+
+const fn tests(
+    name: &'static str,
+    tiers: &'static [Tier],
+    phase: Phase,
+    description: &'static str,
+    run: Run,
+) -> Stage {
+    Stage { name, tiers, phase, description, has_names: true, run }
+}
+
+/// The stages, in the order that `--only` runs them.
+pub(super) const STAGES: &[Stage] = &[
+    check("format", QUICK, First, "the code is formatted", format),
+    check("lint", QUICK, First, "oxlint, stylelint, prettier, tsc and clippy", lint),
+    tests("unit", QUICK, First, "unit and integration tests", rust::unit),
+    tests("gate", QUICK, First, "what each crate may depend on", rust::gate),
+    tests("golden", QUICK, Background, "every lesson's script in the simulator", rust::golden),
+    tests("docs", BOTH, Background, "documentation examples, and rustdoc", rust::docs),
+    tests("model", QUICK, Background, "exhaustive model checks", rust::model),
+    check("tools", EXTENDED, Background, "clippy on the build tools", lint_tools),
+    check("build", EXTENDED, Foreground, "release build and size budgets", workerd::build),
+    tests("live", BOTH, Foreground, "lessons and other scripts on workerd", workerd::live),
+    tests("worker", BOTH, Foreground, "the Worker on workerd", workerd::worker),
+    tests("examples", EXTENDED, Foreground, "the reference Workers on workerd", workerd::examples),
+    tests("deploy", EXTENDED, Foreground, "the npm package, and mock deploys", workerd::deploy),
+    tests("browser", BOTH, Foreground, "the site in a browser", workerd::browser),
+    check("checker", &[], Foreground, "the exercise checker's programs and mutants", checker),
+];
+
+fn format(context: &Context<'_>) -> Result<Report> {
+    let mut report = Report::default();
+    for (label, workspace) in [("cargo fmt", ""), ("cargo fmt (build tools)", tools::WORKSPACE)] {
+        let mut command = context.cargo();
+        command.current_dir(context.project.path(workspace)).args(["fmt", "--all", "--check"]);
+        report += context.check(label, &mut command)?;
+    }
+    Ok(report)
+}
+
+fn lint(context: &Context<'_>) -> Result<Report> {
+    let mut report = web_lint::check(context)?;
+    report += clippy(context, "clippy", "")?;
+    Ok(report)
+}
+
+fn lint_tools(context: &Context<'_>) -> Result<Report> {
+    clippy(context, "clippy (build tools)", tools::WORKSPACE)
+}
+
+fn clippy(context: &Context<'_>, label: &str, workspace: &str) -> Result<Report> {
+    let mut command = context.cargo();
+    command.current_dir(context.project.path(workspace));
+    // Lint natively only: no code is wasm-specific, and a second target adds a minute. Flags after
+    // `--` apply only to workspace crates, so dependencies are not rebuilt.
+    command.args(["clippy", "--workspace", "--all-targets", "--", "--deny", "warnings"]);
+    context.check(label, &mut command)
+}
+
+fn checker(context: &Context<'_>) -> Result<Report> {
+    build::checker::compile(context.project)?;
+    let mut report = Report::default();
+    for (label, script) in [("regression programs", "all.mjs"), ("mutants", "mutants.mjs")] {
+        let mut command = context.project.command("node");
+        command.arg(context.project.path("cli/tests/exercises").join(script));
+        report += context.check(label, &mut command)?;
+    }
+    Ok(report)
+}

@@ -1,0 +1,1 @@
+//! Empty, because worker-build declares this dependency but never calls it.

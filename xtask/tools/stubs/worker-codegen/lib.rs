@@ -1,0 +1,1 @@
+//! Empty, because only worker-build's second binary calls it, and that one is not compiled.
