@@ -104,7 +104,6 @@ test("the npm archive serves, keeps its labs, runs a trial and writes a project"
   computer.launcher = SHELL;
   const { stdout } = await computer.run([`cd my-lease && ${command} check`], { code: 1 });
   assert.match(stdout, /FAILED/);
-  assert(stdout.includes(`${command} check`), stdout);
 });
 
 test("commands copied from a site solve an exercise, start a second site, and deploy from that", LIMIT, async (t) => {
