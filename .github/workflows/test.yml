@@ -21,6 +21,9 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    env:
+      # No development build exists here, so both tiers share the release build.
+      FENCEPOST_PROFILE: release
     steps:
       - uses: actions/checkout@v6
         with:

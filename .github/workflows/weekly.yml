@@ -25,6 +25,18 @@ jobs:
           path: .fencepost/logs
           include-hidden-files: true
 
+  # The Test workflow runs the quick tier on the release build.
+  development-build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server
+      - run: cargo xtask test
+
   differential:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

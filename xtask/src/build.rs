@@ -13,11 +13,9 @@ mod site;
 pub(crate) mod sizes;
 mod worker;
 
-use std::panic::resume_unwind;
-use std::thread;
-
 use anyhow::Result;
 
+use crate::parallel::in_parallel;
 use crate::project::{Profile, Project};
 use crate::setup::{self, tools};
 
@@ -70,14 +68,4 @@ pub(crate) fn prepare(project: &Project, profile: Profile) -> Result<Prepared> {
     )?;
     let site = site::assemble(project, profile, &page, &published, worker.digest())?;
     Ok(Prepared { worker, site })
-}
-
-fn in_parallel<A: Send, B>(
-    first: impl FnOnce() -> Result<A> + Send,
-    second: impl FnOnce() -> Result<B>,
-) -> Result<(A, B)> {
-    thread::scope(|scope| {
-        let (first, second) = (scope.spawn(first), second());
-        Ok((first.join().unwrap_or_else(|panic| resume_unwind(panic))?, second?))
-    })
 }

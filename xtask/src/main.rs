@@ -12,6 +12,7 @@ mod differential;
 mod fingerprint;
 mod images;
 mod install;
+mod parallel;
 mod process;
 mod progress;
 mod project;

@@ -146,7 +146,7 @@ pub(crate) fn seconds(elapsed: Duration) -> String {
     }
 }
 
-fn log_path(project: &Project, label: &str) -> Result<PathBuf> {
+pub(crate) fn log_path(project: &Project, label: &str) -> Result<PathBuf> {
     let folder = project.scratch("logs");
     fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
     let name: String =

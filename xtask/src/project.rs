@@ -11,6 +11,9 @@ use std::sync::OnceLock;
 
 use anyhow::{Context as _, Result, bail};
 
+/// Names the [`Profile`] to test. The local server and the JavaScript tests read it too.
+pub(crate) const PROFILE_VARIABLE: &str = "FENCEPOST_PROFILE";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Profile {
     Dev,

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::install;
 use crate::process::Group;
-use crate::project::{Profile, Project};
+use crate::project::{PROFILE_VARIABLE, Profile, Project};
 
 pub(crate) struct TestServer {
     url: String,
@@ -39,7 +39,7 @@ impl TestServer {
             .args(args)
             .arg("--persist")
             .arg(&state)
-            .env("FENCEPOST_PROFILE", profile.name())
+            .env(PROFILE_VARIABLE, profile.name())
             .stdout(Stdio::piped());
         let mut group = Group::spawn(&mut command).context("could not run node")?;
         let stdout = group.child().stdout.take().context("node has no output")?;

@@ -18,7 +18,7 @@ use std::time::Instant;
 use anyhow::{Result, bail};
 
 use crate::progress;
-use crate::project::{Priority, Profile, Project};
+use crate::project::{PROFILE_VARIABLE, Priority, Profile, Project};
 use crate::report::Report;
 use crate::setup;
 use crate::setup::browsers;
@@ -55,8 +55,15 @@ impl Options {
         }
     }
 
-    fn profile(&self) -> Profile {
-        Profile::from_release_flag(!self.dev && self.tiers().contains(&Tier::Extended))
+    /// `configured` is the value of [`PROFILE_VARIABLE`].
+    fn profile(&self, configured: Option<&str>) -> Result<Profile> {
+        let is_release = match configured {
+            None => self.tiers().contains(&Tier::Extended),
+            Some("release") => true,
+            Some("dev") => false,
+            Some(other) => bail!("{PROFILE_VARIABLE} is `{other}`: set it to `dev` or `release`"),
+        };
+        Ok(Profile::from_release_flag(is_release && !self.dev))
     }
 
     fn stages(&self) -> Result<Vec<&'static Stage>> {
@@ -98,10 +105,11 @@ pub(crate) fn stages_help() -> String {
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     let started_at = Instant::now();
     let stages = options.stages()?;
+    let profile = options.profile(env::var(PROFILE_VARIABLE).ok().as_deref())?;
     setup::ensure(project)?;
     let context = Context {
         project,
-        profile: options.profile(),
+        profile,
         tiers: options.tiers(),
         filter: options.test.as_deref(),
         priority: Priority::Normal,
@@ -157,7 +165,8 @@ mod tests {
     fn the_two_tiers_cover_every_stage_but_the_weekly_one() {
         let (quick, extended) =
             (Options::default(), Options { extended: true, ..Options::default() });
-        assert_eq!((quick.profile(), extended.profile()), (Profile::Dev, Profile::Release));
+        assert_eq!(quick.profile(None).unwrap(), Profile::Dev);
+        assert_eq!(extended.profile(None).unwrap(), Profile::Release);
         let covered = [names(&quick), names(&extended)].concat();
         let all = STAGES.iter().map(|stage| stage.name);
         assert_eq!(all.filter(|name| !covered.contains(name)).collect::<Vec<_>>(), ["checker"]);
@@ -168,8 +177,16 @@ mod tests {
         let options = Options { only: Some("checker, worker".into()), ..Options::default() };
         assert_eq!(names(&options), ["worker", "checker"]);
         assert_eq!(options.tiers(), [Tier::Quick, Tier::Extended]);
-        assert_eq!(options.profile(), Profile::Release);
-        assert_eq!(Options { dev: true, ..options }.profile(), Profile::Dev);
+        assert_eq!(options.profile(None).unwrap(), Profile::Release);
+        assert_eq!(Options { dev: true, ..options }.profile(None).unwrap(), Profile::Dev);
+    }
+
+    #[test]
+    fn the_environment_selects_the_build_unless_a_flag_does() {
+        let (quick, dev) = (Options::default(), Options { dev: true, ..Options::default() });
+        assert_eq!(quick.profile(Some("release")).unwrap(), Profile::Release);
+        assert_eq!(dev.profile(Some("release")).unwrap(), Profile::Dev);
+        assert!(quick.profile(Some("fast")).is_err_and(|error| error.to_string().contains("fast")));
     }
 
     #[test]

@@ -5,14 +5,16 @@
 //!
 //! The output goes to `.fencepost/<profile>/page/`. `assets.rs` adds the content hashes.
 
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+use std::{fs, iter};
 
 use anyhow::{Context as _, Result};
 
 use crate::build::{chunks, worker};
 use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
+use crate::parallel::in_parallel;
 use crate::progress;
 use crate::project::{Profile, Project};
 use crate::setup::tools;
@@ -98,12 +100,16 @@ pub(crate) fn finish(project: &Project, profile: Profile, compiled: Compiled) ->
         }
         files.push((format!("{name}_bg.wasm"), format!("{name}.wasm")));
     }
-    for (from, to) in files {
-        match profile {
-            Profile::Dev => fs::rename(staging.join(from), output.join(to))?,
-            Profile::Release => optimize(project, &to, &staging.join(from), &output.join(&to))?,
-        }
-    }
+    // wasm-opt uses one core, so two threads share the files.
+    let queue = Mutex::new(files);
+    let next = || queue.lock().ok()?.pop();
+    let work = || {
+        iter::from_fn(next).try_for_each(|(from, to)| match profile {
+            Profile::Dev => Ok(fs::rename(staging.join(from), output.join(to))?),
+            Profile::Release => optimize(project, &to, &staging.join(from), &output.join(&to)),
+        })
+    };
+    in_parallel(work, work)?;
     bundle_scripts(project, profile, &staging, &output)?;
     stamp.write()?;
     Ok(output)

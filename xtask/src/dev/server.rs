@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail};
 
 use crate::process::Group;
-use crate::project::{Profile, Project};
+use crate::project::{PROFILE_VARIABLE, Profile, Project};
 
 pub(crate) const PORT: u16 = 8787;
 const READY_WITHIN: Duration = Duration::from_secs(60);
@@ -37,7 +37,7 @@ pub(crate) fn start(project: &Project, profile: Profile, port: u16) -> Result<Gr
         .arg("--persist")
         // The same location that `wrangler dev --persist-to .fencepost/state` uses.
         .arg(project.scratch("state/v3"))
-        .env("FENCEPOST_PROFILE", profile.name())
+        .env(PROFILE_VARIABLE, profile.name())
         .env("FENCEPOST_LOG", "yes")
         .stdout(Stdio::null());
     let mut group = Group::spawn(&mut command).context("could not run node")?;

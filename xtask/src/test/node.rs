@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, bail};
 use serde::Deserialize;
 
 use crate::progress;
-use crate::project::{Profile, Project};
+use crate::project::{PROFILE_VARIABLE, Profile, Project};
 use crate::report::{Failure, Report};
 
 /// These files start first, so that a stage does not end with one of them running alone.
@@ -66,13 +66,12 @@ impl NodeTests<'_> {
     }
 
     fn start(&self, label: &str, pattern: Option<String>, files: &[PathBuf]) -> Result<Report> {
-        let lines = self.project.scratch("logs/node-tests.jsonl");
+        let lines = progress::log_path(self.project, label)?.with_extension("jsonl");
         // Clear the previous run's results.
-        fs::create_dir_all(self.project.scratch("logs"))?;
         fs::write(&lines, "")?;
         let mut command = self.project.command("node");
         command
-            .env("FENCEPOST_PROFILE", self.profile.name())
+            .env(PROFILE_VARIABLE, self.profile.name())
             .envs(self.env.iter().copied())
             .args(["--test", &format!("--test-concurrency={}", self.concurrency())])
             .args(["--test-reporter=spec", "--test-reporter-destination=stdout"])
