@@ -85,6 +85,8 @@ pub struct Mistakes {
     elections: Elections,
     /// The takeovers that already have a warning.
     reported: BTreeSet<Takeover>,
+    /// The first sender that wrote under each grant, or `None` once a second one has been reported.
+    writers: BTreeMap<GrantScope, Option<Label>>,
     claims: BTreeMap<GrantScope, u64>,
     /// The request that last read each key under each grant.
     reads: BTreeMap<(GrantScope, Label), MessageId>,
@@ -297,6 +299,7 @@ impl Mistakes {
             );
         }
         let scope = (event.node.clone(), lease.clone(), *token);
+        self.check_shared_grant(event, &scope);
         let slot = (event.node.clone(), key.clone());
         let last = self.writes.get(&slot).and_then(|writes| writes.last()).cloned();
         if let Some(last) = last {
@@ -327,6 +330,23 @@ impl Mistakes {
         let caller = self.caller(event);
         let write = StoredWrite { seq, scope, value: *value, version: *version, request, caller };
         self.writes.entry(slot).or_default().push(write);
+    }
+
+    /// Warns once if two senders write under one grant. Token 0 is not a grant.
+    fn check_shared_grant(&mut self, event: &TraceEvent, scope: &GrantScope) {
+        let token = scope.2;
+        let Some(sender) = event.request.as_ref().and_then(sender_of).filter(|_| token.get() > 0)
+        else {
+            return;
+        };
+        let first = self.writers.entry(scope.clone()).or_insert_with(|| Some(sender.clone()));
+        if let Some(first) = first.take_if(|first| *first != sender) {
+            self.warn(event, format!(
+                "`{first}` and `{sender}` both wrote with token {token}, so a fence cannot tell \
+                 them apart. If they are separate processes, give each its own holder name and \
+                 `request_id`."
+            ));
+        }
     }
 
     fn observe_rejection(&mut self, event: &TraceEvent) {

@@ -48,6 +48,22 @@ const UNREACHABLE_ACQUIRE: &str =
     r#""kind":"call_disturbed","operation":"acquire","is_reply":false,"how":"unreachable""#;
 
 #[test]
+fn two_senders_under_one_grant_get_one_warning() {
+    let warnings = |token| {
+        let writes = [1, 2, 3].map(|n| write(token, n, n as u64));
+        check(&[
+            (LEDGER, "pod-1.1.1", &writes[0]),
+            (LEDGER, "pod-2.1.1", &writes[1]),
+            (LEDGER, "pod-2.1.2", &writes[2]),
+        ])
+    };
+    assert!(
+        matches!(&warnings(4)[..], [only] if only.starts_with("2: `pod-1` and `pod-2` both wrote with token 4"))
+    );
+    assert_eq!(warnings(0), [""; 0]);
+}
+
+#[test]
 fn each_mistake_produces_its_warning() {
     let assert_warns = |lines: &[(&str, &str, &str)], expected: &str| {
         let found = check(lines);
