@@ -104,7 +104,7 @@ test("a digit marks an option of the open question, and the key for Next answers
     await lesson.open("the-paused-holder");
     for (let step = 1; step <= 3; step += 1) await lesson.run();
     await lesson.ask();
-    const second = lesson.prediction.getByRole("radio").nth(1);
+    const second = lesson.prediction.getByRole("radio", { includeHidden: true }).nth(1);
     await page.keyboard.press("2");
     assert.ok(await second.isChecked());
     assert.equal(await lesson.step(), 4);

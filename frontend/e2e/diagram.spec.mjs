@@ -1,9 +1,9 @@
-// The diagram shows one idea: the damage, and only the invariants that the lesson is about.
+// A diagram at rest shows what its step did, and the cause of any damage.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
 
@@ -25,11 +25,121 @@ test("a double payment is drawn on the payee, and the other invariants are one c
     assert.equal(await page.getByTestId("money").count(), 0);
     await assertAccessible(page, "faded nodes and damage");
 
+    // No green chip stands beside the damage.
     const chips = stage.locator(".invariant");
-    assert.equal(await chips.count(), 2);
-    const more = stage.getByRole("button", { name: /^\d+ more hold$/ });
-    const nMore = Number.parseInt(await more.innerText());
-    await more.click();
+    assert.equal(await chips.count(), 0);
+    await stage.getByRole("button", { name: "1 invariant violated" }).click();
     await stage.getByRole("button", { name: "Show fewer" }).waitFor();
-    assert.equal(await chips.count(), 2 + nMore);
+    assert.match(await chips.first().innerText(), /no stale writes: violated/);
+    assert.equal(await chips.count(), 11);
+  }));
+
+const STALE_WRITE = [
+  "A reads $100.",
+  "A pauses, and its lease expires.",
+  "B writes $120 with token 3.",
+  "A writes $95 with token 2.",
+];
+
+/** Waits for a list of causes, and returns its sentences. */
+async function causesIn(region) {
+  const list = region.getByRole("list", { name: "Cause" });
+  await list.waitFor();
+  return (await list.getByRole("listitem").allInnerTexts()).map((text) => text.replace(/^\d\s+/, ""));
+}
+
+test("selecting a cause moves the cursor to its event, offers its request, and can be undone", () =>
+  browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder?rules=unguarded&step=wakes");
+    await lesson.answer(/because A's lease has expired/);
+    const stage = page.getByRole("region", { name: "Diagram" });
+    assert.deepEqual(await causesIn(stage), STALE_WRITE);
+    assert.deepEqual((await stage.locator(".number").allTextContents()).toSorted(), ["1", "2", "3", "4"]);
+    await stage.getByText("was $120, from B").waitFor();
+
+    assert.equal(await lesson.prediction.getByRole("radio").count(), 2);
+    await lesson.prediction.getByRole("button", { name: "Why the other answers are wrong" }).click();
+    assert.equal(await lesson.prediction.getByRole("radio").count(), 4);
+    await page.getByRole("region", { name: "Lesson" }).evaluate((text) => text.scrollTo(0, text.scrollHeight));
+    const isOnTop = (heading) => {
+      const { left, top, height } = heading.getBoundingClientRect();
+      return document.elementFromPoint(left + 4, top + height / 2) === heading;
+    };
+    assert.ok(await page.getByRole("heading", { level: 1 }).evaluate(isOnTop), "the heading is in view");
+
+    const cause = stage.getByRole("button", { name: STALE_WRITE[2] });
+    await cause.focus();
+    await page.keyboard.press("Enter");
+    await stage.getByLabel(/^resource ledger: balance is 120/).waitFor();
+    assert.equal(await lesson.heading(), "B takes over");
+    assert.ok(await cause.evaluate((button) => button === document.activeElement), "the cause keeps the focus");
+    await assertAccessible(page, "a selected cause");
+    await stage.getByRole("button", { name: "Show request" }).click();
+    await page
+      .getByRole("tabpanel", { name: "Requests" })
+      .getByText(/"value": 120/)
+      .first()
+      .waitFor();
+
+    await cause.click();
+    await stage.getByText("A's stale write overwrites B's deposit.").waitFor();
+    assert.equal(await lesson.heading(), "A resumes and writes");
+  }));
+
+test("a step's picture stands still while its lease expires, until the learner acts", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await lesson.run();
+    await lesson.run();
+    const stage = page.getByRole("region", { name: "Diagram" });
+    const caption = stage.getByText("A reads $100, sees that its lease has time left, and pauses.");
+    await caption.waitFor();
+    await lesson.transcript();
+    await page
+      .getByRole("tabpanel", { name: "Transcript" })
+      .getByText(/has expired/)
+      .waitFor();
+    await lesson.settled();
+    assert.ok(await caption.isVisible());
+    assert.equal(await stage.getByLabel(/^client A, holds job-lock with token 2, paused/).count(), 1);
+
+    await page.getByTestId("break").click();
+    await page.getByTestId("tray").getByTestId("pause-A").click();
+    await stage.getByLabel(/^client A, wrongly believes/).waitFor();
+    await caption.waitFor({ state: "detached" });
+  }));
+
+test("Compare shows the last damage of Part 1, with its cause", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("lost-replies");
+    while ((await lesson.stop()) !== "compare") await ((await lesson.isAsked()) ? lesson.answer(/./) : lesson.run());
+    const partOne = page.getByRole("region", { name: "IDs are not stored" });
+    assert.match((await causesIn(partOne)).at(-1), /^A writes \$140 with idempotency key w2/);
+    assert.equal(await partOne.locator(".invariant").count(), 0);
+  }));
+
+test("a code review shows nothing of the one before it, and a Redis lock has no token", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("do-you-need-a-lock?rules=locks&step=redis");
+    await lesson.prediction.waitFor();
+    const stage = page.getByRole("region", { name: "Diagram" });
+    assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);
+    await lesson.answer(/./);
+    assert.equal((await causesIn(stage)).length, 4);
+    assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);
+  }));
+
+test("the home page's demo starts unfaded, and ends with its cause", () =>
+  browser.visit({}, async (page) => {
+    const home = new HomePage(page);
+    await home.open();
+    await page.locator("#app .stage").waitFor();
+    assert.equal(await page.locator(".node.dim").count(), 0);
+    await home.play();
+    const causes = await causesIn(page.getByTestId("opening-stage"));
+    assert.deepEqual([causes.length, causes.at(-1)], [4, "A writes $95 with token 1."]);
   }));

@@ -54,6 +54,16 @@ export function flaws(selector) {
         }
       }
     }
+    // An object's own label stands on its lower edge. A message's label is clear of every card.
+    const cards = [...drawing.querySelectorAll(".node .box")].map((card) => card.getBoundingClientRect());
+    const shrunk = ({ left, right, top, bottom }) => ({ left: left + 2, right: right - 2, top: top + 2, bottom: bottom - 2 });
+    for (const [nth, [ground, box]] of grounds.entries()) {
+      const words = ground.parentElement.textContent.trim();
+      if (ground.closest(".message") && cards.some((card) => meet(shrunk(box), card))) found.push(`"${words}" crosses a node`);
+      for (const [other, otherBox] of grounds.slice(nth + 1)) {
+        if (meet(shrunk(box), otherBox)) found.push(`"${words}" overlaps "${other.parentElement.textContent.trim()}"`);
+      }
+    }
     for (const way of drawing.querySelectorAll("path.way, path.edge")) {
       const bounds = way.getBoundingClientRect();
       let points;

@@ -31,7 +31,7 @@ const scripts = readdirSync(new URL("../../lessons/scripts", import.meta.url));
 const slugs = process.env.FENCEPOST_LESSONS?.split(",") ?? scripts.map((file) => file.replace(".txt", ""));
 
 /** Opens the given steps and checks each. Runs in the page, which saves thousands of round trips. */
-async function flawsByStep(chapters, { steps, textMin, check }) {
+async function flawsByStep(chapters, { steps, textMin, check, captions }) {
   const found = [];
   for (const step of steps) {
     if (!chapters[step]?.isConnected) throw new Error(`step ${step + 1} has no button`);
@@ -39,17 +39,21 @@ async function flawsByStep(chapters, { steps, textMin, check }) {
     // A diagram is laid out again once its size is known. Wait until that second frame is rendered.
     await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
     const all = [...check.flaws("#stage .stage-drawing"), ...check.flaws(".lanes-drawing"), ...check.smallText(textMin)];
+    // A derived caption means that the page took the run for one that left its script.
+    const caption = document.querySelector("#stage .stage-caption").textContent;
+    if (captions.length > 0 && !captions.includes(caption)) all.push(`"${caption}" is not the lesson's caption`);
     found.push(...all.map((flaw) => `step ${step + 1}: ${flaw}`));
   }
   return found;
 }
 
 /** The flaws of each step that has been run, with its place. */
-async function look(page, place) {
+async function look(page, place, captions) {
   const chapters = page.getByTestId("chapters").getByRole("button", { includeHidden: true });
   // The page that announces Part 2 has no dock.
   await chapters.first().click();
-  const steps = [...Array((await chapters.count()) - 1).keys()];
+  const titles = await chapters.evaluateAll((all) => all.map((chapter) => chapter.title));
+  const steps = [...titles.keys()].filter((index) => !/^(What changes in Part 2|Compare|Takeaways)$/.test(titles[index]));
   const check = await page.evaluateHandle(`({ flaws: ${flaws}, smallText: ${smallText} })`);
   const found = [];
   const checkScreen = async ({ name, width, height, textMin, isSaved, isPresenting }) => {
@@ -61,7 +65,7 @@ async function look(page, place) {
     }
     const saves = SCREENSHOTS && isSaved;
     for (const batch of saves ? steps.map((step) => [step]) : [steps]) {
-      const all = await chapters.evaluateAll(flawsByStep, { steps: batch, textMin, check });
+      const all = await chapters.evaluateAll(flawsByStep, { steps: batch, textMin, check, captions });
       found.push(...all.map((flaw) => `${place}, ${name}, ${flaw}`));
       if (!saves) continue;
       await page.locator("#stage .stage").scrollIntoViewIfNeeded();
@@ -85,11 +89,13 @@ async function play(page, slug) {
   page.setDefaultTimeout(120_000);
   const lesson = new LessonPage(page);
   await lesson.open(slug);
+  const { focus } = await (await page.request.get(`/lessons/${slug}.json`)).json();
+  const captions = focus.steps.flatMap((step) => step.caption?.replaceAll("`", "") ?? []);
   const found = [];
   for (const half of ["part-1", "part-2"]) {
     await lesson.runHalf();
     const goesOn = await lesson.secondHalf.isVisible();
-    found.push(...(await look(page, `${slug}-${half}`)));
+    found.push(...(await look(page, `${slug}-${half}`, captions)));
     if (!goesOn) break;
     await page.getByTestId("chapters").getByRole("button").last().evaluate((chapter) => chapter.click());
     await lesson.secondHalf.getByRole("button", { name: "Continue" }).click();

@@ -63,10 +63,10 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     assert.match(await lesson.rejection.first().innerText(), /Fenced by resource ledger/);
     // The picture rests on the refusal, not on the bookkeeping after it.
     const caption = page.locator(".stage-caption");
-    await caption.getByText(/rejected/).waitFor();
+    await caption.getByText(/rejects token 2/).waitFor();
     await lesson.settled();
     await page.clock.runFor(3_500);
-    assert.match(await caption.innerText(), /rejected/);
+    assert.match(await caption.innerText(), /rejects token 2/);
     assert.match(await lesson.badge.innerText(), /LIVE/);
     // The transcript has opened at the cursor.
     await lesson.transcript();

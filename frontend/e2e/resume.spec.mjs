@@ -27,7 +27,7 @@ test("a reload resumes in the same lab, at the same step, with the answers given
     assert.equal(await lab(page), before);
     assert.equal(await lesson.heading(), heading);
     assert.equal(await lesson.where(), place);
-    assert.equal(await lesson.prediction.getByRole("radio").nth(1).isChecked(), true);
+    assert.equal(await lesson.prediction.getByRole("radio", { includeHidden: true }).nth(1).isChecked(), true);
     assert.match(await lesson.badge.innerText(), /LIVE/);
 
     // The clients know what they knew: A wakes with its old token and is fenced.

@@ -70,11 +70,11 @@ test("a decision made twice loses money, and made once does not", () =>
     await lesson.run();
     // Alice has paid, Bob has not been told: the line says that this is not over.
     assert.match(await money.innerText(), /alice \$50 \+ bob \$100 = \$150/);
-    assert.match(await money.innerText(), /\+\$50 committed but not yet applied/);
+    assert.match(await money.innerText(), /\+\$50 is pending at a participant in doubt/);
 
     await lesson.predict(/because Bob misses a second vote/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.match(await money.innerText(), /\$50 lost: the total was \$200/);
+    assert.match(await money.innerText(), /\$50 lost in tx-1: the total was \$200/);
     assert.match((await lesson.broken.allInnerTexts()).join(" "), /money/i);
 
     await lesson.run();

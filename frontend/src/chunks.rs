@@ -6,12 +6,12 @@
 //! | Chunk | Contents |
 //! |---|---|
 //! | `lesson` | the lesson page |
-//! | `panels` | the dock's tabs, fault controls, rejection cards, dialogs, exports and closing pages |
+//! | `panels` | the dock's tabs, fault controls, rejection cards, summaries, dialogs, exports and closing pages |
 //! | `simulator` | the simulator, the home page's transfer demo, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms |
 //! | `tools` | all other pages |
-//! | `topics` | objects other than leases and resources, held messages, the crash-point picker and lesson 0's diagram |
+//! | `topics` | objects other than leases and resources, held messages, the money line, the crash-point picker and lesson 0's diagram |
 //!
 //! A development build is one file, so loading always succeeds.
 

@@ -1,4 +1,5 @@
-//! Explains why a request was rejected, and what would have happened without the rule.
+//! Explains why a request was rejected, and what would have happened without the rule. [`summary`]
+//! explains a whole step.
 //!
 //! The counterfactual is computed: the state machine is restored from its last record before the
 //! event, the deciding rule is turned off, and the same input is replayed. There is no
@@ -16,7 +17,15 @@ use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Object, Playback, Snapshot};
 use crate::wording::named;
 
+mod action;
+mod arrow;
+mod cause;
+mod draft;
 pub mod excerpt;
+mod history;
+mod mark;
+pub mod summary;
+mod transaction_cause;
 
 /// The explanation of a rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]

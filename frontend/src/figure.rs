@@ -2,12 +2,11 @@
 
 mod actions;
 mod anatomy;
-mod caption;
 mod stage;
-mod staging;
+pub(crate) mod staging;
 
 use leptos::prelude::*;
-use protocol::invariant::{Invariant, Violation};
+use protocol::ids::ObjectKind;
 
 use crate::chunks::lazy_view;
 use crate::components::fault_tray::FaultTray;
@@ -19,30 +18,26 @@ pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Snapshot;
 use crate::room::context::InRoom;
 use crate::session::Session;
-pub(crate) use caption::step_caption;
 
 /// The interactive diagram, with the held messages, money line and invariants below it.
 #[component]
 pub(crate) fn Figure(
     session: Session,
     chapters: Memo<Vec<String>>,
-    snapshot: Memo<Snapshot>,
     newest: Memo<Snapshot>,
 ) -> impl IntoView {
-    let is_lost = Memo::new(move |_| {
-        let cursor = session.cursor.get();
-        session.playback.with(|log| {
-            let lost = |violation: &&Violation| violation.invariant == Invariant::MoneyConserved;
-            let lost = log.violations().iter().find(lost);
-            lost.and_then(|violation| log.index_of_seq(violation.seq))
-                .is_some_and(|index| index < cursor)
-        })
+    let staged = staging::staged(session, session.step.into(), session.cursor.into());
+    let snapshot = staged.snapshot;
+    let has_accounts = Memo::new(move |_| {
+        snapshot.read().objects.iter().any(|object| object.kind == ObjectKind::Account)
     });
+    let money_line =
+        move || lazy_view!(topics, |snapshot: Memo<Snapshot>| view! { <MoneyLine snapshot /> });
     let room = use_context::<InRoom>();
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
             {room.map(|room| (room.hooks.missing_diagram)(room))}
-            {stage::stage(session, snapshot, newest)}
+            {stage::stage(session, staged, newest)}
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {
@@ -50,12 +45,12 @@ pub(crate) fn Figure(
                     chapters.with(|titles| titles.get(step.checked_sub(1)?).cloned())
                 }}
             </h2>
-            <MoneyLine snapshot=snapshot is_lost=is_lost />
+            {move || has_accounts.get().then(money_line)}
             <div class="figure-footer">
                 {(!anatomy::is_selected()).then(|| view! {
                     <InvariantStrip
                         playback=session.playback
-                        cursor=session.cursor
+                        snapshot
                         on_seek=move |n: usize| session.show_event(n)
                     />
                 })}

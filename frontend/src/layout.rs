@@ -10,6 +10,7 @@ pub mod frame;
 pub mod timeline;
 pub mod placement;
 pub mod labels;
+pub mod marks;
 pub mod measure;
 mod message_label;
 pub mod motion;

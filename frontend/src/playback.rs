@@ -14,7 +14,7 @@ use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind};
 
-mod call;
+pub mod call;
 mod client;
 mod consequences;
 mod emphasis;
@@ -26,16 +26,18 @@ mod lookup;
 pub mod message;
 pub mod money;
 mod object;
-mod key_event;
 pub mod rejection;
 pub mod snapshot;
 mod staging;
 mod status;
+mod steps;
+pub mod summary;
 pub mod tracks;
 
 pub use client::{Activity, Client};
+pub use consequences::severity;
 pub use emphasis::{Consequence, Tone};
-pub use host_state::HostState;
+pub use host_state::{HostState, is_partition};
 pub use message::{Message, Phase};
 pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
@@ -45,6 +47,7 @@ pub use status::Status;
 use consequences::Consequences;
 use entry::Entry;
 use rejection::rejection_outcome;
+use steps::StepSpan;
 use tracks::Tracks;
 
 /// The number of events between checkpoints.
@@ -59,6 +62,7 @@ pub struct Playback {
     checkpoints: Vec<Snapshot>,
     latest: Snapshot,
     tracks: Tracks,
+    steps: Vec<StepSpan>,
     /// Updates the timeline and checks invariants. This is a function pointer so that pages that
     /// show only the diagram do not load that code.
     observe: Option<Observe>,
@@ -87,11 +91,21 @@ impl Playback {
             checkpoints: vec![empty.clone()],
             latest: empty,
             tracks: Tracks::default(),
+            steps: Vec::new(),
             observe: None,
             checkers: Checkers::new(),
             consequences: Consequences::default(),
             relevant_invariants: Vec::new(),
         }
+    }
+
+    /// A copy with the timeline and the invariant checks, if this log lacks them.
+    pub fn with_checks(&self) -> Option<Self> {
+        self.observe.is_none().then(|| {
+            let mut checked = Self::new(self.preset());
+            self.entries.iter().for_each(|entry| checked.push(entry.event.clone()));
+            checked
+        })
     }
 
     /// The initial rules of the lab's objects.
@@ -164,6 +178,7 @@ impl Playback {
     pub fn push(&mut self, event: impl Into<Arc<TraceEvent>>) {
         let entry = Entry::from(event.into());
         self.latest.apply(&entry);
+        steps::observe(&mut self.steps, self.entries.len(), &entry.event);
         if let Some(observe) = self.observe {
             observe(self, &entry.event);
         }
@@ -225,6 +240,11 @@ impl Playback {
         snapshot.violations = violations.map(|violation| violation.sentence.clone()).collect();
         snapshot.emphasis.consequences = self.consequences.at(cursor);
         snapshot
+    }
+
+    /// The consequences after the first `cursor` events.
+    pub fn consequences_at(&self, cursor: usize) -> Vec<Consequence> {
+        self.consequences.at(cursor)
     }
 
     fn fold_to(&self, cursor: usize) -> Snapshot {

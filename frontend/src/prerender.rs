@@ -18,7 +18,7 @@ use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
 use crate::components::diagram::observe::InitialSize;
-use crate::playback::Playback;
+use crate::playback::{Playback, Snapshot};
 use crate::session;
 use crate::test_logs::{label, play};
 
@@ -57,7 +57,9 @@ fn home_page() -> String {
     events.pop();
     let mut log = Playback::diagram_only(PRESET).with_clients(&["A", "B"].map(label));
     events.into_iter().for_each(|event| log.push(event));
-    still(&log, log.len())
+    let mut snapshot = log.snapshot_at(log.len());
+    snapshot.involve_all();
+    draw(&snapshot)
 }
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
@@ -78,10 +80,13 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
 
 /// Renders the diagram at cursor `n_events`, once for each size.
 fn still(log: &Playback, n_events: usize) -> String {
+    draw(&log.snapshot_at(n_events))
+}
+
+fn draw(snapshot: &Snapshot) -> String {
     in_each_size(|| {
-        let snapshot = log.snapshot_at(n_events);
         let now_ms = Signal::stored(snapshot.at_ms as f64);
-        let snapshot = Signal::stored(snapshot);
+        let snapshot = Signal::stored(snapshot.clone());
         view! { <Diagram snapshot now_ms draw_object=objects::draw /> }.to_html()
     })
 }

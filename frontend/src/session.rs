@@ -181,6 +181,12 @@ impl Session {
         })
     }
 
+    /// The one-based step that contains the event before `cursor`, or 0 during the setup.
+    pub(crate) fn step_at(self, cursor: usize) -> usize {
+        let ids = self.step_ids();
+        self.playback.with(|log| step_starts(log, &ids).partition_point(|start| *start < cursor))
+    }
+
     /// The cursor at which playback pauses at the end of `step`.
     pub(crate) fn pause_position_of_step(self, step: usize) -> usize {
         let end = self.end_of_step(step);
@@ -286,11 +292,9 @@ fn step_ids(script: &Script, variant: &str) -> Vec<String> {
 /// The index of each step's marker event, in step order.
 fn step_starts(log: &Playback, ids: &[String]) -> Vec<usize> {
     let mut starts = Vec::new();
-    for (position, event) in log.events().enumerate() {
-        if let Some(id) = event.kind.step()
-            && ids.get(starts.len()).is_some_and(|next| next == id)
-        {
-            starts.push(position);
+    for span in log.steps() {
+        if ids.get(starts.len()) == Some(&span.id) {
+            starts.push(span.start);
         }
     }
     starts

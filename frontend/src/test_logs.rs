@@ -7,7 +7,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::LazyLock;
 
+use lessons::focus::StepFocus;
+use lessons::publish::{Course, run_at_reading_pace};
 use lessons::runner::Runner;
 use lessons::script::{self, Script};
 use lessons::sim_driver::{SimDriver, block_on};
@@ -22,8 +25,10 @@ use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use protocol::transaction::account::OpenAccount;
 use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
+use search::challenge::{Attempt, SLUGS};
 
 use crate::playback::Playback;
+use crate::playback::summary::Scope;
 use crate::session;
 
 /// The Unix time at which every test log starts.
@@ -357,6 +362,67 @@ pub(crate) fn all_lessons() -> Vec<(String, Playback)> {
     }
     assert!(!logs.is_empty(), "there are lessons");
     logs
+}
+
+/// A variant of a lesson as a reader plays it.
+pub(crate) struct ScriptedLesson {
+    pub(crate) name: String,
+    pub(crate) log: Playback,
+    pub(crate) steps: Vec<StepFocus>,
+}
+
+impl ScriptedLesson {
+    /// What the diagram summarizes at the end of each step.
+    pub(crate) fn scopes(&self) -> Vec<Scope> {
+        let starts: Vec<_> =
+            self.log.steps().iter().map(|span| span.start).chain([self.log.len()]).collect();
+        let events = starts.windows(2).map(|pair| pair[0]..pair[1]);
+        events
+            .enumerate()
+            .map(|(position, events)| self.log.scope_of(events, &self.steps, position))
+            .collect()
+    }
+}
+
+/// Every variant of every lesson that has the usual diagram, in course order.
+pub(crate) fn scripted_lessons() -> Vec<ScriptedLesson> {
+    let mut all = Vec::new();
+    for (lesson, focus) in
+        COURSE.lessons.iter().zip(&COURSE.focus).filter(|(_, focus)| !focus.shows_anatomy)
+    {
+        let script = script::parse(&lesson.script).expect("a script");
+        for variant in script.variants.iter().map(|variant| &variant.id) {
+            let mut log = session::empty_playback(&script, variant);
+            run_at_reading_pace(&script, variant)
+                .expect("it runs")
+                .into_iter()
+                .for_each(|event| log.push(event));
+            let steps =
+                focus.steps.iter().filter(|step| step.variant == *variant).cloned().collect();
+            all.push(ScriptedLesson {
+                name: format!("{} {variant}", lesson.entry.slug),
+                log,
+                steps,
+            });
+        }
+    }
+    all
+}
+
+static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().expect("a valid course"));
+
+/// The log of each challenge's shortest win, and what its diagram summarizes.
+pub(crate) fn shortest_wins() -> Vec<(String, Playback, Scope)> {
+    let win = |slug: &str| {
+        let win = Attempt::new(slug, None, &[]).expect("a challenge").advice().win.expect("a win");
+        let view = Attempt::new(slug, None, &win).expect("valid moves").view();
+        let script = script::parse(&view.replay.script).expect("a script");
+        let variant = script.default_variant().to_owned();
+        let log = play(script, &variant);
+        let scope = log.scope_of_move(log.steps().len() - 1, view.ledger_harm.is_some());
+        (format!("challenge {slug}"), log, scope.expect("a move"))
+    };
+    SLUGS.map(win).into()
 }
 
 fn scripts() -> PathBuf {

@@ -5,6 +5,7 @@
 //! and nothing is published.
 
 mod articles;
+mod captions;
 mod cases;
 mod challenges;
 mod check;
@@ -17,6 +18,7 @@ mod markdown;
 mod page;
 mod plans;
 mod simulate;
+mod steps;
 
 use core::fmt;
 
@@ -33,6 +35,7 @@ use crate::script::{Script, Step, parse};
 pub use glossary::GlossaryEntry;
 use markdown::Renderer;
 use page::Page;
+pub use simulate::run_at_reading_pace;
 
 /// The files of one lesson.
 #[derive(Clone, Copy, Debug)]
@@ -120,6 +123,7 @@ const ARTICLES: &[(&str, &str)] = &[
 
 const CLAIMS: &str = include_str!("../claims.toml");
 const CASES: &str = include_str!("../cases.toml");
+const CAPTIONS: &str = include_str!("../captions.toml");
 const FOCUS: &str = include_str!("../focus.toml");
 const PLANS: &str = include_str!("../plans.toml");
 const PRESENTER_GUIDE: &str = include_str!("../presenter-guide.toml");
@@ -176,7 +180,8 @@ impl Course {
         let titles: Vec<&str> = articles.iter().map(|article| article.title.as_str()).collect();
         let presenter_guide = plans::read_guide(PRESENTER_GUIDE, &slugs).map_err(Problems)?;
         Ok(Self {
-            focus: focus::read(FOCUS, &lessons).map_err(|problem| Problems(vec![problem]))?,
+            focus: focus::read(FOCUS, CAPTIONS, &lessons)
+                .map_err(|problem| Problems(vec![problem]))?,
             findings: Findings { claims: claims(&lessons)?, cases: cases()? },
             plans: plans::read(PLANS, &presenter_guide, &titles).map_err(Problems)?,
             glossary: glossary::entries(&lessons).map_err(Problems)?,

@@ -9,7 +9,7 @@ use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
 use protocol::rules::Preset;
 
-const PREAMBLE: &str = "clients A\nlease jobs\nresource ledger\nshard stock other\n\
+const PREAMBLE: &str = "clients A B\nlease jobs\nresource ledger\nshard stock other\n\
                         account alice bob\ntransaction rent\nserver one\nacceptor north\n\
                         apiserver kube\nstep only \"Only\"\n";
 
@@ -63,4 +63,30 @@ fn work_on_a_key_that_another_shard_serves_is_a_violation() {
     let lines = "A apply stock apples=1\nA work other key=apples n=1 each_ms=1\n\
                  expect broken one_shard_per_key";
     assert!(checks(lines)[0].met);
+}
+
+#[test]
+fn a_second_redlock_holder_violates_mutual_exclusion_until_the_first_lock_ends() {
+    for (between, outcome) in [
+        ("crash one and lose storage", "broken"),
+        ("clock one +2h", "broken"),
+        ("wait until one expires", "holds"),
+        ("A unlock one value=A-1", "holds"),
+    ] {
+        let lines = format!(
+            "A redlock ttl=2s\n{between}\nB redlock ttl=2s\n-> majority\nexpect {outcome} one_holder"
+        );
+        assert!(checks(&lines).iter().all(|check| check.met), "{between}");
+    }
+}
+
+#[test]
+fn a_second_leader_violates_mutual_exclusion_until_the_first_term_ends() {
+    for (between, outcome) in [("", "broken"), ("wait 5s", "holds")] {
+        let lines = format!(
+            "A elect kube ttl=5s\n{between}\nB delete kube name=kube\nB elect kube ttl=5s\n\
+             -> stored\nexpect {outcome} one_holder"
+        );
+        assert!(checks(&lines).iter().all(|check| check.met), "{between}");
+    }
 }

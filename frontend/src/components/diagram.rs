@@ -3,7 +3,8 @@
 //! Renders the geometry from [`crate::layout::diagram`] as SVG. When the cursor steps forward, the
 //! current event's request or response is animated once. Other jumps are instant, as is everything
 //! under `prefers-reduced-motion`. Nodes that the current step or event does not involve fade, and
-//! a label on each object names the damage that it suffered or prevented.
+//! a label on each object names the damage that it suffered or prevented. At rest, a summary's
+//! arrows and notes replace the latest messages.
 
 use leptos::html::Figure;
 use leptos::prelude::*;
@@ -16,8 +17,10 @@ use crate::layout::diagram as geometry;
 use crate::layout::motion::ARRIVED;
 use crate::narration;
 use crate::playback::Snapshot;
+use crate::playback::summary::Summary;
 use crate::wording::{plain, role};
 
+mod causes;
 mod client;
 pub(crate) mod context;
 pub(crate) mod objects;
@@ -27,8 +30,11 @@ mod shared_host;
 pub(crate) mod menu;
 mod messages;
 pub(crate) mod observe;
+pub(crate) mod resting;
 mod tags;
 
+use causes::Selected;
+use resting::Resting;
 use selection::{DiagramState, Selection, Target};
 
 /// Draws a snapshot as an SVG diagram with a caption.
@@ -46,34 +52,59 @@ pub fn Diagram(
     /// Replaces the default caption, which describes the current event.
     #[prop(optional, into)]
     caption_override: Signal<Option<String>>,
+    /// What to show at rest. Without it, the diagram always shows the current event.
+    #[prop(optional)]
+    resting: Option<Resting>,
     /// Renders one object.
     draw_object: DrawObject,
 ) -> impl IntoView {
     let figure = NodeRef::<Figure>::new();
     let size = observe::size_of(figure);
+    let progress = RwSignal::new(1.0);
+    let has_arrived = Memo::new(move |_| progress.get() >= ARRIVED);
+    let is_animating = Memo::new(move |_| progress.get() < 1.0);
+    let selected_cause = RwSignal::new(None::<Selected>);
+    let summary = Memo::new(move |_| {
+        let summary = resting?.summary.get().filter(|_| !is_animating.get())?;
+        // A selected cause can be the end of an earlier step, which has other numbers.
+        selected_cause
+            .read()
+            .as_ref()
+            .is_none_or(|selected| selected.summary == summary)
+            .then_some(summary)
+    });
+    let (at_cursor, after_arrival) =
+        (snapshot, observe::snapshot_after_arrival(snapshot, has_arrived));
+    let or_at_rest = |moving: Signal<Snapshot>| -> Signal<Snapshot> {
+        let shown = Memo::new(move |_| match &*summary.read() {
+            Some(summary) => summary.apply_to(&at_cursor.read()),
+            None => moving.get(),
+        });
+        shown.into()
+    };
+    let snapshot = or_at_rest(at_cursor);
     let layout = Memo::new(move |_| {
         let (width, height) = size.get();
         snapshot.with(|snapshot| geometry::layout(snapshot, width, height))
     });
     let focused = Memo::new(move |_| snapshot.with(Snapshot::focused_nodes));
     let context = Context { snapshot, layout, now_ms, focused };
-    let progress = observe::progress(snapshot, layout);
-    let has_arrived = Memo::new(move |_| progress.get() >= ARRIVED);
+    observe::animate(progress, at_cursor, layout);
     // Nodes show the previous snapshot until the animated message arrives.
-    let nodes_context = Context {
-        snapshot: observe::snapshot_after_arrival(snapshot, has_arrived).into(),
-        ..context
-    };
+    let nodes_context = Context { snapshot: or_at_rest(after_arrival.into()), ..context };
     let nodes = Memo::new(move |_| {
         layout.with(|layout| {
             layout.nodes.iter().map(|placed| placed.node.clone()).collect::<Vec<_>>()
         })
     });
-    let visible = messages::visible(context);
+    let place_marks = move || Some(resting?.explainer.get()?.place);
+    let visible = messages::visible(context, summary, place_marks);
     let diagram = DiagramState { snapshot, layout, visible };
     let menus = selection.and_then(|selection| Some((selection, selection.menus?)));
     let caption = Memo::new(move |_| {
-        caption_override.get().unwrap_or_else(|| {
+        let derived = || Some(summary.read().as_ref()?.caption.clone());
+        let is_at_cause = selected_cause.read().is_some() && summary.read().is_none();
+        caption_override.get().filter(|_| !is_at_cause).or_else(derived).unwrap_or_else(|| {
             snapshot.with(|snapshot| {
                 let event = snapshot.spotlight.as_ref();
                 event.map_or(String::new(), |event| narration::sentence_with_code(event))
@@ -119,9 +150,9 @@ pub fn Diagram(
             </Show>
             {menus.map(|(selection, menus)| (menus.open)(diagram, selection, menus.actions))}
             </div>
-            <figcaption class="stage-caption">
-                <Show when=move || !caption.with(String::is_empty)>
-                    <span>
+            <figcaption>
+                <p class="stage-caption">
+
                         {move || with_code(&caption.read())}
                         {move || violation.get().map(|sentence| view! {
                             <span class="stage-broken">
@@ -129,11 +160,33 @@ pub fn Diagram(
                                 {with_code(&sentence)}
                             </span>
                         })}
-                    </span>
-                </Show>
+                </p>
+                {resting.map(|resting| cause_list(resting, summary, selected_cause))}
             </figcaption>
         </figure>
     }
+}
+
+fn cause_list(
+    resting: Resting,
+    summary: Memo<Option<Summary>>,
+    selected: RwSignal<Option<Selected>>,
+) -> AnyView {
+    Effect::new(move |_| {
+        let cursor = resting.cursor.get();
+        if selected.read_untracked().as_ref().is_some_and(|selected| selected.cursor != cursor) {
+            selected.set(None);
+        }
+    });
+    let inputs = causes::Inputs { summary, selected, on_seek: resting.on_seek };
+    let content = move || match resting.explainer.get() {
+        Some(explainer) => (explainer.list)(inputs),
+        None if resting.is_loading.get() => {
+            view! { <p class="chunk-status" aria-busy="true" hidden></p> }.into_any()
+        }
+        None => ().into_any(),
+    };
+    content.into_any()
 }
 
 /// The hatch patterns. Their IDs are global to the page, so every diagram defines the same ones.
@@ -283,7 +336,10 @@ fn accessible_name(snapshot: &Snapshot, node: &NodeId) -> String {
         false => kinds::describe_state(object, snapshot.at_ms),
     };
     match snapshot.emphasis.consequence(node) {
-        Some(consequence) => format!("{title}: {state}; {}", consequence.label),
+        Some(consequence) => {
+            let lost = consequence.lost.as_ref().map_or(String::new(), |lost| format!("; {lost}"));
+            format!("{title}: {state}{lost}; {}", consequence.label)
+        }
         None => format!("{title}: {state}"),
     }
 }

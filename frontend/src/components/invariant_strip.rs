@@ -1,12 +1,12 @@
-//! The status of the invariants at the cursor: a few that matter here, and any that is violated.
+//! The status of the invariants at the cursor: a few that matter here, or a count of violations.
 
 use leptos::prelude::*;
 use lessons::focus::{Focus, INVARIANTS_MAX};
-use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
 
+use crate::chunks::lazy_view;
 use crate::components::inline_code::with_code;
-use crate::playback::{Playback, Status};
+use crate::playback::{Playback, Snapshot, Status, Tone};
 
 /// The state of one invariant's chip.
 #[derive(Clone, Debug, PartialEq)]
@@ -15,6 +15,14 @@ struct Chip {
     status: Status,
     /// The event index and description of the first violation.
     violation: Option<(usize, String)>,
+    /// Whether it has a violation in the current scenario.
+    is_current: bool,
+}
+
+impl Chip {
+    fn is_violated_now(&self) -> bool {
+        self.status == Status::Violated && self.is_current
+    }
 }
 
 /// The invariants to feature when no lesson names any, most important first.
@@ -31,35 +39,40 @@ const DEFAULTS: [Invariant; 8] = [
 
 /// A chip per invariant: green if it holds, red if it is violated, amber while it is blocked,
 /// and gray until it is checked.
-/// Shows the violated ones and those in the context's [`Focus`]. A button reveals the rest.
+/// Shows those in the context's [`Focus`], and a button that reveals the rest. Beside damage or a
+/// warning it shows no green chip, which would seem to deny it.
 #[component]
 pub fn InvariantStrip(
     /// The event log.
     #[prop(into)]
     playback: Signal<Playback>,
-    /// The number of events played so far.
-    #[prop(into)]
-    cursor: Signal<usize>,
+    /// What the diagram shows.
+    snapshot: Memo<Snapshot>,
     /// Called with the cursor position that the user selects.
     #[prop(into)]
     on_seek: Callback<usize>,
 ) -> impl IntoView {
     let open = RwSignal::new(None::<Invariant>);
     let chips = Memo::new(move |_| {
-        let cursor = cursor.get();
+        let (cursor, since) = snapshot.with(|shown| (shown.cursor, shown.emphasis.scenario_start));
         playback.with(|log| {
             let all = log.relevant_invariants().into_iter();
             all.map(|(invariant, _)| Chip {
                 invariant,
                 status: log.status(invariant, cursor),
                 violation: first_violation(log, invariant, cursor),
+                is_current: log
+                    .violations_in(since..cursor)
+                    .any(|(_, one)| one.invariant == invariant),
             })
             .collect::<Vec<_>>()
         })
     });
     let featured = use_context::<Focus>().map(|focus| focus.invariants).unwrap_or_default();
-    let groups = Memo::new(move |_| chips.with(|chips| split(chips, &featured)));
-    let unchecked = Memo::new(move |_| playback.with(|log| unchecked_note(log.unchecked_kinds())));
+    let has_trouble = Memo::new(move |_| {
+        snapshot.read().emphasis.consequences.iter().any(|shown| shown.tone != Tone::Protection)
+    });
+    let groups = Memo::new(move |_| split(&chips.read(), &featured, has_trouble.get()));
     let shows_all = RwSignal::new(false);
     let keys = move || {
         let (shown, rest) = groups.get();
@@ -68,7 +81,9 @@ pub fn InvariantStrip(
     };
     let toggle_label = move || match shows_all.get() {
         true => "Show fewer".to_owned(),
-        false => groups.with(|(shown, rest)| rest_label(!shown.is_empty(), rest)),
+        false => {
+            groups.with(|(shown, rest)| rest_label(!shown.is_empty(), rest, has_trouble.get()))
+        }
     };
     view! {
         <ul class="invariants" aria-label="Invariants">
@@ -84,54 +99,57 @@ pub fn InvariantStrip(
                 <button
                     type="button"
                     class="invariants-more"
+                    class:broken=move || groups.read().1.iter().any(Chip::is_violated_now)
                     aria-expanded=move || shows_all.get().to_string()
                     on:click=move |_| shows_all.update(|shows_all| *shows_all = !*shows_all)
                 >
                     {toggle_label}
                 </button>
             </li>
-            {move || unchecked.get().map(|text| view! { <li class="invariants-unchecked">{text}</li> })}
         </ul>
     }
 }
 
-/// Splits the chips into those that are always shown, violations first, and the rest.
-fn split(chips: &[Chip], featured: &[String]) -> (Vec<Chip>, Vec<Chip>) {
+/// Splits the chips into those that are always shown, and the rest with the violations first.
+fn split(chips: &[Chip], featured: &[String], has_trouble: bool) -> (Vec<Chip>, Vec<Chip>) {
     let is_relevant = |wanted: &&Invariant| chips.iter().any(|chip| chip.invariant == **wanted);
     let is_featured = |invariant: Invariant| match featured {
         [] => DEFAULTS.iter().filter(is_relevant).take(INVARIANTS_MAX).any(|one| *one == invariant),
         _ => featured.iter().any(|keyword| keyword == invariant.keyword()),
     };
+    let has_trouble = has_trouble
+        || chips.iter().any(|chip| matches!(chip.status, Status::Violated | Status::Blocked));
     let (mut violated, mut shown, mut rest) = (Vec::new(), Vec::new(), Vec::new());
     for chip in chips {
         let group = match chip.status {
             Status::Violated => &mut violated,
+            Status::Holds | Status::Resolved if has_trouble => &mut rest,
             _ if is_featured(chip.invariant) => &mut shown,
             _ => &mut rest,
         };
         group.push(chip.clone());
     }
-    violated.append(&mut shown);
-    (violated, rest)
+    violated.append(&mut rest);
+    (shown, violated)
 }
 
-fn unchecked_note(kinds: &[ObjectKind]) -> Option<String> {
-    let subject = match kinds {
-        [] => return None,
-        [ObjectKind::Server] => "Redlock",
-        [_] => "leader election",
-        _ => "Redlock or leader election",
-    };
-    Some(format!("Mutual exclusion is not checked for {subject}."))
-}
-
-/// `9 more hold`. Does not claim that a blocked or unchecked invariant holds.
-fn rest_label(follows_chips: bool, rest: &[Chip]) -> String {
+/// `3 invariants violated`, or `9 more hold`. Never says that invariants hold beside trouble, or
+/// while one is blocked or unchecked.
+fn rest_label(follows_chips: bool, rest: &[Chip], has_trouble: bool) -> String {
+    let counted = |n: usize| format!("{n} {}", if n == 1 { "invariant" } else { "invariants" });
+    let n_violated = rest.iter().filter(|chip| chip.status == Status::Violated).count();
+    match rest.iter().filter(|chip| chip.is_violated_now()).count() {
+        0 if n_violated > 0 => return counted(n_violated) + " violated earlier",
+        0 => {}
+        n => return counted(n) + " violated",
+    }
     let all_hold = rest.iter().all(|chip| matches!(chip.status, Status::Holds | Status::Resolved));
-    let (noun, verb) =
-        if rest.len() == 1 { ("invariant", " holds") } else { ("invariants", " hold") };
-    let noun = if follows_chips { "more" } else { noun };
-    format!("{} {noun}{}", rest.len(), if all_hold { verb } else { "" })
+    let verb = match rest.len() {
+        _ if has_trouble || !all_hold => "",
+        1 => " holds",
+        _ => " hold",
+    };
+    if follows_chips { format!("{} more{verb}", rest.len()) } else { counted(rest.len()) + verb }
 }
 
 fn first_violation(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
@@ -162,6 +180,22 @@ fn status_note(status: Status) -> Option<impl IntoView> {
     Some(view! { <p class=class>{text}</p> })
 }
 
+/// What an invariant means, and its first violation.
+fn details(chip: Chip, on_seek: Callback<usize>) -> impl IntoView {
+    view! {
+        <div class="invariant-card" role="note">
+            <p>{chip.invariant.explanation()}</p>
+            {chip.violation.map(|(index, sentence)| view! {
+                <p class="invariant-broken">{with_code(&sentence)}</p>
+                <button type="button" class="invariant-go" on:click=move |_| on_seek.run(index + 1)>
+                    {format!("Go to event {}", index + 1)}
+                </button>
+            })}
+            {status_note(chip.status)}
+        </div>
+    }
+}
+
 #[component]
 fn ChipView(
     invariant: Invariant,
@@ -169,7 +203,12 @@ fn ChipView(
     open: RwSignal<Option<Invariant>>,
     on_seek: Callback<usize>,
 ) -> impl IntoView {
-    let violation = move || chip.get().and_then(|chip| chip.violation);
+    let card = move || {
+        lazy_view!(panels, |chip: Memo<Option<Chip>>, on_seek: Callback<usize>| {
+            let content = move || Some(details(chip.get()?, on_seek));
+            content.into_any()
+        })
+    };
     let status = Memo::new(move |_| chip.get().map_or(Status::NotChecked, |chip| chip.status));
     let text = move || chip_text(invariant, status.get());
     let is_open = move || open.get() == Some(invariant);
@@ -197,18 +236,7 @@ fn ChipView(
                 {move || format!("{}{}", invariant.label(), text().1)}
                 <span class="sr-only">{move || text().2}</span>
             </button>
-            <Show when=is_open>
-                <div class="invariant-card" role="note">
-                    <p>{invariant.explanation()}</p>
-                    {move || violation().map(|(index, sentence)| view! {
-                        <p class="invariant-broken">{with_code(&sentence)}</p>
-                        <button type="button" class="invariant-go" on:click=move |_| on_seek.run(index + 1)>
-                            {format!("Go to event {}", index + 1)}
-                        </button>
-                    })}
-                    {move || status_note(status.get())}
-                </div>
-            </Show>
+            {move || is_open().then(card)}
         </li>
     }
 }
@@ -217,33 +245,46 @@ fn ChipView(
 mod tests {
     use super::*;
 
-    fn chips(violated: &[Invariant]) -> Vec<Chip> {
+    fn chips(violated: &[Invariant], is_current: bool) -> Vec<Chip> {
         let chip = |invariant: &Invariant| Chip {
             invariant: *invariant,
             status: if violated.contains(invariant) { Status::Violated } else { Status::Holds },
             violation: None,
+            is_current,
         };
         Invariant::ALL.iter().map(chip).collect()
     }
 
     #[test]
-    fn violations_come_before_the_featured_invariants() {
-        let (shown, rest) = split(&chips(&[Invariant::NoOverdraft]), &["agreement".to_owned()]);
-        let shown: Vec<_> = shown.iter().map(|chip| chip.invariant).collect();
-        assert_eq!(shown, [Invariant::NoOverdraft, Invariant::Agreement]);
-        assert_eq!(rest_label(true, &rest), "15 more hold");
+    fn violations_become_one_link_with_no_green_chip() {
+        let violated = [Invariant::NoOverdraft, Invariant::Validity];
+        for (is_current, label) in
+            [(true, "2 invariants violated"), (false, "2 invariants violated earlier")]
+        {
+            let (shown, rest) =
+                split(&chips(&violated, is_current), &["agreement".to_owned()], false);
+            assert_eq!(shown, []);
+            assert!(rest[..2].iter().all(|chip| violated.contains(&chip.invariant)));
+            assert_eq!(rest_label(false, &rest, false), label);
+        }
     }
 
     #[test]
-    fn three_invariants_are_featured_by_default() {
-        assert_eq!(split(&chips(&[]), &[]).0.len(), INVARIANTS_MAX);
+    fn three_invariants_are_featured_unless_the_diagram_shows_trouble() {
+        let (shown, rest) = split(&chips(&[], false), &[], false);
+        assert_eq!(
+            (shown.len(), &*rest_label(true, &rest, false)),
+            (INVARIANTS_MAX, "14 more hold")
+        );
+        let (shown, rest) = split(&chips(&[], false), &[], true);
+        assert_eq!((shown.len(), &*rest_label(false, &rest, true)), (0, "17 invariants"));
     }
 
     #[test]
     fn a_blocked_or_unchecked_invariant_is_not_said_to_hold() {
         for status in [Status::Blocked, Status::NotChecked] {
-            let chip = Chip { invariant: Invariant::NobodyStuck, status, violation: None };
-            assert_eq!(rest_label(true, &[chip]), "1 more");
+            let chip = Chip { status, ..chips(&[], false).remove(0) };
+            assert_eq!(rest_label(true, &[chip], false), "1 more");
         }
     }
 }

@@ -14,8 +14,6 @@ const LISTED_MAX: usize = 4;
 pub(crate) fn MessageTray(
     /// The messages that are currently held.
     held: Memo<Vec<HeldMessage>>,
-    /// Keeps the tray visible when it is empty, so that the diagram above it does not shift.
-    always_visible: bool,
     /// Runs a script command.
     on_command: Callback<String>,
 ) -> impl IntoView {
@@ -33,13 +31,12 @@ pub(crate) fn MessageTray(
         on_command.run(command);
     });
     move || {
-        (always_visible || has_messages.get()).then(|| {
+        has_messages.get().then(|| {
             view! {
-                <section class="message-tray" class:idle=move || !has_messages.get() aria-label="Waiting messages" data-testid="messages">
+                <section class="message-tray" aria-label="Waiting messages" data-testid="messages">
                     <details open=move || !is_collapsed.get()>
                         <summary class="eyebrow">
                             {move || match held.with(Vec::len) {
-                                0 => "No messages to deliver".to_owned(),
                                 1 => "1 message to deliver".to_owned(),
                                 n => format!("{n} messages to deliver"),
                             }}

@@ -14,20 +14,12 @@ pub fn MoneyLine(
     /// The state at the cursor.
     #[prop(into)]
     snapshot: Signal<Snapshot>,
-    /// Whether conservation has been violated. If so, a mismatch is reported even while a
-    /// participant is in doubt.
-    #[prop(into)]
-    is_lost: Signal<bool>,
 ) -> impl IntoView {
     let money = Memo::new(move |_| snapshot.with(Snapshot::money));
     let featured = use_context::<Focus>().map(|focus| focus.invariants).unwrap_or_default();
     let is_featured = featured.is_empty()
         || featured.iter().any(|keyword| keyword == Invariant::MoneyConserved.keyword());
-    move || {
-        let is_lost = is_lost.get();
-        let money = money.get().filter(|_| is_featured || is_lost)?;
-        Some(draw(&Money { is_in_doubt: money.is_in_doubt && !is_lost, ..money }))
-    }
+    move || Some(draw(&money.get().filter(|money| is_featured || money.surplus() != 0)?))
 }
 
 fn draw(money: &Money) -> impl IntoView + use<> {
@@ -46,49 +38,49 @@ fn draw(money: &Money) -> impl IntoView + use<> {
 /// because a double payment conserves money too.
 fn verdict(money: &Money) -> (&'static str, String) {
     let opened_with = dollars(money.opening_total);
-    match (money.surplus(), money.unapplied) {
-        (0, 0) => ("kept", String::new()),
-        (0, in_flight) => (
-            "under-way",
-            format!(
-                "… {} committed but not yet applied; total will be {opened_with}",
-                signed_dollars(in_flight)
-            ),
-        ),
-        (_, in_flight) if money.is_in_doubt => {
-            let suffix = match in_flight {
-                0 => String::new(),
-                _ => " after pending commits".to_owned(),
-            };
-            let total = money.total() + in_flight;
-            let text = format!(
-                "… {}{suffix}, expected {opened_with}; a participant is still in doubt",
-                dollars(total)
-            );
-            ("under-way", text)
-        }
-        (surplus, _) if surplus < 0 => {
-            ("broken", format!("✕ ${} lost: the total was {opened_with}", -surplus))
-        }
-        (surplus, _) => ("broken", format!("✕ ${surplus} created: the total was {opened_with}")),
+    let pending = format!("{} is pending at a participant in doubt", signed_dollars(money.pending));
+    let surplus = money.surplus();
+    if surplus == 0 {
+        return match money.pending {
+            0 => ("kept", String::new()),
+            _ => ("under-way", format!("… {pending}")),
+        };
     }
+    let verb = if surplus < 0 { "lost" } else { "created" };
+    let source = match money.unbalanced.as_slice() {
+        [] => String::new(),
+        names => format!(" in {}", names.join(" and ")),
+    };
+    let text = format!("✕ {} {verb}{source}: the total was {opened_with}", dollars(surplus.abs()));
+    ("broken", if money.pending == 0 { text } else { format!("{text}; {pending}") })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_logs::lesson;
 
-    fn money(balances: [i64; 2], in_flight: i64) -> Money {
-        let [alice, bob] = balances;
-        let accounts = vec![("alice".to_owned(), alice), ("bob".to_owned(), bob)];
-        Money { accounts, opening_total: 200, unapplied: in_flight, is_in_doubt: false }
+    fn verdict_after(slug: &str, variant: &str, next_step: &str) -> (&'static str, String) {
+        let log = lesson(slug, variant);
+        let end = log.step(next_step).map_or(log.len(), |span| span.start);
+        verdict(&log.snapshot_at(end).money().unwrap())
     }
 
     #[test]
-    fn verdict_distinguishes_conserved_in_flight_and_violated() {
-        assert_eq!(verdict(&money([100, 100], 0)).0, "kept");
-        assert_eq!(verdict(&money([70, 100], 30)).0, "under-way");
-        assert_eq!(verdict(&money([70, 100], 0)).1, "✕ $30 lost: the total was $200");
-        assert_eq!(verdict(&money([100, 130], 0)).1, "✕ $30 created: the total was $200");
+    fn money_in_doubt_is_pending_even_if_the_log_is_lost() {
+        let (state, text) = verdict_after("the-coordinator-dies", "decided", "by-hand");
+        assert_eq!((state, &*text), ("under-way", "… +$10 is pending at a participant in doubt"));
+        assert_eq!(verdict_after("the-coordinator-dies", "decided", "").0, "kept");
+    }
+
+    #[test]
+    fn a_loss_names_its_transaction_and_leaves_out_pending_money() {
+        let (_, text) = verdict_after("the-decision-you-make-twice", "published", "callers");
+        assert!(
+            text.starts_with("✕ $50 lost in tx-1: the total was $200; +$20 is pending"),
+            "{text}"
+        );
+        let (_, text) = verdict_after("the-fence-of-a-coordinator", "published", "");
+        assert_eq!(text, "✕ $50 created in tx-1: the total was $200");
     }
 }

@@ -12,6 +12,8 @@ use crate::wording::capitalize;
 #[component]
 pub fn RejectionCard(
     rejection: Rejection,
+    /// How many requests the same rule rejected, this one included.
+    n_alike: usize,
     /// Opens the source code that rejected the request.
     #[prop(into)]
     on_source: Callback<()>,
@@ -34,6 +36,7 @@ pub fn RejectionCard(
                 <span class="fact">{known.0}<b class="tok mono">{known.1}</b></span>
             </p>
             <p><b>{capitalize(meaning.name)}</b>". "{meaning.sentence}</p>
+            {(n_alike > 1).then(|| view! { <p class="soft">{format!("This rule rejected {n_alike} requests in this step.")}</p> })}
             <dl>
                 {without.map(|without| view! {
                     <dt>"Without it"</dt>

@@ -9,7 +9,8 @@ use lessons::script::Command;
 use protocol::ids::ObjectKind;
 use protocol::trace::DeliveryMode;
 
-use super::{actions, anatomy, staging, step_caption};
+use super::staging::Staged;
+use super::{actions, anatomy};
 use crate::chunks::lazy_view;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::diagram::context::DrawObject;
@@ -23,16 +24,16 @@ use crate::session::Session;
 #[derive(Clone, Copy)]
 struct Stage {
     session: Session,
-    snapshot: Memo<Snapshot>,
+    staged: Staged,
     now_ms: Signal<f64>,
     selection: Selection,
     held: Memo<Vec<HeldMessage>>,
-    has_manual_delivery: bool,
     /// Workshop attendees get a read-only diagram.
     is_attendee: bool,
 }
 
-pub(super) fn stage(session: Session, snapshot: Memo<Snapshot>, newest: Memo<Snapshot>) -> AnyView {
+pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>) -> AnyView {
+    let snapshot = staged.snapshot;
     if anatomy::is_selected() {
         return lazy_view!(topics, |session: Session| anatomy::diagram(session));
     }
@@ -47,14 +48,13 @@ pub(super) fn stage(session: Session, snapshot: Memo<Snapshot>, newest: Memo<Sna
         .any(|line| matches!(line.command, Command::Delivery(DeliveryMode::Manual)));
     let stage = Stage {
         session,
-        snapshot: staging::staged(session, snapshot),
-        now_ms: diagram_clock(*session, snapshot),
+        staged,
+        now_ms: diagram_clock(*session, snapshot, staged.is_frozen.into()),
         selection: match is_attendee {
             true => Selection::disabled(),
             false => actions::selection(session, newest, held),
         },
         held,
-        has_manual_delivery,
         is_attendee,
     };
     let needs_topics = Memo::new(move |needed_before: Option<&bool>| {
@@ -72,17 +72,21 @@ pub(super) fn stage(session: Session, snapshot: Memo<Snapshot>, newest: Memo<Sna
 }
 
 fn diagram(stage: Stage, draw_object: DrawObject) -> AnyView {
-    let Stage { session, snapshot, now_ms, selection, .. } = stage;
-    let caption = Signal::derive(move || step_caption(session));
-    view! { <Diagram snapshot now_ms selection caption_override=caption draw_object /> }.into_any()
+    let Stage { session, staged, now_ms, selection, is_attendee, .. } = stage;
+    let Staged { snapshot, caption, mut resting, .. } = staged;
+    if !is_attendee {
+        resting = resting.with_seek(move |cursor| session.show_event(cursor));
+    }
+    view! { <Diagram snapshot now_ms selection caption_override=caption resting draw_object /> }
+        .into_any()
 }
 
 fn with_topics(stage: Stage) -> impl IntoView {
-    let Stage { session, held, has_manual_delivery, is_attendee, .. } = stage;
+    let Stage { session, held, is_attendee, .. } = stage;
     let selection = menu::with_message_buttons(stage.selection);
     let on_command = Callback::new(move |text: String| session.run_command(&text));
     view! {
         {diagram(Stage { selection, ..stage }, objects::draw)}
-        {(!is_attendee).then(|| view! { <MessageTray held always_visible=has_manual_delivery on_command /> })}
+        {(!is_attendee).then(|| view! { <MessageTray held on_command /> })}
     }
 }

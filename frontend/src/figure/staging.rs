@@ -1,37 +1,112 @@
-//! Focuses the diagram on the open step.
+//! Decides what a session's diagram shows: the open step's focus, and its picture at rest.
 
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::focus::{Focus, StepFocus, count_commands};
 
+use crate::components::diagram::resting::Resting;
 use crate::playback::Snapshot;
+use crate::playback::summary::Scope;
 use crate::session::Session;
 
-/// `snapshot`, staged for the session's open step with the context's [`Focus`], if there is one.
-pub(crate) fn staged(session: Session, snapshot: Memo<Snapshot>) -> Memo<Snapshot> {
-    let steps = use_context::<Focus>().map(|focus| focus.steps).unwrap_or_default();
-    Memo::new(move |_| {
-        let variant = session.variant.get();
-        let scripted: Vec<_> =
-            steps.iter().filter(|step| step.variant == variant).cloned().collect();
-        let ids = session.step_ids();
-        let step = session.step.get().checked_sub(1).and_then(|index| ids.get(index));
-        let mut snapshot = snapshot.get();
-        session.playback.with(|log| log.stage(&mut snapshot, step.map(String::as_str), &scripted));
-        let open = scripted.into_iter().find(|scripted| Some(&scripted.step) == step);
-        if let Some((node, label)) = open.and_then(|open| open.damage)
-            && has_ended_as_scripted(session, snapshot.cursor)
-        {
+/// The inputs of a session's diagram.
+#[derive(Clone, Copy)]
+pub(crate) struct Staged {
+    pub(crate) snapshot: Memo<Snapshot>,
+    pub(crate) resting: Resting,
+    /// Replaces the derived caption.
+    pub(crate) caption: Signal<Option<String>>,
+    /// Whether a lesson's step has ended as scripted, so that its picture stands still.
+    pub(crate) is_frozen: Memo<bool>,
+}
+
+/// A step that has finished running.
+#[derive(Clone, PartialEq)]
+struct Finished {
+    /// The events that the picture at rest summarizes.
+    scope: Scope,
+    /// The first cursor at which the picture is at rest.
+    rests_at: usize,
+    /// The lesson's description of the step, if the run matched it.
+    scripted: Option<StepFocus>,
+}
+
+/// Stages the one-based `step` at `cursor`, with the context's [`Focus`] if there is one.
+pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize>) -> Staged {
+    let all_steps = use_context::<Focus>().map(|focus| focus.steps).unwrap_or_default();
+    let all_steps = StoredValue::new(all_steps);
+    let scripted = move || -> Vec<StepFocus> {
+        let variant = session.variant.read();
+        all_steps.read_value().iter().filter(|step| step.variant == *variant).cloned().collect()
+    };
+    // While a question is open, its step has not run, and the cursor is still in the previous one.
+    let step_at_cursor = Memo::new(move |_| session.step_at(cursor.get()));
+    let finished = Memo::new(move |_| {
+        let at_cursor = step_at_cursor.get();
+        let scripted = scripted();
+        let starts_scenario = step.get() == at_cursor + 1
+            && scripted.get(at_cursor).is_some_and(|open| open.starts_scenario);
+        let is_running =
+            at_cursor == session.n_run.get() && step.get() <= at_cursor && session.stepping.get();
+        let is_setup = at_cursor == 0 && session.n_steps() > 0;
+        (!starts_scenario && !is_running && !is_setup)
+            .then(|| finish(session, at_cursor, &scripted))
+    });
+    let at_rest = Memo::new(move |_| finished.get().filter(|step| cursor.get() >= step.rests_at));
+    let snapshot = Memo::new(move |_| {
+        let at_rest = at_rest.read();
+        let as_scripted =
+            at_rest.as_ref().and_then(|step| Some((step.rests_at, step.scripted.as_ref()?)));
+        let (ids, log) = (session.step_ids(), session.playback.read());
+        let mut snapshot =
+            log.snapshot_at(as_scripted.map_or(cursor.get(), |(rests_at, _)| rests_at));
+        // The closing pages keep the last step's scenario.
+        let open = step.get().checked_sub(1).and_then(|index| ids.get(index).or(ids.last()));
+        log.stage(&mut snapshot, open.map(String::as_str), &scripted());
+        if let Some((node, label)) = as_scripted.and_then(|(_, step)| step.damage.clone()) {
             snapshot.emphasis.show_damage(node, label);
         }
         snapshot
-    })
+    });
+    let scope = Memo::new(move |_| at_rest.get().map(|step| step.scope));
+    let caption = Signal::derive(move || {
+        if session.awaits_manual_delivery(step.get()) {
+            return Some(
+                "Your turn: select the message in the diagram to deliver it, or press Next."
+                    .to_owned(),
+            );
+        }
+        at_rest.get()?.scripted?.caption
+    });
+    Staged {
+        snapshot,
+        resting: Resting::new(
+            session.playback,
+            cursor,
+            scope,
+            Signal::derive(move || step.get() > 0),
+        ),
+        caption,
+        is_frozen: Memo::new(move |_| {
+            at_rest.read().as_ref().is_some_and(|step| step.scripted.is_some())
+        }),
+    }
 }
 
-/// Whether `cursor` is at the end of the open step, and every assertion so far was met.
-fn has_ended_as_scripted(session: Session, cursor: usize) -> bool {
-    let step = session.step.get();
-    step <= session.n_run.get()
-        && !session.stepping.get()
-        && !session.has_diverged_by(step)
-        && cursor >= session.pause_position_of_step(step)
+fn finish(session: Session, step: usize, scripted: &[StepFocus]) -> Finished {
+    let start = step.checked_sub(1).map_or(0, |previous| session.end_of_step(previous));
+    let events = start..session.end_of_step(step);
+    let log = session.playback.read();
+    // A step's events include the commands that the learner issued after it.
+    let is_as_scripted = |position: &usize| {
+        let n_commands = count_commands(log.slice(events.clone()));
+        !session.has_diverged_by(step)
+            && scripted.get(*position).is_some_and(|step| n_commands <= step.n_commands)
+    };
+    let position = step.checked_sub(1).filter(is_as_scripted);
+    let scope = match position {
+        Some(position) => log.scope_of(events, scripted, position),
+        None => (log.latest_action(events.end).start.max(start)..events.end).into(),
+    };
+    let scripted = position.map(|position| scripted[position].clone());
+    Finished { rests_at: log.pause_position(scope.events.end), scope, scripted }
 }

@@ -4,7 +4,7 @@ use lessons::script::ClientCommand;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
-use protocol::transaction::message::Vote;
+use protocol::transaction::message::{NoReason, Vote};
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
@@ -26,6 +26,18 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
                 None => "but sets no alarm",
             };
             format!("{subject} logs PREPARING for {n_legs} participants {alarm}.")
+        }
+        // The coordinator records these two itself. The participant sent nothing.
+        TraceKind::VoteReceived { account, vote: Vote::No(NoReason::Unreachable), .. } => {
+            format!("{subject} cannot reach participant `{account}`, and counts that as a no vote.")
+        }
+        TraceKind::VoteReceived { account, vote: Vote::No(NoReason::VoteDeadline), .. } => {
+            format!(
+                "{subject} stops waiting for participant `{account}`, and counts that as a no vote."
+            )
+        }
+        TraceKind::VoteIgnored { account, vote: Vote::No(NoReason::Unreachable) } => {
+            format!("{subject} cannot reach participant `{account}`, but no longer needs its vote.")
         }
         TraceKind::VoteReceived { account, vote, n_votes, n_legs } => {
             let vote = format_vote(*vote);

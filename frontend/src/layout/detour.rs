@@ -16,6 +16,10 @@ pub(super) struct Anchor {
 }
 
 impl Anchor {
+    pub(super) fn new(at: Point, out: Point) -> Self {
+        Self { at, out }
+    }
+
     /// The anchor at which a curve already ends.
     pub(super) fn from_curve_end(Curve([.., from, at]): Curve) -> Self {
         let (dx, dy) = (from.x - at.x, from.y - at.y);
@@ -67,6 +71,15 @@ pub(super) fn around(
         .flat_map(|(start, end)| reaches().map(move |(a, b)| between(start, end, *a, *b)));
     let clear = candidates.filter(|curve| is_clear(curve, cards, bounds));
     clear.min_by(|a, b| length(a).total_cmp(&length(b))).unwrap_or(direct)
+}
+
+/// An S-curve between two anchors, which stays between them.
+pub(super) fn direct(start: &Anchor, end: &Anchor) -> Curve {
+    let (dx, dy) = (end.at.x - start.at.x, end.at.y - start.at.y);
+    let reach = |anchor: &Anchor| {
+        0.42 * (dx * anchor.out.x + dy * anchor.out.y).abs() / dx.hypot(dy).max(1.0)
+    };
+    between(start, end, reach(start), reach(end))
 }
 
 fn between(start: &Anchor, end: &Anchor, from_start: f64, from_end: f64) -> Curve {

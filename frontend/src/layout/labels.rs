@@ -1,12 +1,11 @@
 //! Places each message's label beside its path, clear of nodes and other labels.
 
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 
 use super::frame::{Frame, Point};
 use super::measure;
 use super::motion::MessagePath;
-use super::placement::{Layout, Placed};
-use crate::wording::title;
+use super::placement::{Layout, Placed, ring_title};
 
 const HEIGHT: f64 = 21.0;
 /// On a phone, a longer label would cover the neighboring arrows.
@@ -16,48 +15,78 @@ const SHORT_PATH: f64 = 220.0;
 /// The number of samples along a path, enough that a label cannot fit between two of them.
 const LINE_POINTS: u32 = 48;
 
+/// The width that a cause's number adds to its label.
+pub const NUMBER_WIDTH: f64 = 21.0;
+
 /// A positioned label.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedText {
     pub frame: Frame,
+    /// Empty if only the number fits.
     pub text: String,
 }
 
-/// Places one label per path, avoiding the nodes and the `occupied` frames. An entry is `None` if
+/// Places one label per path, avoiding the nodes and the frames of other `text`. An entry is `None` if
 /// no label fits.
-pub fn place(
-    paths: &[MessagePath],
-    layout: &Layout,
-    occupied: &[Frame],
-) -> Vec<Option<PlacedText>> {
+pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Option<PlacedText>> {
     let mut occupied: Vec<Frame> = layout
         .nodes
         .iter()
         .map(|node| node_bounds(node, layout))
         .chain(layout.nodes.iter().filter(|node| layout.is_ring(&node.node)).map(ring_title))
-        .chain(occupied.to_vec())
+        .chain(text.to_vec())
         .collect();
-    // Never cover the cross that marks a lost message.
-    occupied.extend(paths.iter().filter(|path| path.is_lost).map(|path| Frame {
+    // Never cover the cross that marks a lost or rejected message.
+    occupied.extend(paths.iter().filter(|path| path.is_lost || path.bounces).map(|path| Frame {
         middle: path.curve.at(path.to_t),
         width: 18.0,
         height: 18.0,
     }));
     let lines: Vec<Vec<Point>> = paths.iter().map(line).collect();
-    let mut placed = vec![None; paths.len()];
+    let mut placed: Vec<Option<PlacedText>> = vec![None; paths.len()];
     // Iterate in reverse, so that the spotlit message, which is last, is placed first.
     for index in (0..paths.len()).rev() {
         let others = lines.iter().enumerate().filter(|(other, _)| *other != index);
         let others: Vec<&[Point]> = others.map(|(_, line)| line.as_slice()).collect();
         // Prefer a position that no other path crosses.
-        let found = find(&paths[index], layout, &occupied, &others)
-            .or_else(|| find(&paths[index], layout, &occupied, &[]));
+        let path = &paths[index];
+        let texts: Vec<&str> =
+            [&path.text].into_iter().chain(&path.fallbacks).map(String::as_str).collect();
+        // On a crowded path, a value matters more than a clear background.
+        let mut found = texts.iter().find_map(|text| {
+            find(path, text, layout, &occupied, &others)
+                .or_else(|| find(path, text, layout, &occupied, &[]))
+        });
+        if found.is_none() && path.number.is_some() {
+            found = find(path, "", layout, &occupied, &[]).or_else(|| {
+                // A number may crowd the space around a node, but not cover the node.
+                let labels = placed.iter().flatten().map(|label| label.frame);
+                let solid: Vec<_> = layout
+                    .nodes
+                    .iter()
+                    .map(|node| node.frame)
+                    .chain(labels)
+                    .chain(text.iter().copied())
+                    .collect();
+                let at_sender = MessagePath {
+                    note_on: nearest_node(layout, path.curve.at(0.0)),
+                    ..path.clone()
+                };
+                find(path, "", layout, &solid, &[])
+                    .or_else(|| find(&at_sender, "", layout, &solid, &[]))
+            });
+        }
         if let Some(found) = &found {
             occupied.push(found.frame);
         }
         placed[index] = found;
     }
     placed
+}
+
+fn nearest_node(layout: &Layout, point: Point) -> Option<NodeId> {
+    let found = layout.nodes.iter().find(|node| node.frame.grown(12.0).contains(point))?;
+    Some(found.node.clone())
 }
 
 /// Samples the drawn part of a path.
@@ -81,47 +110,69 @@ fn node_bounds(node: &Placed, layout: &Layout) -> Frame {
     Frame { middle, width: frame.width + left + 4.0, height: frame.height + above + below }
 }
 
-/// The area of the title below a ring, which can be wider than the ring.
-fn ring_title(ring: &Placed) -> Frame {
-    let middle = Point::new(ring.frame.middle.x, ring.frame.bottom() + 19.0);
-    Frame { middle, width: measure::sans(&title(&ring.node), measure::TEXT) + 12.0, height: HEIGHT }
-}
-
-/// Finds the first free position for the longest label that fits.
+/// Finds the first position for `text` that is free, and that none of `lines` crosses.
 fn find(
     path: &MessagePath,
+    text: &str,
     layout: &Layout,
     occupied: &[Frame],
     lines: &[&[Point]],
 ) -> Option<PlacedText> {
-    const FRACTIONS: [f64; 7] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.28, 0.74];
-    let texts = [&path.text].into_iter().chain(&path.fallbacks);
-    for text in texts.filter(|text| !layout.is_narrow || text.chars().count() <= NARROW_CHARS_MAX) {
-        let width = measure::sans(text, measure::TEXT) + 12.0;
-        // Keep an in-flight message's label behind its tip, if the path is long enough for both.
-        let (start, end) = (path.curve.at(0.0), path.curve.at(1.0));
-        let is_short = (end.x - start.x).hypot(end.y - start.y) < SHORT_PATH;
-        let reach = if path.to_t < 0.9 && !is_short { path.to_t * 0.86 } else { 1.0 };
-        for t in FRACTIONS.map(|t| t * reach) {
-            for (dx, dy) in offsets(layout.is_narrow, width) {
-                let point = path.curve.at(t);
-                // Between adjacent cards, a label fits only in the middle.
-                let point =
-                    if is_short { Point::new((start.x + end.x) / 2.0, point.y) } else { point };
-                let half = width / 2.0 + 4.0;
-                let x = (point.x + dx).clamp(half, (layout.width - half).max(half));
-                let frame = Frame { middle: Point::new(x, point.y + dy), width, height: HEIGHT };
-                let is_inside = frame.top() > 2.0 && frame.bottom() < layout.height - 2.0;
-                let is_free = || !occupied.iter().any(|other| other.overlaps(&frame));
-                let is_crossed =
-                    || lines.iter().any(|line| line.iter().any(|at| frame.contains(*at)));
-                if is_inside && is_free() && !is_crossed() {
-                    return Some(PlacedText { frame, text: text.clone() });
-                }
-            }
+    if layout.is_narrow && text.chars().count() > NARROW_CHARS_MAX {
+        return None;
+    }
+    let text_width = if text.is_empty() { 0.0 } else { measure::sans(text, measure::TEXT) + 12.0 };
+    let width = text_width + path.number.map_or(0.0, |_| NUMBER_WIDTH);
+    let candidates = match &path.note_on {
+        Some(node) => around_node(layout.frame(node)?, width),
+        None => along_path(path, layout.is_narrow, width),
+    };
+    let half = width / 2.0 + 4.0;
+    let frames = candidates.into_iter().map(|point| {
+        let middle = Point::new(point.x.clamp(half, (layout.width - half).max(half)), point.y);
+        Frame { middle, width, height: HEIGHT }
+    });
+    let mut free = frames.filter(|frame| {
+        frame.top() > 2.0
+            && frame.bottom() < layout.height - 2.0
+            && !occupied.iter().any(|other| other.overlaps(frame))
+            && !lines.iter().any(|line| line.iter().any(|at| frame.contains(*at)))
+    });
+    free.next().map(|frame| PlacedText { frame, text: text.to_owned() })
+}
+
+/// The possible centers of a note: above its node, beside it, or below it.
+fn around_node(node: Frame, width: f64) -> Vec<Point> {
+    let Point { x, y } = node.middle;
+    let across = [x, node.left() + width / 2.0, node.right() - width / 2.0];
+    let row = |y: f64| across.map(|x| Point::new(x, y));
+    let aside = (node.width + width) / 2.0 + 6.0;
+    let sides = [node.top() + 12.0, y, node.bottom() - 12.0]
+        .map(|y| [x + aside, x - aside].map(|x| Point::new(x, y)));
+    let (above, below) = (node.top() - HEIGHT / 2.0 - 3.0, node.bottom() + HEIGHT / 2.0 + 3.0);
+    let near = row(above).into_iter().chain(row(below)).chain(sides.into_iter().flatten());
+    near.chain([above - HEIGHT - 3.0, below + HEIGHT + 1.0].into_iter().flat_map(row)).collect()
+}
+
+/// The possible centers of a message's label.
+fn along_path(path: &MessagePath, is_narrow: bool, width: f64) -> Vec<Point> {
+    const FRACTIONS: [f64; 11] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82, 0.1, 0.9];
+    // Keep an in-flight message's label behind its tip, if the path is long enough for both.
+    let (start, end) = (path.curve.at(0.0), path.curve.at(1.0));
+    let is_short = (end.x - start.x).hypot(end.y - start.y) < SHORT_PATH;
+    let reach = if path.to_t < 0.9 && !is_short { path.to_t * 0.86 } else { 1.0 };
+    let points = FRACTIONS.map(|t| path.curve.at(t * reach));
+    let mut candidates = Vec::new();
+    // A label on its own line cannot be mistaken for its neighbor's.
+    for (dx, dy) in offsets(is_narrow, width) {
+        candidates.extend(points.map(|point| Point::new(point.x + dx, point.y + dy)));
+        // Between adjacent cards, a label fits only in the middle.
+        if is_short {
+            candidates
+                .extend(points.map(|point| Point::new((start.x + end.x) / 2.0 + dx, point.y + dy)));
         }
     }
-    None
+    candidates
 }
 
 fn offsets(is_narrow: bool, width: f64) -> Vec<(f64, f64)> {

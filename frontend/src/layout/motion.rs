@@ -3,15 +3,15 @@
 //! A path is a cubic Bézier curve, with `t` from 0 to 1. Animation shows only causality, not
 //! timing: the current event's request or response plays once, and all other messages are static.
 
-use protocol::ids::{Label, ObjectKind};
-use protocol::trace::MessageId;
+use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::trace::{MessageId, RequestParams};
 
 use super::curve::Curve;
 use super::detour::{self, Anchor};
 use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
 use super::message_label;
-use super::placement::{Layout, Placed, RING_RADIUS};
+use super::placement::{Layout, Placed, RING_RADIUS, ring_title};
 use crate::playback::{Fence, Message, Phase, Resource, Snapshot, State};
 use crate::wording::span;
 
@@ -29,9 +29,14 @@ const PAST_SHOWN: usize = 3;
 /// The path, state and label of a message in the diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessagePath {
-    pub id: MessageId,
+    /// `None` for a note that no message caused.
+    pub id: Option<MessageId>,
     /// The curve of the request or the response, whichever is shown.
     pub curve: Curve,
+    /// Set for a note, which is a label beside this node without a line.
+    pub note_on: Option<NodeId>,
+    /// The position in a cause.
+    pub number: Option<usize>,
     /// Whether this is a response.
     pub is_reply: bool,
     /// The `t` at which the animation starts. Equals `to_t` for a static message.
@@ -42,6 +47,8 @@ pub struct MessagePath {
     pub bounces: bool,
     /// Whether the message is lost at `to_t`.
     pub is_lost: bool,
+    /// Whether the message is lost, or the note is about a fault.
+    pub is_fault: bool,
     /// Whether the message is held for manual delivery. Its whole path is drawn, without animation.
     pub is_held: bool,
     /// Whether the message is finished and drawn faded.
@@ -95,7 +102,22 @@ pub fn messages(snapshot: &Snapshot, layout: &Layout) -> Vec<MessagePath> {
             n_to_skip -= 1;
             continue;
         }
-        let Some(path) = draw(snapshot, layout, message, is_spotlit) else { continue };
+        // Held messages that look alike share the first one's arrow.
+        let is_alike = |other: &&Message| {
+            message.phase == Phase::Held
+                && (&other.phase, &other.from, &other.to, &other.request)
+                    == (&message.phase, &message.from, &message.to, &message.request)
+        };
+        let mut alike = snapshot.messages.iter().filter(is_alike);
+        if alike.next().is_some_and(|first| first.id != message.id) {
+            continue;
+        }
+        let Some(mut path) = draw(snapshot, layout, message, is_spotlit) else { continue };
+        if let n_more @ 1.. = alike.count() {
+            for text in path.fallbacks.iter_mut().chain([&mut path.text]) {
+                *text = format!("{text} ×{}", n_more + 1);
+            }
+        }
         let rank = |path: &MessagePath| (path.is_spotlit, !path.is_past);
         let previous = paths.iter().rposition(|other| rank(other) <= rank(&path));
         paths.insert(previous.map_or(0, |index| index + 1), path);
@@ -154,13 +176,16 @@ fn draw(
     // A protocol exchange leaves many finished messages. Their names are enough.
     let text = if is_past && message.is_rpc() { fallbacks[0].clone() } else { text };
     Some(MessagePath {
-        id: message.id.clone(),
+        id: Some(message.id.clone()),
+        note_on: None,
+        number: None,
         curve: route(snapshot, layout, message, is_reply)?,
         is_reply: is_reply || message.is_response,
         from_t,
         to_t,
         bounces: is_rejected,
         is_lost,
+        is_fault: is_lost,
         is_held,
         is_past,
         is_spotlit,
@@ -216,7 +241,8 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
     let frame = layout.frame(&message.to)?;
     if message.is_rpc() {
         let direct = between(client, frame, layout.is_narrow);
-        return Some(avoid_cards(layout, direct, client, frame, &Anchor::on_card(frame)));
+        let anchors = [client, frame].map(Anchor::on_card);
+        return Some(avoid_cards(layout, direct, [client, frame], &anchors[0], &anchors[1]));
     }
     let object = snapshot.object(&message.to)?;
     let side = if is_reply { 9.0 } else { -9.0 };
@@ -231,7 +257,13 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
             let end = match &object.state {
                 State::Resource(resource) if !is_reply => {
                     let from = Point::new(attach_x(client), client.middle.y);
-                    fence_end_point(message, from, resource, &fence_post(resource, frame, true))
+                    fence_end_point(
+                        &message.params,
+                        message.rejected,
+                        from,
+                        resource,
+                        &fence_post(resource, frame, true),
+                    )
                 }
                 _ => Point::new(
                     attach_x(client).clamp(frame.left() + 24.0, frame.right() - 24.0) + side,
@@ -243,7 +275,8 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
         (_, false) => {
             let end = match &object.state {
                 State::Resource(resource) if !is_reply => fence_end_point(
-                    message,
+                    &message.params,
+                    message.rejected,
                     client.middle,
                     resource,
                     &fence_post(resource, frame, false),
@@ -261,21 +294,44 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
         _ if layout.is_ring(&message.to) => vec![Anchor::from_curve_end(curve)],
         _ => Anchor::on_card(frame),
     };
-    let curve = avoid_cards(layout, curve, client, frame, &ends);
+    let curve = avoid_cards(layout, curve, [client, frame], &Anchor::on_card(client), &ends);
     let Curve([a, b, c, d]) = curve;
     Some(if is_reply { Curve([d, c, b, a]) } else { curve })
 }
 
-/// Reroutes `direct` around other cards if necessary. A detour ends at one of `ends`.
-fn avoid_cards(layout: &Layout, direct: Curve, from: Frame, to: Frame, ends: &[Anchor]) -> Curve {
+/// Joins two ports of the cards `frames`. A detour keeps the ports if it can.
+pub(super) fn join(layout: &Layout, [start, end]: [Anchor; 2], frames: [Frame; 2]) -> Curve {
+    let direct = detour::direct(&start, &end);
+    let through_ports = avoid_cards(layout, direct, frames, &[start], &[end]);
+    let [starts, ends] = frames.map(Anchor::on_card);
+    avoid_cards(layout, through_ports, frames, &starts, &ends)
+}
+
+/// Reroutes `direct` around other cards and the titles of rings, if necessary. A detour joins one of
+/// `starts` to one of `ends`.
+fn avoid_cards(
+    layout: &Layout,
+    direct: Curve,
+    [from, to]: [Frame; 2],
+    starts: &[Anchor],
+    ends: &[Anchor],
+) -> Curve {
     let others = layout.nodes.iter().filter(|placed| placed.frame != from && placed.frame != to);
     let mut cards: Vec<Frame> = others.map(|placed| placed.frame.grown(CLEARANCE)).collect();
+    let rings =
+        layout.nodes.iter().filter(|placed| layout.is_ring(&placed.node) && !layout.is_narrow);
+    cards.extend(rings.filter(|ring| ring.frame != from && ring.frame != to).map(ring_title));
     // The path must not double back over its own two cards either.
-    cards.extend([from, to].map(|own| own.grown(-CLEARANCE)));
+    let is_ring = |own: Frame| {
+        layout.nodes.iter().any(|placed| placed.frame == own && layout.is_ring(&placed.node))
+    };
+    // A path can end inside the corners of a ring's frame.
+    cards.extend(
+        [from, to].map(|own| own.grown(if is_ring(own) { -0.3 * RING_RADIUS } else { -CLEARANCE })),
+    );
     let middle = Point::new(layout.width / 2.0, layout.height / 2.0);
     let bounds = Frame { middle, width: layout.width, height: layout.height };
-    let starts = Anchor::on_card(from);
-    let curve = detour::around(direct, &starts, ends, &cards, bounds);
+    let curve = detour::around(direct, starts, ends, &cards, bounds);
     // The wider search is slow, and on a phone the cards often leave no way around.
     if layout.is_narrow || detour::is_clear(&curve, &cards, bounds) {
         return curve;
@@ -283,7 +339,7 @@ fn avoid_cards(layout: &Layout, direct: Curve, from: Frame, to: Frame, ends: &[A
     let fan = |anchors: &[Anchor]| -> Vec<Anchor> {
         anchors.iter().flat_map(|anchor| anchor.fanned()).collect()
     };
-    detour::around(direct, &fan(&starts), &fan(ends), &cards, bounds)
+    detour::around(direct, &fan(starts), &fan(ends), &cards, bounds)
 }
 
 /// The x at which messages attach to a client in the narrow layout, to the left of its note.
@@ -292,13 +348,19 @@ fn attach_x(client: Frame) -> f64 {
 }
 
 /// The end point of a request at a resource's fence. With per-key fences, it uses its key's fence.
-fn fence_end_point(message: &Message, from: Point, resource: &Resource, post: &FencePost) -> Point {
-    let key = message.params.key.as_ref().map(Label::as_str);
+pub(super) fn fence_end_point(
+    params: &RequestParams,
+    is_rejected: bool,
+    from: Point,
+    resource: &Resource,
+    post: &FencePost,
+) -> Point {
+    let key = params.key.as_ref().map(Label::as_str);
     let matches_key = |fence: &Fence| key.is_some() && fence.scope.strip_prefix("key/") == key;
     let index = resource.fences.iter().position(matches_key).unwrap_or(0);
     let mark = resource.fences.get(index).map_or(0, |fence| fence.high_water_mark);
-    let is_at_mark = message.params.token.is_some_and(|token| token.get() == mark);
-    post.end_point(from, message.rejected, index, is_at_mark)
+    let is_at_mark = params.token.is_some_and(|token| token.get() == mark);
+    post.end_point(from, is_rejected, index, is_at_mark)
 }
 
 fn horizontal_curve(start: Point, end: Point) -> Curve {

@@ -2,7 +2,9 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::frame::Frame;
+use super::frame::{Frame, Point};
+use super::measure;
+use crate::wording::title;
 
 /// The radius of a lease's ring.
 pub const RING_RADIUS: f64 = 54.0;
@@ -40,4 +42,10 @@ impl Layout {
         node.object_kind() == Some(ObjectKind::Lease)
             && self.frame(node).is_some_and(|frame| frame.height >= 2.0 * RING_RADIUS)
     }
+}
+
+/// The area of the title below a ring, which can be wider than the ring.
+pub(super) fn ring_title(ring: &Placed) -> Frame {
+    let middle = Point::new(ring.frame.middle.x, ring.frame.bottom() + 19.0);
+    Frame { middle, width: measure::sans(&title(&ring.node), measure::TEXT) + 12.0, height: 21.0 }
 }

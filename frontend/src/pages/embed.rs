@@ -13,7 +13,7 @@ use crate::components::diagram::selection::Selection;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction};
 use crate::components::transcript::LiveSentence;
-use crate::figure::step_caption;
+use crate::figure::staging::{Staged, staged};
 use crate::loading::start_loading;
 use crate::session::Session;
 use crate::session::open::Start;
@@ -44,7 +44,8 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
     let session = Session::new("", script);
     session.set_forces_simulator(true);
     session.start(Start { variant: Some(variant), up_to: step, open_next: false });
-    let snapshot = session.snapshot();
+    let Staged { snapshot, resting, is_frozen, .. } =
+        staged(session, session.step.into(), session.cursor.into());
     let n_steps = steps.len();
     let is_last = move || session.step.get() >= n_steps;
     let advance = move || {
@@ -65,11 +66,10 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
     };
     // The sandbox opens the same scenario with all its controls.
     let sandbox_url = format!("/lab{}", window().location().hash().unwrap_or_default());
-    let point = Signal::derive(move || step_caption(session));
     view! {
         <main id="main" class="embedded" tabindex="-1">
             <h1 class="sr-only">{heading}</h1>
-            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot) selection=Selection::disabled() caption_override=point draw_object=objects::draw />
+            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot, is_frozen.into()) selection=Selection::disabled() resting draw_object=objects::draw />
             <footer>
                 <button
                     class="button small"

@@ -25,6 +25,7 @@ use crate::components::access::error_alert;
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::objects;
+use crate::components::diagram::resting::Resting;
 use crate::components::diagram::selection::{self, Selection, Target};
 use crate::components::icon::Icon;
 use crate::components::invariant_strip::InvariantStrip;
@@ -35,7 +36,7 @@ use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::inspector::dock::{Dock, initial_pane};
-use crate::playback::{Playback, Snapshot};
+use crate::playback::{Playback, Snapshot, Tone};
 use crate::sharing::recording::Recording;
 
 /// Scales the delay between events relative to a lesson, to keep up with a real client.
@@ -218,8 +219,8 @@ fn LabViewer(
                     }}
                 </section>
                 <section class="figure" id="stage" aria-label="Diagram">
-                    <Diagram snapshot=latest now_ms=diagram_clock(lab_view, latest) selection=selection draw_object=objects::draw />
-                    <InvariantStrip playback=lab_view.playback cursor=lab_view.cursor on_seek=seek />
+                    <Diagram snapshot=latest now_ms=diagram_clock(lab_view, latest, false.into()) selection=selection resting=latest_cause(lab_view, snapshot) draw_object=objects::draw />
+                    <InvariantStrip playback=lab_view.playback snapshot on_seek=seek />
                 </section>
                 <Dock lab_view snapshot pane on_seek=seek object />
             </main>
@@ -228,6 +229,20 @@ fn LabViewer(
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
     }
+}
+
+/// Shows the cause of a rejection at the cursor, or of the latest damage. Ordinary requests come too
+/// quickly for a picture at rest.
+fn latest_cause(lab_view: LabView, snapshot: Memo<Snapshot>) -> Resting {
+    let scope = Memo::new(move |_| {
+        let (log, snapshot) = (lab_view.playback.read(), snapshot.read());
+        let harms = snapshot.emphasis.consequences.iter().filter(|shown| shown.tone == Tone::Harm);
+        let harm = harms.map(|shown| shown.since).max().filter(|_| snapshot.cursor == log.len());
+        let current = snapshot.cursor.checked_sub(1).filter(|index| log.is_decisive(*index));
+        current.or(harm).map(|index| (index..index + 1).into())
+    });
+    Resting::new(lab_view.playback, lab_view.cursor.into(), scope, false.into())
+        .with_seek(move |cursor| lab_view.jump(cursor))
 }
 
 /// Opens on the results, or on the quickstart if the lab turns out to be empty. Later events don't

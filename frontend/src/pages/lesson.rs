@@ -247,7 +247,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 tabindex="-1"
             >
                 <Prose session=session lesson=lesson.clone() on_source=on_source pane=pane narrow=narrow />
-                <Figure session=session chapters=chapters snapshot=snapshot newest=newest />
+                <Figure session=session chapters=chapters newest=newest />
                 <PartTwoPreview session />
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>

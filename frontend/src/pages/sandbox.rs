@@ -278,7 +278,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
                         </Show>
                     </div>
                 </section>
-                <Figure session=session chapters=titles snapshot=snapshot newest=newest />
+                <Figure session=session chapters=titles newest=newest />
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
             <Notices lab_view=session on_restart=on_restart />

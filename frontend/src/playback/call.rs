@@ -85,7 +85,7 @@ fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
 }
 
 /// Infers a request's operation, arrow label and parameters from the event that it caused.
-fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
+pub fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
     let no_params = RequestParams::default();
     let with_token =
         |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };

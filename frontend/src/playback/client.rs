@@ -41,6 +41,8 @@ pub struct Majority {
     pub n_locked: u64,
     /// The number of servers that the client contacted.
     pub n_servers: u64,
+    /// The index of the event that gained it.
+    pub index: usize,
 }
 
 /// What a client saw when it last read a key.
@@ -52,6 +54,8 @@ pub struct ReadValue {
     pub value: Option<i64>,
     /// The key's version at the time of the read.
     pub version: u64,
+    /// The index of the read's event.
+    pub index: usize,
 }
 
 /// A client in a snapshot.
@@ -59,8 +63,6 @@ pub struct ReadValue {
 pub struct Client {
     pub node: NodeId,
     pub activity: Activity,
-    /// The time of the last resume and the duration of that pause, in milliseconds.
-    pub last_resume: Option<(u64, u64)>,
     /// The skew of the client's clock.
     pub clock_offset_ms: i64,
     /// At most one per lease.
@@ -71,8 +73,9 @@ pub struct Client {
     pub majority: Option<Majority>,
     /// The latest read of each key.
     pub reads: Vec<ReadValue>,
-    /// The name of the client's latest transaction, and the outcome that the client received.
-    pub last_outcome: Option<(String, String)>,
+    /// The name of the client's latest transaction, the outcome that the client received, and the
+    /// index of that event.
+    pub last_outcome: Option<(String, String, usize)>,
     /// Whether the client emits no events, and is known only from its requests to objects.
     pub is_untraced: bool,
 }
@@ -89,12 +92,20 @@ impl Client {
         self.sent_token.filter(|_| is_elected).unwrap_or(belief.token)
     }
 
+    /// Drops what belongs to the scenario that ended at the event `end`. `is_used` says which
+    /// objects the next scenario has.
+    pub(super) fn forget_before(&mut self, end: usize, is_used: &dyn Fn(&NodeId) -> bool) {
+        self.beliefs.retain(|belief| is_used(&belief.lease));
+        self.reads.retain(|read| read.index >= end);
+        self.majority.take_if(|majority| majority.index < end);
+        self.last_outcome.take_if(|(.., index)| *index < end);
+    }
+
     /// Creates an idle client.
     pub(super) fn new(node: NodeId) -> Self {
         Self {
             node,
             activity: Activity::Idle,
-            last_resume: None,
             clock_offset_ms: 0,
             beliefs: Vec::new(),
             sent_token: None,

@@ -49,14 +49,14 @@ impl Consequences {
         self.current.retain(|(consequence, cause)| !is_ended_by(consequence, *cause, event));
         let is_repeat = self.is_repeated_outcome(event) && !self.has_harmed_leg(event, snapshot);
         if let Some(consequence) = protection::of(event, snapshot, is_repeat) {
-            self.add(consequence, None);
+            self.add(Consequence { since: index, ..consequence }, None);
         }
         for violation in violations {
             let consequence = self.effects.harm(violation.invariant, event, snapshot);
-            self.add(consequence, Some(violation.invariant));
+            self.add(Consequence { since: index, ..consequence }, Some(violation.invariant));
         }
         if let Some(consequence) = self.effects.observe(event, violations) {
-            self.add(consequence, Some(Invariant::NoOlderEffect));
+            self.add(Consequence { since: index, ..consequence }, Some(Invariant::NoOlderEffect));
         }
         let mut shown: Vec<_> = self.current.iter().map(|(shown, _)| shown.clone()).collect();
         for account in snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Account) {
@@ -108,16 +108,17 @@ fn remember<T>(list: &mut Vec<T>, item: T) {
     list.push(item);
 }
 
-/// One event can violate several invariants. The most concrete damage has the highest rank. Harm
-/// outranks a protection, so that a rejection never hides damage that is still there.
+/// Harm outranks a protection, so that a rejection never hides damage that is still there.
 fn rank(cause: Option<Invariant>) -> u8 {
-    match cause {
-        None => 0,
-        Some(Invariant::NoOlderEffect | Invariant::Agreement | Invariant::OneShardPerKey) => 1,
-        Some(Invariant::MoneyConserved | Invariant::Stability | Invariant::OneEffectPerWriteId) => {
-            3
-        }
-        Some(_) => 2,
+    cause.map_or(0, severity)
+}
+
+/// One event can violate several invariants. The most concrete damage is the most severe.
+pub fn severity(invariant: Invariant) -> u8 {
+    match invariant {
+        Invariant::NoOlderEffect | Invariant::Agreement | Invariant::OneShardPerKey => 1,
+        Invariant::MoneyConserved | Invariant::Stability | Invariant::OneEffectPerWriteId => 3,
+        _ => 2,
     }
 }
 
@@ -125,10 +126,15 @@ fn is_ended_by(consequence: &Consequence, cause: Option<Invariant>, event: &Trac
     match &event.kind {
         kind if kind.step().is_some() => cause.is_none(),
         TraceKind::RequestSent { to, .. } => cause.is_none() && *to == consequence.node,
+        // Redlock's harm is on a client, and lasts until a client next tries to lock.
+        TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => {
+            consequence.node.is_client()
+        }
         _ if event.node != consequence.node => false,
         TraceKind::WriteApplied { .. }
         | TraceKind::OperationApplied { .. }
         | TraceKind::LeaseGranted { .. }
+        | TraceKind::ElectionStored { .. }
         | TraceKind::PreparingRecorded { .. }
         | TraceKind::Prepared { .. } => true,
         TraceKind::HoldCommitted { .. } => cause == Some(Invariant::NothingLeftPrepared),
@@ -150,12 +156,9 @@ fn stuck_in_doubt(account: &Object, snapshot: &Snapshot) -> Option<Consequence> 
             amount = amount.saturating_add(hold.delta.abs());
         }
     }
-    (amount > 0).then(|| Consequence {
-        node: account.node.clone(),
-        tone: Tone::Warning,
-        label: format!("{} stuck in doubt", dollars(amount)),
-        short_label: "stuck in doubt",
-    })
+    let label = format!("{} stuck in doubt", dollars(amount));
+    (amount > 0)
+        .then(|| Consequence::new(account.node.clone(), Tone::Warning, label, "stuck in doubt"))
 }
 
 #[cfg(test)]

@@ -18,6 +18,8 @@ pub struct Emphasis {
     pub hides_timers: bool,
     /// Whether coordinator epochs are hidden.
     pub hides_epochs: bool,
+    /// The index of the first event of the current scenario. Earlier damage is not shown.
+    pub scenario_start: usize,
 }
 
 impl Emphasis {
@@ -29,7 +31,12 @@ impl Emphasis {
     /// Shows `label` as harm on `node`, in place of its consequence.
     pub fn show_damage(&mut self, node: NodeId, label: String) {
         self.consequences.retain(|consequence| consequence.node != node);
-        self.consequences.push(Consequence { node, tone: Tone::Harm, label, short_label: "" });
+        self.consequences.push(Consequence::new(node, Tone::Harm, label, ""));
+    }
+
+    /// Whether any object shows damage.
+    pub fn has_harm(&self) -> bool {
+        self.consequences.iter().any(|shown| shown.tone == Tone::Harm)
     }
 
     /// Whether a step is shown that does not involve `node`.
@@ -46,6 +53,16 @@ pub struct Consequence {
     pub label: String,
     /// The label for a crowded diagram. Empty if `label` has no shorter form.
     pub short_label: &'static str,
+    /// The value that the object lost, such as `was $120, from B`.
+    pub lost: Option<String>,
+    /// The index of the event that caused it, or 0 if no single event did.
+    pub since: usize,
+}
+
+impl Consequence {
+    pub fn new(node: NodeId, tone: Tone, label: String, short_label: &'static str) -> Self {
+        Self { node, tone, label, short_label, lost: None, since: 0 }
+    }
 }
 
 /// How a consequence is colored.

@@ -87,14 +87,11 @@ impl Snapshot {
                     let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
                     let outcome =
                         if has_reply { outcome.replace('_', " ") } else { "no reply".into() };
-                    client.last_outcome = Some((from.name().to_owned(), outcome));
+                    client.last_outcome = Some((from.name().to_owned(), outcome, index));
                 }
             }
             TraceKind::ClientPaused => client.activity = Activity::Paused { since_ms: at_ms },
-            TraceKind::ClientResumed { paused_ms } => {
-                client.last_resume = Some((at_ms, *paused_ms));
-                client.activity = Activity::Idle;
-            }
+            TraceKind::ClientResumed { .. } => client.activity = Activity::Idle,
             TraceKind::ClockSet { offset_ms } => client.clock_offset_ms = *offset_ms,
             TraceKind::BeliefGained { lease, token, until_ms } => {
                 client.sent_token = None;
@@ -108,7 +105,7 @@ impl Snapshot {
             }
             TraceKind::MajorityGained { value, n_locked, n_servers, .. } => {
                 let (value, n_locked, n_servers) = (value.clone(), *n_locked, *n_servers);
-                client.majority = Some(Majority { value, n_locked, n_servers });
+                client.majority = Some(Majority { value, n_locked, n_servers, index });
             }
             TraceKind::MajorityMissed { .. } => client.majority = None,
             TraceKind::BeliefLost { lease, .. } => {
@@ -192,7 +189,7 @@ impl Snapshot {
             let (key, value, version) = (key.to_string(), *value, *version);
             let reads = &mut self.client_mut(&reader).reads;
             reads.retain(|read| read.key != key || read.resource != resource);
-            reads.push(ReadValue { resource, key, value, version });
+            reads.push(ReadValue { resource, key, value, version, index });
         }
     }
 

@@ -85,12 +85,9 @@ impl HostState {
         self.crashed.is_some_and(|crash| crash.stays_down)
     }
 
-    /// Whether a network partition separates the object from at least one node. A fault that
-    /// lasts for a number of messages does not count, because the log does not say when it ends.
+    /// Whether a network partition separates the object from at least one node.
     pub fn is_partitioned(&self) -> bool {
-        self.faults
-            .iter()
-            .any(|fault| fault.action == FaultAction::Unreachable && fault.times.is_none())
+        self.faults.iter().any(is_partition)
     }
 
     /// Applies an event that this object emitted.
@@ -123,6 +120,12 @@ impl HostState {
             _ => {}
         }
     }
+}
+
+/// A fault that lasts for a number of messages is no partition, because the log does not say when it
+/// ends.
+pub fn is_partition(fault: &Fault) -> bool {
+    fault.action == FaultAction::Unreachable && fault.times.is_none()
 }
 
 #[cfg(test)]

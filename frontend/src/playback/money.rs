@@ -1,7 +1,7 @@
 //! Conservation of money: compares the current balances with the opening balances.
 
-use protocol::trace::ObjectRecord;
 use protocol::transaction::Decision;
+use protocol::transaction::account::{Account, HoldState};
 
 use super::object::State;
 use super::snapshot::Snapshot;
@@ -13,10 +13,11 @@ pub struct Money {
     pub accounts: Vec<(String, i64)>,
     /// The sum of the opening balances.
     pub opening_total: i64,
-    /// The net change that coordinators have committed but participants have not applied yet.
-    pub unapplied: i64,
-    /// Whether any participant is in doubt, so that the totals are not final.
-    pub is_in_doubt: bool,
+    /// The changes that in-doubt participants have not applied yet, in transactions that the
+    /// coordinator or another participant has committed.
+    pub pending: i64,
+    /// The transactions that have lost or created money.
+    pub unbalanced: Vec<String>,
 }
 
 impl Money {
@@ -25,26 +26,47 @@ impl Money {
         self.accounts.iter().map(|(_, balance)| balance).sum()
     }
 
-    /// The amount of money created, or lost if negative.
+    /// The amount of money created, or lost if negative. Pending money is neither.
     pub fn surplus(&self) -> i64 {
-        self.total() + self.unapplied - self.opening_total
+        self.total() + self.pending - self.opening_total
     }
 }
 
 impl Snapshot {
     /// The account totals, or `None` if no account has been opened.
     pub fn money(&self) -> Option<Money> {
-        let mut accounts = Vec::new();
-        let (mut unapplied, mut is_in_doubt) = (0, false);
-        for object in &self.objects {
-            let Some(ObjectRecord::Account(account)) = object.record() else { continue };
-            let Some(balance) = account.balance else { continue };
-            accounts.push((object.node.name().to_owned(), balance));
-            is_in_doubt |= account.in_doubt().next().is_some();
-            let decided = account.in_doubt().filter(|(txn, _)| self.is_committed(txn.as_str()));
-            unapplied += decided.map(|(_, hold)| hold.delta).sum::<i64>();
+        let records: Vec<_> = self
+            .objects
+            .iter()
+            .filter_map(|object| {
+                let record = object.record_of::<Account>()?;
+                Some((object.node.name(), record.balance?, record))
+            })
+            .collect();
+        let mut money = Money {
+            accounts: records
+                .iter()
+                .map(|(name, balance, _)| ((*name).to_owned(), *balance))
+                .collect(),
+            opening_total: self.opening_total,
+            pending: 0,
+            unbalanced: Vec::new(),
+        };
+        let holds_of = |name| records.iter().filter_map(move |(.., record)| record.holds.get(name));
+        for (name, hold) in records.iter().flat_map(|(.., record)| &record.holds) {
+            let is_applied = || holds_of(name).any(|hold| hold.state == HoldState::Committed);
+            match hold.state {
+                HoldState::Prepared if is_applied() || self.is_committed(name.as_str()) => {
+                    money.pending += hold.delta
+                }
+                HoldState::Aborted
+                    if is_applied() && !money.unbalanced.contains(&name.to_string()) =>
+                {
+                    money.unbalanced.push(name.to_string());
+                }
+                _ => {}
+            }
         }
-        let money = Money { accounts, opening_total: self.opening_total, unapplied, is_in_doubt };
         (!money.accounts.is_empty()).then_some(money)
     }
 

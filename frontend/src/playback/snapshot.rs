@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use protocol::apiserver::ApiServer;
-use protocol::ids::{Label, NodeId};
+use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::rules::Preset;
 use protocol::server::LockServer;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -109,6 +109,19 @@ impl Snapshot {
     pub(super) fn object_mut(&mut self, node: &NodeId) -> Option<&mut Object> {
         let index = position(&self.objects, |object| object.node == *node)?;
         Some(Arc::make_mut(&mut self.objects[index]))
+    }
+
+    /// Keeps every node from fading.
+    pub fn involve_all(&mut self) {
+        let clients = self.clients.iter().map(|client| &client.node);
+        let nodes = clients.chain(self.objects.iter().map(|object| &object.node));
+        self.emphasis.involved = nodes.cloned().collect();
+    }
+
+    /// The first resource, which is the ledger of a demo or a challenge.
+    pub fn first_resource(&self) -> Option<NodeId> {
+        let resource = self.objects.iter().find(|object| object.kind == ObjectKind::Resource)?;
+        Some(resource.node.clone())
     }
 
     /// The lease with this node.

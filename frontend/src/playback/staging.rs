@@ -1,10 +1,13 @@
 //! Prepares a snapshot to show one step of a script.
 
-use lessons::focus::{StepFocus, add_involved};
+use std::ops::Range;
+
+use lessons::focus::StepFocus;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::{Phase, Playback, Snapshot};
+use super::summary::Scope;
+use super::{Phase, Playback, Snapshot, Tone};
 
 impl Playback {
     /// Focuses `snapshot` on the step with the ID `step`, or on no step.
@@ -13,34 +16,31 @@ impl Playback {
     /// runs, and every object has its place from the start, so that none moves. Without it, the
     /// focus comes from the log alone.
     pub fn stage(&self, snapshot: &mut Snapshot, step: Option<&str>, scripted: &[StepFocus]) {
-        let mut involved = Vec::new();
-        // The nodes of this step and of the earlier ones.
-        let mut introduced = Vec::new();
-        let (mut current, mut start) = (None, snapshot.cursor);
-        for (index, event) in self.events().enumerate() {
-            if let Some(id) = event.kind.step() {
-                current = Some(id);
-                start = if current == step { index } else { start };
-            }
-            if step.is_some() && current == step {
-                add_involved(&mut involved, event);
-            }
-            if index < snapshot.cursor {
-                add_involved(&mut introduced, event);
-            }
-        }
+        let span = step.and_then(|step| self.step(step));
+        let start = span.map_or(snapshot.cursor, |span| span.start);
+        let mut involved = span.map(|span| span.involved.clone()).unwrap_or_default();
         let position = scripted.iter().position(|scripted| Some(scripted.step.as_str()) == step);
         if let Some(position) = position {
             involved.extend_from_slice(&scripted[position].nodes);
+        }
+        let scenario = scenario_at(scripted, position.unwrap_or(0));
+        let earlier_end = self.scenario_start(scenario);
+        if let Some(end) = earlier_end {
+            forget_before(snapshot, end, scenario);
         }
         // Until the step runs, the caption still describes the previous event.
         if !involved.is_empty() && start >= snapshot.cursor {
             involved.extend(snapshot.spotlit_nodes());
         }
-        introduced.extend_from_slice(&involved);
-        if let Some(first) = scripted.first() {
-            introduced.extend_from_slice(&first.nodes);
-            reserve_places(snapshot, &self.checkpoints[0], scripted, &introduced);
+        if let Some(first) = scenario.first() {
+            // The nodes of this step and of the earlier ones in its scenario.
+            let mut introduced = first.nodes.clone();
+            let spans = self
+                .steps()
+                .iter()
+                .filter(|span| (earlier_end.unwrap_or(0)..snapshot.cursor).contains(&span.start));
+            introduced.extend(spans.flat_map(|span| &span.involved).chain(&involved).cloned());
+            reserve_places(snapshot, &self.checkpoints[0], scenario, &introduced);
         }
         let spotlit = snapshot.spotlit_message().map(|message| message.id.clone());
         // A batch ends long after its response, which would still say "queued".
@@ -55,9 +55,63 @@ impl Playback {
         snapshot.emphasis.involved = involved;
         snapshot.emphasis.places_all = true;
     }
+
+    /// Where `scenario` starts or will start, unless it is the first of its variant.
+    fn scenario_start(&self, scenario: &[StepFocus]) -> Option<usize> {
+        let first = scenario.first().filter(|first| first.starts_scenario)?;
+        Some(self.step(&first.step).map_or(self.len(), |span| span.start))
+    }
+
+    /// What the diagram summarizes after the step at `position` has run as `scripted`.
+    pub fn scope_of(&self, events: Range<usize>, scripted: &[StepFocus], position: usize) -> Scope {
+        let step = &scripted[position];
+        let end = if step.waits { events.end } else { self.end_before_timers(events.clone()) };
+        Scope {
+            scenario_start: self.scenario_start(scenario_at(scripted, position)).unwrap_or(0),
+            damaged: step.damage.as_ref().map(|(node, _)| node.clone()),
+            arrows: step.arrows.clone(),
+            ..(events.start..end).into()
+        }
+    }
+
+    /// What the diagram summarizes after a challenge's zero-based move. The last move includes any
+    /// earlier damage, because a win can come some moves after it.
+    pub fn scope_of_move(&self, position: usize, has_ledger_harm: bool) -> Option<Scope> {
+        let start = self.steps().get(position)?.start;
+        if let Some(next) = self.steps().get(position + 1) {
+            return Some((start..next.start).into());
+        }
+        let damaged = self.latest.first_resource().filter(|_| has_ledger_harm);
+        let first_violation = self.violations_in(0..start).next().map(|(index, _)| index);
+        let start = if damaged.is_some() { 0 } else { first_violation.unwrap_or(start) };
+        Some(Scope { damaged, ..(start..self.len()).into() })
+    }
 }
 
-/// Keeps the objects that the variant uses, in an order that is the same for every step.
+/// The steps of the scenario that contains the step at `position`.
+fn scenario_at(scripted: &[StepFocus], position: usize) -> &[StepFocus] {
+    let starts = |index: &usize| scripted.get(*index).is_some_and(|step| step.starts_scenario);
+    let start = (0..=position).rfind(starts).unwrap_or(0);
+    &scripted[start..(position + 1..scripted.len()).find(starts).unwrap_or(scripted.len())]
+}
+
+/// Removes what the events before `end` left on the nodes that `scenario` goes on to use.
+fn forget_before(snapshot: &mut Snapshot, end: usize, scenario: &[StepFocus]) {
+    let is_used = |node: &NodeId| scenario.iter().any(|step| step.nodes.contains(node));
+    snapshot.emphasis.scenario_start = end;
+    snapshot.emphasis.consequences.retain(|shown| shown.tone != Tone::Harm || shown.since >= end);
+    if snapshot.cursor <= end + 1 {
+        snapshot.spotlight = None;
+        snapshot.violations.clear();
+        snapshot.emphasis.consequences.clear();
+    }
+    snapshot.messages.retain(|message| message.changed_at >= end || !message.is_over());
+    for client in &mut snapshot.clients {
+        client.forget_before(end, &is_used);
+    }
+}
+
+/// Keeps the objects that the scenario uses, in an order that is the same for every step.
 fn reserve_places(
     snapshot: &mut Snapshot,
     initial: &Snapshot,
@@ -66,8 +120,11 @@ fn reserve_places(
 ) {
     let present = std::mem::take(&mut snapshot.objects);
     let used = || scripted.iter().flat_map(|step| &step.nodes);
+    // The money line needs every account, or none.
+    let has_accounts = used().any(|node| node.object_kind() == Some(ObjectKind::Account));
     let declared = initial.objects.iter().filter(|object| {
-        object.kind == ObjectKind::Account || used().any(|node| *node == object.node)
+        has_accounts && object.kind == ObjectKind::Account
+            || used().any(|node| *node == object.node)
     });
     for node in declared.map(|object| &object.node).chain(used()).chain(introduced) {
         if node.is_client() || snapshot.object(node).is_some() {

@@ -3,7 +3,8 @@
 //! A safety violation is permanent. Termination is a liveness property, so its status follows the
 //! participants: blocked while any is in doubt, then resolved.
 
-use protocol::ids::ObjectKind;
+use std::ops::Range;
+
 use protocol::invariant::{Invariant, Violation};
 
 use super::Playback;
@@ -39,9 +40,13 @@ impl Playback {
             .filter(move |(index, _)| *index < cursor)
     }
 
-    /// The kinds of object in this log that grant locks which no invariant covers.
-    pub fn unchecked_kinds(&self) -> &[ObjectKind] {
-        self.checkers.unchecked_kinds()
+    /// The violations by the events in `range`, each with its event's index.
+    pub fn violations_in(&self, range: Range<usize>) -> impl Iterator<Item = (usize, &Violation)> {
+        let seq_at = |index| self.event(index).map_or(u64::MAX, |event| event.seq);
+        let (all, end) = (self.violations(), seq_at(range.end));
+        let first = all.partition_point(|violation| violation.seq < seq_at(range.start));
+        let within = all[first..].iter().take_while(move |violation| violation.seq < end);
+        within.filter_map(|violation| Some((self.index_of_seq(violation.seq)?, violation)))
     }
 
     /// The status of `invariant` after the first `cursor` events.
@@ -75,6 +80,8 @@ impl Playback {
 
 #[cfg(test)]
 mod tests {
+    use protocol::transaction::account::Account;
+
     use super::Status::{Blocked, Holds, NotChecked, Resolved, Violated};
     use super::*;
     use crate::test_logs::{all_lessons, lesson};
@@ -89,18 +96,25 @@ mod tests {
     }
 
     #[test]
-    fn locks_that_no_invariant_covers_are_reported() {
-        assert_eq!(lesson("redlock", "jump").unchecked_kinds(), [ObjectKind::Server]);
-        assert_eq!(lesson("two-leaders", "kept").unchecked_kinds(), [ObjectKind::Apiserver]);
-        assert_eq!(lesson("the-coordinator-dies", "decided").unchecked_kinds(), []);
+    fn mutual_exclusion_is_violated_only_while_both_majorities_are_valid() {
+        for (slug, variant, expected) in [
+            ("redlock", "jump", Violated),
+            ("redlock", "pause", Holds),
+            ("two-leaders", "kept", Holds),
+        ] {
+            let log = lesson(slug, variant);
+            assert_eq!(log.status(Invariant::OneHolder, log.len()), expected, "{slug} {variant}");
+        }
     }
 
     #[test]
     fn only_termination_follows_the_participants() {
         for (name, log) in all_lessons() {
             for cursor in 0..=log.len() {
-                let is_in_doubt =
-                    log.snapshot_at(cursor).money().is_some_and(|money| money.is_in_doubt);
+                let snapshot = log.snapshot_at(cursor);
+                let mut accounts =
+                    snapshot.objects.iter().filter_map(|object| object.record_of::<Account>());
+                let is_in_doubt = accounts.any(|account| account.in_doubt().next().is_some());
                 let status = log.status(Invariant::NobodyStuck, cursor);
                 assert_eq!(matches!(status, Blocked | Violated), is_in_doubt, "{name} at {cursor}");
             }

@@ -199,7 +199,7 @@ impl Tracks {
             TraceKind::MajorityGained { value, n_locked, n_servers, .. } => {
                 self.close(at, |bar| bar.lane == lane && is_majority(bar));
                 let (value, n_locked, n_servers) = (value.clone(), *n_locked, *n_servers);
-                let belief = Majority { value, n_locked, n_servers };
+                let belief = Majority { value, n_locked, n_servers, index };
                 self.open_bar(lane, BarKind::Majority { belief, false_from: None }, at, None);
             }
             TraceKind::MajorityMissed { .. } => {

@@ -1,25 +1,31 @@
-//! Builds each lesson's [`Focus`] from `focus.toml` and from simulated runs of its script.
+//! Builds each lesson's [`Focus`] from `focus.toml`, `captions.toml` and simulated runs of its script.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
 
 use protocol::ids::NodeId;
 use protocol::invariant::{Checkers, Invariant};
+use protocol::trace::{TraceEvent, TraceKind};
 use serde::Deserialize;
 
-use super::simulate::START_MS;
+use super::captions::{self, Captions};
+use super::simulate::run_at_reading_pace;
+use super::steps::find_steps;
 use crate::catalogue::FIRST_LESSON;
-use crate::focus::{Focus, INVARIANTS_MAX, StepFocus};
+use crate::focus::{Focus, INVARIANTS_MAX, StepFocus, selects};
 use crate::lesson::Lesson;
-use crate::runner::Runner;
-use crate::script::parse;
-use crate::sim_driver::{SimDriver, block_on};
+use crate::script::{Command, parse};
 
 /// The contents of `focus.toml`.
 #[derive(Deserialize)]
 struct File {
     #[serde(default)]
     damage: Vec<Damage>,
+    /// The steps that start a new scenario, by lesson.
+    #[serde(default)]
+    scenarios: BTreeMap<String, Vec<String>>,
+    /// The arrows to draw, by lesson and step.
+    #[serde(default)]
+    arrows: BTreeMap<String, BTreeMap<String, Vec<String>>>,
     #[serde(flatten)]
     listed: BTreeMap<String, Vec<Invariant>>,
 }
@@ -36,25 +42,44 @@ struct Damage {
 }
 
 /// Returns one focus per lesson, in the same order.
-pub(super) fn read(text: &str, lessons: &[Lesson]) -> Result<Vec<Focus>, String> {
-    let File { damage, mut listed } =
+pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec<Focus>, String> {
+    let File { damage, mut scenarios, mut arrows, mut listed } =
         toml::from_str(text).map_err(|error| format!("focus.toml: {error}"))?;
+    let mut captions: BTreeMap<String, Captions> =
+        toml::from_str(captions).map_err(|error| format!("captions.toml: {error}"))?;
     let mut all = Vec::new();
     for lesson in lessons {
         let slug = &lesson.entry.slug;
-        let focus = build(&lesson.script, &listed.remove(slug).unwrap_or_default());
-        let focus = focus.map_err(|problem| format!("focus.toml: {slug}: {problem}"))?;
+        let mut describe = || {
+            let (invariants, arrows) = (listed.remove(slug), arrows.remove(slug));
+            let mut focus = build(
+                &lesson.script,
+                &invariants.unwrap_or_default(),
+                &arrows.unwrap_or_default(),
+            )?;
+            for id in scenarios.remove(slug).unwrap_or_default() {
+                for step in find_steps(&mut focus.steps, &id, None)? {
+                    step.starts_scenario = true;
+                }
+            }
+            let mut damage = damage.iter().filter(|entry| entry.lesson == *slug);
+            damage.try_for_each(|entry| add_damage(&mut focus, entry))?;
+            Ok(focus)
+        };
+        let mut focus =
+            describe().map_err(|problem: String| format!("focus.toml: {slug}: {problem}"))?;
+        captions::add(&mut focus.steps, &captions.remove(slug).unwrap_or_default())
+            .map_err(|problem| format!("captions.toml: {slug}: {problem}"))?;
         all.push(Focus { shows_anatomy: slug == FIRST_LESSON, ..focus });
     }
-    for entry in damage {
-        let slug = &entry.lesson;
-        let index = lessons.iter().position(|lesson| lesson.entry.slug == *slug);
-        let index = index.ok_or_else(|| format!("focus.toml: there is no lesson {slug}"))?;
-        add_damage(&mut all[index], &entry)
-            .map_err(|problem| format!("focus.toml: {slug}: {problem}"))?;
+    let damaged = damage.iter().map(|entry| &entry.lesson);
+    let mut named = listed.keys().chain(scenarios.keys()).chain(arrows.keys()).chain(damaged);
+    if let Some(slug) = named.find(|slug| lessons.iter().all(|lesson| lesson.entry.slug != **slug))
+    {
+        return Err(format!("focus.toml: there is no lesson {slug}"));
     }
-    match listed.keys().next() {
-        Some(slug) => Err(format!("focus.toml: there is no lesson {slug}")),
+    match captions.keys().next() {
+        Some(slug) => Err(format!("captions.toml: there is no lesson {slug}")),
         None => Ok(all),
     }
 }
@@ -63,8 +88,7 @@ fn add_damage(focus: &mut Focus, damage: &Damage) -> Result<(), String> {
     let Damage { variant, step, object, label, .. } = damage;
     let is_used = |one: &StepFocus| one.variant == *variant && one.nodes.contains(object);
     let is_shown = !object.is_client() && focus.steps.iter().any(is_used);
-    let found = focus.steps.iter_mut().find(|one| one.variant == *variant && one.step == *step);
-    let found = found.ok_or_else(|| format!("variant {variant} has no step {step}"))?;
+    let found = find_steps(&mut focus.steps, step, Some(variant))?.remove(0);
     if !is_shown {
         return Err(format!("{object} is not an object that variant {variant} uses"));
     }
@@ -74,27 +98,65 @@ fn add_damage(focus: &mut Focus, damage: &Damage) -> Result<(), String> {
     }
 }
 
-fn build(script: &str, invariants: &[Invariant]) -> Result<Focus, String> {
+fn build(
+    script: &str,
+    invariants: &[Invariant],
+    arrows: &BTreeMap<String, Vec<String>>,
+) -> Result<Focus, String> {
     if invariants.len() > INVARIANTS_MAX {
         return Err(format!("list at most {INVARIANTS_MAX} invariants, not {}", invariants.len()));
     }
     let script = parse(script).map_err(|error| error.to_string())?;
-    let (mut steps, mut checked) = (Vec::new(), Vec::new());
+    let (mut steps, mut checked, mut events) = (Vec::new(), Vec::new(), Vec::new());
     for variant in &script.variants {
-        let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
-        let mut runner = Runner::with_variant(script.clone(), &variant.id, Rc::clone(&driver));
-        block_on(runner.run_to_end()).map_err(|error| error.to_string())?;
-        let world = driver.world();
-        steps.extend(StepFocus::from_log(&variant.id, world.log()));
+        let log = run_at_reading_pace(&script, &variant.id)?;
+        for (mut step, scripted) in
+            StepFocus::from_log(&variant.id, &log).into_iter().zip(script.steps_of(&variant.id))
+        {
+            let commands = scripted.lines.iter().filter(|line| line.only.includes(&variant.id));
+            let last = commands
+                .map(|line| &line.command)
+                .rfind(|command| !matches!(command, Command::Expect(_)));
+            step.waits = matches!(
+                last,
+                Some(Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. })
+            );
+            steps.push(step);
+        }
+        events.extend(log.iter().cloned());
         let mut checkers = Checkers::new();
-        world.log().iter().for_each(|event| checkers.observe(event));
+        log.iter().for_each(|event| checkers.observe(event));
         checked.extend(checkers.relevant());
     }
     if let Some(unchecked) = invariants.iter().find(|invariant| !checked.contains(invariant)) {
         return Err(format!("{} applies to no event in the lesson", unchecked.keyword()));
     }
+    for (id, patterns) in arrows {
+        if let Some(pattern) = patterns.iter().find(|pattern| !is_sent(pattern, id, &events)) {
+            return Err(format!("step {id} sends no message that matches `{pattern}`"));
+        }
+        for step in find_steps(&mut steps, id, None)? {
+            step.arrows.clone_from(patterns);
+        }
+    }
     let invariants = invariants.iter().map(|invariant| invariant.keyword().to_owned()).collect();
     Ok(Focus { invariants, steps, shows_anatomy: false })
+}
+
+/// Whether a message that `pattern` selects is sent or delivered in the step `id`.
+fn is_sent(pattern: &str, id: &str, events: &[TraceEvent]) -> bool {
+    let steps = events.chunk_by(|_, next| next.kind.step().is_none());
+    let mut events = steps.filter(|step| step[0].kind.step() == Some(id)).flatten();
+    events.any(|event| match &event.kind {
+        TraceKind::RequestSent { to, operation, .. }
+        | TraceKind::MessageSent { to, operation, .. } => {
+            selects(pattern, event.node.name(), operation, to.name())
+        }
+        TraceKind::MessageDelivered { from, operation } => {
+            selects(pattern, from.name(), operation, event.node.name())
+        }
+        _ => false,
+    })
 }
 
 #[cfg(test)]
@@ -111,6 +173,19 @@ step first "A acquires"
 step second "B tries"
   B acquire orders ttl=1h
 "#;
+
+    fn build(script: &str, invariants: &[Invariant]) -> Result<Focus, String> {
+        super::build(script, invariants, &BTreeMap::new())
+    }
+
+    #[test]
+    fn an_arrow_must_match_a_message_of_its_step() {
+        let build = |pattern: &str| {
+            super::build(SCRIPT, &[], &[("first".to_owned(), vec![pattern.to_owned()])].into())
+        };
+        assert_eq!(build("A acquire orders").unwrap().steps[0].arrows, ["A acquire orders"]);
+        assert!(build("B acquire").unwrap_err().contains("no message that matches `B acquire`"));
+    }
 
     #[test]
     fn a_step_involves_the_nodes_that_act_in_it() {
@@ -145,7 +220,9 @@ step second "B tries"
         assert!(build(SCRIPT, &[Invariant::OneHolder]).is_ok());
         assert!(build(SCRIPT, &[Invariant::OneHolder; 4]).unwrap_err().contains("at most 3"));
         assert!(build(SCRIPT, &[Invariant::Agreement]).unwrap_err().contains("no event"));
-        assert!(read("typo = []", &[]).unwrap_err().contains("no lesson typo"));
-        assert!(read("typo = [\"agrement\"]", &[]).unwrap_err().contains("agrement"));
+        assert!(read("typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
+        assert!(read("scenarios.typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
+        assert!(read("", "[typo]", &[]).unwrap_err().contains("no lesson typo"));
+        assert!(read("typo = [\"agrement\"]", "", &[]).unwrap_err().contains("agrement"));
     }
 }

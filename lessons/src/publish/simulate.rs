@@ -1,9 +1,11 @@
-//! Runs a script that has no lesson text, such as an experiment, in the simulator.
+//! Runs scripts in the simulator at build time.
 
 use std::rc::Rc;
 
+use protocol::trace::TraceEvent;
+
 use crate::runner::{Runner, StepReport};
-use crate::script::parse;
+use crate::script::{Command, Script, parse};
 use crate::sim_driver::{SimDriver, block_on};
 
 pub(super) const START_MS: u64 = 1_700_000_000_000;
@@ -22,4 +24,16 @@ pub(super) fn problems(name: &str, text: &str) -> Vec<String> {
         }
         Err(error) => vec![format!("{name}: {error}")],
     }
+}
+
+/// The log of a variant, with a pause after each step. As for a reader, messages that are in flight
+/// then arrive within their own step.
+pub fn run_at_reading_pace(script: &Script, variant: &str) -> Result<Vec<TraceEvent>, String> {
+    const PAUSE_MS: u64 = 200;
+    let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
+    let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
+    while block_on(runner.run_step()).map_err(|error| error.to_string())?.is_some() {
+        block_on(runner.perform(Command::Wait(PAUSE_MS))).map_err(|error| error.to_string())?;
+    }
+    Ok(driver.world().log().to_vec())
 }

@@ -15,6 +15,7 @@ use crate::trace::{MessageId, ObjectRecord, Storage, TraceEvent, TraceKind, send
 use crate::transaction::Grant;
 
 mod coverage;
+mod holders;
 mod transactions;
 
 /// A property checked against the event log.
@@ -25,7 +26,7 @@ mod transactions;
 pub enum Invariant {
     /// Each grant has a higher fencing token than the previous one.
     TokensRise,
-    /// By the authority's clock there is at most one holder.
+    /// A lock has at most one holder whose grant has not expired.
     OneHolder,
     /// Writes to a key are applied in token order.
     EffectsInTokenOrder,
@@ -96,7 +97,8 @@ impl Invariant {
         match self {
             Self::TokensRise => "Each grant has a higher fencing token than all earlier grants.",
             Self::OneHolder => {
-                "At most one client holds the lease, by the lease authority's clock."
+                "At most one client holds a lock that has not expired. A lease expires by its \
+                 authority's clock, and a Redlock or a leader's term after its TTL."
             }
             Self::EffectsInTokenOrder => "Writes to each key are applied in token order.",
             Self::NoOlderEffect => {
@@ -142,7 +144,13 @@ impl Invariant {
     /// Whether this event makes the invariant relevant.
     fn is_relevant_to(self, kind: &TraceKind) -> bool {
         match self {
-            Self::TokensRise | Self::OneHolder => matches!(kind, TraceKind::LeaseGranted { .. }),
+            Self::TokensRise => matches!(kind, TraceKind::LeaseGranted { .. }),
+            Self::OneHolder => matches!(
+                kind,
+                TraceKind::LeaseGranted { .. }
+                    | TraceKind::MajorityGained { .. }
+                    | TraceKind::ElectionStored { .. }
+            ),
             Self::NoOlderEffect if matches!(kind, TraceKind::Prepared { under: Some(_), .. }) => {
                 true
             }
@@ -193,7 +201,7 @@ pub struct Violation {
 pub struct Checkers {
     violations: Vec<Violation>,
     relevant: BTreeSet<Invariant>,
-    unchecked_kinds: Vec<ObjectKind>,
+    unchecked_kinds: &'static [ObjectKind],
     leases: BTreeMap<NodeId, Lease>,
     /// The highest token that has written each key.
     write_tokens: BTreeMap<(NodeId, Label), u64>,
@@ -212,6 +220,7 @@ pub struct Checkers {
     numbers: BTreeMap<NodeId, u64>,
     shard_of_key: BTreeMap<Label, NodeId>,
     sealed: BTreeSet<NodeId>,
+    holders: holders::Holders,
     transactions: transactions::Transactions,
 }
 
@@ -244,6 +253,9 @@ impl Checkers {
         self.relevant.extend(all.filter(|invariant| invariant.is_relevant_to(&event.kind)));
         for (invariant, sentence) in self.transactions.observe(event) {
             self.report(invariant, event, sentence);
+        }
+        if let Some(sentence) = self.holders.observe(event) {
+            self.report(Invariant::OneHolder, event, sentence);
         }
         match &event.kind {
             TraceKind::RequestSent { .. } => {
@@ -285,10 +297,9 @@ impl Checkers {
             }
             TraceKind::OperationApplied { .. } => self.observe_operation(event),
             TraceKind::WorkDone { key, .. } => self.check_shard_of_key(event, key),
-            TraceKind::Locked { .. } | TraceKind::ElectionStored { .. } => {
-                let kind = event.node.object_kind();
-                let kind = kind.filter(|kind| !self.unchecked_kinds.contains(kind));
-                self.unchecked_kinds.extend(kind);
+            TraceKind::Locked { .. } => self.unchecked_kinds = &[ObjectKind::Server],
+            TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => {
+                self.unchecked_kinds = &[];
             }
             _ => {}
         }

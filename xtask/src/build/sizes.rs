@@ -15,10 +15,10 @@ use crate::progress;
 use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_060_000;
-const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 425_000;
-const LESSON_BROTLI_BYTES_MAX: u64 = 705_000;
-const TWO_PHASE_LESSON_BROTLI_BYTES_MAX: u64 = 755_000;
-const HOME_AND_LESSON_BROTLI_BYTES_MAX: u64 = 720_000;
+const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 433_000;
+const LESSON_BROTLI_BYTES_MAX: u64 = 719_000;
+const TWO_PHASE_LESSON_BROTLI_BYTES_MAX: u64 = 770_000;
+const HOME_AND_LESSON_BROTLI_BYTES_MAX: u64 = 734_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 1_280_000;
 

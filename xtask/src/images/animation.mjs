@@ -34,7 +34,7 @@ const SCENES = [
 const STYLES = `
   #stage { padding-top: 56px; position: relative; }
   #stage::before { content: attr(data-title); position: absolute; top: 16px; left: 20px; font-size: 22px; font-weight: 650; }
-  #stage button { visibility: hidden; }`;
+  #stage button:not(.cause) { visibility: hidden; }`;
 
 /** @param {Page} page */
 export async function recordAnimation(page) {

@@ -27,8 +27,12 @@ const RING_MOVES_MS: f64 = 90_000.0;
 /// The redraw interval with reduced motion.
 const TICK_MS: u32 = 500;
 
-/// The diagram's clock, in Unix milliseconds.
-pub(crate) fn diagram_clock(lab_view: LabView, snapshot: Memo<Snapshot>) -> Signal<f64> {
+/// The diagram's clock, in Unix milliseconds. While `is_frozen`, it stays at the snapshot's time.
+pub(crate) fn diagram_clock(
+    lab_view: LabView,
+    snapshot: Memo<Snapshot>,
+    is_frozen: Signal<bool>,
+) -> Signal<f64> {
     let shown = RwSignal::new(0.0_f64);
     let frame = Rc::new(Frame::default());
     let holder = StoredValue::new_local(Rc::clone(&frame));
@@ -37,7 +41,7 @@ pub(crate) fn diagram_clock(lab_view: LabView, snapshot: Memo<Snapshot>) -> Sign
         let at_ms = snapshot.at_ms as f64;
         // A recording has no live clock.
         let is_now = lab_view.driver().is_some()
-            && !untrack(|| lab_view.is_replay() || lab_view.is_playing());
+            && !untrack(|| is_frozen.get() || lab_view.is_replay() || lab_view.is_playing());
         if !is_now {
             shown.try_set(at_ms);
             return Some(Redraw::Never);
@@ -62,6 +66,7 @@ pub(crate) fn diagram_clock(lab_view: LabView, snapshot: Memo<Snapshot>) -> Sign
     *frame.tick.borrow_mut() = Some(Box::new(tick));
     Effect::new(move |_| {
         snapshot.track();
+        is_frozen.track();
         lab_view.cursor.track();
         lab_view.cursor_target.track();
         lab_view.playback.track();

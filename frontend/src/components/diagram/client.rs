@@ -61,7 +61,10 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
         })
         .collect();
     let majority = client.majority.as_ref().map(|majority| {
-        let lock_count = format!("{} of {}", majority.n_locked, majority.n_servers);
+        let lock_count = match majority.n_servers {
+            1 => "lock".to_owned(),
+            n_servers => format!("{} of {n_servers}", majority.n_locked),
+        };
         (lock_count, snapshot.has_majority(majority, now))
     });
     let chips: Vec<_> = beliefs.iter().cloned().chain(majority.clone()).collect();
@@ -91,7 +94,7 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
         longest_that_fits(&[&long, &format!("read {value}")])
     });
     let memory = memory.or_else(|| {
-        let (transaction, outcome) = client.last_outcome.as_ref()?;
+        let (transaction, outcome, _) = client.last_outcome.as_ref()?;
         let long = format!("{transaction}: {outcome}");
         if measure::sans(&long, TEXT) <= text_width {
             return Some(long);
@@ -104,16 +107,12 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
     let is_paused = client.is_paused();
     // A challenge skips time by advancing a clock, so the measured pause would be misleading.
     let skips_time = snapshot.objects.iter().any(|object| object.host.clock_offset_ms != 0);
-    let note = match (&client.activity, client.last_resume) {
-        (Activity::Paused { .. }, _) if skips_time => Some("paused".to_owned()),
-        (Activity::Paused { since_ms }, _) => {
-            Some(format!("paused {}", span(now.saturating_sub(*since_ms))))
-        }
-        _ if client.clock_offset_ms != 0 => Some(clock_offset_label(client.clock_offset_ms)),
-        (_, Some((at_ms, paused_ms))) if !skips_time && now.saturating_sub(at_ms) < 6000 => {
-            Some(format!("{} pause", span(paused_ms)))
-        }
-        _ => None,
+    let note = match &client.activity {
+        Activity::Paused { since_ms } => match now.saturating_sub(*since_ms) {
+            paused_ms if skips_time || paused_ms < 1_000 => Some("paused".to_owned()),
+            paused_ms => Some(format!("paused {}", span(paused_ms))),
+        },
+        _ => (client.clock_offset_ms != 0).then(|| clock_offset_label(client.clock_offset_ms)),
     };
     Card { name: client.node.name().to_owned(), chips, state, memory, is_paused, is_stale, note }
 }

@@ -17,22 +17,23 @@ const TOUCH_PADDING: f64 = 7.0;
 
 /// The frame of a held message's label.
 pub(super) fn label_frame(visible: &VisibleMessages, message_id: &MessageId) -> Option<Frame> {
-    let (_, label) = visible.iter().find(|(path, _)| path.is_held && path.id == *message_id)?;
+    let (_, label) =
+        visible.iter().find(|(path, _)| path.is_held && path.id.as_ref() == Some(message_id))?;
     label.as_ref().map(|label| label.frame)
 }
 
 /// Renders a button over each selectable held message.
 pub(super) fn controls(diagram: DiagramState, selection: Selection) -> AnyView {
-    let DiagramState { visible, .. } = diagram;
+    let DiagramState { snapshot, visible, .. } = diagram;
     let waiting = Memo::new(move |_| {
-        let held: Vec<MessageId> = visible.with(|visible| {
-            let held = visible.iter().filter(|(path, label)| path.is_held && label.is_some());
-            held.map(|(path, _)| path.id.clone()).collect()
-        });
+        // The order of sending never changes. A button that moves in the DOM would lose the focus.
+        let (snapshot, visible) = (snapshot.read(), visible.read());
+        let ids = snapshot.messages.iter().map(|message| message.id.clone());
+        let held = ids.filter(|id| label_frame(&visible, id).is_some());
         let is_selectable = |message_id: &MessageId| {
             selection.is_selectable.run(Target::Message(message_id.clone()))
         };
-        held.into_iter().filter(is_selectable).collect::<Vec<_>>()
+        held.filter(is_selectable).collect::<Vec<_>>()
     });
     let focused = StoredValue::new(None::<MessageId>);
     Effect::new(move |previous: Option<Vec<MessageId>>| {

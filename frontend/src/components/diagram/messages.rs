@@ -9,32 +9,40 @@ use super::objects::lease::notes as lease_notes;
 use crate::components::diagram::context::Context;
 use crate::layout::fence::fence_post;
 use crate::layout::frame::{Frame, Point};
-use crate::layout::labels::{self, PlacedText};
+use crate::layout::labels::{self, NUMBER_WIDTH, PlacedText};
 use crate::layout::measure::{self, LINE, TEXT};
 use crate::layout::motion::{self, MessagePath};
 use crate::layout::placement::Layout;
-use crate::playback::{Snapshot, State};
+use crate::playback::summary::Summary;
+use crate::playback::{Client, Snapshot, State};
 
 /// The visible messages, each with its label if one fits.
 pub(super) type VisibleMessages = Vec<(MessagePath, Option<PlacedText>)>;
 
-/// Lays out the snapshot's messages and their labels.
-pub(super) fn visible(context: Context) -> Memo<VisibleMessages> {
+/// Lays out a summary's marks, clear of the given frames.
+pub(super) type PlaceMarks = fn(&Summary, &Snapshot, &Layout, &[Frame]) -> VisibleMessages;
+
+/// Lays out the snapshot's messages and their labels, or the marks of `summary` if there is one.
+pub(super) fn visible(
+    context: Context,
+    summary: Memo<Option<Summary>>,
+    place_marks: impl Fn() -> Option<PlaceMarks> + Send + Sync + 'static,
+) -> Memo<VisibleMessages> {
     Memo::new(move |_| {
-        context.snapshot.with(|snapshot| {
-            context.layout.with(|layout| {
-                let paths = motion::messages(snapshot, layout);
-                let mut occupied = notes(snapshot, layout);
-                occupied.extend(super::tags::place(snapshot, layout).iter().map(|tag| tag.frame));
-                let placed_labels = labels::place(&paths, layout, &occupied);
-                paths.into_iter().zip(placed_labels).collect()
-            })
-        })
+        let (snapshot, layout) = (context.snapshot.read(), context.layout.read());
+        let mut occupied = notes(&snapshot, &layout);
+        occupied.extend(super::tags::place(&snapshot, &layout).iter().map(|tag| tag.frame));
+        if let (Some(summary), Some(place)) = (&*summary.read(), place_marks()) {
+            return place(summary, &snapshot, &layout, &occupied);
+        }
+        let paths = motion::messages(&snapshot, &layout);
+        let placed_labels = labels::place(&paths, &layout, &occupied);
+        paths.into_iter().zip(placed_labels).collect()
     })
 }
 
 /// The areas of text outside the cards, which labels must avoid: the names of hosts and of fences,
-/// and the notes below each ring.
+/// and the notes below clients and rings.
 fn notes(snapshot: &Snapshot, layout: &Layout) -> Vec<Frame> {
     let mut frames = super::shared_host::label_frames(&snapshot.host_groups, layout);
     for object in &snapshot.objects {
@@ -49,6 +57,16 @@ fn notes(snapshot: &Snapshot, layout: &Layout) -> Vec<Frame> {
             frames.push(Frame { middle, width, height: LINE });
         }
     }
+    let has_note = |client: &&Client| client.is_paused() || client.clock_offset_ms != 0;
+    for card in
+        snapshot.clients.iter().filter(has_note).filter_map(|client| layout.frame(&client.node))
+    {
+        frames.push(Frame {
+            middle: Point::new(card.middle.x, card.bottom() + 12.0),
+            height: LINE,
+            ..card
+        });
+    }
     for object in snapshot.objects.iter().filter(|object| layout.is_ring(&object.node)) {
         let (State::Lease(lease), Some(ring)) = (&object.state, layout.frame(&object.node)) else {
             continue;
@@ -61,11 +79,12 @@ fn notes(snapshot: &Snapshot, layout: &Layout) -> Vec<Frame> {
     frames
 }
 
-/// Selects the messages that are in the spotlight, or those that are not.
+/// Selects the arrows that are in the spotlight, or those that are not.
 fn filter_by_spotlight(visible: Memo<VisibleMessages>, is_spotlit: bool) -> Memo<VisibleMessages> {
     Memo::new(move |_| {
         visible.with(|messages| {
-            messages.iter().filter(|(path, _)| path.is_spotlit == is_spotlit).cloned().collect()
+            let lines = messages.iter().filter(|(path, _)| path.note_on.is_none());
+            lines.filter(|(path, _)| path.is_spotlit == is_spotlit).cloned().collect()
         })
     })
 }
@@ -80,7 +99,7 @@ pub(super) fn PastMessages(visible: Memo<VisibleMessages>) -> impl IntoView {
             .map(|(path, _)| {
                 let t = path.to_t;
                 view! {
-                    <g class=class(&path) data-message=path.id.to_string()>
+                    <g class=class(&path) data-message=message_id(&path)>
                         {click_target(&path)}
                         <path class="way" d=path.curve.path_until(t) />
                         {tip(&path, t, 1.0)}
@@ -102,7 +121,7 @@ pub(super) fn ActivePaths(
         let messages = visible.get().into_iter();
         messages.map(|(path, _)| {
             let class = class(&path);
-            let (id, target) = (path.id.to_string(), click_target(&path));
+            let (id, target) = (message_id(&path), click_target(&path));
             let path_data = move || path.curve.path_until(path.head(progress.get()));
             view! { <g class=class data-message=id>{target}<path class="way" d=path_data /></g> }
         })
@@ -133,8 +152,8 @@ pub(super) fn MessageLabels(visible: Memo<VisibleMessages>) -> impl IntoView {
         let messages = visible.get().into_iter();
         messages
             .filter_map(|(path, text)| {
-                let id = path.id.to_string();
-                Some(view! { <g class=class(&path) data-message=id>{draw_label(text?)}</g> })
+                let id = message_id(&path);
+                Some(view! { <g class=class(&path) data-message=id>{draw_label(text?, path.number)}</g> })
             })
             .collect::<Vec<_>>()
     }
@@ -147,12 +166,16 @@ fn click_target(path: &MessagePath) -> AnyView {
         .into_any()
 }
 
+fn message_id(path: &MessagePath) -> Option<String> {
+    path.id.as_ref().map(ToString::to_string)
+}
+
 fn class(path: &MessagePath) -> &'static str {
     match path {
         MessagePath { is_held: true, .. } => "message held",
         MessagePath { is_past: true, .. } => "message past",
         MessagePath { is_harmful: true, .. } => "message harmful",
-        MessagePath { is_lost: true, .. } => "message lost",
+        MessagePath { is_fault: true, .. } => "message lost",
         MessagePath { is_reply: true, .. } => "message reply",
         _ => "message",
     }
@@ -203,12 +226,24 @@ fn body(path: &MessagePath, t: f64, progress: f64) -> AnyView {
     view! { <circle class="body" cx=x cy=y r="6" /> }.into_any()
 }
 
-fn draw_label(placed: PlacedText) -> AnyView {
+fn draw_label(placed: PlacedText, number: Option<usize>) -> AnyView {
     let Frame { middle, width, height } = placed.frame;
+    let inset = number.map_or(0.0, |_| NUMBER_WIDTH / 2.0);
+    let radius = if number.is_some() { height / 2.0 } else { 6.0 };
+    let number = number.map(|number| {
+        let x = inset - width / 2.0;
+        view! {
+            <g class="number">
+                <circle cx=x r=inset />
+                <text x=x y="5" text-anchor="middle">{number.to_string()}</text>
+            </g>
+        }
+    });
     view! {
         <g class="words" style=format!("transform:translate({:.1}px,{:.1}px)", middle.x, middle.y)>
-            <rect x=-width / 2.0 y=-height / 2.0 width=width height=height rx="6" />
-            <text y="5" text-anchor="middle">{placed.text}</text>
+            <rect x=-width / 2.0 y=-height / 2.0 width=width height=height rx=radius />
+            {number}
+            <text x=inset y="5" text-anchor="middle">{placed.text}</text>
         </g>
     }
     .into_any()

@@ -36,12 +36,15 @@ pub(crate) fn size_of(figure: NodeRef<Figure>) -> RwSignal<(f64, f64)> {
 /// The longest forward jump that is animated. One step may skip a few insignificant events.
 const STEP_MAX: usize = 6;
 
-/// The progress of the current event's animation, from 0 to 1.
-pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSignal<f64> {
-    let progress = RwSignal::new(1.0);
+/// Runs `progress` from 0 to 1 whenever the cursor steps to an event that moves a message.
+pub(super) fn animate(progress: RwSignal<f64>, snapshot: Signal<Snapshot>, layout: Memo<Layout>) {
     let generation = Rc::new(RefCell::new(0_u32));
     Effect::new(move |previous: Option<usize>| {
         let cursor = snapshot.with(|snapshot| snapshot.cursor);
+        // Staging can change a snapshot in the middle of its animation.
+        if previous == Some(cursor) {
+            return cursor;
+        }
         let is_step =
             previous.is_some_and(|previous| (previous + 1..=previous + STEP_MAX).contains(&cursor));
         *generation.borrow_mut() += 1;
@@ -65,7 +68,6 @@ pub(super) fn progress(snapshot: Signal<Snapshot>, layout: Memo<Layout>) -> RwSi
         play(progress, duration_ms, generation.clone());
         cursor
     });
-    progress
 }
 
 /// Follows `snapshot`, but stays at the previous value until the animated message has arrived.

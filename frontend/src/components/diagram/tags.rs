@@ -11,7 +11,7 @@ use crate::kinds::verdict::Verdict;
 use crate::layout::frame::{Frame, Point};
 use crate::layout::measure::{self, LINE, TEXT};
 use crate::layout::placement::Layout;
-use crate::playback::{Snapshot, State, Tone};
+use crate::playback::{Client, Snapshot, State, Tone};
 
 const HEIGHT: f64 = 22.0;
 
@@ -76,7 +76,12 @@ fn place_verdict(snapshot: &Snapshot, layout: &Layout, tags: &[Tag]) -> Option<T
         return None;
     }
     at.y += if tone.is_some() { HEIGHT } else { 6.0 };
-    let class = if tone == Some(Tone::Warning) && class == "rejected" { "doubt" } else { class };
+    let class = match class {
+        "rejected" if tone == Some(Tone::Warning) => "doubt",
+        // Green would seem to deny the damage on another object.
+        "rejected" if snapshot.emphasis.has_harm() => "soft",
+        _ => class,
+    };
     let class = format!("words verdict {class}");
     let mut tag = centered(text, class, at, layout);
     tag.frame.height = 18.0;
@@ -85,9 +90,11 @@ fn place_verdict(snapshot: &Snapshot, layout: &Layout, tags: &[Tag]) -> Option<T
 
 /// The center of a node's label: on its card's lower edge, or below a ring's title and notes.
 fn anchor(snapshot: &Snapshot, layout: &Layout, node: &NodeId) -> Option<Point> {
-    let (frame, object) = (layout.frame(node)?, snapshot.object(node)?);
-    let below = match &object.state {
-        State::Lease(state) if layout.is_ring(node) => {
+    let frame = layout.frame(node)?;
+    let below = match snapshot.object(node).map(|object| (object, &object.state)) {
+        // A paused client has a note there.
+        None if snapshot.client(node).is_some_and(Client::is_paused) => 34.0,
+        Some((object, State::Lease(state))) if layout.is_ring(node) => {
             42.0 + LINE * lease::notes(object, state).len() as f64
         }
         _ => 7.0,
@@ -97,7 +104,7 @@ fn anchor(snapshot: &Snapshot, layout: &Layout, node: &NodeId) -> Option<Point> 
 
 fn centered(text: String, class: String, at: Point, layout: &Layout) -> Tag {
     let width = measure::sans(&text, TEXT) + 16.0;
-    let half = width / 2.0 + 2.0;
+    let half = width / 2.0 + 8.0;
     let middle = Point::new(at.x.clamp(half, (layout.width - half).max(half)), at.y);
     Tag { frame: Frame { middle, width, height: HEIGHT }, text, class }
 }

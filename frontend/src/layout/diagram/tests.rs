@@ -1,15 +1,18 @@
 //! Tests for node placement, message routing and label placement.
 
-use lessons::focus::StepFocus;
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::*;
+use crate::explain::summary::summarize;
 use crate::layout::fence::fence_post;
+use crate::layout::marks;
 use crate::layout::{labels, measure, motion};
+use crate::playback::summary::Summary;
 use crate::playback::{Playback, State};
 use crate::test_logs::{
-    TestLab, acquire, add, all_lessons, claim, lesson, node, paused_holder, transfer, write,
+    TestLab, acquire, add, all_lessons, claim, lesson, node, paused_holder, scripted_lessons,
+    transfer, write,
 };
 
 fn crowd() -> TestLab {
@@ -82,19 +85,28 @@ fn nodes_stay_in_bounds_and_do_not_overlap() {
     }
 }
 
-/// Calls `check` with each lesson's name and its staged snapshots, one for the end of each step.
-fn for_each_lesson(mut check: impl FnMut(&str, &[Snapshot])) {
-    for (name, log) in all_lessons().iter().filter(|(name, _)| !name.contains("tests/scripts")) {
-        let events: Vec<_> = log.events().cloned().collect();
-        let steps = StepFocus::from_log("", &events);
-        let starts = (0..log.len()).filter(|index| events[*index].kind.step().is_some());
-        let ends = starts.skip(1).chain([log.len()]);
-        let staged = steps.iter().zip(ends).map(|(step, end)| {
-            let mut snapshot = log.snapshot_at(log.pause_position(end));
-            log.stage(&mut snapshot, Some(&step.step), &steps);
-            snapshot
-        });
-        check(name, &staged.collect::<Vec<_>>());
+/// The diagram at rest after a step.
+struct AtRest {
+    snapshot: Snapshot,
+    summary: Option<Summary>,
+}
+
+/// Calls `check` with the name and the steps of each scenario of each lesson.
+fn for_each_scenario(mut check: impl FnMut(&str, &[AtRest])) {
+    for lesson in scripted_lessons() {
+        let mut scenarios: Vec<Vec<AtRest>> = Vec::new();
+        for (step, scope) in lesson.steps.iter().zip(lesson.scopes()) {
+            let mut snapshot = lesson.log.snapshot_at(lesson.log.pause_position(scope.events.end));
+            lesson.log.stage(&mut snapshot, Some(&step.step), &lesson.steps);
+            let summary = summarize(&lesson.log, &scope);
+            let snapshot =
+                summary.as_ref().map_or(snapshot.clone(), |summary| summary.apply_to(&snapshot));
+            match scenarios.last_mut().filter(|_| !step.starts_scenario) {
+                Some(scenario) => scenario.push(AtRest { snapshot, summary }),
+                None => scenarios.push(vec![AtRest { snapshot, summary }]),
+            }
+        }
+        scenarios.iter().for_each(|steps| check(&lesson.name, steps));
     }
 }
 
@@ -106,9 +118,10 @@ const SCREENS: [(f64, f64, f64); 3] =
 #[test]
 fn text_is_legible_in_every_step_of_every_lesson() {
     let mut small = Vec::new();
-    for_each_lesson(|name, steps| {
+    for_each_scenario(|name, steps| {
         for (width, height, minimum) in SCREENS {
-            let sizes = steps.iter().map(|step| layout(step, width, height).zoom * measure::TEXT);
+            let sizes =
+                steps.iter().map(|step| layout(&step.snapshot, width, height).zoom * measure::TEXT);
             let size = sizes.fold(f64::MAX, f64::min);
             if size < minimum {
                 small.push(format!("{name}: {size:.1} px at {width}x{height}"));
@@ -119,11 +132,12 @@ fn text_is_legible_in_every_step_of_every_lesson() {
 }
 
 #[test]
-fn no_node_moves_between_the_steps_of_a_lesson() {
-    for_each_lesson(|name, steps| {
+fn no_node_moves_between_the_steps_of_a_scenario() {
+    for_each_scenario(|name, steps| {
         for (width, height, _) in SCREENS {
-            let last = layout(steps.last().expect("a step"), width, height);
-            for placed in steps.iter().flat_map(|step| layout(step, width, height).nodes) {
+            let last = layout(&steps.last().expect("a step").snapshot, width, height);
+            for placed in steps.iter().flat_map(|step| layout(&step.snapshot, width, height).nodes)
+            {
                 let middle = last.frame(&placed.node).map(|frame| frame.middle);
                 assert_eq!(middle, Some(placed.frame.middle), "{name}: {}", placed.node);
             }
@@ -147,26 +161,45 @@ fn a_step_fades_the_nodes_that_it_does_not_involve() {
     assert_eq!(snapshot.focused_nodes(), [node("client/A"), node("resource/ledger")]);
 }
 
-/// A held message's label is its button.
+/// A held message's label is its button, and a cause's label has its number.
 #[test]
-fn held_messages_have_labels() {
-    let mut missing = Vec::new();
-    for_each_lesson(|name, steps| {
-        for ((width, height, _), (index, step)) in SCREENS
-            .into_iter()
-            .flat_map(|screen| steps.iter().enumerate().map(move |step| (screen, step)))
+fn held_messages_and_causes_have_labels_that_cover_nothing() {
+    let mut flaws = Vec::new();
+    for_each_scenario(|name, steps| {
+        for (AtRest { snapshot, summary }, (width, height, _)) in
+            steps.iter().flat_map(|step| SCREENS.map(|screen| (step, screen)))
         {
-            let layout = layout(step, width, height);
-            let paths = motion::messages(step, &layout);
-            let labels = labels::place(&paths, &layout, &[]);
-            let held: Vec<_> = paths.iter().zip(labels).filter(|(path, _)| path.is_held).collect();
-            // More than two can crowd each other out. The message tray lists them all.
-            if held.len() <= 2 && held.iter().any(|(_, label)| label.is_none()) {
-                missing.push(format!("{name}, step {} at {width}", index + 1));
+            let Some(summary) = summary else { continue };
+            let layout = layout(snapshot, width, height);
+            let placed = marks::place(summary, snapshot, &layout, &[]);
+            let mut flaw = |text: String| {
+                flaws.push(format!("{name} at {}, {width} px: {text}", snapshot.cursor))
+            };
+            if placed.iter().filter(|(path, _)| path.number.is_some()).count()
+                != summary.causes().count()
+            {
+                flaw("a cause is not drawn".to_owned());
+            }
+            for (index, (path, label)) in placed.iter().enumerate() {
+                let Some(label) = label else {
+                    // More than two held messages can crowd each other out. The tray lists them all.
+                    if placed.iter().filter(|(path, _)| path.is_held).count() <= 2 {
+                        flaw(format!("{} has no label", path.text));
+                    }
+                    continue;
+                };
+                let others =
+                    placed[..index].iter().filter_map(|(_, other)| Some(other.as_ref()?.frame));
+                if others
+                    .chain(layout.nodes.iter().map(|node| node.frame))
+                    .any(|other| other.overlaps(&label.frame))
+                {
+                    flaw(format!("{} covers a node or a label", path.text));
+                }
             }
         }
     });
-    assert!(missing.is_empty(), "{missing:#?}");
+    assert!(flaws.is_empty(), "{flaws:#?}");
 }
 
 #[test]

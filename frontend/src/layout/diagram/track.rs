@@ -28,6 +28,8 @@ impl Span {
 pub(super) struct Cell {
     /// The gap to the previous cell, if there is one.
     pub(super) gap: Span,
+    /// How much more the gap may take of the space that is left once every cell is ideal.
+    pub(super) spread: f64,
     /// Space for what is drawn before the card, such as a fence.
     pub(super) before: Span,
     pub(super) size: Span,
@@ -50,10 +52,13 @@ pub(super) fn length(cells: &[Cell]) -> Span {
 pub(super) fn arrange(cells: &[Cell], from: f64, to: f64) -> Vec<(f64, f64)> {
     let total = length(cells);
     let ease = ((to - from - total.0) / (total.1 - total.0).max(1.0)).clamp(0.0, 1.0);
-    let mut position = (from + to - total.at(ease)) / 2.0;
+    let spread: f64 = cells.iter().skip(1).map(|cell| cell.spread).sum();
+    let share = ((to - from - total.1) / spread.max(1.0)).clamp(0.0, 1.0);
+    let mut position = (from + to - total.at(ease) - share * spread) / 2.0;
     let mut placed = Vec::new();
     for (index, cell) in cells.iter().enumerate() {
-        position += cell.before.at(ease) + if index == 0 { 0.0 } else { cell.gap.at(ease) };
+        let gap = if index == 0 { 0.0 } else { cell.gap.at(ease) + share * cell.spread };
+        position += gap + cell.before.at(ease);
         let size = cell.size.at(ease);
         placed.push((position + size / 2.0, size));
         position += size + cell.after.at(ease);

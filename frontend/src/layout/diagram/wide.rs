@@ -9,6 +9,9 @@ use super::track::{Cell, Span, arrange, length};
 use crate::layout::frame::{Frame, Point};
 use crate::layout::placement::Placed;
 
+/// The extra gap that fans out the arrows to a column or a quorum, where there is room.
+const SPREAD: f64 = 72.0;
+
 struct Column {
     /// The horizontal extent.
     across: Cell,
@@ -20,7 +23,12 @@ struct Column {
 impl Column {
     /// `spacing` is the ideal vertical gap between the cards' labels and the next cards.
     fn new(nodes: &[NodeId], gap: Span, width: Span, spacing: f64) -> Self {
-        let cells = nodes.iter().map(|node| Cell { gap: Span(0.0, spacing), ..card(node) });
+        let spread = |node: &NodeId| if node.is_client() { 0.0 } else { SPREAD };
+        let cells = nodes.iter().map(|node| Cell {
+            gap: Span(0.0, spacing),
+            spread: spread(node),
+            ..card(node)
+        });
         let across = Cell { gap, size: width, ..Cell::default() };
         Self { across, nodes: nodes.to_vec(), cells: cells.collect() }
     }
@@ -56,7 +64,10 @@ impl Columns {
         for column in &self.columns {
             size = size.max(length(&column.cells));
         }
-        [Cell { size: quorum, ..Cell::default() }, Cell { gap, size, ..Cell::default() }]
+        [
+            Cell { size: quorum, ..Cell::default() },
+            Cell { gap, size, spread: SPREAD, ..Cell::default() },
+        ]
     }
 
     /// The width and height.
@@ -72,6 +83,8 @@ impl Columns {
             ..area
         };
         let (above, below) = (band(bands[0]), band(bands[1]));
+        // Without a quorum, the columns may spread over the whole height.
+        let below = if above.height > 0.0 { below } else { area };
         let mut placed = Vec::new();
         let across = arrange(&self.across(), area.left(), area.right());
         for (column, (x, width)) in self.columns.iter().zip(across) {
@@ -95,6 +108,10 @@ fn client_columns(nodes: &[NodeId], spacing: f64) -> Vec<Column> {
 fn leases(groups: &Groups) -> Vec<Column> {
     let mut columns = client_columns(&groups.clients, 84.0);
     let has_stores = !groups.stores.is_empty();
+    if let (Some(clients), true) = (columns.first_mut(), has_stores && !groups.leases.is_empty()) {
+        // The clients stand lower than the rings, so that their requests to the stores run straight.
+        clients.cells[0].before = Span(0.0, 140.0);
+    }
     for (index, lease) in groups.leases.iter().enumerate() {
         let gap = if has_stores || index > 0 { Span(64.0, 120.0) } else { Span(200.0, 320.0) };
         let mut column = Column::new(core::slice::from_ref(lease), gap, ring().size, 0.0);
@@ -110,7 +127,7 @@ fn leases(groups: &Groups) -> Vec<Column> {
         let gap = if has_leases { Span(104.0, 124.0) } else { Span(230.0, 380.0) };
         let mut column = Column::new(&groups.stores, gap, Span(190.0, 212.0), 24.0);
         if let ([only], true) = (column.cells.as_mut_slice(), has_leases) {
-            only.before = Span(80.0, 120.0);
+            only.before = Span(80.0, 160.0);
             // The verdict goes below the label.
             only.after = Span::fixed(42.0);
         }
@@ -124,12 +141,12 @@ fn transfers(groups: &Groups) -> Vec<Column> {
     let (first, rest) = groups.clients.split_at(groups.clients.len().div_ceil(2));
     let mut columns = client_columns(&[first, groups.leases.as_slice(), rest].concat(), 40.0);
     let mut coordinators =
-        Column::new(&groups.coordinators, Span(38.0, 120.0), Span(168.0, 196.0), 12.0);
+        Column::new(&groups.coordinators, Span(38.0, 112.0), Span(168.0, 196.0), 12.0);
     if let (Some(first), true) = (coordinators.cells.first_mut(), groups.has_shared_host) {
         first.before = Span::fixed(20.0);
     }
-    // The gap fits a label such as "PREPARE +$30".
-    let stores = Column::new(&groups.stores, Span(124.0, 170.0), Span(160.0, 190.0), 28.0);
+    // The gap fits a label such as "PREPARE +$30", and ideally its number and token.
+    let stores = Column::new(&groups.stores, Span(124.0, 204.0), Span(160.0, 184.0), 28.0);
     columns.extend([coordinators, stores]);
     columns
 }

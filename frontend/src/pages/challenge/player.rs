@@ -2,8 +2,6 @@
 //! a phone, the diagram stays pinned above the moves.
 
 use leptos::prelude::*;
-use protocol::ids::ObjectKind;
-use protocol::invariant::Invariant;
 use search::challenge::SLUGS;
 
 use super::game::Game;
@@ -15,11 +13,12 @@ use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
+use crate::components::diagram::resting::Resting;
 use crate::components::diagram::{Diagram, objects};
 use crate::components::money_line::MoneyLine;
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
-use crate::playback::{Consequence, Snapshot, Tone};
+use crate::playback::summary::Scope;
 use crate::room::context::Role;
 use crate::wording::plain;
 
@@ -113,8 +112,10 @@ fn figure(game: Game) -> AnyView {
         }
         staged.emphasis.hides_timers = true;
         staged.emphasis.hides_epochs = !view.has_epochs;
-        if let Some(label) = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last()) {
-            label_ledger(&mut staged, label);
+        // The model found this damage, but the event log's invariants cannot detect it.
+        let harm = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last());
+        if let Some((node, label)) = staged.first_resource().zip(harm) {
+            staged.emphasis.show_damage(node, label);
         }
         staged
     });
@@ -125,28 +126,23 @@ fn figure(game: Game) -> AnyView {
         None if game.screen.read().is_playable() => Some(first_caption.to_owned()),
         None => Some(String::new()),
     });
-    let is_lost = Memo::new(move |_| {
-        let (log, cursor) = (lab_view.playback.read(), lab_view.cursor.get());
-        log.violations_before(Invariant::MoneyConserved, cursor).count() > 0
+    let scope = Memo::new(move |_| {
+        let (view, log) = (game.view.read(), lab_view.playback.read());
+        let scope = log.scope_of_move(game.lab.current_step()?, view.ledger_harm.is_some())?;
+        let is_at_rest = lab_view.cursor.get() >= log.pause_position(scope.events.end);
+        is_at_rest.then_some(Scope { hides_epochs: !view.has_epochs, ..scope })
     });
+    let resting = Resting::new(lab_view.playback, lab_view.cursor.into(), scope, true.into())
+        .with_seek(move |cursor| game.lab.seek(cursor));
     view! {
         <section id="stage" class="challenge-figure" aria-label="Diagram">
-            <Diagram snapshot=staged now_ms=diagram_clock(lab_view, snapshot) caption_override=caption draw_object=objects::draw />
-            <MoneyLine snapshot=snapshot is_lost=is_lost />
+            <Diagram snapshot=staged now_ms=diagram_clock(lab_view, snapshot, false.into()) caption_override=caption resting draw_object=objects::draw />
+            <MoneyLine snapshot=snapshot />
             <p class="sr-only" aria-live="polite">{move || caption.get().map(|text| plain(&text))}</p>
         </section>
         <Dock lab_view snapshot pane on_seek=move |n: usize| game.lab.seek(n) />
     }
     .into_any()
-}
-
-/// Shows damage that the model found, but that the event log's invariants can't detect.
-fn label_ledger(snapshot: &mut Snapshot, label: String) {
-    let ledger = snapshot.objects.iter().find(|object| object.kind == ObjectKind::Resource);
-    let Some(node) = ledger.map(|ledger| ledger.node.clone()) else { return };
-    let consequences = &mut snapshot.emphasis.consequences;
-    consequences.retain(|consequence| consequence.node != node);
-    consequences.push(Consequence { node, tone: Tone::Harm, label, short_label: "applied twice" });
 }
 
 /// A rejected link or move, and a failure of the model checker.

@@ -14,6 +14,7 @@ use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::context::Context;
 use crate::components::diagram::objects::{lease, resource};
+use crate::components::diagram::resting::Resting;
 use crate::components::diagram::selection::{Selection, Target};
 use crate::components::notice::Notices;
 use crate::components::transcript::LiveSentence;
@@ -39,7 +40,7 @@ pub(super) fn Demo(demo: DemoState) -> impl IntoView {
                 <Controls demo=demo />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) selection=selection draw_object=draw_object />
+                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot, false.into()) selection=selection resting=cause_of_ending(demo) draw_object=draw_object />
                 <Badge lab_view />
                 <Verdict demo=demo />
             </div>
@@ -55,18 +56,29 @@ fn with_outcome(demo: DemoState) -> Memo<Snapshot> {
     let snapshot = demo.lab_view.snapshot();
     Memo::new(move |_| {
         let mut snapshot = snapshot.get();
+        // With four nodes, nothing needs to fade.
+        snapshot.involve_all();
         let (tone, label) = match demo.ending.get().filter(|_| !demo.lab_view.is_playing()) {
             Some(Ending::Lost) => (Tone::Harm, "B's $20 is lost"),
             Some(Ending::Fenced) => (Tone::Protection, "stale write rejected"),
             Some(Ending::Failed) | None => return snapshot,
         };
-        let ledger = snapshot.objects.iter().find(|object| object.kind == ObjectKind::Resource);
-        let node = ledger.map(|ledger| ledger.node.clone());
-        let outcome =
-            |node| Consequence { node, tone, label: label.to_owned(), short_label: label };
-        snapshot.emphasis.consequences.extend(node.map(outcome));
+        let outcome = |node| Consequence::new(node, tone, label.to_owned(), label);
+        snapshot.emphasis.consequences.extend(snapshot.first_resource().map(outcome));
         snapshot
     })
+}
+
+/// Shows the latest action between the steps, and at the end its cause.
+fn cause_of_ending(demo: DemoState) -> Resting {
+    let lab_view = demo.lab_view;
+    let has_begun = Memo::new(move |_| demo.phase.get() != Phase::Initial);
+    let scope = Memo::new(move |_| {
+        let is_at_rest = demo.phase.get() == Phase::TakenOver || demo.ending.get().is_some();
+        let log = lab_view.playback.read();
+        (is_at_rest && !lab_view.is_playing()).then(|| log.latest_action(log.len()).into())
+    });
+    Resting::new(lab_view.playback, lab_view.cursor.into(), scope, has_begun.into())
 }
 
 /// Lets a click on client A or B in the diagram run that client's next step.

@@ -261,7 +261,6 @@ async fn set_up_lab<D: Driver>(driver: &Rc<D>, fenced: bool) -> Result<Clients<D
         (ClientId::A, Action::Acquire(TTL_MS)),
         (ClientId::A, Action::Write(100)),
         (ClientId::A, Action::Read),
-        (ClientId::B, Action::Read),
         (ClientId::A, Action::Renew(TTL_MS)),
     ] {
         clients.perform(id, action).await?;

@@ -10,6 +10,7 @@ use crate::browser::scroll;
 use crate::client::lab_view::Mode;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
+use crate::components::diagram::resting::Resting;
 use crate::components::diagram::{Diagram, objects};
 use crate::components::notice::Notices;
 use crate::components::transcript::LiveSentence;
@@ -29,12 +30,20 @@ pub(super) fn TransferDemo() -> impl IntoView {
     let lab_view = run.lab_view;
     let full_snapshot = lab_view.snapshot();
     let snapshot = Memo::new(move |_| without_setup_messages(full_snapshot.get()));
+    let scope = Memo::new(move |_| {
+        let is_at_rest =
+            !matches!(run.position.get(), Position::Running(_)) && !lab_view.is_playing();
+        let log = lab_view.playback.read();
+        Some((log.steps().last().filter(|_| is_at_rest)?.start..log.len()).into())
+    });
+    let has_begun = Signal::derive(move || run.position.get() != Position::Ready(0));
+    let resting = Resting::new(lab_view.playback, lab_view.cursor.into(), scope, has_begun);
     let buttons = step_buttons(STEPS, move || run.position.get(), move |index| run.run_step(index));
     view! {
         <div class="opening">
             <div class="opening-controls">{buttons}</div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) draw_object=objects::draw />
+                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot, false.into()) resting draw_object=objects::draw />
                 <Badge lab_view />
                 <Verdict run />
             </div>

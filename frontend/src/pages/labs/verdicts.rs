@@ -81,8 +81,8 @@ pub(super) fn Results(
                 fallback=move || {
                     if has_violation.get() {
                         view! {
-                            <p>"An invariant was violated. Select it below the diagram to jump to \
-                             the event."</p>
+                            <p>"An invariant was violated. Open the list below the diagram to jump \
+                             to the event."</p>
                         }
                         .into_any()
                     } else if is_read_only {

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use lessons::focus::{Focus, StepFocus};
 use lessons::lesson::Lesson;
 use protocol::trace::TraceKind;
 
@@ -14,6 +15,7 @@ use crate::components::diagram::objects;
 use crate::components::inline_code::with_code;
 use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::Dialog;
+use crate::figure::staging::{Staged, staged};
 use crate::narration;
 use crate::session::open::Start;
 use crate::session::outline::Part;
@@ -97,17 +99,17 @@ fn comparison(
         let is_ready = runs.iter().all(|run| !run.stepping.get() && run.n_run.get() > 0);
         is_ready.then(|| runs.map(|run| outcomes_by_step(run, &skipped)))
     });
-    let key_step = Memo::new(move |_| {
-        let [left, right] = outcomes.get()?;
-        key_step(runs, &left, &right)
-    });
+    let scripted = use_context::<Focus>().map(|focus| focus.steps).unwrap_or_default();
+    let key_steps = Memo::new(move |_| Some(key_steps(runs, &outcomes.get()?, &scripted)));
     let note = move || match other.lab_error.get() {
         Some(LabError::Failed(problem)) => format!("The other run stopped. {problem}"),
         _ if outcomes.read().is_none() => "Running the other variant…".to_owned(),
         _ => "Differences are highlighted.".to_owned(),
     };
     let title = |run: Session| variant_title(&lesson, &run.variant.get_untracked());
-    let sides = runs.map(|run| side(run, &lesson, key_step));
+    let sides = [0, 1].map(|index| {
+        side(runs[index], &lesson, Signal::derive(move || key_steps.get()?[index].clone()))
+    });
     let headings = runs.map(|run| view! { <p>{title(run)}</p> });
     view! {
         <div class="compare">{Vec::from(sides)}</div>
@@ -121,22 +123,15 @@ fn comparison(
 }
 
 /// One run's diagram and invariants after `key_step`, or at its end if it has no such step.
-fn side(session: Session, lesson: &Lesson, key_step: Memo<Option<String>>) -> AnyView {
+fn side(session: Session, lesson: &Lesson, key_step: Signal<Option<String>>) -> AnyView {
     let step = Memo::new(move |_| {
         let id = key_step.get();
         let index = session.step_ids().iter().position(|step_id| Some(step_id) == id.as_ref());
         index.map_or_else(|| session.n_run.get(), |index| index + 1)
     });
     let end = Memo::new(move |_| session.pause_position_of_step(step.get()));
-    let snapshot = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(end.get())));
+    let Staged { snapshot, caption, resting, .. } = staged(session, step.into(), end.into());
     let now_ms = Signal::derive(move || snapshot.with(|snapshot| snapshot.at_ms as f64));
-    let caption = Signal::derive(move || {
-        let (from, to) =
-            (session.end_of_step(step.get().checked_sub(1)?), session.end_of_step(step.get()));
-        session
-            .playback
-            .with(|log| log.event(log.key_event(from, to)?).map(narration::sentence_with_code))
-    });
     let id = session.variant.get_untracked();
     let variant = lesson.variants.iter().find(|variant| variant.id == id);
     view! {
@@ -145,8 +140,8 @@ fn side(session: Session, lesson: &Lesson, key_step: Memo<Option<String>>) -> An
                 <h3>{variant_title(lesson, &id)}</h3>
                 <span class="eyebrow">{move || origin(session)}</span>
             </header>
-            <Diagram snapshot=snapshot now_ms=now_ms caption_override=caption draw_object=objects::draw />
-            <InvariantStrip playback=session.playback cursor=end on_seek=|_: usize| {} />
+            <Diagram snapshot=snapshot now_ms=now_ms caption_override=caption resting draw_object=objects::draw />
+            <InvariantStrip playback=session.playback snapshot on_seek=|_: usize| {} />
         </section>
     }
     .into_any()
@@ -201,27 +196,36 @@ fn step_rows(left: &[StepOutcomes], right: &[StepOutcomes], lesson: &Lesson) -> 
     .collect()
 }
 
-/// The ID of the step that the diagrams show: the first one that violates an invariant in only one
-/// run, or else the first whose outcomes differ. The final states may match again.
-fn key_step(runs: [Session; 2], left: &[StepOutcomes], right: &[StepOutcomes]) -> Option<String> {
-    let in_right = |id: &String| right.iter().find(|(other, _)| other == id);
-    let mut common = left.iter().filter(|(id, _)| in_right(id).is_some());
-    let harms_one =
-        |(id, _): &&StepOutcomes| has_violation(runs[0], id) != has_violation(runs[1], id);
-    let harmful = common.clone().find(harms_one);
-    harmful
-        .or_else(|| common.find(|step| in_right(&step.0) != Some(*step)))
-        .map(|(id, _)| id.clone())
+/// The ID of the step that each diagram shows: the run's last damage. A run without damage shows the
+/// other run's step or the last one before it that both have. Without any damage, both show the
+/// first step whose outcomes differ.
+fn key_steps(
+    runs: [Session; 2],
+    outcomes: &[Vec<StepOutcomes>; 2],
+    scripted: &[StepFocus],
+) -> [Option<String>; 2] {
+    let damaged = [0, 1].map(|side| {
+        let found = outcomes[side].iter().rfind(|(id, _)| has_damage(runs[side], id, scripted));
+        found.map(|(id, _)| id.clone())
+    });
+    let find = |side: usize, id: &String| outcomes[side].iter().find(|(other, _)| other == id);
+    let differs = |step: &&StepOutcomes| find(1, &step.0).is_some_and(|other| other != *step);
+    let first_difference = outcomes[0].iter().find(differs).map(|(id, _)| id.clone());
+    [0, 1].map(|side| {
+        let counterpart = damaged[1 - side].as_ref().and_then(|damaged| {
+            let later_first = outcomes[1 - side].iter().rev().skip_while(|(id, _)| id != damaged);
+            later_first.map(|(id, _)| id).find(|id| find(side, id).is_some()).cloned()
+        });
+        damaged[side].clone().or(counterpart).or_else(|| first_difference.clone())
+    })
 }
 
-fn has_violation(session: Session, id: &str) -> bool {
+fn has_damage(session: Session, id: &str, scripted: &[StepFocus]) -> bool {
     let Some(index) = session.step_ids().iter().position(|step| step == id) else { return false };
     let events = session.end_of_step(index)..session.end_of_step(index + 1);
-    session.playback.with(|log| {
-        let mut indexes =
-            log.violations().iter().filter_map(|violation| log.index_of_seq(violation.seq));
-        indexes.any(|index| events.contains(&index))
-    })
+    let variant = session.variant.get();
+    scripted.iter().any(|step| step.variant == variant && step.step == id && step.damage.is_some())
+        || session.playback.read().violations_in(events).next().is_some()
 }
 
 /// The outcomes of each step that has run. Timestamps are omitted so that runs can be compared.

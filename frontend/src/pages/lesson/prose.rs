@@ -23,7 +23,7 @@ mod ttl_notice;
 
 use debrief::debrief;
 use introduction::introduction;
-use step_result::{Rejections, Violations, grading, has_run};
+use step_result::{grading, has_run};
 use ttl_notice::TtlNotice;
 
 /// The lesson's text column.
@@ -154,8 +154,7 @@ fn step_page(
         {question}
         <div class="aftermath">
             <h2 class="sr-only">"What happened"</h2>
-            <Rejections session=session step=step on_source=on_source />
-            <Violations session=session step=step />
+            {step_result::cards(session, step, on_source)}
         </div>
     }
     .into_any()
@@ -183,7 +182,7 @@ fn question_card(
                 // On a phone the card is below the diagram. Show the verdict, and keep as much of
                 // the diagram as fits.
                 Ok(Some(verdict)) if is_narrow => scroll::align_bottom(&verdict),
-                _ => scroll::align_top(&card),
+                _ => scroll::align_bottom(&card),
             });
         }
         is_graded

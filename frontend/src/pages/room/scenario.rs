@@ -101,7 +101,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <p class="text">{step_title}</p>
                     </div>
                 </section>
-                <Figure session chapters snapshot newest />
+                <Figure session chapters newest />
                 <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">

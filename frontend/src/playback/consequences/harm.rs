@@ -3,11 +3,12 @@
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::{Invariant, Violation};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use protocol::transaction::Decision;
 
 use super::remember;
 use crate::playback::emphasis::{Consequence, Tone};
 use crate::playback::{Snapshot, State};
-use crate::wording::{dollars, signed_dollars};
+use crate::wording::{dollars, signed_dollars, stored_value};
 
 /// The recent writes and payments, which say what a violation destroyed or repeated.
 #[derive(Clone, Debug, Default)]
@@ -39,7 +40,7 @@ struct Payment {
 
 fn harm(node: &NodeId, label: Option<String>, short_label: &'static str) -> Consequence {
     let label = label.unwrap_or_else(|| short_label.to_owned());
-    Consequence { node: node.clone(), tone: Tone::Harm, label, short_label }
+    Consequence::new(node.clone(), Tone::Harm, label, short_label)
 }
 
 impl Effects {
@@ -97,6 +98,7 @@ impl Effects {
             (TokensRise, TraceKind::LeaseGranted { token, .. }) => {
                 (Some(format!("token {token} issued again")), "token reused")
             }
+            (OneHolder, TraceKind::ElectionStored { .. }) => (None, "two leaders"),
             (TokensRise | OneHolder, _) => (None, "two holders"),
             (NoOlderEffect, TraceKind::Prepared { .. }) => (None, "stale transfer"),
             (NoOlderEffect, _) => (Some("stale write accepted".to_owned()), "stale write"),
@@ -139,7 +141,30 @@ impl Effects {
             },
             (SameOutcomeTold, _) => (Some("gave opposite outcomes".to_owned()), "two outcomes"),
         };
-        harm(&event.node, label, short_label)
+        Consequence {
+            lost: self.lost_value(invariant, event),
+            ..harm(&event.node, label, short_label)
+        }
+    }
+
+    /// The value that `event` replaced.
+    fn lost_value(&self, invariant: Invariant, event: &TraceEvent) -> Option<String> {
+        match (&event.kind, invariant) {
+            (TraceKind::WriteApplied { key, .. }, _) => {
+                let lost = self.last_write(&event.node, key)?;
+                let writer =
+                    lost.writer.as_ref().map_or(String::new(), |name| format!(", from {name}"));
+                Some(format!("was {}{writer}", stored_value(key.as_str(), lost.value)))
+            }
+            (
+                TraceKind::DecisionRecorded { decision, .. }
+                | TraceKind::TransactionDone { decision },
+                Invariant::Stability,
+            ) => Some(
+                if *decision == Decision::Abort { "was COMMIT" } else { "was ABORT" }.to_owned(),
+            ),
+            _ => None,
+        }
     }
 
     fn last_write(&self, resource: &NodeId, key: &Label) -> Option<&Write> {

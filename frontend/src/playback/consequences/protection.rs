@@ -28,8 +28,12 @@ pub(super) fn of(
                 }
                 (_, Some(kept)) if is_money(key.as_str()) => {
                     let label = format!("stale write blocked: {} is safe", dollars(*kept));
-                    let (node, short_label) = (event.node.clone(), "stale write blocked");
-                    return Some(Consequence { node, tone, label, short_label });
+                    return Some(Consequence::new(
+                        event.node.clone(),
+                        tone,
+                        label,
+                        "stale write blocked",
+                    ));
                 }
                 _ => ("stale write blocked", "write blocked"),
             }
@@ -44,13 +48,17 @@ pub(super) fn of(
         | TraceKind::OperationConflicted { .. }
         | TraceKind::RequestConflicted { .. } => ("reused ID rejected", "ID in use"),
         TraceKind::RequestRepeated { .. } => ("retry gets the same response", "same response"),
+        TraceKind::LeaseRefused { has_lapsed: true, .. } => {
+            tone = Tone::Warning;
+            ("acquisition delayed", "delayed")
+        }
         TraceKind::LeaseRefused { .. } => ("second holder prevented", "one holder"),
         TraceKind::RenewalRefused { .. } => ("stale renewal blocked", "not renewed"),
         TraceKind::ReleaseRefused { .. } => ("stale release blocked", "not released"),
         TraceKind::OperationRefused { .. } => ("second writer prevented", "one writer"),
         TraceKind::OperationMisplaced { .. } => ("reordering prevented", "order kept"),
         TraceKind::PrepareRefused { reason, delta, available, .. } => match reason.as_str() {
-            "insufficient_funds" if available + delta + incoming(event, snapshot) >= 0 => {
+            "insufficient_funds" if available + delta + blocked(event, snapshot) >= 0 => {
                 tone = Tone::Warning;
                 ("can't spend money in doubt", "payment blocked")
             }
@@ -69,11 +77,15 @@ pub(super) fn of(
         }
         _ => return None,
     };
-    Some(Consequence { node: event.node.clone(), tone, label: label.to_owned(), short_label })
+    Some(Consequence::new(event.node.clone(), tone, label.to_owned(), short_label))
 }
 
-/// The credits that the event's account has prepared but cannot spend yet.
-fn incoming(event: &TraceEvent, snapshot: &Snapshot) -> i64 {
-    let record = snapshot.object(&event.node).and_then(|object| object.record_of::<Account>());
-    record.map_or(0, |record| record.in_doubt().map(|(_, hold)| hold.delta.max(0)).sum())
+/// What the event's account could spend if it were not in doubt: its prepared credits, and its
+/// reservations if it cannot get their decision.
+fn blocked(event: &TraceEvent, snapshot: &Snapshot) -> i64 {
+    let Some(account) = snapshot.object(&event.node) else { return 0 };
+    let is_stuck = super::stuck_in_doubt(account, snapshot).is_some();
+    let amount = |delta: i64| if is_stuck { delta.abs() } else { delta.max(0) };
+    let record = account.record_of::<Account>();
+    record.map_or(0, |record| record.in_doubt().map(|(_, hold)| amount(hold.delta)).sum())
 }

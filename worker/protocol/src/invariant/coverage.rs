@@ -1,13 +1,16 @@
 //! Which kinds of object each invariant is checked on, and what a given log left unchecked.
 
 use super::{Checkers, Invariant};
-use crate::ids::ObjectKind::{self, Account, Lease, Resource, Shard, Transaction};
+use crate::ids::ObjectKind::{
+    self, Account, Apiserver, Lease, Resource, Server, Shard, Transaction,
+};
 
 impl Invariant {
     /// The kinds of object whose events the checker reads. It says nothing about any other kind.
     pub fn checked_kinds(self) -> &'static [ObjectKind] {
         match self {
-            Self::TokensRise | Self::OneHolder => &[Lease],
+            Self::TokensRise => &[Lease],
+            Self::OneHolder => &[Lease, Server, Apiserver],
             Self::EffectsInTokenOrder | Self::NoLostUpdate | Self::OneEffectPerWriteId => {
                 &[Resource]
             }
@@ -26,7 +29,8 @@ impl Invariant {
     /// The events that the checker needs, as a noun phrase: `a grant by a lease authority`.
     pub fn checked_from(self) -> &'static str {
         match self {
-            Self::TokensRise | Self::OneHolder => "a grant by a lease authority",
+            Self::TokensRise => "a grant by a lease authority",
+            Self::OneHolder => "a grant by a lease authority, a Redlock majority or an election",
             Self::EffectsInTokenOrder | Self::NoLostUpdate => "a read or write at a resource",
             Self::NoOlderEffect => "a read or write at a resource, or a transfer under a lease",
             Self::OneEffectPerWriteId => "a write with an idempotency key",
@@ -51,9 +55,9 @@ impl Checkers {
         self.relevant.contains(&invariant)
     }
 
-    /// The kinds of object that have granted a lock or a leadership which no checker reads: lock
-    /// servers and API servers.
+    /// The kinds of object that have granted a lock which no checker reads: lock servers, until a
+    /// client logs whether it has a majority.
     pub fn unchecked_kinds(&self) -> &[ObjectKind] {
-        &self.unchecked_kinds
+        self.unchecked_kinds
     }
 }

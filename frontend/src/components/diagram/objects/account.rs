@@ -68,11 +68,13 @@ fn details(account: &Object, record: &AccountRecord, epoch: Option<u64>) -> Vec<
     let (debits, credits) = (record.reserved(), incoming(record));
     let reserves = account.is_on("reserve_holds");
     let verb = if reserves { "reserved" } else { "promised" };
+    let fence = record.marks.values().max().filter(|_| account.is_on("fence_leases"));
     let lines = [
         (debits > 0).then(|| Line::new(format!("{} {verb}", dollars(debits)), "doubt")),
         (credits > 0).then(|| Line::new(format!("+{} pending", dollars(credits)), "doubt")),
         account.host.is_partitioned().then(|| Line::new("partitioned", "fault")),
         (!account.unsent.is_empty()).then(|| Line::new("reply not sent", "fault")),
+        fence.map(|mark| Line::new(format!("fence: token ≥ {mark}"), "")),
         epoch.map(|epoch| Line::new(format!("epoch {epoch}"), "")),
         (debits > 0 && reserves).then(|| Line::new(dollars(record.available()) + " available", "")),
     ];

@@ -22,6 +22,8 @@ struct ResourceCard {
     /// Whether reads are checked, even if writes are not.
     fences_reads: bool,
     post: FencePost,
+    /// The value that a harmful write replaced.
+    lost: Option<String>,
 }
 
 /// Draws the resource and redraws it when it changes.
@@ -42,6 +44,7 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
                 resource: resource.clone(),
                 is_down: object.host.is_down(),
                 is_new,
+                lost: snapshot.emphasis.consequence(&node).and_then(|shown| shown.lost.clone()),
                 fences_reads: object.host.is_on("fence_reads"),
             })
         })
@@ -60,14 +63,15 @@ fn card_title(node: &NodeId, store: Store) -> String {
 }
 
 fn draw_resource(card: ResourceCard) -> impl IntoView {
-    let ResourceCard { title, resource, is_down, is_new, fences_reads, post } = card;
+    let ResourceCard { title, resource, is_down, is_new, fences_reads, post, lost } = card;
     let frame = post.frame;
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let values = match is_down {
         true => placeholder("down · memory lost", "detail fault"),
         false => values(&resource, is_new, frame),
     };
-    let (title, footer) = (measure::fit(&title, TITLE, frame.width - 16.0), footer(&resource));
+    let title = measure::fit(&title, TITLE, frame.width - 16.0);
+    let footer = lost.unwrap_or_else(|| footer(&resource));
     view! {
         <g class="resource" class:down=is_down>
             <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
@@ -142,7 +146,7 @@ fn footer(resource: &Resource) -> String {
             format!("claimed by token {}", fence.claimed)
         }
         (_, Some(0)) if resource.store == Store::Bucket => "no token in the file".to_owned(),
-        (_, Some(0)) => "written with no token".to_owned(),
+        (_, Some(0)) => String::new(),
         // Tokens issued after storage loss are long, so shorten the text.
         (_, Some(token @ 1_000_000..)) => format!("token {token}"),
         (_, Some(token)) => format!("written with token {token}"),

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use protocol::ids::NodeId;
 use protocol::transaction::Decision;
 use protocol::transaction::coordinator::{Phase, TxnLeg, TxnRecord};
-use protocol::transaction::message::Vote;
+use protocol::transaction::message::{NoReason, Vote};
 
 use super::card::{Area, CardContent, Line, draw_card};
 use crate::components::diagram::context::Context;
@@ -19,8 +19,10 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
     let hidden = Memo::new(move |_| {
         snapshot.with(|snapshot| (snapshot.emphasis.hides_timers, snapshot.emphasis.hides_epochs))
     });
+    let coordinator = node.clone();
+    let lost = Memo::new(move |_| snapshot.read().emphasis.consequence(&coordinator)?.lost.clone());
     draw_card(node, context, frame, move |transaction, area| {
-        content(transaction, hidden.get(), area)
+        content(transaction, hidden.get(), lost.get(), area)
     })
 }
 
@@ -30,6 +32,7 @@ const LEGS_WIDTH_MIN: f64 = 120.0;
 fn content(
     transaction: &Object,
     (hides_alarm, hides_epoch): (bool, bool),
+    lost_decision: Option<String>,
     area: Area,
 ) -> CardContent {
     let State::Transaction(record) = &transaction.state else {
@@ -37,8 +40,10 @@ fn content(
     };
     let y = area.title_y + 47.0;
     // List all participants or none.
-    let has_legs = record.legs.len() <= area.n_lines_from(y) && area.width >= LEGS_WIDTH_MIN;
-    let mut lines = if has_legs { legs(transaction, record, area) } else { Vec::new() };
+    let mut lines: Vec<_> = lost_decision.map(|text| Line::new(text, "lost")).into_iter().collect();
+    if lines.len() + record.legs.len() <= area.n_lines_from(y) && area.width >= LEGS_WIDTH_MIN {
+        lines.extend(legs(transaction, record, area));
+    }
     let fits = |line: &Line| measure::sans(&line.text, TEXT) <= area.width;
     lines.extend(alarm(&transaction.host, record).filter(|line| !hides_alarm && fits(line)));
     let epoch = (record.fence > 1 && !hides_epoch).then(|| format!("epoch {}", record.fence));
@@ -116,6 +121,7 @@ fn progress(record: &Transaction, leg: &TxnLeg, is_typed: bool) -> (&'static str
         (false, false) if is_decided => ("no ACK", "waits"),
         (false, false) => match record.votes.get(&leg.account) {
             Some(Vote::Yes) => ("voted yes", "settled"),
+            Some(Vote::No(NoReason::Unreachable | NoReason::VoteDeadline)) => ("no vote", "waits"),
             Some(Vote::No(_)) => ("voted no", "settled"),
             // A crash loses the votes, but PRECOMMIT is logged only if all were yes.
             None if record.phase == Phase::Precommit => ("voted yes", "settled"),

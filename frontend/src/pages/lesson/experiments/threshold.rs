@@ -166,7 +166,7 @@ fn LiveTrial(fault: TimingFault, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -
                             _ => "Running on Durable Objects, in a separate lab.",
                         }}
                     </p>
-                    <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot) draw_object=objects::draw />
+                    <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot, false.into()) draw_object=objects::draw />
                 </div>
             }
         })

@@ -1,5 +1,7 @@
 //! A step's results: the grading of its question, rejections and invariant violations.
 
+use std::ops::Range;
+
 use leptos::prelude::*;
 use lessons::answer::answer;
 use protocol::invariant::Violation;
@@ -9,6 +11,8 @@ use crate::components::inline_code::with_code;
 use crate::components::prediction::Grading;
 use crate::components::rejection_card::RejectionCard;
 use crate::explain;
+use crate::playback::Playback;
+use crate::playback::rejection::rejection_outcome;
 use crate::session::Session;
 
 /// Whether the step has finished running.
@@ -47,41 +51,66 @@ fn visible_range(session: Session, step: usize) -> (usize, usize) {
     (start, session.end_of_step(step).min(session.cursor.get()))
 }
 
-/// A card for each rejection in the step, up to the cursor.
+/// The step's rejections and violations, up to the cursor. Their code loads with the first one.
+pub(super) fn cards(session: Session, step: usize, on_source: Callback<()>) -> AnyView {
+    let has_any = Memo::new(move |_| {
+        let (start, end) = visible_range(session, step);
+        session.playback.with(|log| (start..end).any(|index| log.is_decisive(index)))
+    });
+    let content = move || {
+        lazy_view!(panels, |session: Session, step: usize, on_source: Callback<()>| {
+            view! { <Rejections session step on_source /> <Violations session step /> }
+        })
+    };
+    (move || has_any.get().then(content)).into_any()
+}
+
+/// A card for each kind of rejection.
 #[component]
-pub(super) fn Rejections(session: Session, step: usize, on_source: Callback<()>) -> impl IntoView {
+fn Rejections(session: Session, step: usize, on_source: Callback<()>) -> impl IntoView {
     let rejected = Memo::new(move |_| {
         let (start, end) = visible_range(session, step);
-        session.playback.with(|log| {
-            let is_rejection = |index: &usize| {
-                log.event(*index).is_some_and(|event| {
-                    crate::playback::rejection::rejection_outcome(&event.kind).is_some()
-                })
-            };
-            (start..end).filter(is_rejection).collect::<Vec<_>>()
-        })
+        distinct_rejections(&session.playback.read(), start..end)
     });
     view! {
-        <For each=move || rejected.get() key=|index| *index let:index>
-            {lazy_view!(panels, |session: Session, index: usize, on_source: Callback<()>| {
-                rejection_card(session, index, on_source)
-            })}
+        <For each=move || rejected.get() key=|card| *card let:card>
+            {rejection_card(session, card, on_source)}
         </For>
     }
 }
 
-fn rejection_card(session: Session, index: usize, on_source: Callback<()>) -> impl IntoView {
+/// The index of the first rejection of each kind, and how many the same rule made.
+fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usize)> {
+    let kind_at = |index: usize| {
+        let event = log.event(index)?;
+        Some((event.kind.tag(), rejection_outcome(&event.kind)?, &event.decided_by))
+    };
+    let mut cards: Vec<(usize, usize)> = Vec::new();
+    for index in events.filter(|index| kind_at(*index).is_some()) {
+        match cards.iter_mut().find(|(first, _)| kind_at(*first) == kind_at(index)) {
+            Some((_, n_alike)) => *n_alike += 1,
+            None => cards.push((index, 1)),
+        }
+    }
+    cards
+}
+
+fn rejection_card(
+    session: Session,
+    (index, n_alike): (usize, usize),
+    on_source: Callback<()>,
+) -> impl IntoView {
     let rejection = session.playback.with_untracked(|log| explain::rejection(log, index));
     let on_source = Callback::new(move |()| {
         session.show_event(index + 1);
         on_source.run(());
     });
-    rejection.map(|rejection| view! { <RejectionCard rejection on_source /> })
+    rejection.map(|rejection| view! { <RejectionCard rejection n_alike on_source /> })
 }
 
-/// A card for each invariant that this step violates for the first time, up to the cursor.
+/// A card for each invariant that this step violates for the first time.
 #[component]
-pub(super) fn Violations(session: Session, step: usize) -> impl IntoView {
+fn Violations(session: Session, step: usize) -> impl IntoView {
     let violated = Memo::new(move |_| {
         let (start, end) = visible_range(session, step);
         session.playback.with(|log| {
@@ -108,5 +137,18 @@ pub(super) fn Violations(session: Session, step: usize) -> impl IntoView {
                 <p>{with_code(&violation.2)}</p>
             </section>
         </For>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_logs::lesson;
+
+    #[test]
+    fn rejections_by_the_same_rule_share_a_card() {
+        let log = lesson("redlock", "jump");
+        let events = log.step("taken").unwrap().start..log.step("clock").unwrap().start;
+        assert!(matches!(distinct_rejections(&log, events)[..], [(_, 3)]));
     }
 }

@@ -1,0 +1,268 @@
+//! Finds the few events that explain damage, a rejection or an in-doubt state in a transaction.
+
+use protocol::ids::{Name, NodeId};
+use protocol::invariant::Invariant;
+use protocol::trace::{TraceEvent, TraceKind};
+use protocol::transaction::Decision;
+
+use super::history::{Events, History, is_fault, transaction_of};
+
+/// How many repeats of one fault [`Transaction::faults`] looks past.
+const RETRIES_MAX: usize = 20;
+/// How many events back [`open_vote`] looks past finished transactions.
+const OPEN_VOTE_AGE_MAX: usize = 500;
+
+/// The events of one transaction before `end`.
+#[derive(Clone, Copy)]
+struct Transaction<'a> {
+    history: History<'a>,
+    name: &'a Name,
+    end: usize,
+}
+
+impl<'a> Transaction<'a> {
+    /// The transaction of the event at `index`, up to and including that event.
+    fn of(history: History<'a>, index: usize) -> Option<Self> {
+        Some(Self { history, name: transaction_of(history.at(index))?, end: index + 1 })
+    }
+
+    fn before(self, end: usize) -> Self {
+        Self { end, ..self }
+    }
+
+    fn last(self, matches: &dyn Fn(&TraceEvent) -> bool) -> Option<usize> {
+        self.history
+            .last(self.end, &|event| transaction_of(event) == Some(self.name) && matches(event))
+    }
+
+    fn last_kind(self, matches: fn(&TraceKind) -> bool) -> Option<usize> {
+        self.last(&|event| matches(&event.kind))
+    }
+
+    fn decision(self) -> Option<usize> {
+        self.last_kind(|kind| matches!(kind, TraceKind::DecisionRecorded { .. }))
+    }
+
+    fn vote_of(self, account: &NodeId) -> Option<usize> {
+        self.last(&|event| {
+            event.node == *account && matches!(event.kind, TraceKind::Prepared { .. })
+        })
+    }
+
+    /// The start of a second vote.
+    fn retry(self) -> Option<usize> {
+        let is_start = |kind: &TraceKind| matches!(kind, TraceKind::PreparingRecorded { .. });
+        let last = self.last_kind(is_start)?;
+        self.before(last).last_kind(is_start).map(|_| last)
+    }
+
+    /// The coordinator's last two different faults. A message counts only if it was for `account`, if given.
+    fn faults(self, account: Option<&NodeId>) -> [Option<usize>; 2] {
+        let is_relevant = |event: &TraceEvent| match &event.kind {
+            TraceKind::MessageDropped { to, .. } | TraceKind::MessageFailed { to, .. } => {
+                is_fault(&event.kind) && account.is_none_or(|account| account == to)
+            }
+            kind => matches!(kind, TraceKind::Crashed { .. }),
+        };
+        let last = self.last(&is_relevant);
+        // A message that is sent again and again fails for one reason.
+        let operation = |index: usize| match self.history.at(index).kind {
+            TraceKind::Crashed { .. } => None,
+            _ => self.history.sent(index).map(|sent| sent.operation),
+        };
+        let earlier = std::iter::successors(last, |index| self.before(*index).last(&is_relevant));
+        [
+            last,
+            earlier.take(RETRIES_MAX).find(|index| operation(*index) != last.and_then(operation)),
+        ]
+    }
+
+    /// The event that sent the message behind `index`, if a new vote or decision overtook it.
+    fn delay(self, index: usize) -> Option<usize> {
+        let sent = self.history.sent(index)?.index?;
+        let overtaking = self.before(index).last_kind(|kind| {
+            matches!(kind, TraceKind::DecisionRecorded { .. } | TraceKind::PreparingRecorded { .. })
+        });
+        (overtaking > Some(sent)).then_some(sent)
+    }
+
+    /// The last outcome that matches. If an operator or a timeout forced it, that is the event.
+    fn outcome(self, matches: fn(&TraceKind) -> bool) -> Option<usize> {
+        let index = self.last_kind(matches)?;
+        let node = &self.history.at(index).node;
+        let forced = self.before(index).last(&|event| {
+            event.node == *node
+                && matches!(
+                    event.kind,
+                    TraceKind::HoldResolved { .. } | TraceKind::DecidedAlone { .. }
+                )
+        });
+        forced.or(Some(index))
+    }
+}
+
+fn is_commit(kind: &TraceKind) -> bool {
+    matches!(kind, TraceKind::HoldCommitted { .. })
+}
+
+fn is_abort(kind: &TraceKind) -> bool {
+    matches!(kind, TraceKind::HoldAborted { .. } | TraceKind::TombstoneLeft { .. })
+}
+
+/// Why the event at `index` violated `invariant`.
+pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invariant) -> Events {
+    let Some(transaction) = Transaction::of(history, index) else { return Vec::new() };
+    let event = history.at(index);
+    let earlier = transaction.before(index);
+    let any_vote = || transaction.last_kind(|kind| matches!(kind, TraceKind::Prepared { .. }));
+    match invariant {
+        Invariant::NoOverdraft => {
+            let is_debit = |other: &TraceEvent| {
+                other.node == event.node
+                    && matches!(other.kind, TraceKind::HoldCommitted { delta: ..0, .. })
+            };
+            let other = history.last(index, &is_debit);
+            let other_vote =
+                other.and_then(|other| Transaction::of(history, other)?.vote_of(&event.node));
+            vec![Some(index), transaction.vote_of(&event.node), other, other_vote]
+        }
+        Invariant::NobodyStuck => {
+            any_vote().map(|vote| of_vote(history, vote, index + 1)).unwrap_or_default()
+        }
+        Invariant::NothingLeftPrepared => {
+            vec![
+                Some(index),
+                any_vote(),
+                any_vote().and_then(|vote| transaction.delay(vote)),
+                transaction.decision(),
+            ]
+        }
+        Invariant::Stability | Invariant::SameOutcomeTold => {
+            let opposite = earlier.last(&|other| match (&other.kind, &event.kind) {
+                (TraceKind::OutcomeTold { outcome }, TraceKind::OutcomeTold { outcome: own }) => {
+                    outcome != own
+                }
+                (
+                    TraceKind::DecisionRecorded { decision, .. },
+                    TraceKind::DecisionRecorded { decision: own, .. }
+                    | TraceKind::TransactionDone { decision: own },
+                ) => decision != own,
+                _ => false,
+            });
+            let Some(decision) = transaction.decision() else { return vec![Some(index), opposite] };
+            let before = transaction.before(decision);
+            let is_vote = |kind: &TraceKind| matches!(kind, TraceKind::MessageDelivered { .. });
+            let (trigger, outcome) = match history.at(decision).kind {
+                TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
+                    (history.in_same_request(decision, &is_vote), before.outcome(is_abort))
+                }
+                _ => (before.faults(None)[0], before.outcome(is_commit)),
+            };
+            // The end of a transaction only repeats its last decision.
+            let is_repeat = matches!(event.kind, TraceKind::TransactionDone { .. })
+                && opposite != Some(decision);
+            let own = if is_repeat { decision } else { index };
+            vec![Some(own), opposite, transaction.retry(), trigger, outcome, Some(decision)]
+        }
+        _ => {
+            let (commit, abort) = (transaction.outcome(is_commit), transaction.outcome(is_abort));
+            let is_late =
+                |outcome: Option<usize>| outcome.and_then(|outcome| transaction.delay(outcome));
+            let aborted = abort.map(|abort| &history.at(abort).node);
+            let is_split = commit.is_some() && abort.is_some();
+            let mut events =
+                vec![commit, abort, is_late(abort).or(is_late(commit)), transaction.retry()];
+            events.extend(transaction.faults(aborted));
+            if !is_split || events.iter().flatten().count() < 3 {
+                events.insert(2, transaction.decision());
+            }
+            if invariant == Invariant::Validity {
+                events.extend([any_vote(), Some(index)]);
+            }
+            events
+        }
+    }
+}
+
+/// Why a participant or a coordinator rejected the message of the event at `index`.
+pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
+    let Some(transaction) = Transaction::of(history, index) else { return Vec::new() };
+    let (event, earlier) = (history.at(index), transaction.before(index));
+    let mut events = vec![Some(index)];
+    match &event.kind {
+        TraceKind::PrepareRefused { reason, .. } if reason == "insufficient_funds" => {
+            let last_change = || {
+                history.last(index, &|other| {
+                    other.node == event.node
+                        && (is_commit(&other.kind)
+                            || matches!(other.kind, TraceKind::AccountOpened { .. }))
+                })
+            };
+            match open_vote(history, &event.node, index) {
+                Some(vote) => events.extend(of_vote(history, vote, index)),
+                None => events.push(last_change()),
+            }
+        }
+        TraceKind::RunRefused { .. } => {
+            events.extend(earlier.faults(None));
+            events.push(
+                earlier.last_kind(|kind| matches!(kind, TraceKind::PreparingRecorded { .. })),
+            );
+        }
+        _ => {
+            let state = earlier.last(&|other| {
+                other.node == event.node
+                    && (is_commit(&other.kind)
+                        || is_abort(&other.kind)
+                        || matches!(other.kind, TraceKind::Prepared { .. }))
+            });
+            events.extend([state, transaction.delay(index), transaction.retry()]);
+        }
+    }
+    events
+}
+
+/// Why `account` is in doubt at the cursor `end`, with its latest attempt to get the decision.
+pub(super) fn of_doubt(history: History<'_>, account: &NodeId, end: usize) -> Events {
+    let Some(vote) = open_vote(history, account, end) else { return Vec::new() };
+    let mut events = of_vote(history, vote, end);
+    let attempt = history.last_in(vote, end, &|event| {
+        event.node == *account
+            && (is_fault(&event.kind)
+                || matches!(&event.kind, TraceKind::MessageDelivered { operation, .. } if operation == "status"))
+    });
+    events.push(attempt);
+    events
+}
+
+/// The account's last yes vote before `end` whose transaction it has not finished.
+fn open_vote(history: History<'_>, account: &NodeId, end: usize) -> Option<usize> {
+    let mut before = end;
+    loop {
+        let vote = history.last(before, &|event| {
+            event.node == *account && matches!(event.kind, TraceKind::Prepared { .. })
+        })?;
+        let outcome = Transaction::of(history, vote)?.before(end).last(&|event| {
+            event.node == *account && (is_commit(&event.kind) || is_abort(&event.kind))
+        });
+        if outcome < Some(vote) {
+            return Some(vote);
+        }
+        if end - vote > OPEN_VOTE_AGE_MAX {
+            return None;
+        }
+        before = vote;
+    }
+}
+
+/// A yes vote, and what has kept the decision from its participant until `end`.
+fn of_vote(history: History<'_>, vote: usize, end: usize) -> Events {
+    let Some(transaction) = Transaction::of(history, vote) else { return Vec::new() };
+    let transaction = transaction.before(end);
+    let [last, earlier] = transaction.faults(Some(&history.at(vote).node));
+    let precommit = history.last_in(vote, end, &|event| {
+        event.node == history.at(vote).node
+            && matches!(&event.kind, TraceKind::MessageDelivered { operation, .. } if operation == "precommit")
+    });
+    vec![Some(vote), last, earlier, transaction.decision().or(precommit)]
+}

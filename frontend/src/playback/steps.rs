@@ -1,0 +1,70 @@
+//! An index of the script steps in a log, so that moving the cursor never scans the events.
+
+use std::ops::Range;
+
+use lessons::focus::{add_involved, is_command, is_timer};
+use protocol::ids::NodeId;
+use protocol::trace::{TraceEvent, TraceKind};
+
+use super::Playback;
+
+/// How far [`Playback::latest_action`] looks back.
+const ACTION_EVENTS_MAX: usize = 200;
+
+/// One step of a script, as far as it has run.
+#[derive(Clone, Debug)]
+pub struct StepSpan {
+    pub id: String,
+    /// The index of the step's marker.
+    pub start: usize,
+    /// The nodes that act in the step.
+    pub involved: Vec<NodeId>,
+}
+
+/// Adds the event at `index` to `spans`.
+pub(super) fn observe(spans: &mut Vec<StepSpan>, index: usize, event: &TraceEvent) {
+    if let Some(id) = event.kind.step() {
+        spans.push(StepSpan { id: id.to_owned(), start: index, involved: Vec::new() });
+    }
+    if let Some(span) = spans.last_mut() {
+        add_involved(&mut span.involved, event);
+    }
+}
+
+impl Playback {
+    /// The steps that have begun, in order.
+    pub fn steps(&self) -> &[StepSpan] {
+        &self.steps
+    }
+
+    /// The step with this ID, if it has begun.
+    pub fn step(&self, id: &str) -> Option<&StepSpan> {
+        self.steps().iter().rfind(|span| span.id == id)
+    }
+
+    /// The events in `range`.
+    pub fn slice(&self, range: Range<usize>) -> impl DoubleEndedIterator<Item = &TraceEvent> {
+        self.entries.get(range).unwrap_or_default().iter().map(|entry| entry.event.as_ref())
+    }
+
+    /// Where the step with these events ends, without what timers caused after it.
+    pub fn end_before_timers(&self, events: Range<usize>) -> usize {
+        let event = |index: usize| self.entries[index].event.as_ref();
+        let is_foreground = |index: &usize| {
+            let is_restart_by_alarm = self.event(index + 1).is_some_and(is_timer)
+                && matches!(event(*index).kind, TraceKind::Restarted { .. });
+            event(*index).node.is_client() || is_command(event(*index)) && !is_restart_by_alarm
+        };
+        let last = events.clone().rfind(is_foreground).unwrap_or(events.start);
+        (last..events.end).find(|index| is_timer(event(*index))).unwrap_or(events.end)
+    }
+
+    /// The events from the last command before `cursor`. Requests that were sent together count as
+    /// one command.
+    pub fn latest_action(&self, cursor: usize) -> Range<usize> {
+        let is_command_at = |index: &usize| self.event(*index).is_some_and(is_command);
+        let recent = cursor.saturating_sub(ACTION_EVENTS_MAX)..cursor;
+        let last = recent.clone().rfind(is_command_at).unwrap_or(recent.start);
+        (recent.start..last).rev().take_while(is_command_at).last().unwrap_or(last)..cursor
+    }
+}

@@ -1,0 +1,61 @@
+//! Mutual exclusion for locks that no authority grants: Redlock and leader election.
+//!
+//! A client holds such a lock until its own deadline. A client that acts after its deadline is a
+//! stale holder, as with a lease, and does not count as a second holder.
+
+use std::collections::BTreeMap;
+
+use crate::ids::{Label, NodeId};
+use crate::trace::{TraceEvent, TraceKind};
+
+/// A leader starts its term when it sends a request, which is earlier than the API server stores it.
+const ELECTION_SLACK_MS: u64 = 500;
+
+/// The current holders, reconstructed from the log.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Holders {
+    /// Each client's Redlock value and deadline.
+    majorities: BTreeMap<NodeId, (Label, u64)>,
+    /// The last leader of each Lease object, and the end of its term. Deleting the object does not
+    /// end the term, because the leader is not told.
+    leaders: BTreeMap<(NodeId, String), (String, u64)>,
+}
+
+impl Holders {
+    /// Describes the violation, if `event` adds a second holder.
+    pub(super) fn observe(&mut self, event: &TraceEvent) -> Option<String> {
+        let node = &event.node;
+        match &event.kind {
+            TraceKind::MajorityGained { value, until_ms, .. } => {
+                self.majorities.insert(node.clone(), (value.clone(), *until_ms));
+                let mut all = self.majorities.iter();
+                let (other, _) =
+                    all.find(|(other, held)| *other != node && held.1 > event.at_ms)?;
+                return Some(format!(
+                    "Client {} locked a majority before client {}'s majority had expired.",
+                    node.name(),
+                    other.name()
+                ));
+            }
+            TraceKind::Unlocked { presented, .. } | TraceKind::UnlockRefused { presented } => {
+                self.majorities.retain(|_, (value, _)| value != presented);
+            }
+            TraceKind::ElectionStored { lease, holder, lasts_ms, .. } => {
+                let key = (node.clone(), lease.clone());
+                let Some(holder) = holder else {
+                    self.leaders.remove(&key);
+                    return None;
+                };
+                let term = (holder.clone(), event.at_ms.saturating_add(*lasts_ms));
+                let (other, until_ms) = self.leaders.insert(key, term)?;
+                if other != *holder && until_ms > event.at_ms + ELECTION_SLACK_MS {
+                    return Some(format!(
+                        "Candidate `{holder}` became leader before the term of `{other}` had ended."
+                    ));
+                }
+            }
+            _ => {}
+        }
+        None
+    }
+}
