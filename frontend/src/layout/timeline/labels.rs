@@ -105,7 +105,8 @@ impl Labels {
         view: View,
     ) {
         let left = x0.max(view.from_x) + 8.0;
-        let right = x1.min(view.from_x + view.width) - 4.0;
+        // The view's edge clips, so leave room for the error in the estimated width.
+        let right = x1.min(view.from_x + view.width - 8.0) - 4.0;
         let dots: Vec<f64> = self
             .dots
             .iter()
