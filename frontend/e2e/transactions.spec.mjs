@@ -109,7 +109,8 @@ test("the moment of the crash is chosen in a picture, and decides who is in doub
     assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "PREPARING is logged");
     await lesson.run();
     assert.match(await stage.innerText(), /PREPARING · undecided/);
-    assert.doesNotMatch(await stage.innerText(), /in doubt/);
+    assert.doesNotMatch(await stage.locator(".stage-drawing").textContent(), /in doubt/);
+    await stage.getByText(/no participant is in doubt/).waitFor();
     await lesson.runToEnd();
     assert.equal(await page.getByTestId("trouble").count(), 0);
     assert.equal(await lesson.broken.count(), 0);

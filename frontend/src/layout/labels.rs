@@ -59,12 +59,15 @@ pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Opti
         });
         if found.is_none() && path.number.is_some() {
             found = find(path, "", layout, &occupied, &[]).or_else(|| {
-                // A number may crowd the space around a node, but not cover the node.
+                // A number may crowd the space around a node, but not cover the node or its fence.
                 let labels = placed.iter().flatten().map(|label| label.frame);
                 let solid: Vec<_> = layout
                     .nodes
                     .iter()
-                    .map(|node| node.frame)
+                    .map(|node| match node.node.object_kind() {
+                        Some(ObjectKind::Resource) => node_bounds(node, layout),
+                        _ => node.frame,
+                    })
                     .chain(labels)
                     .chain(text.iter().copied())
                     .collect();

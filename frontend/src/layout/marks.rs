@@ -216,17 +216,21 @@ fn port(
         let radius = RING_RADIUS + 9.0;
         return Anchor::new(Point::new(x + out.x * radius, y + out.y * radius), out);
     }
-    let rejected = link.arrow.filter(|arrow| end == 1 && arrow.ending == Ending::Rejected);
     if let (Some(arrow), Some(State::Resource(resource))) =
-        (rejected, snapshot.object(node).map(|object| &object.state))
+        (link.arrow.filter(|_| end == 1), snapshot.object(node).map(|object| &object.state))
     {
         let post = fence_post(resource, frame, layout.is_narrow);
+        let is_rejected = arrow.ending == Ending::Rejected;
         let stop = motion::fence_end_point(&arrow.params, true, at, resource, &post);
-        at = if layout.is_narrow || resource.fences.len() > 1 {
-            stop
-        } else {
-            Point::new(post.line() - 34.0, at.y)
-        };
+        // An accepted request also points at its key's plate, so that it crosses no other fence.
+        let has_own_plate = resource.fences.len() > 1
+            && motion::fence_of_key(&arrow.params, resource).is_some()
+            && !layout.is_narrow;
+        if has_own_plate || is_rejected && (layout.is_narrow || resource.fences.len() > 1) {
+            at = stop;
+        } else if is_rejected {
+            at.x = post.line() - 34.0;
+        }
     }
     Anchor::new(at, out)
 }

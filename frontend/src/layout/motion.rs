@@ -347,6 +347,12 @@ fn attach_x(client: Frame) -> f64 {
     client.middle.x - client.width * 0.24
 }
 
+/// The index of the fence that guards only the request's key, if there is one.
+pub(super) fn fence_of_key(params: &RequestParams, resource: &Resource) -> Option<usize> {
+    let key = params.key.as_ref().map(Label::as_str)?;
+    resource.fences.iter().position(|fence: &Fence| fence.scope.strip_prefix("key/") == Some(key))
+}
+
 /// The end point of a request at a resource's fence. With per-key fences, it uses its key's fence.
 pub(super) fn fence_end_point(
     params: &RequestParams,
@@ -355,9 +361,7 @@ pub(super) fn fence_end_point(
     resource: &Resource,
     post: &FencePost,
 ) -> Point {
-    let key = params.key.as_ref().map(Label::as_str);
-    let matches_key = |fence: &Fence| key.is_some() && fence.scope.strip_prefix("key/") == key;
-    let index = resource.fences.iter().position(matches_key).unwrap_or(0);
+    let index = fence_of_key(params, resource).unwrap_or(0);
     let mark = resource.fences.get(index).map_or(0, |fence| fence.high_water_mark);
     let is_at_mark = params.token.is_some_and(|token| token.get() == mark);
     post.end_point(from, is_rejected, index, is_at_mark)

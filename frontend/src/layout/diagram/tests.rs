@@ -273,6 +273,29 @@ fn rejected_write_stops_at_the_fence_and_accepted_write_passes_over() {
 }
 
 #[test]
+fn an_accepted_write_points_at_the_fence_of_its_own_key() {
+    let mut n_checked = 0;
+    for_each_scenario(|name, steps| {
+        if name != "the-fence per-key" {
+            return;
+        }
+        let AtRest { snapshot, summary } = steps.last().unwrap();
+        let layout = layout(snapshot, 952.0, 420.0);
+        let ledger = snapshot.object(&node("resource/ledger")).unwrap();
+        let State::Resource(resource) = &ledger.state else { panic!("a resource") };
+        let post = fence_post(resource, layout.frame(&ledger.node).unwrap(), false);
+        let placed = marks::place(summary.as_ref().unwrap(), snapshot, &layout, &[]);
+        for (text, key) in [("write $120", "balance"), ("write shipped", "shipped")] {
+            let (path, _) = placed.iter().find(|(path, _)| path.text.starts_with(text)).unwrap();
+            let plate = post.plates.iter().find(|plate| plate.scope.as_deref() == Some(key));
+            assert!((path.curve.at(1.0).y - plate.unwrap().middle.y).abs() < 1.0, "{text}");
+            n_checked += 1;
+        }
+    });
+    assert_eq!(n_checked, 2);
+}
+
+#[test]
 fn message_runs_from_coordinator_to_account_and_is_hidden_while_unsent() {
     let log = Playback::from_events(Preset::Repaired, transfer().world.log().to_vec());
     let layout_at = |cursor: usize| {
