@@ -153,9 +153,9 @@ fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf
 
 fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Result<()> {
     let mut command = project.command(project.node_bin("wasm-opt"));
-    // Higher levels take longer and compress no better. Reordering gives the most used functions
-    // the shortest indexes.
-    command.args(["-O1", "--reorder-functions"]).arg(input).arg("-o").arg(output);
+    // Higher levels take longer and compress no better, and the linker's order keeps similar functions
+    // together. The stack grows down toward address 0, so only an overflow reaches the first KiB.
+    command.args(["-O1", "--low-memory-unused"]).arg(input).arg("-o").arg(output);
     progress::run(project, &format!("{label}: wasm-opt"), &mut command)?;
     Ok(())
 }
