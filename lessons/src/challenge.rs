@@ -58,6 +58,9 @@ pub struct Challenge {
     pub hint_html: String,
     /// Why the attack works, shown after a win.
     pub explanation_html: String,
+    /// The flaw in one sentence of plain text, shown below the diagram after a win.
+    #[serde(default)]
+    pub cause: String,
     /// The question above the fixes, as plain text.
     pub fix_prompt: String,
     /// Three or four fixes, in display order.

@@ -26,7 +26,7 @@ challenges! {
     "print-money",
 }
 
-const FIELDS: [&str; 5] = ["title", "topic", "lesson", "goal", "fix_prompt"];
+const FIELDS: [&str; 6] = ["title", "topic", "lesson", "goal", "cause", "fix_prompt"];
 
 /// Renders every challenge, or returns the problems of all of them.
 pub(super) fn load(lessons: &[Entry]) -> Result<Vec<Challenge>, Problems> {
@@ -52,7 +52,7 @@ fn read(
 ) -> Result<Challenge, String> {
     let rest = markdown.strip_prefix("---\n").ok_or("begin with front matter: ---")?;
     let (front, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
-    let [title, topic, lesson, goal, fix_prompt] = front_matter(front)?;
+    let [title, topic, lesson, goal, cause, fix_prompt] = front_matter(front)?;
     let topic = match topic.as_str() {
         "leases" => Topic::Leases,
         "two_phase_commit" => Topic::TwoPhaseCommit,
@@ -79,7 +79,16 @@ fn read(
     }
     let summary =
         ChallengeSummary { slug: slug.to_owned(), title, topic, goal, lesson, lesson_title };
-    Ok(Challenge { summary, number, setup_html, hint_html, explanation_html, fix_prompt, fixes })
+    Ok(Challenge {
+        summary,
+        number,
+        setup_html,
+        hint_html,
+        explanation_html,
+        cause,
+        fix_prompt,
+        fixes,
+    })
 }
 
 /// Returns the values of [`FIELDS`], in that order.
