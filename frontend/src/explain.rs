@@ -20,11 +20,13 @@ use crate::wording::named;
 mod action;
 mod arrow;
 mod cause;
+mod detail;
 mod draft;
 pub mod excerpt;
 mod history;
 mod mark;
 pub mod summary;
+mod transaction_arrow;
 mod transaction_cause;
 
 /// The explanation of a rejected request.

@@ -242,11 +242,6 @@ impl Playback {
         snapshot
     }
 
-    /// The consequences after the first `cursor` events.
-    pub fn consequences_at(&self, cursor: usize) -> Vec<Consequence> {
-        self.consequences.at(cursor)
-    }
-
     fn fold_to(&self, cursor: usize) -> Snapshot {
         if cursor == self.entries.len() {
             return self.latest.clone();

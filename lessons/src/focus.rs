@@ -55,7 +55,10 @@ impl StepFocus {
     /// Splits the complete log of a variant at its step markers.
     pub fn from_log(variant: &str, log: &[TraceEvent]) -> Vec<Self> {
         let chunks = log.chunk_by(|_, next| next.kind.step().is_none());
+        let mut end = 0;
         let steps = chunks.filter_map(|events| {
+            let start = end;
+            end += events.len();
             let mut step = Self {
                 variant: variant.to_owned(),
                 step: events[0].kind.step()?.to_owned(),
@@ -65,7 +68,7 @@ impl StepFocus {
                 arrows: Vec::new(),
                 starts_scenario: false,
                 waits: false,
-                n_commands: count_commands(events.iter()),
+                n_commands: count_commands(log[..end].iter(), start),
             };
             events.iter().for_each(|event| add_involved(&mut step.nodes, event));
             Some(step)
@@ -101,19 +104,33 @@ pub fn is_command(event: &TraceEvent) -> bool {
 
 /// Whether only the passing of time caused an event.
 pub fn is_timer(event: &TraceEvent) -> bool {
-    matches!(event.kind, TraceKind::AlarmFired { forced: false } | TraceKind::LeaseExpired { .. })
+    matches!(
+        event.kind,
+        TraceKind::AlarmFired { forced: false }
+            | TraceKind::LeaseExpired { .. }
+            | TraceKind::WorkDone { .. }
+    )
 }
 
-/// Counts the commands whose number does not depend on timing. That leaves out an elector's polling,
-/// and a restart by an alarm.
-pub fn count_commands<'a>(events: impl Iterator<Item = &'a TraceEvent>) -> usize {
-    let (mut n_commands, mut has_restarted) = (0, false);
-    for event in events {
-        let is_poll =
-            matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == "get");
-        n_commands += usize::from(is_command(event) && !is_poll);
-        n_commands -= usize::from(has_restarted && is_timer(event));
-        has_restarted = matches!(event.kind, TraceKind::Restarted { .. });
+/// Counts the commands in `log` from the index `start`, without those whose number depends on timing:
+/// an elector's polling, and the restart of an object that any call or alarm would wake.
+pub fn count_commands<'a>(log: impl Iterator<Item = &'a TraceEvent>, start: usize) -> usize {
+    let (mut n_commands, mut down) = (0, Vec::new());
+    for (index, event) in log.enumerate() {
+        let is_incidental = match &event.kind {
+            TraceKind::RequestSent { operation, .. } => operation == "get",
+            TraceKind::Crashed { stays_down: true, .. } => {
+                down.push(&event.node);
+                false
+            }
+            TraceKind::Restarted { .. } => {
+                let was_down = down.contains(&&event.node);
+                down.retain(|node| **node != event.node);
+                !was_down
+            }
+            _ => false,
+        };
+        n_commands += usize::from(index >= start && is_command(event) && !is_incidental);
     }
     n_commands
 }
@@ -133,5 +150,26 @@ pub fn add_involved(nodes: &mut Vec<NodeId>, event: &TraceEvent) {
         if *node != NodeId::Lab && !nodes.contains(node) {
             nodes.push(node.clone());
         }
+    }
+}
+
+#[cfg(all(test, feature = "publish"))]
+mod tests {
+    use super::*;
+    use crate::publish::run_at_reading_pace;
+    use crate::script::parse;
+
+    fn commands_per_step(crash: &str, wake: &str) -> Vec<usize> {
+        let text = format!(
+            "variant only \"Only\"\nclients A\nlease orders\nstep one \"One\"\n  {crash}\nstep two \"Two\"\n  {wake}\n"
+        );
+        let log = run_at_reading_pace(&parse(&text).unwrap(), "only").unwrap();
+        StepFocus::from_log("only", &log).iter().map(|step| step.n_commands).collect()
+    }
+
+    #[test]
+    fn a_restart_is_a_command_only_if_the_object_stayed_down() {
+        assert_eq!(commands_per_step("crash orders", "A acquire orders ttl=1h"), [1, 1]);
+        assert_eq!(commands_per_step("crash orders and stay down", "restart orders"), [1, 1]);
     }
 }

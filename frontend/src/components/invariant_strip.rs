@@ -72,7 +72,15 @@ pub fn InvariantStrip(
     let has_trouble = Memo::new(move |_| {
         snapshot.read().emphasis.consequences.iter().any(|shown| shown.tone != Tone::Protection)
     });
-    let groups = Memo::new(move |_| split(&chips.read(), &featured, has_trouble.get()));
+    let has_stale_holder = Memo::new(move |_| snapshot.read().has_stale_holder());
+    let groups = Memo::new(move |_| {
+        let (mut shown, mut rest) = split(&chips.read(), &featured, has_trouble.get());
+        // It holds at the authority, but seems to deny that two clients believe they hold the lease.
+        let is_denial =
+            |chip: &mut Chip| chip.invariant == Invariant::OneHolder && has_stale_holder.get();
+        rest.extend(shown.extract_if(.., is_denial));
+        (shown, rest)
+    });
     let shows_all = RwSignal::new(false);
     let keys = move || {
         let (shown, rest) = groups.get();
@@ -133,15 +141,17 @@ fn split(chips: &[Chip], featured: &[String], has_trouble: bool) -> (Vec<Chip>, 
     (shown, violated)
 }
 
-/// `3 invariants violated`, or `9 more hold`. Never says that invariants hold beside trouble, or
+/// `3 invariants violated`, or `9 more invariants hold`. Never says that invariants hold beside trouble, or
 /// while one is blocked or unchecked.
 fn rest_label(follows_chips: bool, rest: &[Chip], has_trouble: bool) -> String {
     let counted = |n: usize| format!("{n} {}", if n == 1 { "invariant" } else { "invariants" });
     let n_violated = rest.iter().filter(|chip| chip.status == Status::Violated).count();
-    match rest.iter().filter(|chip| chip.is_violated_now()).count() {
-        0 if n_violated > 0 => return counted(n_violated) + " violated earlier",
-        0 => {}
-        n => return counted(n) + " violated",
+    let current: Vec<_> = rest.iter().filter(|chip| chip.is_violated_now()).collect();
+    match current[..] {
+        [] if n_violated > 0 => return counted(n_violated) + " violated earlier",
+        [] => {}
+        [only] => return format!("1 invariant violated: {}", only.invariant.label()),
+        _ => return counted(current.len()) + " violated",
     }
     let all_hold = rest.iter().all(|chip| matches!(chip.status, Status::Holds | Status::Resolved));
     let verb = match rest.len() {
@@ -149,7 +159,7 @@ fn rest_label(follows_chips: bool, rest: &[Chip], has_trouble: bool) -> String {
         1 => " holds",
         _ => " hold",
     };
-    if follows_chips { format!("{} more{verb}", rest.len()) } else { counted(rest.len()) + verb }
+    counted(rest.len()).replacen(' ', if follows_chips { " more " } else { " " }, 1) + verb
 }
 
 fn first_violation(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
@@ -274,7 +284,7 @@ mod tests {
         let (shown, rest) = split(&chips(&[], false), &[], false);
         assert_eq!(
             (shown.len(), &*rest_label(true, &rest, false)),
-            (INVARIANTS_MAX, "14 more hold")
+            (INVARIANTS_MAX, "14 more invariants hold")
         );
         let (shown, rest) = split(&chips(&[], false), &[], true);
         assert_eq!((shown.len(), &*rest_label(false, &rest, true)), (0, "17 invariants"));
@@ -284,7 +294,7 @@ mod tests {
     fn a_blocked_or_unchecked_invariant_is_not_said_to_hold() {
         for status in [Status::Blocked, Status::NotChecked] {
             let chip = Chip { status, ..chips(&[], false).remove(0) };
-            assert_eq!(rest_label(true, &[chip], false), "1 more");
+            assert_eq!(rest_label(true, &[chip], false), "1 more invariant");
         }
     }
 }

@@ -51,8 +51,18 @@ fn verdict(money: &Money) -> (&'static str, String) {
         [] => String::new(),
         names => format!(" in {}", names.join(" and ")),
     };
-    let text = format!("✕ {} {verb}{source}: the total was {opened_with}", dollars(surplus.abs()));
-    ("broken", if money.pending == 0 { text } else { format!("{text}; {pending}") })
+    let amount = dollars(surplus.abs());
+    if money.total() == money.opening_total {
+        return (
+            "broken",
+            format!("✕ {amount} will be {verb} when the participant in doubt commits"),
+        );
+    }
+    let (state, text) = match money.is_earlier {
+        true => ("earlier", format!("{amount} was {verb} earlier,{source}")),
+        false => ("broken", format!("✕ {amount} {verb}{source}: the total was {opened_with}")),
+    };
+    (state, if money.pending == 0 { text } else { format!("{text}; {pending}") })
 }
 
 #[cfg(test)]
@@ -71,6 +81,12 @@ mod tests {
         let (state, text) = verdict_after("the-coordinator-dies", "decided", "by-hand");
         assert_eq!((state, &*text), ("under-way", "… +$10 is pending at a participant in doubt"));
         assert_eq!(verdict_after("the-coordinator-dies", "decided", "").0, "kept");
+    }
+
+    #[test]
+    fn a_loss_that_is_certain_but_not_applied_is_in_the_future() {
+        let (_, text) = verdict_after("overdraft-by-two-honest-votes", "published", "ack");
+        assert_eq!(text, "✕ $50 will be lost when the participant in doubt commits");
     }
 
     #[test]

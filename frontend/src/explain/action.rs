@@ -7,19 +7,26 @@ use protocol::trace::TraceKind;
 
 use super::history::History;
 use super::mark;
-use crate::playback::summary::{Mark, weight};
+use crate::playback::summary::{Ending, Mark, Scope, weight};
 
 /// More marks than this are not read at a glance.
-const MARKS_MAX: usize = 8;
+const MARKS_MAX: usize = 9;
 /// The most arrows between two nodes, or notes on one.
 const MARKS_PER_PLACE_MAX: usize = 3;
 /// Bounds the work for a step with very many events.
 const EVENTS_MAX: usize = 400;
 
-/// One mark for each message and note in `events`, in log order. Repeated messages merge.
-pub(super) fn candidates(history: History<'_>, events: Range<usize>) -> Vec<Mark> {
+/// One mark for each message and note in `scope`, in log order. Repeated messages merge.
+pub(super) fn candidates(history: History<'_>, scope: &Scope) -> Vec<Mark> {
+    let latest =
+        |events: &Range<usize>| events.start.max(events.end.saturating_sub(EVENTS_MAX))..events.end;
+    // Whether these come before or after the step's marker depends on how fast the reader is.
+    let is_awaited = |index: &usize| {
+        let kind = &history.at(*index).kind;
+        matches!(kind, TraceKind::LeaseExpired { .. } | TraceKind::WorkDone { .. })
+    };
     let mut marks: Vec<Mark> = Vec::new();
-    for index in events.start.max(events.end.saturating_sub(EVENTS_MAX))..events.end {
+    for index in latest(&scope.idle).filter(is_awaited).chain(latest(&scope.events)) {
         let Some(mark) = mark::of(history, index, false) else { continue };
         if mark.weight == weight::ON_CARD || is_background(history, &mark) {
             continue;
@@ -27,6 +34,12 @@ pub(super) fn candidates(history: History<'_>, events: Range<usize>) -> Vec<Mark
         let kind = &history.at(index).kind;
         // A step that ends by healing a partition is about the time before that.
         if !marks.is_empty() && kind.faults_in_force().is_some_and(|faults| faults.is_empty()) {
+            continue;
+        }
+        // A queued batch begins in the step that waits for its end.
+        if matches!(kind, TraceKind::WorkBegun { .. })
+            && history.sent(index).and_then(|sent| sent.index) < Some(scope.events.start)
+        {
             continue;
         }
         let is_arrival = matches!(kind, TraceKind::MessageDelivered { .. });
@@ -37,7 +50,25 @@ pub(super) fn candidates(history: History<'_>, events: Range<usize>) -> Vec<Mark
             None => marks.push(mark),
         }
     }
+    show_releases(&mut marks);
     merge_repeats(marks)
+}
+
+/// Explains why a client no longer has a lock that it took.
+fn show_releases(marks: &mut [Mark]) {
+    for position in 0..marks.len() {
+        let (mark, later) = marks[position..].split_first_mut().expect("a position in the slice");
+        let Some(arrow) = &mark.arrow else { continue };
+        let next = later.iter().find(|other| other.nodes().nth(1) == Some(&arrow.to));
+        let is_handover = next.is_none_or(|next| next.node != mark.node);
+        match (arrow.operation.as_str(), next.map(Mark::operation)) {
+            ("release", _) if is_handover => mark.weight = mark.weight.max(weight::REQUEST),
+            ("lock", Some("unlock")) if arrow.ending == Ending::Delivered => {
+                mark.labels.insert(0, "lock, unlock".to_owned());
+            }
+            _ => {}
+        }
+    }
 }
 
 /// Whether two marks draw the same message in the same direction.

@@ -1,13 +1,14 @@
 //! Turns an event that a message caused, or suffered, into an arrow.
 
-use protocol::ids::{FencingToken, Label, NodeId, ObjectKind};
+use protocol::ids::{FencingToken, Label, NodeId};
 use protocol::trace::TraceKind;
 
 use super::draft::{Draft, Shape};
 use super::history::{History, Sent};
+use super::transaction_arrow;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::summary::{Ending, weight};
-use crate::wording::{capitalize, dollars, is_money, message_name, named, signed_dollars};
+use crate::wording::{capitalize, dollars, is_money, message_name, named, span};
 
 /// An external bucket's version is a hash, which means nothing to a reader.
 const VERSION_SHOWN_MAX: u64 = 1_000_000;
@@ -21,13 +22,16 @@ pub(super) fn draft(history: History<'_>, index: usize, shows_versions: bool) ->
     }
     let sent = history.sent(index)?;
     let name = short_name(&sent);
-    let ending =
-        if rejection_outcome(kind).is_some() { Ending::Rejected } else { Ending::Delivered };
+    let ending = ending_of(kind);
     let mut draft = lost(kind, &sent, &name)
+        .or_else(|| batch(history, index, &sent))
         .or_else(|| at_store(kind, &sent, shows_versions))
         .or_else(|| at_lock(kind, &sent))
-        .or_else(|| in_transaction(history, index, &sent))
-        .or_else(|| (ending == Ending::Rejected).then(|| Draft::new(sent.summary.clone(), 0)))?;
+        .or_else(|| transaction_arrow::draft(history, index, &sent))
+        .or_else(|| {
+            let is_rejected = ending != Ending::Delivered;
+            is_rejected.then(|| Draft::new(sent.summary.clone(), weight::DECISIVE))
+        })?;
     if draft.shape == Shape::Note {
         draft.shape = Shape::Request(ending);
     }
@@ -39,6 +43,14 @@ pub(super) fn draft(history: History<'_>, index: usize, shows_versions: bool) ->
     }
     draft.labels.push(name);
     Some(draft)
+}
+
+fn ending_of(kind: &TraceKind) -> Ending {
+    match rejection_outcome(kind).as_deref() {
+        None => Ending::Delivered,
+        Some("fenced" | "not_claimed") => Ending::Fenced,
+        Some(_) => Ending::Rejected,
+    }
 }
 
 /// `write`, `PREPARE`, `YES`.
@@ -68,11 +80,21 @@ fn lost(kind: &TraceKind, sent: &Sent<'_>, name: &str) -> Option<Draft> {
         ("lost", true) => ("response lost".to_owned(), format!("The response to {from} is lost.")),
         ("lost", false) => (format!("{name} lost"), format!("{subject} to {to} is lost.")),
         ("down" | "unreachable", _) => {
-            (format!("{name} · {reason}"), format!("{subject} fails: {to} is {reason}."))
+            let label = match sent.operation {
+                "apply" => format!("{}: {reason}", operation_text(&sent.summary)),
+                _ if sent.from.is_client() => format!("{name}: {reason}"),
+                _ => format!("{name} fails"),
+            };
+            (label, format!("{subject} fails: {to} is {reason}."))
         }
         // The object crashed while it handled the request.
-        ("crashed", _) if sent.from.is_client() => {
+        ("crashed", _) if sent.operation == "run" => {
             return Some(Draft::new(name.to_owned(), weight::REQUEST - 1));
+        }
+        ("crashed", _) if sent.from.is_client() => {
+            let draft = Draft::new("no response".to_owned(), weight::FAULT);
+            let draft = draft.saying(format!("{from} gets no response."));
+            return Some(Draft { shape: Shape::Response(Ending::Lost), ..draft });
         }
         _ => return None,
     };
@@ -91,7 +113,7 @@ fn value_of(key: &Label, value: i64) -> String {
 }
 
 /// `prefix` and the token. Token 0 means that the client has none.
-fn with_token(prefix: &str, token: FencingToken) -> String {
+pub(super) fn with_token(prefix: &str, token: FencingToken) -> String {
     if token.get() == 0 { String::new() } else { format!("{prefix}token {token}") }
 }
 
@@ -117,7 +139,9 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
             let value = value_of(key, *value);
             let (detail, clause) = match (write_id, version_of(*version)) {
                 (Some(id), _) => (format!(" · key {id}"), format!(" with idempotency key `{id}`")),
-                (None, version) if !version.is_empty() => (version, String::new()),
+                (None, version) if !version.is_empty() => {
+                    (version.replace('·', "→"), with_token(" with ", *token))
+                }
                 _ => (with_token(" · ", *token), with_token(" with ", *token)),
             };
             Draft::new(format!("write {value}{detail}"), weight::EFFECT)
@@ -127,10 +151,12 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
         }
         TraceKind::WriteAdmitted { key, value, token, .. } => {
             let value = value_of(key, *value);
-            Draft::new(format!("write {value}{}", with_token(" · ", *token)), weight::EFFECT)
+            let label = format!("write {value}{}", with_token(" · ", *token));
+            Draft::new(format!("{label} → awaits"), weight::EFFECT)
+                .or(label)
                 .or(format!("write {value}"))
                 .saying(format!(
-                    "{who}'s write of {value} passes the check, but is not stored yet."
+                    "{who}'s write of {value} passes the check, and awaits an external call."
                 ))
         }
         TraceKind::WriteRefused { key, value, presented, high_water_mark, outcome, .. } => {
@@ -163,30 +189,56 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
             Draft::new(format!("claim · token {token}"), weight::REQUEST)
                 .saying(format!("{who} claims {} with token {token}.", named(&sent.to)))
         }
-        TraceKind::OperationApplied { summary, op_id, .. } => {
-            operation(&who, summary, op_id.as_ref())
+        TraceKind::OperationApplied { summary, op_id, number, .. } => {
+            let (text, shard) = (operation_text(summary), capitalize(&named(&sent.to)));
+            let detail = match op_id {
+                Some(id) => format!("with key `{id}`"),
+                None => format!("as operation {number}"),
+            };
+            Draft::new(format!("{text}{}", with_key(" · ", op_id.as_ref())), weight::EFFECT)
+                .saying(format!("{shard} applies {who}'s `{text}` {detail}."))
+                .or(text)
         }
         TraceKind::OperationNumbered { summary, number } => {
-            let sentence =
-                format!("{who}'s operation gets number {number}, but is not stored yet.");
-            operation(&who, summary, None).saying(sentence)
+            let text = operation_text(summary);
+            Draft::new(format!("{text} → awaits a call"), weight::EFFECT)
+                .saying(format!(
+                    "{who}'s `{text}` gets number {number}, and awaits an external call."
+                ))
+                .or(text)
         }
-        TraceKind::OperationMisplaced { summary, position, .. } => {
-            Draft::new(format!("{} · #{position}", operation_text(summary)), weight::DECISIVE)
-        }
+        TraceKind::OperationMisplaced { summary, position, .. } => Draft::new(
+            format!("{} · request #{position}", operation_text(summary)),
+            weight::DECISIVE,
+        ),
         TraceKind::OperationRefused { presented_epoch, .. } => {
             let text = operation_text(&sent.summary);
             Draft::new(format!("{text} · epoch {presented_epoch}"), weight::DECISIVE).or(text)
         }
-        TraceKind::WorkBegun { n, .. } => Draft::new(format!("{n} operations"), weight::EFFECT),
         TraceKind::ShardSealed { .. } | TraceKind::ShardOpened { .. } => {
             Draft::new(sent.summary.clone(), weight::EFFECT)
         }
+        _ => return None,
+    })
+}
+
+/// A batch of operations at a shard.
+fn batch(history: History<'_>, index: usize, sent: &Sent<'_>) -> Option<Draft> {
+    let event = history.at(index);
+    Some(match &event.kind {
+        TraceKind::WorkBegun { n, .. } => Draft::new(format!("{n} operations"), weight::EFFECT),
         // A busy shard logs nothing until the work begins.
         TraceKind::ReplyReceived { outcome, .. }
             if sent.operation == "work" && outcome == "queued" =>
         {
-            Draft::new("queued".to_owned(), weight::EFFECT)
+            Draft::new("more operations → queued".to_owned(), weight::EFFECT)
+                .or("queued".to_owned())
+        }
+        TraceKind::WorkDone { n, took_ms, .. } => {
+            let since_sent = |sent| event.at_ms.saturating_sub(history.at(sent).at_ms);
+            let took = span(sent.index.map_or(*took_ms, since_sent));
+            let draft = Draft::new(format!("{n} done after {took}"), weight::EFFECT);
+            Draft { shape: Shape::Response(Ending::Delivered), ..draft.or(format!("{n} done")) }
         }
         _ => return None,
     })
@@ -201,13 +253,6 @@ fn operation_text(summary: &str) -> String {
     }
 }
 
-fn operation(who: &str, summary: &str, id: Option<&Label>) -> Draft {
-    let text = operation_text(summary);
-    Draft::new(format!("{text}{}", with_key(" · ", id)), weight::EFFECT)
-        .saying(format!("{who}'s `{text}` is applied{}.", with_key(" with ", id)))
-        .or(text)
-}
-
 /// A request to a lease authority, a lock server or an API server.
 fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
     let (who, operation) = (actor(&sent.from), sent.operation);
@@ -218,7 +263,7 @@ fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
             if matches!(operation, "acquire" | "renew") =>
         {
             Draft::new(format!("{operation} → token {token}"), weight::REQUEST)
-                .or(format!("token {token}"))
+                .or(format!("{operation} → {token}"))
                 .saying(format!("{holder} {operation}s the lease, and gets token {token}."))
         }
         TraceKind::LeaseRefused { holder, has_lapsed, .. } => {
@@ -237,21 +282,26 @@ fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
         .saying(format!(
             "{who}'s request with token {presented} is rejected: the latest token is {current}."
         )),
+        TraceKind::RequestExpired { .. } => {
+            Draft::new("acquire + deadline".to_owned(), weight::DECISIVE)
+                .saying(format!("{who}'s request is rejected: its deadline has passed."))
+        }
         TraceKind::RequestRepeated { request_id } => {
             Draft::new(format!("retry · key {request_id}"), weight::EFFECT)
         }
         TraceKind::LeaseReleased { holder, token, .. } if holder.as_str() != sent.from.name() => {
             Draft::new(format!("release · token {token}"), weight::EFFECT)
-                .saying(format!("{who}'s release ends {holder}'s lease."))
+                .saying(format!("{who} releases token {token}, which ends {holder}'s lease."))
         }
-        TraceKind::LeaseReleased { .. } => Draft::new("release".to_owned(), weight::MINOR),
+        TraceKind::LeaseReleased { .. } => Draft::new("release".to_owned(), weight::MINOR)
+            .saying(format!("{who} releases the lease.")),
         TraceKind::WaiterQueued { .. } => {
             Draft::new("acquire → queued".to_owned(), weight::REQUEST)
         }
         TraceKind::WaiterLeft { .. } => Draft::new("leave the queue".to_owned(), weight::REQUEST),
         TraceKind::Locked { .. } => Draft::new("lock".to_owned(), weight::EFFECT)
             .saying(format!("{who} locks {}.", named(&sent.to))),
-        TraceKind::LockRefused { .. } => Draft::new("rejected".to_owned(), weight::DECISIVE)
+        TraceKind::LockRefused { .. } => Draft::new("lock rejected".to_owned(), weight::DECISIVE)
             .saying(format!("{} rejects {who}: its lock is taken.", capitalize(&named(&sent.to)))),
         TraceKind::Unlocked { .. } => Draft::new("unlock".to_owned(), weight::TRAILING),
         TraceKind::ElectionStored { holder: Some(_), version, .. } => {
@@ -262,89 +312,11 @@ fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
         TraceKind::ElectionStored { .. } => Draft::new("release".to_owned(), weight::MINOR),
         TraceKind::ElectionDeleted { .. } => {
             Draft::new("delete the Lease".to_owned(), weight::EFFECT)
+                .saying(format!("{who} deletes the Lease."))
         }
-        _ => return None,
-    })
-}
-
-/// A client's request for a transfer, or a message between its coordinator and participants.
-fn in_transaction(history: History<'_>, index: usize, sent: &Sent<'_>) -> Option<Draft> {
-    let event = history.at(index);
-    let subject = capitalize(&named(&event.node));
-    let message = |weight| Draft::new(sent.summary.clone(), weight);
-    let is_run = sent.operation == "run";
-    let is_retry = || {
-        let began = history.last(sent.index.unwrap_or(index), &|earlier| {
-            matches!(&earlier.kind, TraceKind::RequestSent { to, operation, .. }
-                if *to == sent.to && operation == "run")
-        });
-        began.is_some()
-    };
-    Some(match &event.kind {
-        TraceKind::PreparingRecorded { legs, .. } if is_run => {
-            let who = actor(&sent.from);
-            let amount = dollars(legs.iter().map(|leg| leg.delta.get().max(0)).sum());
-            match is_retry() {
-                true => Draft::new("retry".to_owned(), weight::EFFECT)
-                    .saying(format!("{who}'s request starts a second vote.")),
-                false => Draft::new(format!("transfer {amount}"), weight::REQUEST)
-                    .or(amount.clone())
-                    .saying(format!("{who} starts a transfer of {amount}.")),
-            }
-        }
-        TraceKind::ReplyReceived { outcome, .. } if is_run && is_retry() => {
-            Draft::new(format!("retry → {outcome}"), weight::EFFECT).or("retry".to_owned())
-        }
-        TraceKind::RunRefused { .. } => Draft::new("retry".to_owned(), weight::DECISIVE),
-        TraceKind::AccountOpened { .. } => message(weight::TRAILING),
-        TraceKind::HoldResolved { decision, .. } | TraceKind::ResolveSent { decision, .. } => {
-            let decision = decision.as_str().to_ascii_uppercase();
-            Draft::new(format!("operator: {decision}"), weight::FAULT)
-                .or(decision.clone())
-                .saying(format!("An operator forces {decision} at {}.", named(&sent.to)))
-        }
-        TraceKind::Prepared { delta, .. } => message(weight::VOTE)
-            .saying(format!("{subject} votes yes on {}.", signed_dollars(*delta))),
-        TraceKind::PrepareRefused { reason, delta, available, .. } => {
-            let reason = match reason.as_str() {
-                "insufficient_funds" => {
-                    format!("{} exceeds the {} available", dollars(-delta), dollars(*available))
-                }
-                "fenced" => "the token is stale".to_owned(),
-                "already_aborted" => "it has already aborted".to_owned(),
-                "stale_coordinator" => "it has seen a later epoch".to_owned(),
-                other => other.replace('_', " "),
-            };
-            message(weight::DECISIVE).saying(format!("{subject} votes no: {reason}."))
-        }
-        TraceKind::HoldCommitted { delta, .. } if sent.operation == "commit" => {
-            let label =
-                sent.summary.replacen("COMMIT", &format!("COMMIT {}", signed_dollars(*delta)), 1);
-            let verb = if *delta < 0 { "pays" } else { "receives" };
-            Draft::new(label, weight::EFFECT)
-                .saying(format!("{subject} commits, and {verb} {}.", dollars(delta.abs())))
-        }
-        TraceKind::HoldAborted { delta, .. } if sent.operation == "abort" => {
-            let verb = if *delta < 0 { "pays" } else { "receives" };
-            message(weight::EFFECT)
-                .saying(format!("{subject} aborts, and never {verb} {}.", dollars(delta.abs())))
-        }
-        TraceKind::TombstoneLeft { .. } => message(weight::EFFECT)
-            .saying(format!("{subject} gets ABORT first, and stores a tombstone.")),
-        TraceKind::MessageDelivered { operation, .. } => {
-            let weight = match operation.as_str() {
-                "ack" | "precommitted" | "accepted" | "promise" => weight::TRAILING,
-                "commit" | "abort" | "status" | "state_report" | "precommit" => weight::EFFECT,
-                "prepare" => weight::VOTE,
-                _ => weight::REQUEST,
-            };
-            let is_for_acceptor = sent.to.object_kind() == Some(ObjectKind::Acceptor);
-            let draft = if is_for_acceptor {
-                Draft::new(short_name(sent), weight)
-            } else {
-                message(weight)
-            };
-            draft.saying(format!("{subject} gets {} from {}.", short_name(sent), named(&sent.from)))
+        TraceKind::ReplyReceived { .. } if operation == "get" => {
+            let draft = Draft::new("read the Lease".to_owned(), weight::MINOR);
+            Draft { shape: Shape::Response(Ending::Delivered), ..draft }
         }
         _ => return None,
     })

@@ -17,7 +17,8 @@ pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invari
     };
     let earlier = match (invariant, &event.kind) {
         (Invariant::OneEffectPerWriteId | Invariant::OneEffectPerOpId, kind) => {
-            at_node(&|other| idempotency_key(other) == idempotency_key(kind))
+            let first = at_node(&|other| idempotency_key(other) == idempotency_key(kind));
+            return [pair(history, first, index), vec![reread(history, first, index)]].concat();
         }
         (Invariant::OneOperationPerNumber, _) => return reordering(history, index),
         (Invariant::OneShardPerKey, kind) => {
@@ -71,6 +72,12 @@ pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
             };
             vec![Some(index), history.last(index, &is_skew)]
         }
+        TraceKind::LockRefused { .. } => {
+            let last = |matches: &dyn Fn(&TraceEvent) -> bool| history.last(index, matches);
+            let majority = last(&|other| matches!(other.kind, TraceKind::MajorityGained { .. }));
+            let lock = || last(&|other| other.node == event.node && is_grant(&other.kind));
+            vec![Some(index), majority.or_else(lock)]
+        }
         kind => {
             let key = idempotency_key(kind);
             let earlier = history.last(index, &|other| {
@@ -94,12 +101,18 @@ pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
                         }
                     }
             });
-            let expiry = earlier.and_then(|earlier| {
-                history.last_in(earlier, index, &|other| {
-                    other.node == event.node && matches!(other.kind, TraceKind::LeaseExpired { .. })
+            let since = |matches: fn(&TraceKind) -> bool| {
+                history.last_in(earlier?, index, &|other| {
+                    other.node == event.node && matches(&other.kind)
                 })
-            });
-            vec![Some(index), earlier, expiry]
+            };
+            let expiry = since(|kind| matches!(kind, TraceKind::LeaseExpired { .. }));
+            vec![
+                Some(index),
+                earlier,
+                expiry,
+                since(|kind| matches!(kind, TraceKind::ClockSet { .. })),
+            ]
         }
     }
 }
@@ -111,14 +124,9 @@ pub(super) fn of_damage(history: History<'_>, node: &NodeId, end: usize) -> Even
     if let Some(events) = redone_write(history, last) {
         return events;
     }
-    let key_of = |event: &TraceEvent| {
-        resource_key(&event.kind).or(shard_key(&event.kind)).map(str::to_owned)
-    };
-    let key = key_of(history.at(last));
-    let Some(earlier) = history.last(last, &|event| is_own_effect(event) && key_of(event) == key)
-    else {
-        return Vec::new();
-    };
+    let key = data_key(&history.at(last).kind);
+    let is_earlier = |event: &TraceEvent| is_own_effect(event) && data_key(&event.kind) == key;
+    let Some(earlier) = history.last(last, &is_earlier) else { return Vec::new() };
     let mut events = pair(history, Some(earlier), last);
     let Some(client) = client_of(history, last) else { return events };
     let failure = || {
@@ -144,7 +152,18 @@ fn redone_write(history: History<'_>, index: usize) -> Option<Events> {
     let retry = history.last_in(lost, index, &|event| {
         matches!(event.kind, TraceKind::WriteRefused { .. }) && is_from(event, client.name())
     });
-    Some(vec![Some(index), Some(first), Some(lost), retry])
+    let other = history
+        .last_in(first, index, &|event| is_effect(&event.kind) && !is_from(event, client.name()));
+    let reason = other.or_else(|| reread(history, Some(first), index));
+    Some(vec![Some(index), Some(first), Some(lost), retry, reason])
+}
+
+/// The read after the write `first` from which its client computed the write at `index`.
+fn reread(history: History<'_>, first: Option<usize>, index: usize) -> Option<usize> {
+    let client = client_of(history, index)?;
+    history.last_in(first?, index, &|event| {
+        matches!(event.kind, TraceKind::ValueRead { .. }) && is_from(event, client.name())
+    })
 }
 
 /// Two events that conflict, and the faults between them.
@@ -361,6 +380,10 @@ fn idempotency_key(kind: &TraceKind) -> Option<&str> {
         | TraceKind::OperationConflicted { op_id: id } => Some(id.as_str()),
         _ => None,
     }
+}
+
+fn data_key(kind: &TraceKind) -> Option<&str> {
+    resource_key(kind).or(shard_key(kind))
 }
 
 fn resource_key(kind: &TraceKind) -> Option<&str> {

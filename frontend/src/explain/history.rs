@@ -61,6 +61,14 @@ impl<'a> History<'a> {
         self.last(index, &|event| event.request.as_ref() == Some(id) && matches(&event.kind))
     }
 
+    /// Whether the event at `index` delivered an ABORT that its participant did not know and did not
+    /// store. Only the acknowledgment, which is the next event, says so.
+    pub(super) fn is_forgotten_abort(self, index: usize) -> bool {
+        let next = self.log.event(index + 1).map(|event| &event.kind);
+        matches!(&self.at(index).kind, TraceKind::MessageDelivered { operation, .. } if operation == "abort")
+            && matches!(next, Some(TraceKind::MessageSent { summary, .. }) if summary.ends_with("unknown"))
+    }
+
     pub(super) fn sent(self, index: usize) -> Option<Sent<'a>> {
         let is_sending = |kind: &TraceKind| {
             matches!(kind, TraceKind::RequestSent { .. } | TraceKind::MessageSent { .. })

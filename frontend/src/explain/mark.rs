@@ -9,13 +9,17 @@ use super::history::{History, is_fault};
 use crate::narration;
 use crate::playback::is_partition;
 use crate::playback::summary::{Arrow, Mark, Style, weight};
-use crate::wording::{capitalize, clock_offset_label, named, signed_dollars, stored_value};
+use crate::wording::{capitalize, named, signed_dollars, span, stored_value};
+
+/// A quicker response is not drawn.
+const SLOW_RESPONSE_MS: u64 = 1_000;
 
 /// The mark for the event at `index`, or `None` if it is only bookkeeping.
 pub(super) fn of(history: History<'_>, index: usize, shows_versions: bool) -> Option<Mark> {
     let event = history.at(index);
     let draft = late_effect(history, index)
         .or_else(|| partition(history, index))
+        .or_else(|| slow_grant(history, index))
         .or_else(|| note(event))
         .or_else(|| arrow::draft(history, index, shows_versions))
         .or_else(|| effect_without_message(event))?;
@@ -77,16 +81,32 @@ fn late_effect(history: History<'_>, index: usize) -> Option<Draft> {
     Some(Draft::new(format!("stores {what} last"), weight::EFFECT).saying(sentence))
 }
 
+/// A grant whose response took long enough to matter to its holder.
+fn slow_grant(history: History<'_>, index: usize) -> Option<Draft> {
+    let event = history.at(index);
+    if !matches!(&event.kind, TraceKind::ReplyReceived { outcome, .. } if outcome == "granted") {
+        return None;
+    }
+    let is_grant = |kind: &TraceKind| matches!(kind, TraceKind::LeaseGranted { .. });
+    let grant = history.at(history.in_same_request(index, &is_grant)?);
+    let TraceKind::LeaseGranted { ttl_ms, .. } = grant.kind else { return None };
+    let took_ms = event.at_ms.checked_sub(grant.at_ms).filter(|ms| *ms >= SLOW_RESPONSE_MS)?;
+    let label = format!("response takes {}", span(took_ms));
+    Some(Draft::new(format!("{label}, TTL {}", span(ttl_ms)), weight::FAULT).or(label))
+}
+
 /// The start or the end of a network partition.
 fn partition(history: History<'_>, index: usize) -> Option<Draft> {
     let event = history.at(index);
     let is_partitioned =
         |event: &TraceEvent| Some(event.kind.faults_in_force()?.iter().any(is_partition));
-    let is_now = is_partitioned(event)?;
+    // A lock server has no room for a note, and the failed arrow says the same.
+    let is_now =
+        is_partitioned(event).filter(|_| event.node.object_kind() != Some(ObjectKind::Server))?;
     let before =
         history.last(index, &|other| other.node == event.node && is_partitioned(other).is_some());
     let was_before = before.is_some_and(|before| is_partitioned(history.at(before)) == Some(true));
-    let label = if is_now { "partitioned" } else { "partition heals" };
+    let label = if is_now { "partition begins" } else { "partition heals" };
     (is_now != was_before).then(|| Draft::new(label.to_owned(), weight::DETAIL))
 }
 
@@ -137,12 +157,12 @@ fn note(event: &TraceEvent) -> Option<Draft> {
         }
         TraceKind::Crashed { .. } => does("crashes", weight::FAULT),
         TraceKind::Restarted { .. } => does("restarts", weight::EFFECT),
-        TraceKind::ClockSet { offset_ms: 0 } => labeled("clock reset", weight::EFFECT),
+        TraceKind::ClockSet { offset_ms: 0 } => labeled("clock reset", weight::FAULT)
+            .saying(format!("The clock of {} is reset.", actor(&event.node))),
         TraceKind::ClockSet { offset_ms } => {
             let direction = if *offset_ms > 0 { "ahead" } else { "back" };
             let sentence = format!("The clock of {} jumps {direction}.", actor(&event.node));
-            let weight = if event.node.is_client() { weight::ON_CARD } else { weight::FAULT };
-            labeled(&clock_offset_label(*offset_ms), weight).saying(sentence)
+            labeled(&format!("clock jumps {direction}"), weight::FAULT).saying(sentence)
         }
         TraceKind::AlarmFired { .. }
             if event.node.object_kind() == Some(ObjectKind::Transaction) =>
@@ -162,7 +182,6 @@ fn note(event: &TraceEvent) -> Option<Draft> {
         TraceKind::OutcomeLearned { decision, .. } => {
             does(&format!("learns {}", decision.as_str().to_ascii_uppercase()), weight::FAULT)
         }
-        TraceKind::WorkDone { n, .. } => labeled(&format!("{n} done"), weight::EFFECT),
         _ => return None,
     })
 }

@@ -3,13 +3,13 @@
 //! Damage, a rejection or an in-doubt participant is shown with its cause: two to five numbered
 //! events in log order. Any other step shows its main actions.
 
+use protocol::ids::ObjectKind;
 use protocol::invariant::{Invariant, Violation};
 use protocol::trace::TraceKind;
 
 use super::history::{Events, History};
-use super::{action, cause, mark, transaction_cause};
+use super::{action, cause, detail, mark, transaction_cause};
 use crate::narration;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::summary::{Mark, Scope, Style, Summary, weight};
 use crate::playback::{Playback, Tone, severity};
 
@@ -24,6 +24,13 @@ struct Problem<'a> {
     rejection: Option<usize>,
 }
 
+impl Problem<'_> {
+    fn is_stuck(&self) -> bool {
+        let invariant = self.violation.map(|violation| violation.invariant);
+        matches!(invariant, Some(Invariant::NobodyStuck | Invariant::NothingLeftPrepared))
+    }
+}
+
 /// Returns `None` if nothing in the scope is worth drawing.
 pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     if let Some(checked) = log.with_checks() {
@@ -31,8 +38,8 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     }
     let history = History { log, start: scope.scenario_start };
     let events = scope.events.start..scope.events.end.min(log.len());
-    let mut candidates = action::candidates(history, events.clone());
     let scope = Scope { events, ..scope.clone() };
+    let mut candidates = action::candidates(history, &scope);
     let problem = problem(history, &scope, &candidates);
     let mut marks = problem.as_ref().map(|problem| number(history, problem)).unwrap_or_default();
     let mut weight_min = weight::TRAILING;
@@ -44,11 +51,16 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     }
     action::add_heaviest(&mut marks, &candidates, weight_min);
     let mut sorted: Vec<Mark> = Vec::new();
-    for mut mark in marks {
-        if scope.hides_epochs {
-            mark.labels.retain(|label| !label.contains(" · epoch"));
-        }
+    for mark in marks {
         sorted.insert(sorted.partition_point(|other| other.index < mark.index), mark);
+    }
+    let end = scope.events.end;
+    if problem.is_some() {
+        detail::add_votes(history, &mut sorted);
+    }
+    let mark_history = detail::add_high_water_marks(log, &mut sorted, end);
+    for mark in sorted.iter_mut().filter(|_| scope.hides_epochs) {
+        mark.labels.retain(|label| !label.contains(" · epoch"));
     }
     let rejection = problem.as_ref().and_then(|problem| problem.rejection);
     let caption = match problem.and_then(|problem| problem.violation) {
@@ -56,10 +68,14 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
         None => caption(log, rejection, &sorted)?,
     };
     let rejection = rejection.and_then(|index| log.shared_event(index));
-    Some(Summary { marks: sorted, caption, rejection, end: scope.events.end })
+    // A lock server's verdict would cover the arrows below it.
+    let rejection = rejection.filter(|event| !matches!(event.kind, TraceKind::LockRefused { .. }));
+
+    Some(Summary { marks: sorted, caption, rejection, mark_history, end })
 }
 
-/// Keeps the actions that complete a cause: the rest of its last broadcast, and what came after it.
+/// Keeps the actions that complete a cause: the request that began its transaction, the rest of its
+/// last broadcast, and what came after it.
 fn keep_beside_cause(
     actions: &mut Vec<Mark>,
     causes: &[Mark],
@@ -68,32 +84,30 @@ fn keep_beside_cause(
 ) {
     let Some(last) = causes.last() else { return };
     // Damage is at one node, so the same message to the others would only distract.
-    let broadcast = match problem.is_damage {
+    let broadcast = match problem.is_damage && !problem.is_stuck() {
         true => Some(last).filter(|cause| cause.arrow.is_none()),
         false => causes.iter().rfind(|cause| cause.arrow.is_some()),
     };
     let broadcast = broadcast.filter(|cause| scope.events.contains(&cause.index));
     actions.retain_mut(|mark| {
-        if broadcast.is_some_and(|cause| is_sibling(mark, cause)) {
+        let is_start = mark.operation() == "run" && mark.nodes().nth(1) == Some(&last.node);
+        if is_start || broadcast.is_some_and(|cause| is_sibling(mark, cause)) {
             mark.weight = weight::DECISIVE;
             return true;
         }
         // What follows a rejection is only cleanup.
-        problem.rejection.is_none() && mark.index > last.index && mark.arrow.is_some()
+        let is_relevant =
+            problem.rejection.is_none() && !matches!(mark.operation(), "" | "vote" | "status");
+        is_relevant && mark.index > last.index
     });
 }
 
 /// Whether `mark` belongs to the same broadcast as `cause`, to the participants or to a quorum.
 fn is_sibling(mark: &Mark, cause: &Mark) -> bool {
-    mark.node == cause.node
-        && match (&mark.arrow, &cause.arrow) {
-            (Some(own), Some(other)) => {
-                own.operation == other.operation && own.to != other.to && !own.to.is_client()
-            }
-            // A Redlock client notes how many servers it locked.
-            (Some(arrow), None) | (None, Some(arrow)) => arrow.operation == "lock",
-            (None, None) => false,
-        }
+    // A Redlock client notes how many servers it locked.
+    let is_count = mark.arrow.is_none() != cause.arrow.is_none()
+        && [mark, cause].iter().any(|one| one.operation() == "lock");
+    mark.node == cause.node && (is_count || mark.is_same_phase(cause))
 }
 
 /// The sentence of the rejection, or else of the last mark.
@@ -136,7 +150,7 @@ fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<
                 && later.arrow.as_ref().map(|arrow| &arrow.to)
                     == mark.arrow.as_ref().map(|arrow| &arrow.to)
         };
-        rejection_outcome(&history.at(mark.index).kind).is_some() && !actions.iter().any(is_success)
+        mark.is_rejected() && !actions.iter().any(is_success)
     };
     if let Some(index) = actions.iter().rfind(is_final).map(|mark| mark.index) {
         return Some(Problem {
@@ -144,18 +158,25 @@ fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<
             ..explained(cause::of_rejection(history, index))
         });
     }
-    let stuck =
-        log.consequences_at(range.end).into_iter().filter(|shown| shown.tone == Tone::Warning);
+    let snapshot = log.snapshot_at(range.end);
+    // In a step without a message, the only news is that a participant is still in doubt.
+    let is_silent = actions.iter().all(|mark| mark.arrow.is_none());
+    let stuck = snapshot.objects.iter().filter(|object| {
+        let shown = snapshot.emphasis.consequence(&object.node);
+        object.kind == ObjectKind::Account
+            && (is_silent || shown.is_some_and(|shown| shown.tone == Tone::Warning))
+    });
     let is_foreground = |index: &usize| {
         mark::of(history, *index, false).is_some_and(|mark| !action::is_background(history, &mark))
     };
-    let doubts = stuck.map(|shown| {
-        let events = transaction_cause::of_doubt(history, &shown.node, range.end);
+    let doubts = stuck.map(|account| {
+        let events = transaction_cause::of_doubt(history, &account.node, range.end);
         events.into_iter().map(|index| index.filter(is_foreground)).collect::<Events>()
     });
-    // Of equally recent causes, the first participant's wins.
-    let latest = doubts.rev().max_by_key(|events| events.iter().flatten().max().copied())?;
-    (is_in_scope(&latest) || actions.is_empty()).then(|| explained(latest))
+    let doubts: Vec<Events> = doubts.filter(|events| events.iter().any(Option::is_some)).collect();
+    let first =
+        doubts.iter().find(|events| is_in_scope(events)).or(doubts.first().filter(|_| is_silent));
+    first.cloned().map(explained)
 }
 
 /// The numbered marks of a problem's cause, or none if the log does not explain it.
@@ -182,6 +203,7 @@ fn number(history: History<'_>, problem: &Problem<'_>) -> Vec<Mark> {
         return Vec::new();
     }
     let last = marks.last().map_or(0, |mark| mark.index);
+    let harmful = if problem.is_damage { harmful(history, &marks) } else { Vec::new() };
     for (position, mark) in marks.iter_mut().enumerate() {
         mark.number = Some(position + 1);
         if history.at(mark.index).kind == TraceKind::ClientPaused {
@@ -196,16 +218,40 @@ fn number(history: History<'_>, problem: &Problem<'_>) -> Vec<Mark> {
         }
         let is_crash =
             matches!(history.at(mark.index).kind, TraceKind::Crashed { storage: None, .. });
-        if is_crash && problem.violation.is_some_and(|one| one.invariant == Invariant::NobodyStuck)
-        {
+        let mut violations = history.log.violations_in(mark.index..mark.index + 1);
+        if is_crash && violations.any(|(_, one)| one.invariant == Invariant::NobodyStuck) {
             mark.sentence = mark.sentence.replace("crashes.", "crashes with no alarm set.");
             mark.labels.insert(0, "crashes with no alarm".to_owned());
         }
-        if problem.is_damage && mark.index == last {
+        if harmful.contains(&mark.index) {
             mark.style = Style::Harm;
         }
     }
     marks
+}
+
+/// The events in a cause that did the damage: the arrival of a delayed message, or else the last event
+/// and any stale write before it.
+fn harmful(history: History<'_>, cause: &[Mark]) -> Vec<usize> {
+    let is_late = |mark: &&Mark| {
+        let is_delay = |other: &Mark| {
+            other.arrow.is_none() && other.style == Style::Fault && other.request == mark.request
+        };
+        mark.arrow.is_some()
+            && !mark.node.is_client()
+            && mark.style == Style::Plain
+            && cause.iter().any(is_delay)
+    };
+    let is_stale_write = |mark: &&Mark| {
+        mark.operation() == "write"
+            && history.log.violations_in(mark.index..mark.index + 1).next().is_some()
+    };
+    match cause.iter().find(is_late) {
+        Some(late) => vec![late.index],
+        None => {
+            cause.iter().filter(is_stale_write).chain(cause.last()).map(|mark| mark.index).collect()
+        }
+    }
 }
 
 #[cfg(test)]

@@ -49,6 +49,20 @@ impl<'a> Transaction<'a> {
         })
     }
 
+    /// The last yes vote whose participant has no outcome yet.
+    fn open_vote(self) -> Option<usize> {
+        let is_vote = |kind: &TraceKind| matches!(kind, TraceKind::Prepared { .. });
+        let earlier = |vote: &usize| self.before(*vote).last_kind(is_vote);
+        std::iter::successors(self.last_kind(is_vote), earlier)
+            .find(|vote| self.outcome_at(&self.history.at(*vote).node) < Some(*vote))
+    }
+
+    fn outcome_at(self, account: &NodeId) -> Option<usize> {
+        self.last(&|event| {
+            event.node == *account && (is_commit(&event.kind) || is_abort(&event.kind))
+        })
+    }
+
     /// The start of a second vote.
     fn retry(self) -> Option<usize> {
         let is_start = |kind: &TraceKind| matches!(kind, TraceKind::PreparingRecorded { .. });
@@ -89,15 +103,18 @@ impl<'a> Transaction<'a> {
     /// The last outcome that matches. If an operator or a timeout forced it, that is the event.
     fn outcome(self, matches: fn(&TraceKind) -> bool) -> Option<usize> {
         let index = self.last_kind(matches)?;
-        let node = &self.history.at(index).node;
-        let forced = self.before(index).last(&|event| {
-            event.node == *node
+        self.before(index).forced(&self.history.at(index).node).or(Some(index))
+    }
+
+    /// The decision that an operator or a timeout made for `account`.
+    fn forced(self, account: &NodeId) -> Option<usize> {
+        self.last(&|event| {
+            event.node == *account
                 && matches!(
                     event.kind,
                     TraceKind::HoldResolved { .. } | TraceKind::DecidedAlone { .. }
                 )
-        });
-        forced.or(Some(index))
+        })
     }
 }
 
@@ -127,13 +144,21 @@ pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invari
             vec![Some(index), transaction.vote_of(&event.node), other, other_vote]
         }
         Invariant::NobodyStuck => {
-            any_vote().map(|vote| of_vote(history, vote, index + 1)).unwrap_or_default()
+            let vote = transaction.open_vote().or_else(any_vote);
+            vote.map(|vote| of_vote(history, vote, index + 1)).unwrap_or_default()
         }
         Invariant::NothingLeftPrepared => {
+            let Some(vote) = any_vote() else { return Vec::new() };
+            let early_abort = history.last(vote, &|other| {
+                other.node == history.at(vote).node
+                    && matches!(&other.kind, TraceKind::MessageDelivered { from, operation }
+                        if operation == "abort" && from.name() == transaction.name.as_str())
+            });
             vec![
                 Some(index),
-                any_vote(),
-                any_vote().and_then(|vote| transaction.delay(vote)),
+                Some(vote),
+                transaction.delay(vote),
+                early_abort,
                 transaction.decision(),
             ]
         }
@@ -172,6 +197,13 @@ pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invari
             let is_split = commit.is_some() && abort.is_some();
             let mut events =
                 vec![commit, abort, is_late(abort).or(is_late(commit)), transaction.retry()];
+            // The vote that a late ABORT from the previous epoch took back.
+            events.push(is_late(abort).and_then(|sent| {
+                history.last_in(sent, abort?, &|other| {
+                    Some(&other.node) == aborted
+                        && matches!(&other.kind, TraceKind::MessageDelivered { operation, .. } if operation == "prepare")
+                })
+            }));
             events.extend(transaction.faults(aborted));
             if !is_split || events.iter().flatten().count() < 3 {
                 events.insert(2, transaction.decision());
@@ -210,12 +242,8 @@ pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
             );
         }
         _ => {
-            let state = earlier.last(&|other| {
-                other.node == event.node
-                    && (is_commit(&other.kind)
-                        || is_abort(&other.kind)
-                        || matches!(other.kind, TraceKind::Prepared { .. }))
-            });
+            let state = earlier.outcome_at(&event.node).or_else(|| earlier.vote_of(&event.node));
+            let state = earlier.forced(&event.node).or(state);
             events.extend([state, transaction.delay(index), transaction.retry()]);
         }
     }
@@ -242,10 +270,7 @@ fn open_vote(history: History<'_>, account: &NodeId, end: usize) -> Option<usize
         let vote = history.last(before, &|event| {
             event.node == *account && matches!(event.kind, TraceKind::Prepared { .. })
         })?;
-        let outcome = Transaction::of(history, vote)?.before(end).last(&|event| {
-            event.node == *account && (is_commit(&event.kind) || is_abort(&event.kind))
-        });
-        if outcome < Some(vote) {
+        if Transaction::of(history, vote)?.before(end).outcome_at(account) < Some(vote) {
             return Some(vote);
         }
         if end - vote > OPEN_VOTE_AGE_MAX {

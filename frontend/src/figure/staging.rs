@@ -98,9 +98,9 @@ fn finish(session: Session, step: usize, scripted: &[StepFocus]) -> Finished {
     let log = session.playback.read();
     // A step's events include the commands that the learner issued after it.
     let is_as_scripted = |position: &usize| {
-        let n_commands = count_commands(log.slice(events.clone()));
+        let n_commands = || count_commands(log.slice(0..events.end), start);
         !session.has_diverged_by(step)
-            && scripted.get(*position).is_some_and(|step| n_commands <= step.n_commands)
+            && scripted.get(*position).is_some_and(|step| n_commands() <= step.n_commands)
     };
     let position = step.checked_sub(1).filter(is_as_scripted);
     let scope = match position {

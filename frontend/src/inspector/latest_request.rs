@@ -32,6 +32,13 @@ pub(super) fn LatestRequest(
             None => Summary::new(message, &[], is_simulated),
         })
     };
+    // A step without a client's request would otherwise seem to have this outcome.
+    let is_earlier = move || {
+        let (cursor, log) = (snapshot.read().cursor, lab_view.playback.read());
+        let step = log.steps().iter().rfind(|span| span.start < cursor);
+        step.zip(request.read().as_ref())
+            .is_some_and(|(step, request)| request.changed_at < step.start)
+    };
     let open = move |_| {
         if let Some(message) = request.get_untracked() {
             on_open.run(message.id.to_string());
@@ -39,7 +46,7 @@ pub(super) fn LatestRequest(
     };
     let content = move || match line() {
         Some(Summary { sender, target, result }) => view! {
-            <span>{sender}</span>
+            <span>{is_earlier().then_some("Earlier: ")} {sender}</span>
             <span class="latest-target">{target}</span>
             <span>{result}</span>
         }

@@ -15,7 +15,13 @@ const SHORT_PATH: f64 = 220.0;
 /// The number of samples along a path, enough that a label cannot fit between two of them.
 const LINE_POINTS: u32 = 48;
 
-/// The width that a cause's number adds to its label.
+const ARROWHEAD_LENGTH: f64 = 8.0;
+/// Hiding an arrowhead is as bad as hiding this many samples of a line.
+const ARROWHEAD_COST: f64 = 6.0;
+const STRANGER_DISTANCE: f64 = 28.0;
+const STRANGER_COST: f64 = 5.0;
+
+/// The width that a number adds to its label.
 pub const NUMBER_WIDTH: f64 = 21.0;
 
 /// A positioned label.
@@ -45,20 +51,17 @@ pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Opti
     let lines: Vec<Vec<Point>> = paths.iter().map(line).collect();
     let mut placed: Vec<Option<PlacedText>> = vec![None; paths.len()];
     // Iterate in reverse, so that the spotlit message, which is last, is placed first.
-    for index in (0..paths.len()).rev() {
-        let others = lines.iter().enumerate().filter(|(other, _)| *other != index);
-        let others: Vec<&[Point]> = others.map(|(_, line)| line.as_slice()).collect();
-        // Prefer a position that no other path crosses.
-        let path = &paths[index];
-        let texts: Vec<&str> =
-            [&path.text].into_iter().chain(&path.fallbacks).map(String::as_str).collect();
+    for (index, path) in paths.iter().enumerate().rev() {
+        let strangers = strangers(path, layout);
+        let cost = |frame: Frame| {
+            let is_beside_stranger = strangers.iter().any(|card| card.overlaps(&frame));
+            ambiguity(frame, &lines, index) + if is_beside_stranger { STRANGER_COST } else { 0.0 }
+        };
         // On a crowded path, a value matters more than a clear background.
-        let mut found = texts.iter().find_map(|text| {
-            find(path, text, layout, &occupied, &others)
-                .or_else(|| find(path, text, layout, &occupied, &[]))
-        });
-        if found.is_none() && path.number.is_some() {
-            found = find(path, "", layout, &occupied, &[]).or_else(|| {
+        let mut texts = [&path.text].into_iter().chain(&path.fallbacks);
+        let mut found = texts.find_map(|text| find(path, text, layout, &occupied, &cost));
+        if found.is_none() && path.is_cause {
+            found = find(path, "", layout, &occupied, &cost).or_else(|| {
                 // A number may crowd the space around a node, but not cover the node or its fence.
                 let labels = placed.iter().flatten().map(|label| label.frame);
                 let solid: Vec<_> = layout
@@ -75,8 +78,8 @@ pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Opti
                     note_on: nearest_node(layout, path.curve.at(0.0)),
                     ..path.clone()
                 };
-                find(path, "", layout, &solid, &[])
-                    .or_else(|| find(&at_sender, "", layout, &solid, &[]))
+                find(path, "", layout, &solid, &cost)
+                    .or_else(|| find(&at_sender, "", layout, &solid, &cost))
             });
         }
         if let Some(found) = &found {
@@ -87,14 +90,22 @@ pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Opti
     placed
 }
 
+/// The space around each node that `path` is not about. A label there would seem to be that node's.
+fn strangers(path: &MessagePath, layout: &Layout) -> Vec<Frame> {
+    let ends = [0.0, 1.0].map(|t| path.curve.at(t));
+    let others = layout.nodes.iter().map(|node| node.frame.grown(STRANGER_DISTANCE));
+    others.filter(|frame| !ends.iter().any(|end| frame.contains(*end))).collect()
+}
+
 fn nearest_node(layout: &Layout, point: Point) -> Option<NodeId> {
     let found = layout.nodes.iter().find(|node| node.frame.grown(12.0).contains(point))?;
     Some(found.node.clone())
 }
 
-/// Samples the drawn part of a path.
+/// Samples the drawn part of a path. A note has none.
 fn line(path: &MessagePath) -> Vec<Point> {
     (0..=LINE_POINTS)
+        .filter(|_| path.note_on.is_none())
         .map(|index| path.curve.at(path.to_t * f64::from(index) / f64::from(LINE_POINTS)))
         .collect()
 }
@@ -113,13 +124,13 @@ fn node_bounds(node: &Placed, layout: &Layout) -> Frame {
     Frame { middle, width: frame.width + left + 4.0, height: frame.height + above + below }
 }
 
-/// Finds the first position for `text` that is free, and that none of `lines` crosses.
+/// Finds the free position for `text` with the lowest `cost`.
 fn find(
     path: &MessagePath,
     text: &str,
     layout: &Layout,
     occupied: &[Frame],
-    lines: &[&[Point]],
+    cost: &dyn Fn(Frame) -> f64,
 ) -> Option<PlacedText> {
     if layout.is_narrow && text.chars().count() > NARROW_CHARS_MAX {
         return None;
@@ -135,13 +146,41 @@ fn find(
         let middle = Point::new(point.x.clamp(half, (layout.width - half).max(half)), point.y);
         Frame { middle, width, height: HEIGHT }
     });
-    let mut free = frames.filter(|frame| {
+    let free = frames.filter(|frame| {
         frame.top() > 2.0
             && frame.bottom() < layout.height - 2.0
             && !occupied.iter().any(|other| other.overlaps(frame))
-            && !lines.iter().any(|line| line.iter().any(|at| frame.contains(*at)))
     });
-    free.next().map(|frame| PlacedText { frame, text: text.to_owned() })
+    let mut best: Option<(Frame, f64)> = None;
+    for frame in free {
+        let own = cost(frame);
+        if best.is_none_or(|(_, lowest)| own < lowest) {
+            best = Some((frame, own));
+        }
+        if own == 0.0 {
+            break;
+        }
+    }
+    best.map(|(frame, _)| PlacedText { frame, text: text.to_owned() })
+}
+
+/// How hard a label at `frame` is to match with `lines[own]`: it should touch that line, and hide
+/// no other line and no arrowhead.
+fn ambiguity(frame: Frame, lines: &[Vec<Point>], own: usize) -> f64 {
+    let distance = |at: &Point| {
+        let across = (at.x - frame.middle.x).abs() - frame.width / 2.0;
+        across.max((at.y - frame.middle.y).abs() - frame.height / 2.0).max(0.0)
+    };
+    let mut cost = lines[own].iter().map(distance).reduce(f64::min).unwrap_or(0.0) / 2.0;
+    for (index, line) in lines.iter().enumerate() {
+        if index != own {
+            cost += line.iter().filter(|at| frame.contains(**at)).count() as f64;
+        }
+        if line.last().is_some_and(|tip| distance(tip) < ARROWHEAD_LENGTH) {
+            cost += ARROWHEAD_COST;
+        }
+    }
+    cost
 }
 
 /// The possible centers of a note: above its node, beside it, or below it.

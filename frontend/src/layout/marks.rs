@@ -10,15 +10,17 @@ use super::detour::Anchor;
 use super::fence::fence_post;
 use super::frame::{Frame, Point};
 use super::labels::{self, PlacedText};
-use super::motion::{self, LOST_AT, MessagePath};
+use super::motion::{self, MessagePath};
 use super::placement::{Layout, Placed, RING_RADIUS};
 use crate::playback::summary::{Arrow, Ending, Mark, Style, Summary, weight};
-use crate::playback::{Snapshot, State};
+use crate::playback::{Phase, Snapshot, State};
 
 /// The distance between ports on a side edge, which fits a label on each arrow.
-const SIDE_SPACING: f64 = 26.0;
+const SIDE_SPACING: f64 = 32.0;
 /// The distance between ports on a top or bottom edge.
 const TOP_SPACING: f64 = 46.0;
+/// The `t` at which a lost message stops: close enough to its recipient to name it.
+const LOST_AT: f64 = 0.86;
 /// Keeps ports away from a card's rounded corners.
 const CORNER: f64 = 10.0;
 
@@ -39,8 +41,16 @@ struct Link<'a> {
     arrow: Option<&'a Arrow>,
 }
 
-/// A path, its priority for a label, and its link if it is an arrow.
-type Item<'a> = (MessagePath, u8, Option<Link<'a>>);
+/// A mark or a pending message.
+struct Item<'a> {
+    path: MessagePath,
+    /// The highest gets its label first.
+    priority: u8,
+    /// `None` for a note.
+    link: Option<Link<'a>>,
+    /// `None` for a pending message.
+    mark: Option<&'a Mark>,
+}
 
 /// The priority of a cause. Only a held message, whose label is its button, has a higher one.
 const CAUSE_PRIORITY: u8 = u8::MAX - 1;
@@ -54,32 +64,32 @@ pub fn place(
     occupied: &[Frame],
 ) -> Vec<(MessagePath, Option<PlacedText>)> {
     let mut items: Vec<Item<'_>> = Vec::new();
+    let has_cause = summary.causes().next().is_some();
     // A phone has room for a cause, but for nothing beside it.
-    let shows_only_causes = layout.is_narrow && summary.causes().next().is_some();
+    let shows_only_causes = layout.is_narrow && has_cause;
     for mark in summary.marks.iter().filter(|mark| mark.number.is_some() || !shows_only_causes) {
         let Some(frame) = layout.frame(&mark.node) else { continue };
         let link =
             mark.arrow.as_ref().map(|arrow| link(layout, [&mark.node, &arrow.to], Some(arrow)));
         if !matches!(link, Some(None)) {
             let priority = if mark.number.is_some() { CAUSE_PRIORITY } else { mark.weight };
-            items.push((path_of(mark, frame), priority, link.flatten()));
+            let (path, link) = (path_of(mark, frame), link.flatten());
+            items.push(Item { path, priority, link, mark: Some(mark) });
         }
     }
-    for path in motion::messages(snapshot, layout) {
-        let message =
-            snapshot.messages.iter().find(|message| Some(&message.id) == path.id.as_ref());
-        if let Some(link) =
-            message.and_then(|message| link(layout, [&message.from, &message.to], None))
-        {
-            let priority = if path.is_held { u8::MAX } else { 0 };
-            items.push((MessagePath { from_t: path.to_t, ..path }, priority, Some(link)));
-        }
-    }
+    items.extend(
+        motion::messages(snapshot, layout)
+            .into_iter()
+            .filter_map(|path| pending(path, snapshot, layout)),
+    );
     thin_out(&mut items, if layout.is_narrow { 2 } else { 3 });
-    let links: Vec<&Link<'_>> = items.iter().filter_map(|(.., link)| link.as_ref()).collect();
+    if !has_cause && !layout.is_narrow {
+        number_in_order(&mut items);
+    }
+    let links: Vec<&Link<'_>> = items.iter().filter_map(|item| item.link.as_ref()).collect();
     let mut curves = (0..links.len()).map(|index| route(&links, index, snapshot, layout));
     let mut paths: Vec<(MessagePath, u8)> = Vec::new();
-    for (path, priority, link) in &items {
+    for Item { path, priority, link, .. } in &items {
         let curve = link.as_ref().and_then(|_| curves.next()).unwrap_or(path.curve);
         // The last path gets its label first, so of two notes on a node, the earlier is above it.
         let position = paths.partition_point(|(_, other)| other < priority);
@@ -90,17 +100,54 @@ pub fn place(
     paths.into_iter().zip(placed).filter(|(path, label)| label.is_some() || path.is_held).collect()
 }
 
+/// A message that is held or delayed, or a request that is waiting for its response.
+fn pending<'a>(mut path: MessagePath, snapshot: &'a Snapshot, layout: &Layout) -> Option<Item<'a>> {
+    let message = snapshot.messages.iter().find(|message| Some(&message.id) == path.id.as_ref())?;
+    if message.operation == "ack" {
+        path.text.clone_from(&path.fallbacks[0]);
+    } else if message.operation == "run" && message.phase == Phase::Requesting {
+        (path.text, path.fallbacks, path.to_t) = ("waiting".to_owned(), Vec::new(), 1.0);
+    }
+    let link = Some(link(layout, [&message.from, &message.to], None)?);
+    let priority = if path.is_held { u8::MAX } else { 0 };
+    Some(Item { path: MessagePath { from_t: path.to_t, ..path }, priority, link, mark: None })
+}
+
+/// Numbers a step's actions, because the cards show only the state after the last one. The messages
+/// of one phase share a number.
+fn number_in_order(items: &mut [Item<'_>]) {
+    let mut n_phases = 0;
+    for position in 0..items.len() {
+        let Some(mark) = items[position].mark else { continue };
+        let is_same_phase =
+            |other: &&Item<'_>| other.mark.is_some_and(|other| other.is_same_phase(mark));
+        let shared =
+            items[..position].iter().rfind(is_same_phase).and_then(|item| item.path.number);
+        // A message that is sent again starts a new phase.
+        let is_repeat = |other: &Item<'_>| {
+            other.path.number == shared
+                && other.mark.is_some_and(|other| other.nodes().eq(mark.nodes()))
+        };
+        let shared = shared.filter(|_| !items[..position].iter().any(is_repeat));
+        n_phases += usize::from(shared.is_none());
+        items[position].path.number = shared.or(Some(n_phases));
+    }
+    if n_phases < 2 {
+        items.iter_mut().for_each(|item| item.path.number = None);
+    }
+}
+
 /// Drops the least important arrows between two nodes that more than `n_max` join.
 fn thin_out(items: &mut Vec<Item<'_>>, n_max: usize) {
     for priority in 0..weight::EFFECT {
         let is_crowded = |link: &Link<'_>| {
-            let others = items.iter().filter_map(|(.., other)| other.as_ref());
+            let others = items.iter().filter_map(|item| item.link.as_ref());
             others.filter(|other| other.ends.iter().all(|end| link.ends.contains(end))).count()
                 > n_max
         };
         let is_dropped: Vec<bool> = items
             .iter()
-            .map(|(_, own, link)| *own == priority && link.as_ref().is_some_and(is_crowded))
+            .map(|item| item.priority == priority && item.link.as_ref().is_some_and(is_crowded))
             .collect();
         let mut is_dropped = is_dropped.into_iter();
         items.retain(|_| is_dropped.next() != Some(true));
@@ -116,10 +163,11 @@ fn path_of(mark: &Mark, frame: Frame) -> MessagePath {
         curve: Curve([frame.middle; 4]),
         note_on: ending.is_none().then(|| mark.node.clone()),
         number: mark.number,
+        is_cause: mark.number.is_some(),
         is_reply: false,
         from_t: to_t,
         to_t,
-        bounces: ending == Some(Ending::Rejected),
+        bounces: mark.is_rejected(),
         is_lost: ending == Some(Ending::Lost),
         is_fault: mark.style == Style::Fault,
         is_held: false,
@@ -220,15 +268,15 @@ fn port(
         (link.arrow.filter(|_| end == 1), snapshot.object(node).map(|object| &object.state))
     {
         let post = fence_post(resource, frame, layout.is_narrow);
-        let is_rejected = arrow.ending == Ending::Rejected;
-        let stop = motion::fence_end_point(&arrow.params, true, at, resource, &post);
+        let is_fenced = arrow.ending == Ending::Fenced;
+        let has_several = resource.fences.len() > 1;
         // An accepted request also points at its key's plate, so that it crosses no other fence.
-        let has_own_plate = resource.fences.len() > 1
-            && motion::fence_of_key(&arrow.params, resource).is_some()
-            && !layout.is_narrow;
-        if has_own_plate || is_rejected && (layout.is_narrow || resource.fences.len() > 1) {
-            at = stop;
-        } else if is_rejected {
+        let has_own_plate = has_several
+            && !layout.is_narrow
+            && motion::fence_of_key(&arrow.params, resource).is_some();
+        if has_own_plate || is_fenced && (layout.is_narrow || has_several) {
+            at = motion::fence_end_point(&arrow.params, true, at, resource, &post);
+        } else if is_fenced {
             at.x = post.line() - 34.0;
         }
     }
@@ -238,5 +286,19 @@ fn port(
 fn route(links: &[&Link<'_>], index: usize, snapshot: &Snapshot, layout: &Layout) -> Curve {
     let [start, end] = [0, 1].map(|end| port(links, index, end, snapshot, layout));
     let [from, to] = links[index].frames;
-    motion::join(layout, [start, end], [from, to])
+    motion::join(layout, [start, end], [from, to], bend(links, index))
+}
+
+/// Keeps steep arrows between the same two nodes apart, where their ports alone would not.
+fn bend(links: &[&Link<'_>], index: usize) -> f64 {
+    let link = links[index];
+    if link.edges.iter().any(|edge| matches!(edge, Edge::Top | Edge::Bottom)) {
+        return 0.0;
+    }
+    let is_parallel = |other: &&&Link<'_>| other.ends.iter().all(|end| link.ends.contains(end));
+    let [n_above, n] =
+        [&links[..index], links].map(|links| links.iter().filter(is_parallel).count() as f64);
+    let [from, to] = link.frames.map(|frame| frame.middle);
+    let slope = ((to.y - from.y) / (to.x - from.x) * 1.6).clamp(-1.0, 1.0);
+    -slope * (n_above - (n - 1.0) / 2.0) * SIDE_SPACING
 }

@@ -35,8 +35,10 @@ pub struct MessagePath {
     pub curve: Curve,
     /// Set for a note, which is a label beside this node without a line.
     pub note_on: Option<NodeId>,
-    /// The position in a cause.
+    /// The position in a cause, or else among a step's actions.
     pub number: Option<usize>,
+    /// Whether a sentence below the diagram has the same number.
+    pub is_cause: bool,
     /// Whether this is a response.
     pub is_reply: bool,
     /// The `t` at which the animation starts. Equals `to_t` for a static message.
@@ -179,6 +181,7 @@ fn draw(
         id: Some(message.id.clone()),
         note_on: None,
         number: None,
+        is_cause: false,
         curve: route(snapshot, layout, message, is_reply)?,
         is_reply: is_reply || message.is_response,
         from_t,
@@ -299,9 +302,16 @@ fn route(snapshot: &Snapshot, layout: &Layout, message: &Message, is_reply: bool
     Some(if is_reply { Curve([d, c, b, a]) } else { curve })
 }
 
-/// Joins two ports of the cards `frames`. A detour keeps the ports if it can.
-pub(super) fn join(layout: &Layout, [start, end]: [Anchor; 2], frames: [Frame; 2]) -> Curve {
-    let direct = detour::direct(&start, &end);
+/// Joins two ports of the cards `frames`, with the middle of the curve moved right by `bend`. A detour
+/// keeps the ports if it can.
+pub(super) fn join(
+    layout: &Layout,
+    [start, end]: [Anchor; 2],
+    frames: [Frame; 2],
+    bend: f64,
+) -> Curve {
+    let mut direct = detour::direct(&start, &end);
+    direct.0[1..3].iter_mut().for_each(|control| control.x += bend);
     let through_ports = avoid_cards(layout, direct, frames, &[start], &[end]);
     let [starts, ends] = frames.map(Anchor::on_card);
     avoid_cards(layout, through_ports, frames, &starts, &ends)

@@ -18,6 +18,9 @@ pub struct Emphasis {
     pub hides_timers: bool,
     /// Whether coordinator epochs are hidden.
     pub hides_epochs: bool,
+    /// A resource, and how the drawn requests raised its high-water mark: `mark 1 → 2`. The fence
+    /// itself shows only the last value.
+    pub mark_history: Option<(NodeId, String)>,
     /// The index of the first event of the current scenario. Earlier damage is not shown.
     pub scenario_start: usize,
 }

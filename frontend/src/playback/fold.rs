@@ -85,8 +85,12 @@ impl Snapshot {
                 client.activity = Activity::Idle;
                 if from.object_kind() == Some(ObjectKind::Transaction) {
                     let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
-                    let outcome =
-                        if has_reply { outcome.replace('_', " ") } else { "no reply".into() };
+                    let outcome = match (has_reply, outcome.as_str()) {
+                        (false, _) => "no reply".to_owned(),
+                        // The transaction itself may well have committed.
+                        (true, "refused") => "retry rejected".to_owned(),
+                        (true, outcome) => outcome.replace('_', " "),
+                    };
                     client.last_outcome = Some((from.name().to_owned(), outcome, index));
                 }
             }
@@ -184,12 +188,18 @@ impl Snapshot {
             None if matches!(message.phase, Phase::Rejected(_) | Phase::Answered(_)) => {}
             None => message.phase = Phase::Handled,
         }
-        if let TraceKind::ValueRead { key, value, version, .. } = &event.kind {
-            let (reader, resource) = (message.from.clone(), event.node.clone());
-            let (key, value, version) = (key.to_string(), *value, *version);
-            let reads = &mut self.client_mut(&reader).reads;
-            reads.retain(|read| read.key != key || read.resource != resource);
-            reads.push(ReadValue { resource, key, value, version, index });
+        let sender = message.from.clone();
+        match &event.kind {
+            TraceKind::ValueRead { key, value, version, .. } => {
+                let resource = event.node.clone();
+                let (key, value, version) = (key.to_string(), *value, *version);
+                let reads = &mut self.client_mut(&sender).reads;
+                reads.retain(|read| read.key != key || read.resource != resource);
+                reads.push(ReadValue { resource, key, value, version, index });
+            }
+            // Playback pauses here, where an earlier outcome would seem to be this request's.
+            TraceKind::RunRefused { .. } => self.client_mut(&sender).last_outcome = None,
+            _ => {}
         }
     }
 

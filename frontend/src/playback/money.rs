@@ -18,6 +18,8 @@ pub struct Money {
     pub pending: i64,
     /// The transactions that have lost or created money.
     pub unbalanced: Vec<String>,
+    /// Whether all of those belong to an earlier scenario.
+    pub is_earlier: bool,
 }
 
 impl Money {
@@ -51,6 +53,7 @@ impl Snapshot {
             opening_total: self.opening_total,
             pending: 0,
             unbalanced: Vec::new(),
+            is_earlier: false,
         };
         let holds_of = |name| records.iter().filter_map(move |(.., record)| record.holds.get(name));
         for (name, hold) in records.iter().flat_map(|(.., record)| &record.holds) {
@@ -62,6 +65,8 @@ impl Snapshot {
                 HoldState::Aborted
                     if is_applied() && !money.unbalanced.contains(&name.to_string()) =>
                 {
+                    money.is_earlier = self.is_earlier_transaction(name)
+                        && (money.is_earlier || money.unbalanced.is_empty());
                     money.unbalanced.push(name.to_string());
                 }
                 _ => {}

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use protocol::apiserver::ApiServer;
-use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::rules::Preset;
 use protocol::server::LockServer;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -118,10 +118,24 @@ impl Snapshot {
         self.emphasis.involved = nodes.cloned().collect();
     }
 
+    /// Hides the timers, and the clock jumps by which a challenge skips to a lease's expiry.
+    pub fn hide_timers(&mut self) {
+        self.emphasis.hides_timers = true;
+        for object in self.objects.iter_mut().filter(|object| object.host.clock_offset_ms != 0) {
+            Arc::make_mut(object).host.clock_offset_ms = 0;
+        }
+    }
+
     /// The first resource, which is the ledger of a demo or a challenge.
     pub fn first_resource(&self) -> Option<NodeId> {
         let resource = self.objects.iter().find(|object| object.kind == ObjectKind::Resource)?;
         Some(resource.node.clone())
+    }
+
+    /// Whether the transaction belongs to an earlier scenario, so that its coordinator is not drawn.
+    pub fn is_earlier_transaction(&self, name: &Name) -> bool {
+        self.emphasis.scenario_start > 0
+            && self.object(&NodeId::Object(ObjectKind::Transaction, name.clone())).is_none()
     }
 
     /// The lease with this node.
@@ -157,6 +171,15 @@ impl Snapshot {
             held.is_some_and(|held| held.value == majority.value)
         };
         self.objects.iter().filter(holds).count() as u64 * 2 > majority.n_servers
+    }
+
+    /// Whether a client believes that it holds a lease or a lock that it has lost.
+    pub fn has_stale_holder(&self) -> bool {
+        self.clients.iter().any(|client| {
+            let is_true = |belief| self.is_belief_true(&client.node, belief, self.at_ms);
+            !client.beliefs.iter().all(is_true)
+                || client.majority.as_ref().is_some_and(|own| !self.has_majority(own, self.at_ms))
+        })
     }
 
     /// The message that the spotlighted event belongs to.

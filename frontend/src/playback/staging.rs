@@ -66,7 +66,13 @@ impl Playback {
     pub fn scope_of(&self, events: Range<usize>, scripted: &[StepFocus], position: usize) -> Scope {
         let step = &scripted[position];
         let end = if step.waits { events.end } else { self.end_before_timers(events.clone()) };
+        let previous = scripted[..position].last().filter(|_| !step.starts_scenario);
+        let previous = previous.and_then(|previous| self.step(&previous.step));
+        let idle_start =
+            previous.map_or(events.start, |span| self.end_before_timers(span.start..events.start));
+        let has_waited = scripted[..position].last().is_some_and(|previous| previous.waits);
         Scope {
+            idle: if has_waited { 0..0 } else { idle_start..events.start },
             scenario_start: self.scenario_start(scenario_at(scripted, position)).unwrap_or(0),
             damaged: step.damage.as_ref().map(|(node, _)| node.clone()),
             arrows: step.arrows.clone(),
@@ -111,7 +117,7 @@ fn forget_before(snapshot: &mut Snapshot, end: usize, scenario: &[StepFocus]) {
     }
 }
 
-/// Keeps the objects that the scenario uses, in an order that is the same for every step.
+/// Keeps the nodes that the scenario uses, in an order that is the same for every step.
 fn reserve_places(
     snapshot: &mut Snapshot,
     initial: &Snapshot,
@@ -126,6 +132,7 @@ fn reserve_places(
         has_accounts && object.kind == ObjectKind::Account
             || used().any(|node| *node == object.node)
     });
+    snapshot.clients.retain(|client| used().chain(introduced).any(|node| *node == client.node));
     for node in declared.map(|object| &object.node).chain(used()).chain(introduced) {
         if node.is_client() || snapshot.object(node).is_some() {
             continue;

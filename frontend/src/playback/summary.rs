@@ -3,8 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use protocol::ids::NodeId;
+use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::trace::{MessageId, RequestParams, TraceEvent};
+use protocol::transaction::account::Account;
 
 use super::{Activity, Phase, Snapshot, Tone};
 
@@ -13,6 +14,8 @@ use super::{Activity, Phase, Snapshot, Tone};
 pub struct Scope {
     /// The indexes of the events. A cause can reach further back.
     pub events: Range<usize>,
+    /// The events that timers caused while the reader was at the previous step.
+    pub idle: Range<usize>,
     /// The index of the first event that a cause can reach.
     pub scenario_start: usize,
     /// An object with damage that no invariant detects.
@@ -38,6 +41,8 @@ pub struct Summary {
     pub caption: String,
     /// The rejection that the scope ends in, whose verdict stays on its object.
     pub rejection: Option<Arc<TraceEvent>>,
+    /// See [`super::Emphasis::mark_history`].
+    pub mark_history: Option<(NodeId, String)>,
     /// The cursor at the end of the scope.
     pub end: usize,
 }
@@ -62,12 +67,28 @@ impl Summary {
                 client.activity = Activity::Idle;
             }
         }
+        // Beside a cause, a held ACK is only in the way. The tray still lists it.
+        if self.causes().next().is_some() {
+            snapshot.messages.retain(|message| message.operation != "ack");
+        }
         let emphasis = &mut snapshot.emphasis;
         // A safeguard that worked must not seem to deny the damage beside it.
         if emphasis.has_harm() {
             emphasis.consequences.retain(|shown| shown.tone != Tone::Protection);
         }
+        emphasis.mark_history.clone_from(&self.mark_history);
         emphasis.involved.extend(self.marks.iter().flat_map(Mark::nodes).cloned());
+        // A participant in doubt belongs to the picture of its coordinator.
+        let is_drawn = |transaction: &Name| {
+            let mut nodes = self.marks.iter().flat_map(Mark::nodes);
+            nodes.any(|node| matches!(node, NodeId::Object(ObjectKind::Transaction, name) if name == transaction))
+        };
+        for object in &snapshot.objects {
+            let account = object.record_of::<Account>();
+            if account.is_some_and(|account| account.in_doubt().any(|(name, _)| is_drawn(name))) {
+                emphasis.involved.push(object.node.clone());
+            }
+        }
         snapshot
     }
 }
@@ -97,6 +118,32 @@ impl Mark {
     /// The one or two nodes that the mark touches.
     pub fn nodes(&self) -> impl Iterator<Item = &NodeId> {
         [&self.node].into_iter().chain(self.arrow.as_ref().map(|arrow| &arrow.to))
+    }
+
+    /// The arrow's operation. Empty for a note.
+    pub fn operation(&self) -> &str {
+        self.arrow.as_ref().map_or("", |arrow| &arrow.operation)
+    }
+
+    /// Whether the mark is a message that its recipient rejected.
+    pub fn is_rejected(&self) -> bool {
+        let ending = self.arrow.as_ref().map(|arrow| arrow.ending);
+        matches!(ending, Some(Ending::Fenced | Ending::Rejected))
+    }
+
+    /// Whether both marks are one phase of a protocol: a broadcast, the votes on it, or one note on
+    /// several nodes.
+    pub fn is_same_phase(&self, other: &Self) -> bool {
+        let (Some(own), Some(theirs)) = (&self.arrow, &other.arrow) else {
+            return self.labels == other.labels && self.node != other.node;
+        };
+        own.operation == theirs.operation
+            && match own.to.object_kind() {
+                Some(ObjectKind::Account | ObjectKind::Acceptor | ObjectKind::Server) => {
+                    self.node == other.node && own.to != theirs.to
+                }
+                _ => own.operation == "vote" && own.to == theirs.to && self.node != other.node,
+            }
     }
 }
 
@@ -131,6 +178,9 @@ pub struct Arrow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
     Delivered,
+    /// Stopped by a resource's token check.
+    Fenced,
+    /// Rejected for any other reason.
     Rejected,
     Lost,
 }

@@ -106,7 +106,8 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
     });
     let is_paused = client.is_paused();
     // A challenge skips time by advancing a clock, so the measured pause would be misleading.
-    let skips_time = snapshot.objects.iter().any(|object| object.host.clock_offset_ms != 0);
+    let skips_time = snapshot.emphasis.hides_timers
+        || snapshot.objects.iter().any(|object| object.host.clock_offset_ms != 0);
     let note = match &client.activity {
         Activity::Paused { since_ms } => match now.saturating_sub(*since_ms) {
             paused_ms if skips_time || paused_ms < 1_000 => Some("paused".to_owned()),

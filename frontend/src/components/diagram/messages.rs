@@ -153,7 +153,7 @@ pub(super) fn MessageLabels(visible: Memo<VisibleMessages>) -> impl IntoView {
         messages
             .filter_map(|(path, text)| {
                 let id = message_id(&path);
-                Some(view! { <g class=class(&path) data-message=id>{draw_label(text?, path.number)}</g> })
+                Some(view! { <g class=class(&path) data-message=id>{draw_label(text?, &path)}</g> })
             })
             .collect::<Vec<_>>()
     }
@@ -226,14 +226,15 @@ fn body(path: &MessagePath, t: f64, progress: f64) -> AnyView {
     view! { <circle class="body" cx=x cy=y r="6" /> }.into_any()
 }
 
-fn draw_label(placed: PlacedText, number: Option<usize>) -> AnyView {
+fn draw_label(placed: PlacedText, path: &MessagePath) -> AnyView {
+    let (number, class) = (path.number, if path.is_cause { "number" } else { "order" });
     let Frame { middle, width, height } = placed.frame;
     let inset = number.map_or(0.0, |_| NUMBER_WIDTH / 2.0);
     let radius = if number.is_some() { height / 2.0 } else { 6.0 };
     let number = number.map(|number| {
         let x = inset - width / 2.0;
         view! {
-            <g class="number">
+            <g class=class>
                 <circle cx=x r=inset />
                 <text x=x y="5" text-anchor="middle">{number.to_string()}</text>
             </g>

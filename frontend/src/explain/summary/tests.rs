@@ -5,8 +5,9 @@ use std::path::Path;
 use std::{env, fs};
 
 use super::*;
+use crate::playback::rejection::rejection_outcome;
 use crate::playback::summary::Ending;
-use crate::test_logs::{all_lessons, scripted_lessons, shortest_wins, transfers};
+use crate::test_logs::{all_lessons, lesson, scripted_lessons, shortest_wins, transfers};
 
 fn assert_is_cause(log: &Playback, summary: &Summary, place: &str) {
     let causes: Vec<_> = summary.causes().collect();
@@ -53,11 +54,36 @@ fn any_event_can_be_summarized_from_its_latest_action() {
 }
 
 #[test]
+fn every_rejected_message_can_be_drawn() {
+    for (name, log) in all_lessons() {
+        let history = History { log: &log, start: 0 };
+        for (index, event) in log.events().enumerate() {
+            if rejection_outcome(&event.kind).is_some() && event.request.is_some() {
+                let drawn = action::candidates(history, &(index..index + 1).into());
+                assert!(drawn.iter().any(|mark| mark.arrow.is_some()), "{name}: {event:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_write_that_raised_the_fence_shows_the_mark_that_it_passed() {
+    let mark_after = |variant, step| {
+        let log = lesson("the-fencepost", variant);
+        let position = log.steps().iter().position(|span| span.id == step).unwrap();
+        let events = log.steps()[position].start..log.steps()[position + 1].start;
+        summarize(&log, &events.into()).unwrap().mark_history.map(|(_, text)| text)
+    };
+    assert_eq!(mark_after("strict", "renew").as_deref(), Some("mark 1 → 2"));
+    assert_eq!(mark_after("at_least", "second"), None);
+}
+
+#[test]
 fn a_long_step_shows_only_its_latest_actions() {
     let log = transfers(200);
     let summary = summarize(&log, &(0..log.len()).into()).unwrap();
     assert!(
-        summary.marks.len() <= 8 && summary.marks.iter().all(|mark| mark.index > log.len() / 2)
+        summary.marks.len() <= 9 && summary.marks.iter().all(|mark| mark.index > log.len() / 2)
     );
 }
 
@@ -67,7 +93,7 @@ fn describe(text: &mut String, summary: Option<&Summary>) {
         let arrow = mark.arrow.as_ref().map_or(String::new(), |arrow| {
             let head = match arrow.ending {
                 Ending::Delivered => "->",
-                Ending::Rejected => "-|",
+                Ending::Fenced | Ending::Rejected => "-|",
                 Ending::Lost => "-x",
             };
             format!(" {head} {}", arrow.to.name())

@@ -175,9 +175,7 @@ fn held_messages_and_causes_have_labels_that_cover_nothing() {
             let mut flaw = |text: String| {
                 flaws.push(format!("{name} at {}, {width} px: {text}", snapshot.cursor))
             };
-            if placed.iter().filter(|(path, _)| path.number.is_some()).count()
-                != summary.causes().count()
-            {
+            if placed.iter().filter(|(path, _)| path.is_cause).count() != summary.causes().count() {
                 flaw("a cause is not drawn".to_owned());
             }
             for (index, (path, label)) in placed.iter().enumerate() {

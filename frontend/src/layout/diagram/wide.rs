@@ -113,7 +113,7 @@ fn leases(groups: &Groups) -> Vec<Column> {
         clients.cells[0].before = Span(0.0, 140.0);
     }
     for (index, lease) in groups.leases.iter().enumerate() {
-        let gap = if has_stores || index > 0 { Span(64.0, 120.0) } else { Span(200.0, 320.0) };
+        let gap = if has_stores || index > 0 { Span(64.0, 150.0) } else { Span(200.0, 320.0) };
         let mut column = Column::new(core::slice::from_ref(lease), gap, ring().size, 0.0);
         // A ring stays at the top, so that requests to the stores pass below it.
         let below = if has_stores { Span(60.0, 230.0) } else { Span::default() };
@@ -141,12 +141,12 @@ fn transfers(groups: &Groups) -> Vec<Column> {
     let (first, rest) = groups.clients.split_at(groups.clients.len().div_ceil(2));
     let mut columns = client_columns(&[first, groups.leases.as_slice(), rest].concat(), 40.0);
     let mut coordinators =
-        Column::new(&groups.coordinators, Span(38.0, 112.0), Span(168.0, 196.0), 12.0);
+        Column::new(&groups.coordinators, Span(38.0, 140.0), Span(168.0, 196.0), 12.0);
     if let (Some(first), true) = (coordinators.cells.first_mut(), groups.has_shared_host) {
         first.before = Span::fixed(20.0);
     }
     // The gap fits a label such as "PREPARE +$30", and ideally its number and token.
-    let stores = Column::new(&groups.stores, Span(124.0, 204.0), Span(160.0, 184.0), 28.0);
+    let stores = Column::new(&groups.stores, Span(124.0, 224.0), Span(160.0, 184.0), 28.0);
     columns.extend([coordinators, stores]);
     columns
 }

@@ -110,7 +110,7 @@ fn figure(game: Game) -> AnyView {
             staged.spotlight = None;
             staged.messages.retain(|message| !message.is_over());
         }
-        staged.emphasis.hides_timers = true;
+        staged.hide_timers();
         staged.emphasis.hides_epochs = !view.has_epochs;
         // The model found this damage, but the event log's invariants cannot detect it.
         let harm = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last());
@@ -122,7 +122,18 @@ fn figure(game: Game) -> AnyView {
     let is_projected = game.role == Some(Role::Presenter);
     let first_caption = if is_projected { FIRST_CAPTION_ON_PROJECTOR } else { FIRST_CAPTION };
     let caption = Memo::new(move |_| match game.lab.current_step() {
-        Some(step) => game.view.read().replay.steps.get(step).map(|step| step.meaning.clone()),
+        Some(step) => {
+            let view = game.view.read();
+            let meaning = &view.replay.steps.get(step)?.meaning;
+            // A win against a fix has another cause.
+            let is_win = view.is_won
+                && step + 1 == view.replay.steps.len()
+                && matches!(*game.screen.read(), Screen::Attack | Screen::Fixes);
+            Some(match is_win {
+                true => format!("{meaning} {}", game.challenge.read_value().cause),
+                false => meaning.clone(),
+            })
+        }
         None if game.screen.read().is_playable() => Some(first_caption.to_owned()),
         None => Some(String::new()),
     });

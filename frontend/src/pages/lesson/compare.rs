@@ -1,6 +1,7 @@
 //! Compares two variants of a lesson side by side: as the page after Part 2, or in a dialog at any
 //! step. A step with the same outcomes on both sides collapses to one line.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use leptos::prelude::*;
@@ -17,6 +18,7 @@ use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::Dialog;
 use crate::figure::staging::{Staged, staged};
 use crate::narration;
+use crate::playback::rejection::rejection_outcome;
 use crate::session::open::Start;
 use crate::session::outline::Part;
 use crate::session::{LabError, Mode, Session};
@@ -134,10 +136,18 @@ fn side(session: Session, lesson: &Lesson, key_step: Signal<Option<String>>) -> 
     let now_ms = Signal::derive(move || snapshot.with(|snapshot| snapshot.at_ms as f64));
     let id = session.variant.get_untracked();
     let variant = lesson.variants.iter().find(|variant| variant.id == id);
+    let titles: Vec<_> =
+        lesson.steps.iter().map(|step| (step.id.clone(), step.title.clone())).collect();
+    // The two sides can show different steps.
+    let step_title = move || {
+        let id = session.step_ids().into_iter().nth(step.get().checked_sub(1)?)?;
+        titles.iter().find(|(other, _)| *other == id).map(|(_, title)| format!("Step: {title}"))
+    };
     view! {
         <section class="compare-side" aria-label=variant.map(|variant| variant.title.clone())>
             <header>
                 <h3>{variant_title(lesson, &id)}</h3>
+                <span class="compare-step">{step_title}</span>
                 <span class="eyebrow">{move || origin(session)}</span>
             </header>
             <Diagram snapshot=snapshot now_ms=now_ms caption_override=caption resting draw_object=objects::draw />
@@ -196,9 +206,9 @@ fn step_rows(left: &[StepOutcomes], right: &[StepOutcomes], lesson: &Lesson) -> 
     .collect()
 }
 
-/// The ID of the step that each diagram shows: the run's last damage. A run without damage shows the
-/// other run's step or the last one before it that both have. Without any damage, both show the
-/// first step whose outcomes differ.
+/// The ID of the step that each diagram shows: the run's last damage. A run without damage shows its
+/// rejection that prevented the other's damage, or else the last step up to that damage that both have.
+/// Without any damage, both show the first step whose outcomes differ.
 fn key_steps(
     runs: [Session; 2],
     outcomes: &[Vec<StepOutcomes>; 2],
@@ -214,15 +224,29 @@ fn key_steps(
     [0, 1].map(|side| {
         let counterpart = damaged[1 - side].as_ref().and_then(|damaged| {
             let later_first = outcomes[1 - side].iter().rev().skip_while(|(id, _)| id != damaged);
-            later_first.map(|(id, _)| id).find(|id| find(side, id).is_some()).cloned()
+            let shared = later_first.filter_map(|step| Some((step, find(side, &step.0)?)));
+            let has_prevented = |(other, own): &(&StepOutcomes, &StepOutcomes)| {
+                other != own && has_rejection(runs[side], &own.0)
+            };
+            let (_, (id, _)) = shared.clone().find(has_prevented).or(shared.clone().next())?;
+            Some(id.clone())
         });
         damaged[side].clone().or(counterpart).or_else(|| first_difference.clone())
     })
 }
 
+fn events_of(session: Session, id: &str) -> Range<usize> {
+    let index = session.step_ids().iter().position(|step| step == id);
+    index.map_or(0..0, |index| session.end_of_step(index)..session.end_of_step(index + 1))
+}
+
+fn has_rejection(session: Session, id: &str) -> bool {
+    let events = events_of(session, id);
+    session.playback.read().slice(events).any(|event| rejection_outcome(&event.kind).is_some())
+}
+
 fn has_damage(session: Session, id: &str, scripted: &[StepFocus]) -> bool {
-    let Some(index) = session.step_ids().iter().position(|step| step == id) else { return false };
-    let events = session.end_of_step(index)..session.end_of_step(index + 1);
+    let events = events_of(session, id);
     let variant = session.variant.get();
     scripted.iter().any(|step| step.variant == variant && step.step == id && step.damage.is_some())
         || session.playback.read().violations_in(events).next().is_some()

@@ -218,7 +218,7 @@ impl Effects {
             }
             let amount = dollars(leg.delta.abs());
             Some(match leg.delta > 0 {
-                true => harm(&account, Some(amount + " vanished"), "never paid"),
+                true => harm(&account, Some(amount + " never arrived"), "never paid"),
                 false => harm(&account, Some(amount + " never debited"), "never debited"),
             })
         })

@@ -52,7 +52,7 @@ pub(super) fn of(
             tone = Tone::Warning;
             ("acquisition delayed", "delayed")
         }
-        TraceKind::LeaseRefused { .. } => ("second holder prevented", "one holder"),
+        TraceKind::LeaseRefused { .. } => ("second grant prevented", "one holder"),
         TraceKind::RenewalRefused { .. } => ("stale renewal blocked", "not renewed"),
         TraceKind::ReleaseRefused { .. } => ("stale release blocked", "not released"),
         TraceKind::OperationRefused { .. } => ("second writer prevented", "one writer"),

@@ -1,7 +1,7 @@
 //! An account's card: its balance, and the funds that undecided transactions hold.
 
 use leptos::prelude::*;
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::transaction::account::{Account, AccountRecord};
 use protocol::transaction::coordinator::TxnCoordinator;
 
@@ -15,10 +15,13 @@ use crate::wording::dollars;
 /// Draws the account and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
     let (snapshot, account) = (context.snapshot, node.clone());
-    let epoch = Memo::new(move |_| snapshot.with(|snapshot| known_epoch(snapshot, &account)));
+    let notes = Memo::new(move |_| {
+        let snapshot = snapshot.read();
+        (known_epoch(&snapshot, &account), earlier_transfer(&snapshot, &account))
+    });
     let scale = Memo::new(move |_| snapshot.with(bar_scale));
     draw_card(node, context, frame, move |account, area| {
-        content(account, epoch.get(), scale.get(), area)
+        content(account, notes.get(), scale.get(), area)
     })
 }
 
@@ -33,10 +36,22 @@ fn known_epoch(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
     (latest_epoch > 1 && !snapshot.emphasis.hides_epochs).then_some(hold.fence)
 }
 
+/// The transfer that the account is in doubt about, if the diagram has moved on to another scenario.
+fn earlier_transfer(snapshot: &Snapshot, account: &NodeId) -> Option<Name> {
+    let mut in_doubt = snapshot.object(account)?.record_of::<Account>()?.in_doubt();
+    let (name, _) = in_doubt.next().filter(|_| in_doubt.next().is_none())?;
+    snapshot.is_earlier_transaction(name).then(|| name.clone())
+}
+
 /// The font size of the balance.
 const BALANCE_SIZE: f64 = 19.0;
 
-fn content(account: &Object, epoch: Option<u64>, scale: i64, area: Area) -> CardContent {
+fn content(
+    account: &Object,
+    (epoch, earlier): (Option<u64>, Option<Name>),
+    scale: i64,
+    area: Area,
+) -> CardContent {
     let record = account.record_of::<Account>();
     let Some((record, balance)) = record.and_then(|record| Some((record, record.balance?))) else {
         let lines = vec![Line::new("not opened yet", "")];
@@ -53,7 +68,7 @@ fn content(account: &Object, epoch: Option<u64>, scale: i64, area: Area) -> Card
         <rect class="available" x=left y=y width=free height="9" rx="3" />
         <rect class="reserved" x=left + free y=y width=held height="9" rx="2" />
         <rect class="expected" x=left + free + held y=y width=incoming height="9" rx="2" />
-        {area.draw_lines(y + 27.0, details(account, record, epoch))}
+        {area.draw_lines(y + 27.0, details(account, record, epoch, earlier))}
     };
     CardContent {
         class: if is_in_doubt { "account doubtful" } else { "account" },
@@ -64,18 +79,24 @@ fn content(account: &Object, epoch: Option<u64>, scale: i64, area: Area) -> Card
 }
 
 /// The lines below the bar, most important first.
-fn details(account: &Object, record: &AccountRecord, epoch: Option<u64>) -> Vec<Line> {
+fn details(
+    account: &Object,
+    record: &AccountRecord,
+    epoch: Option<u64>,
+    earlier: Option<Name>,
+) -> Vec<Line> {
+    let prefix = earlier.map_or(String::new(), |name| format!("{name}: "));
     let (debits, credits) = (record.reserved(), incoming(record));
     let reserves = account.is_on("reserve_holds");
     let verb = if reserves { "reserved" } else { "promised" };
     let fence = record.marks.values().max().filter(|_| account.is_on("fence_leases"));
     let lines = [
-        (debits > 0).then(|| Line::new(format!("{} {verb}", dollars(debits)), "doubt")),
-        (credits > 0).then(|| Line::new(format!("+{} pending", dollars(credits)), "doubt")),
+        (debits > 0).then(|| Line::new(format!("{prefix}{} {verb}", dollars(debits)), "doubt")),
+        (credits > 0).then(|| Line::new(format!("{prefix}+{} pending", dollars(credits)), "doubt")),
         account.host.is_partitioned().then(|| Line::new("partitioned", "fault")),
         (!account.unsent.is_empty()).then(|| Line::new("reply not sent", "fault")),
         fence.map(|mark| Line::new(format!("fence: token ≥ {mark}"), "")),
-        epoch.map(|epoch| Line::new(format!("epoch {epoch}"), "")),
+        epoch.map(|epoch| Line::new(format!("stored epoch {epoch}"), "")),
         (debits > 0 && reserves).then(|| Line::new(dollars(record.available()) + " available", "")),
     ];
     lines.into_iter().flatten().collect()

@@ -147,7 +147,9 @@ fn head(object: &Object, content: &CardContent, area: Area) -> AnyView {
     let title_width =
         area.width - content.title_inset - if area.has_role { 0.0 } else { status_width };
     let heading = title(&object.node);
-    let heading = match area.has_role || measure::sans(&heading, TITLE) > title_width {
+    // In a column of short cards, only some would have room for their role.
+    let has_name_only = area.has_role || object.kind == ObjectKind::Account;
+    let heading = match has_name_only || measure::sans(&heading, TITLE) > title_width {
         true => measure::fit(object.node.name(), TITLE, title_width),
         false => heading,
     };

@@ -27,7 +27,12 @@ fn content(server: &Object, area: Area, now_ms: Signal<f64>) -> CardContent {
     });
     let lines = move || {
         let (holder, remaining) = match held.get() {
-            Some((value, remaining)) => (Line::new(value, "holds"), remaining),
+            Some((value, remaining)) => {
+                let holder = measure::first_fit(&[&format!("locked: {value}"), &value], area.width);
+                let left =
+                    measure::first_fit(&[&format!("{remaining} left"), &remaining], area.width);
+                (Line::new(holder, "holds"), left)
+            }
             None => (Line::new("free", ""), String::new()),
         };
         let clock = clock_offset_label(offset_ms);

@@ -11,6 +11,8 @@ use crate::playback::{Object, Shard, State};
 /// The width of a ticket, the numbered box that represents one operation.
 const TICKET_WIDTH: f64 = 28.0;
 const TICKET_HEIGHT: f64 = 22.0;
+/// The width of the word in front of the tickets.
+const LOG_LABEL_WIDTH: f64 = 28.0;
 
 /// Draws the shard and redraws it when it changes.
 pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -> AnyView {
@@ -57,14 +59,14 @@ fn lines(shard: &Shard, n_fit: usize) -> Vec<Line> {
 /// Draws the latest operations as tickets, in the order in which they were applied. A ticket is
 /// dashed if its operation has a sequence number but is not yet stored.
 fn tickets(shard: &Shard, area: Area) -> AnyView {
-    let n_fit = ((area.width + 4.0) / (TICKET_WIDTH + 4.0)) as usize;
+    let n_fit = ((area.width - LOG_LABEL_WIDTH + 4.0) / (TICKET_WIDTH + 4.0)) as usize;
     let done = shard.operations.iter().map(|(number, _)| (*number, "ticket"));
     let pending = shard.numbered.iter().map(|(_, number, _)| (*number, "ticket pending"));
     let all: Vec<_> = done.chain(pending).collect();
     let visible = all[all.len().saturating_sub(n_fit)..].iter().enumerate();
     let y = area.last_y - TICKET_HEIGHT - 2.0;
     let tickets = visible.map(|(index, &(number, class))| {
-        let x = area.left + index as f64 * (TICKET_WIDTH + 4.0);
+        let x = area.left + LOG_LABEL_WIDTH + index as f64 * (TICKET_WIDTH + 4.0);
         view! {
             <g class=class>
                 <rect x=x y=y width=TICKET_WIDTH height=TICKET_HEIGHT rx="4" />
@@ -72,5 +74,10 @@ fn tickets(shard: &Shard, area: Area) -> AnyView {
             </g>
         }
     });
-    tickets.collect::<Vec<_>>().into_any()
+    let label = (!all.is_empty()).then_some("log");
+    view! {
+        <text class="detail" x=area.left y=y + 16.0>{label}</text>
+        {tickets.collect::<Vec<_>>()}
+    }
+    .into_any()
 }

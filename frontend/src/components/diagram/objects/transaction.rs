@@ -79,12 +79,11 @@ fn draw_decision(phase: Phase, area: Area) -> impl IntoView + use<> {
 }
 
 fn legs(transaction: &Object, record: &Transaction, area: Area) -> Vec<Line> {
-    let is_typed = transaction.host.is_on("typed_acks");
     let line = |leg: &TxnLeg| {
         let name = leg.account.as_str();
         let (end, class) = match transaction.unsent.iter().any(|to| to.name() == name) {
             true => ("not sent", "waits"),
-            false => progress(record, leg, is_typed),
+            false => progress(record, leg, &transaction.host),
         };
         let with_amount = format!("{name} {}", signed_dollars(leg.delta));
         let width = area.width - measure::sans(end, TEXT) - 10.0;
@@ -97,6 +96,7 @@ fn legs(transaction: &Object, record: &Transaction, area: Area) -> Vec<Line> {
 fn alarm(host: &HostState, record: &TxnRecord) -> Option<Line> {
     let is_open = record.phase != Phase::None && !record.phase.is_over();
     is_open.then(|| match record.next_attempt_at_ms {
+        None if record.legs.iter().any(|leg| leg.mixed) => Line::new("needs an operator", "doubt"),
         None => Line::new("no alarm", "doubt"),
         Some(_) if host.alarm_suppressed => Line::new("alarm suspended", "fault"),
         Some(_) => Line::new("alarm set", ""),
@@ -106,7 +106,8 @@ fn alarm(host: &HostState, record: &TxnRecord) -> Option<Line> {
 /// A participant's status label and CSS class. Votes come from the coordinator's memory and the
 /// rest from its storage. Without `typed_acks`, any response counts as an acknowledgment, so the
 /// label is only "responded". A coordinator that decides again keeps the ACKs of its old decision.
-fn progress(record: &Transaction, leg: &TxnLeg, is_typed: bool) -> (&'static str, &'static str) {
+fn progress(record: &Transaction, leg: &TxnLeg, host: &HostState) -> (&'static str, &'static str) {
+    let is_typed = host.is_on("typed_acks");
     let is_decided = record.phase.decision().is_some();
     let acked = record.acks.get(&leg.account).copied();
     let is_old = acked.is_some() && acked != record.phase.decision();
@@ -125,6 +126,7 @@ fn progress(record: &Transaction, leg: &TxnLeg, is_typed: bool) -> (&'static str
             Some(Vote::No(_)) => ("voted no", "settled"),
             // A crash loses the votes, but PRECOMMIT is logged only if all were yes.
             None if record.phase == Phase::Precommit => ("voted yes", "settled"),
+            None if host.crashed.is_some() => ("unknown", "waits"),
             None => ("vote due", "waits"),
         },
     }

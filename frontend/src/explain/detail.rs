@@ -1,0 +1,76 @@
+//! Adds to a summary's marks what their objects knew at the time, which the cards no longer show.
+
+use protocol::fence::Guard;
+use protocol::ids::NodeId;
+use protocol::trace::TraceKind;
+use protocol::transaction::account::Account;
+
+use super::history::History;
+use crate::playback::summary::Mark;
+use crate::playback::{Playback, State};
+use crate::wording::dollars;
+
+/// A longer history has no room at the fence, and shows only its ends.
+const HISTORY_MAX: usize = 3;
+
+/// Adds the vote to each PREPARE, unless the votes have their own arrows, and says whether a yes vote
+/// reserved the money.
+pub(super) fn add_votes(history: History<'_>, marks: &mut [Mark]) {
+    let draws_votes = marks.iter().any(|mark| mark.operation() == "vote");
+    for mark in marks {
+        let event = history.at(mark.index);
+        let vote = match event.kind {
+            TraceKind::Prepared { .. } => "YES",
+            TraceKind::PrepareRefused { .. } => "NO",
+            _ => continue,
+        };
+        if !draws_votes {
+            mark.labels.insert(0, format!("{} → {vote}", mark.labels[0]));
+        }
+        if let TraceKind::Prepared { delta: ..0, under: None, .. } = event.kind {
+            let snapshot = history.log.snapshot_at(mark.index + 1);
+            let Some(account) = snapshot.object(&event.node) else { continue };
+            let balance = account.record_of::<Account>().and_then(|record| record.balance);
+            mark.sentence.pop();
+            mark.sentence += &match (account.is_on("reserve_holds"), balance) {
+                (false, Some(balance)) => {
+                    format!(", but reserves none of its {}.", dollars(balance))
+                }
+                _ => ", and reserves it.".to_owned(),
+            };
+        }
+    }
+}
+
+/// Says which high-water mark each accepted write was checked against. Returns the resource and the
+/// values that its mark has had, if the drawn writes raised it.
+pub(super) fn add_high_water_marks(
+    log: &Playback,
+    marks: &mut [Mark],
+    end: usize,
+) -> Option<(NodeId, String)> {
+    let is_accepted = |mark: &&mut Mark| mark.operation() == "write" && !mark.is_rejected();
+    let mut writes = marks.iter_mut().filter(is_accepted).peekable();
+    let resource = log.event(writes.peek()?.index)?.node.clone();
+    let mark_at = |cursor: usize| match &log.snapshot_at(cursor).object(&resource)?.state {
+        State::Resource(state) if state.guard != Guard::None && state.fences.len() <= 1 => {
+            Some(state.fences.first().map_or(0, |fence| fence.high_water_mark))
+        }
+        _ => None,
+    };
+    let (mut values, last) = (Vec::new(), mark_at(end)?);
+    for write in writes.filter(|write| write.nodes().nth(1) == Some(&resource)) {
+        let before = mark_at(write.index)?;
+        if write.sentence.contains("with token") && before < last {
+            write.sentence += &format!(" The mark was {before}.");
+        }
+        values.push(before);
+    }
+    values.push(last);
+    values.dedup();
+    if values.len() > HISTORY_MAX {
+        values.drain(1..values.len() - 1);
+    }
+    let values: Vec<String> = values.iter().map(u64::to_string).collect();
+    (values.len() > 1).then(|| (resource.clone(), format!("mark {}", values.join(" → "))))
+}
