@@ -150,7 +150,7 @@ fn rest_label(follows_chips: bool, rest: &[Chip], has_trouble: bool) -> String {
     match current[..] {
         [] if n_violated > 0 => return counted(n_violated) + " violated earlier",
         [] => {}
-        [only] => return format!("1 invariant violated: {}", only.invariant.label()),
+        [only] => return format!("1 invariant violated (“{}”)", only.invariant.label()),
         _ => return counted(current.len()) + " violated",
     }
     let all_hold = rest.iter().all(|chip| matches!(chip.status, Status::Holds | Status::Resolved));

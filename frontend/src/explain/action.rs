@@ -27,7 +27,7 @@ pub(super) fn candidates(history: History<'_>, scope: &Scope) -> Vec<Mark> {
     };
     let mut marks: Vec<Mark> = Vec::new();
     for index in latest(&scope.idle).filter(is_awaited).chain(latest(&scope.events)) {
-        let Some(mark) = mark::of(history, index, false) else { continue };
+        let Some(mut mark) = mark::of(history, index, false) else { continue };
         if mark.weight == weight::ON_CARD || is_background(history, &mark) {
             continue;
         }
@@ -41,6 +41,10 @@ pub(super) fn candidates(history: History<'_>, scope: &Scope) -> Vec<Mark> {
             && history.sent(index).and_then(|sent| sent.index) < Some(scope.events.start)
         {
             continue;
+        }
+        // A transfer's outcome comes last, but its request comes before the messages that it causes.
+        if mark.operation() == "run" && !mark.is_rejected() {
+            mark.index = history.sent(index).and_then(|sent| sent.index).unwrap_or(index);
         }
         let is_arrival = matches!(kind, TraceKind::MessageDelivered { .. });
         match marks.iter_mut().find(|earlier| is_same_arrow(earlier, &mark)) {

@@ -135,8 +135,10 @@ pub(super) fn of_damage(history: History<'_>, node: &NodeId, end: usize) -> Even
         })
     };
     let expiry = || {
-        history
-            .last_in(earlier, last, &|event| matches!(event.kind, TraceKind::LeaseExpired { .. }))
+        // A lock server logs no expiry, only the next lock.
+        history.last_in(earlier, last, &|event| {
+            matches!(event.kind, TraceKind::LeaseExpired { .. } | TraceKind::Locked { .. })
+        })
     };
     events.push(pause_since_grant(history, last, client.name()).or_else(failure).or_else(expiry));
     events

@@ -17,6 +17,10 @@ const HISTORY_MAX: usize = 3;
 /// reserved the money.
 pub(super) fn add_votes(history: History<'_>, marks: &mut [Mark]) {
     let draws_votes = marks.iter().any(|mark| mark.operation() == "vote");
+    let is_debit = |mark: &&Mark| {
+        matches!(history.at(mark.index).kind, TraceKind::Prepared { delta: ..0, .. })
+    };
+    let has_rival_debits = marks.iter().filter(is_debit).count() > 1;
     for mark in marks {
         let event = history.at(mark.index);
         let vote = match event.kind {
@@ -31,13 +35,15 @@ pub(super) fn add_votes(history: History<'_>, marks: &mut [Mark]) {
             let snapshot = history.log.snapshot_at(mark.index + 1);
             let Some(account) = snapshot.object(&event.node) else { continue };
             let balance = account.record_of::<Account>().and_then(|record| record.balance);
-            mark.sentence.pop();
-            mark.sentence += &match (account.is_on("reserve_holds"), balance) {
-                (false, Some(balance)) => {
+            let clause = match (account.is_on("reserve_holds"), balance) {
+                (true, _) => ", and reserves it.".to_owned(),
+                (false, Some(balance)) if has_rival_debits => {
                     format!(", but reserves none of its {}.", dollars(balance))
                 }
-                _ => ", and reserves it.".to_owned(),
+                (false, _) => continue,
             };
+            mark.sentence.pop();
+            mark.sentence += &clause;
         }
     }
 }

@@ -208,12 +208,15 @@ fn number(history: History<'_>, problem: &Problem<'_>) -> Vec<Mark> {
         mark.number = Some(position + 1);
         if history.at(mark.index).kind == TraceKind::ClientPaused {
             let name = mark.node.name();
-            let expiry = history.last_in(mark.index, last, &|event| {
-                matches!(&event.kind, TraceKind::LeaseExpired { holder, .. } if holder.as_str() == name)
+            let expiry = history.last_in(mark.index, last, &|event| match &event.kind {
+                TraceKind::LeaseExpired { holder, .. } => holder.as_str() == name,
+                // A lock server logs no expiry, only the next lock.
+                kind => matches!(kind, TraceKind::MajorityGained { .. }),
             });
-            if expiry.is_some() {
-                mark.sentence = format!("{name} pauses, and its lease expires.");
-                mark.labels.insert(0, "pauses, lease expires".to_owned());
+            if let Some(expiry) = expiry {
+                let what = if history.at(expiry).node.is_client() { "lock" } else { "lease" };
+                mark.sentence = format!("{name} pauses, and its {what} expires.");
+                mark.labels.insert(0, format!("pauses, {what} expires"));
             }
         }
         let is_crash =

@@ -40,12 +40,14 @@ pub(super) fn draft(history: History<'_>, index: usize, sent: &Sent<'_>) -> Opti
             };
             message(weight::DECISIVE).saying(format!("{subject} votes no: {reason}."))
         }
-        TraceKind::HoldCommitted { delta, .. } if sent.operation == "commit" => {
+        TraceKind::HoldCommitted { delta, transaction, .. } if sent.operation == "commit" => {
             let label =
                 summary.replacen("COMMIT", &format!("COMMIT {}", signed_dollars(*delta)), 1);
             let amount = dollars(delta.abs());
-            Draft::new(label, weight::EFFECT)
-                .saying(format!("{subject} commits, and {} {amount}.", verb(*delta)))
+            Draft::new(label, weight::EFFECT).saying(format!(
+                "{subject} commits `{transaction}`, and {} {amount}.",
+                verb(*delta)
+            ))
         }
         TraceKind::HoldAborted { delta, .. } if sent.operation == "abort" => {
             let amount = dollars(delta.abs());

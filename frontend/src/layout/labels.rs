@@ -54,6 +54,13 @@ pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Opti
     for (index, path) in paths.iter().enumerate().rev() {
         let strangers = strangers(path, layout);
         let cost = |frame: Frame| {
+            // A held message's label is its button, and a cause needs its number.
+            let is_optional = !path.is_held && !path.is_cause && path.note_on.is_none();
+            if is_optional
+                && lines[index].iter().all(|at| frame.grown(ARROWHEAD_LENGTH).contains(*at))
+            {
+                return f64::INFINITY;
+            }
             let is_beside_stranger = strangers.iter().any(|card| card.overlaps(&frame));
             ambiguity(frame, &lines, index) + if is_beside_stranger { STRANGER_COST } else { 0.0 }
         };
@@ -124,7 +131,7 @@ fn node_bounds(node: &Placed, layout: &Layout) -> Frame {
     Frame { middle, width: frame.width + left + 4.0, height: frame.height + above + below }
 }
 
-/// Finds the free position for `text` with the lowest `cost`.
+/// Finds the free position for `text` with the lowest finite `cost`.
 fn find(
     path: &MessagePath,
     text: &str,
@@ -154,7 +161,7 @@ fn find(
     let mut best: Option<(Frame, f64)> = None;
     for frame in free {
         let own = cost(frame);
-        if best.is_none_or(|(_, lowest)| own < lowest) {
+        if own < best.map_or(f64::INFINITY, |(_, lowest)| lowest) {
             best = Some((frame, own));
         }
         if own == 0.0 {

@@ -63,7 +63,9 @@ fn with_outcome(demo: DemoState) -> Memo<Snapshot> {
             Some(Ending::Fenced) => (Tone::Protection, "stale write rejected"),
             Some(Ending::Failed) | None => return snapshot,
         };
-        let outcome = |node| Consequence::new(node, tone, label.to_owned(), label);
+        let lost = (tone == Tone::Harm).then(|| "was $120, from B".to_owned());
+        let outcome =
+            |node| Consequence { lost, ..Consequence::new(node, tone, label.to_owned(), label) };
         snapshot.emphasis.consequences.extend(snapshot.first_resource().map(outcome));
         snapshot
     })

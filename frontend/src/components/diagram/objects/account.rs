@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use protocol::ids::{Name, NodeId, ObjectKind};
-use protocol::transaction::account::{Account, AccountRecord};
+use protocol::transaction::account::{Account, AccountRecord, HoldState};
 use protocol::transaction::coordinator::TxnCoordinator;
 
 use super::card::{Area, CardContent, Line, draw_card};
@@ -26,14 +26,16 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
 }
 
 /// The coordinator epoch that the account has seen for its latest transfer. `None` while the
-/// transfer has had only one epoch.
+/// transfer has had only one epoch, and once it has ended there without damage.
 fn known_epoch(snapshot: &Snapshot, account: &NodeId) -> Option<u64> {
     let record = snapshot.object(account)?.record_of::<Account>()?;
     let (txn, hold) = record.holds.iter().max_by_key(|(_, hold)| hold.since_ms)?;
     let coordinator = snapshot.object(&NodeId::Object(ObjectKind::Transaction, txn.clone()));
     let coordinator_record = coordinator.and_then(|object| object.record_of::<TxnCoordinator>());
     let latest_epoch = coordinator_record.map_or(0, |record| record.fence).max(hold.fence);
-    (latest_epoch > 1 && !snapshot.emphasis.hides_epochs).then_some(hold.fence)
+    let matters =
+        hold.state == HoldState::Prepared || snapshot.emphasis.consequence(account).is_some();
+    (latest_epoch > 1 && matters && !snapshot.emphasis.hides_epochs).then_some(hold.fence)
 }
 
 /// The transfer that the account is in doubt about, if the diagram has moved on to another scenario.
@@ -152,8 +154,8 @@ mod tests {
             epochs
         };
         assert_eq!(epochs("published"), [None, Some(1)]);
-        assert_eq!(epochs("fence"), [None, Some(1), Some(2)]);
-        assert_eq!(epochs("repaired"), [None, Some(1)]);
+        assert_eq!(epochs("fence"), [None, Some(1), Some(2), None]);
+        assert_eq!(epochs("repaired"), [None, Some(1), None]);
     }
 
     #[test]
