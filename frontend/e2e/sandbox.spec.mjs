@@ -239,7 +239,7 @@ test("a scenario is simulated until the user runs it live, and can be model chec
     await page.getByTestId("search").click();
     await page.getByTestId("to-workbench").click();
     await page.waitForURL(/\/lab#step=/);
-    await page.getByRole("button", { name: /invariants? violated$/ }).first().waitFor();
+    await page.getByRole("button", { name: /invariants? violated( \(“.+”\))?$/ }).first().waitFor();
   }));
 
 test("Share reports an error only if the link cannot be created", () =>

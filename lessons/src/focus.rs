@@ -40,6 +40,9 @@ pub struct StepFocus {
     /// The arrows to draw, as patterns for [`selects`]. If empty, the front end chooses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub arrows: Vec<String>,
+    /// The author's wording for marks whose point is not in the log.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub labels: Vec<Relabel>,
     /// Whether the diagram drops the objects and the damage of the earlier steps.
     #[serde(default)]
     pub starts_scenario: bool,
@@ -49,6 +52,19 @@ pub struct StepFocus {
     /// The step's [`count_commands`]. A run with more has had manual commands.
     #[serde(default)]
     pub n_commands: usize,
+}
+
+/// An author's wording for a mark in the diagram. It is used only if a run matches the script.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Relabel {
+    /// The start of the derived label.
+    pub derived: String,
+    /// The label to draw, if it fits.
+    pub label: String,
+    /// Replaces the sentence of a numbered cause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sentence: Option<String>,
 }
 
 impl StepFocus {
@@ -66,6 +82,7 @@ impl StepFocus {
                 damage: None,
                 caption: None,
                 arrows: Vec::new(),
+                labels: Vec::new(),
                 starts_scenario: false,
                 waits: false,
                 n_commands: count_commands(log[..end].iter(), start),
@@ -113,12 +130,20 @@ pub fn is_timer(event: &TraceEvent) -> bool {
 }
 
 /// Counts the commands in `log` from the index `start`, without those whose number depends on timing:
-/// an elector's polling, and the restart of an object that any call or alarm would wake.
+/// an elector's polling, a Redlock attempt that was too slow and is retried, and the restart of an
+/// object that any call or alarm would wake.
 pub fn count_commands<'a>(log: impl Iterator<Item = &'a TraceEvent>, start: usize) -> usize {
-    let (mut n_commands, mut down) = (0, Vec::new());
+    let (mut n_commands, mut n_retried, mut down) = (0_usize, 0, Vec::new());
     for (index, event) in log.enumerate() {
         let is_incidental = match &event.kind {
             TraceKind::RequestSent { operation, .. } => operation == "get",
+            TraceKind::MajorityMissed { n_locked, n_servers, .. }
+                if index >= start && 2 * n_locked > *n_servers =>
+            {
+                // Each server got a lock and an unlock request.
+                n_retried += 2 * *n_servers as usize;
+                false
+            }
             TraceKind::Crashed { stays_down: true, .. } => {
                 down.push(&event.node);
                 false
@@ -132,7 +157,7 @@ pub fn count_commands<'a>(log: impl Iterator<Item = &'a TraceEvent>, start: usiz
         };
         n_commands += usize::from(index >= start && is_command(event) && !is_incidental);
     }
-    n_commands
+    n_commands.saturating_sub(n_retried)
 }
 
 /// Adds the nodes that `event` involves to `nodes`, without duplicates. Configuring an object does

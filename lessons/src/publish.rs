@@ -17,6 +17,7 @@ mod glossary;
 mod markdown;
 mod page;
 mod plans;
+mod labels;
 mod simulate;
 mod steps;
 

@@ -125,6 +125,9 @@ pub(super) fn chosen_by(patterns: &[String], mut candidates: Vec<Mark>) -> Vec<M
                 || arrow.to.is_client() && selects(pattern, to, &arrow.operation, from)
         })
     });
+    for mark in candidates.iter_mut().filter(|mark| mark.arrow.is_some()) {
+        mark.weight = mark.weight.max(weight::DETAIL);
+    }
     candidates
 }
 

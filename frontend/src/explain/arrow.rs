@@ -117,10 +117,6 @@ pub(super) fn with_token(prefix: &str, token: FencingToken) -> String {
     if token.get() == 0 { String::new() } else { format!("{prefix}token {token}") }
 }
 
-fn with_key(prefix: &str, key: Option<&Label>) -> String {
-    key.map_or(String::new(), |key| format!("{prefix}key {key}"))
-}
-
 /// A request to a resource or a shard.
 fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<Draft> {
     let who = actor(&sent.from);
@@ -175,8 +171,10 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
                 .or(format!("{value}{detail}"))
                 .saying(format!("{who}'s write of {value} is rejected: {reason}."))
         }
-        TraceKind::WriteRepeated { write_id: id, .. }
-        | TraceKind::OperationRepeated { op_id: id, .. } => {
+        TraceKind::OperationRepeated { op_id, .. } => {
+            Draft::new(format!("retry · ID {op_id}"), weight::EFFECT)
+        }
+        TraceKind::WriteRepeated { write_id: id, .. } => {
             Draft::new(format!("retry · key {id}"), weight::EFFECT)
                 .saying(format!("{who}'s request with key `{id}` is not applied again."))
         }
@@ -192,10 +190,12 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
         TraceKind::OperationApplied { summary, op_id, number, .. } => {
             let (text, shard) = (operation_text(summary), capitalize(&named(&sent.to)));
             let detail = match op_id {
-                Some(id) => format!("with key `{id}`"),
+                Some(id) => format!("with ID `{id}`"),
                 None => format!("as operation {number}"),
             };
-            Draft::new(format!("{text}{}", with_key(" · ", op_id.as_ref())), weight::EFFECT)
+            // "Key" would also name what the shard stores.
+            let id = op_id.as_ref().map_or(String::new(), |id| format!(" · ID {id}"));
+            Draft::new(format!("{text}{id}"), weight::EFFECT)
                 .saying(format!("{shard} applies {who}'s `{text}` {detail}."))
                 .or(text)
         }

@@ -154,9 +154,10 @@ fn redone_write(history: History<'_>, index: usize) -> Option<Events> {
     let retry = history.last_in(lost, index, &|event| {
         matches!(event.kind, TraceKind::WriteRefused { .. }) && is_from(event, client.name())
     });
-    let other = history
-        .last_in(first, index, &|event| is_effect(&event.kind) && !is_from(event, client.name()));
-    let reason = other.or_else(|| reread(history, Some(first), index));
+    let takeover = history.last_in(first, retry.unwrap_or(first), &|event| {
+        (is_effect(&event.kind) || is_grant(&event.kind)) && !is_from(event, client.name())
+    });
+    let reason = takeover.or_else(|| reread(history, Some(first), index));
     Some(vec![Some(index), Some(first), Some(lost), retry, reason])
 }
 
@@ -253,6 +254,14 @@ fn stale_request(history: History<'_>, index: usize, token: FencingToken) -> Eve
     let mut events = vec![Some(index), other, admitted.or(read).or(grant), regrant];
     if let Some(since) = grant.or(read) {
         events.extend(why_stale(history, since..index, client));
+    }
+    // A write that restored the value that the client had read undid an earlier one.
+    if let Some((read, other)) = read.zip(other)
+        && let (TraceKind::ValueRead { value: seen, .. }, TraceKind::WriteApplied { value, .. }) =
+            (&history.at(read).kind, &history.at(other).kind)
+        && *seen == Some(*value)
+    {
+        events.push(history.last_in(read, other, &is_overwritten));
     }
     events.extend(
         other.map(|other| why_overtaken(history, other, client, token)).unwrap_or_default(),

@@ -59,8 +59,15 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
         detail::add_votes(history, &mut sorted);
     }
     let mark_history = detail::add_high_water_marks(log, &mut sorted, end);
-    for mark in sorted.iter_mut().filter(|_| scope.hides_epochs) {
-        mark.labels.retain(|label| !label.contains(" · epoch"));
+    for mark in &mut sorted {
+        mark.labels.retain(|label| !(scope.hides_epochs && label.contains(" · epoch")));
+        if let Some(own) = scope.labels.iter().find(|own| mark.labels[0].starts_with(&own.derived))
+        {
+            mark.labels.insert(0, own.label.clone());
+            if let Some(sentence) = &own.sentence {
+                mark.sentence.clone_from(sentence);
+            }
+        }
     }
     let rejection = problem.as_ref().and_then(|problem| problem.rejection);
     let caption = match problem.and_then(|problem| problem.violation) {

@@ -148,7 +148,12 @@ pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invari
             vote.map(|vote| of_vote(history, vote, index + 1)).unwrap_or_default()
         }
         Invariant::NothingLeftPrepared => {
-            let Some(vote) = any_vote() else { return Vec::new() };
+            // A debit keeps money reserved, which says more than a pending credit.
+            let debit = transaction
+                .last_kind(|kind| matches!(kind, TraceKind::Prepared { delta: ..0, .. }));
+            let is_open =
+                |vote: &usize| transaction.outcome_at(&history.at(*vote).node) < Some(*vote);
+            let Some(vote) = debit.filter(is_open).or_else(any_vote) else { return Vec::new() };
             let early_abort = history.last(vote, &|other| {
                 other.node == history.at(vote).node
                     && matches!(&other.kind, TraceKind::MessageDelivered { from, operation }

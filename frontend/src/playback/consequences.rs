@@ -152,7 +152,12 @@ fn stuck_in_doubt(account: &Object, snapshot: &Snapshot) -> Option<Consequence> 
     for (transaction, hold) in account.record_of::<Account>()?.in_doubt() {
         let coordinator = NodeId::Object(ObjectKind::Transaction, transaction.clone());
         let is_cut_off = snapshot.crashed.contains(&coordinator) || account.host.is_partitioned();
-        if is_cut_off || hold.n_inquiries > 0 {
+        // With a termination protocol, a participant can decide without the coordinator.
+        let is_blocked = match hold.termination {
+            None => is_cut_off || hold.n_inquiries > 0,
+            Some(_) => account.host.is_partitioned(),
+        };
+        if is_blocked {
             amount = amount.saturating_add(hold.delta.abs());
         }
     }

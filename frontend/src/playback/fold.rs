@@ -112,7 +112,11 @@ impl Snapshot {
                 client.majority = Some(Majority { value, n_locked, n_servers, index });
             }
             TraceKind::MajorityMissed { .. } => client.majority = None,
-            TraceKind::BeliefLost { lease, .. } => {
+            TraceKind::BeliefLost { lease, reason, .. } => {
+                // Under its next lease, the client would seem to have read these values again.
+                if reason == "released" {
+                    client.reads.clear();
+                }
                 client.beliefs.retain(|belief| belief.lease != *lease);
             }
             _ => {}

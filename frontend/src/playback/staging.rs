@@ -76,6 +76,7 @@ impl Playback {
             scenario_start: self.scenario_start(scenario_at(scripted, position)).unwrap_or(0),
             damaged: step.damage.as_ref().map(|(node, _)| node.clone()),
             arrows: step.arrows.clone(),
+            labels: step.labels.clone(),
             ..(events.start..end).into()
         }
     }

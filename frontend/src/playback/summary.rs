@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use lessons::focus::Relabel;
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::trace::{MessageId, RequestParams, TraceEvent};
 use protocol::transaction::account::Account;
@@ -22,6 +23,8 @@ pub struct Scope {
     pub damaged: Option<NodeId>,
     /// An author's choice of arrows, as in [`lessons::focus::StepFocus::arrows`].
     pub arrows: Vec<String>,
+    /// An author's wording.
+    pub labels: Vec<Relabel>,
     /// Whether labels leave out coordinator epochs.
     pub hides_epochs: bool,
 }
@@ -61,9 +64,17 @@ impl Summary {
         snapshot.messages.retain(|message| {
             matches!(message.phase, Phase::Requesting | Phase::Delayed(_) | Phase::Held)
         });
-        // Playback pauses before the last response arrives.
-        for client in snapshot.clients.iter_mut().filter(|_| snapshot.cursor < self.end) {
-            if matches!(client.activity, Activity::Waiting { .. }) {
+        // Playback pauses before the last response arrives, and a lost one never does.
+        let is_early = snapshot.cursor < self.end;
+        for client in &mut snapshot.clients {
+            let is_lost = |mark: &Mark| {
+                mark.arrow
+                    .as_ref()
+                    .is_some_and(|arrow| arrow.to == client.node && arrow.ending == Ending::Lost)
+            };
+            if matches!(client.activity, Activity::Waiting { .. })
+                && (is_early || self.marks.iter().any(is_lost))
+            {
                 client.activity = Activity::Idle;
             }
         }

@@ -8,6 +8,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use serde::Deserialize;
 
 use super::captions::{self, Captions};
+use super::labels::{self, Labels};
 use super::simulate::run_at_reading_pace;
 use super::steps::find_steps;
 use crate::catalogue::FIRST_LESSON;
@@ -26,6 +27,8 @@ struct File {
     /// The arrows to draw, by lesson and step.
     #[serde(default)]
     arrows: BTreeMap<String, BTreeMap<String, Vec<String>>>,
+    #[serde(default)]
+    labels: BTreeMap<String, Labels>,
     #[serde(flatten)]
     listed: BTreeMap<String, Vec<Invariant>>,
 }
@@ -43,7 +46,7 @@ struct Damage {
 
 /// Returns one focus per lesson, in the same order.
 pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec<Focus>, String> {
-    let File { damage, mut scenarios, mut arrows, mut listed } =
+    let File { damage, mut scenarios, mut arrows, mut labels, mut listed } =
         toml::from_str(text).map_err(|error| format!("focus.toml: {error}"))?;
     let mut captions: BTreeMap<String, Captions> =
         toml::from_str(captions).map_err(|error| format!("captions.toml: {error}"))?;
@@ -62,6 +65,7 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
                     step.starts_scenario = true;
                 }
             }
+            labels::add(&mut focus.steps, &labels.remove(slug).unwrap_or_default())?;
             let mut damage = damage.iter().filter(|entry| entry.lesson == *slug);
             damage.try_for_each(|entry| add_damage(&mut focus, entry))?;
             Ok(focus)
@@ -73,7 +77,12 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
         all.push(Focus { shows_anatomy: slug == FIRST_LESSON, ..focus });
     }
     let damaged = damage.iter().map(|entry| &entry.lesson);
-    let mut named = listed.keys().chain(scenarios.keys()).chain(arrows.keys()).chain(damaged);
+    let mut named = listed
+        .keys()
+        .chain(scenarios.keys())
+        .chain(arrows.keys())
+        .chain(labels.keys())
+        .chain(damaged);
     if let Some(slug) = named.find(|slug| lessons.iter().all(|lesson| lesson.entry.slug != **slug))
     {
         return Err(format!("focus.toml: there is no lesson {slug}"));

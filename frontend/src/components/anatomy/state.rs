@@ -144,7 +144,9 @@ impl Anatomy {
                     Some(other) => {
                         (notes.storage, notes.is_harmed) =
                             (format!("{other}'s view is lost"), true);
-                        format!("{resumes}, which erases the view that {other} added meanwhile.")
+                        format!(
+                            "The input gate was open during `fetch()`, so {other} added a view. {resumes}, which erases it."
+                        )
                     }
                     None => format!("{resumes}."),
                 }
@@ -219,7 +221,9 @@ impl Notes {
                 object.hits
             )
         } else {
-            format!("`{name}` counts {client}'s view: its `views` is {views}.")
+            format!(
+                "The name `{name}` always leads to the same instance, which counts {client}'s view: `views` is {views}."
+            )
         }
     }
 }

@@ -102,7 +102,8 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
         if state.is_empty() {
             state = longest_that_fits(&[&format!("{transaction}:")]);
         }
-        Some(longest_that_fits(&[outcome.as_str()]))
+        let told = format!("told: {outcome}");
+        Some(longest_that_fits(&[if state.ends_with(':') { outcome } else { &told }, outcome]))
     });
     let is_paused = client.is_paused();
     // A challenge skips time by advancing a clock, so the measured pause would be misleading.

@@ -113,7 +113,16 @@ fn summaries_match_the_golden_file() {
             let caption =
                 step.caption.as_ref().unwrap_or_else(|| panic!("{step:?} has no caption"));
             writeln!(text, "{} {}: {caption}", lesson.name, step.step).unwrap();
-            describe(&mut text, summarize(&lesson.log, &scope).as_ref());
+            let summary = summarize(&lesson.log, &scope);
+            for own in &step.labels {
+                let mut marks = summary.iter().flat_map(|summary| &summary.marks);
+                assert!(
+                    marks.any(|mark| mark.labels[0] == own.label),
+                    "{}: {own:?} is unused",
+                    lesson.name
+                );
+            }
+            describe(&mut text, summary.as_ref());
         }
     }
     for (name, log, scope) in shortest_wins() {

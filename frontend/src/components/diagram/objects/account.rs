@@ -59,7 +59,7 @@ fn content(
         let lines = vec![Line::new("not opened yet", "")];
         return CardContent::new("account", area.draw_lines(area.title_y + 15.0, lines));
     };
-    let is_in_doubt = record.in_doubt().next().is_some();
+    let is_in_doubt = earlier.is_none() && record.in_doubt().next().is_some();
     let [free, held, incoming] =
         shares(amounts(account, record), scale).map(|share| share * area.width);
     let (left, y, text) = (area.left, area.title_y + 7.0, dollars(balance));

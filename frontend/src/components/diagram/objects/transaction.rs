@@ -118,7 +118,7 @@ fn progress(record: &Transaction, leg: &TxnLeg, host: &HostState) -> (&'static s
             ("✓ aborted", "settled")
         }
         (false, true) if is_typed => ("✓ ACK", "settled"),
-        (false, true) => ("responded", "waits"),
+        (false, true) => ("responded", ""),
         (false, false) if is_decided => ("no ACK", "waits"),
         (false, false) => match record.votes.get(&leg.account) {
             Some(Vote::Yes) => ("voted yes", "settled"),

@@ -31,7 +31,7 @@ pub(super) fn TtlNotice(session: Session, step: usize) -> impl IntoView {
         Some(view! {
             <p class="small soft" data-testid="stretched">
                 {format!(
-                    "Slow connection: the lease was extended from {} to {} so that this step has \
+                    "Slow connection: the lab extended the short lease from {} to {}, so that this step has \
                      time to finish.", span(scripted_ms), span(granted_ms)
                 )}
             </p>
