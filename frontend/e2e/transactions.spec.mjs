@@ -156,7 +156,7 @@ test("prepare, vote and commit are seen on their way, and who is told hears it b
     for (const words of ["PREPARE -$30", "PREPARE +$30", "YES"]) {
       await stage.locator(".message").getByText(words, { exact: true }).first().waitFor();
     }
-    await stage.getByText("tx-1: no reply", { exact: true }).waitFor();
+    await stage.getByText("tx-1: unknown", { exact: true }).waitFor();
     // It died before they left: they are with it, and on no way.
     await stage.getByText("not sent", { exact: true }).first().waitFor();
     assert.equal(await stage.locator(".message").getByText("COMMIT", { exact: true }).count(), 0);

@@ -147,11 +147,15 @@ fn rest_label(follows_chips: bool, rest: &[Chip], has_trouble: bool) -> String {
     let counted = |n: usize| format!("{n} {}", if n == 1 { "invariant" } else { "invariants" });
     let n_violated = rest.iter().filter(|chip| chip.status == Status::Violated).count();
     let current: Vec<_> = rest.iter().filter(|chip| chip.is_violated_now()).collect();
+    let earlier = match n_violated - current.len() {
+        0 => String::new(),
+        n => format!(", and {n} earlier"),
+    };
     match current[..] {
         [] if n_violated > 0 => return counted(n_violated) + " violated earlier",
         [] => {}
-        [only] => return format!("1 invariant violated (“{}”)", only.invariant.label()),
-        _ => return counted(current.len()) + " violated",
+        [only] => return format!("1 invariant violated (“{}”){earlier}", only.invariant.label()),
+        _ => return format!("{} violated{earlier}", counted(current.len())),
     }
     let all_hold = rest.iter().all(|chip| matches!(chip.status, Status::Holds | Status::Resolved));
     let verb = match rest.len() {

@@ -154,10 +154,9 @@ fn redone_write(history: History<'_>, index: usize) -> Option<Events> {
     let retry = history.last_in(lost, index, &|event| {
         matches!(event.kind, TraceKind::WriteRefused { .. }) && is_from(event, client.name())
     });
-    let takeover = history.last_in(first, retry.unwrap_or(first), &|event| {
-        (is_effect(&event.kind) || is_grant(&event.kind)) && !is_from(event, client.name())
-    });
-    let reason = takeover.or_else(|| reread(history, Some(first), index));
+    let other = history
+        .last_in(first, index, &|event| is_effect(&event.kind) && !is_from(event, client.name()));
+    let reason = other.or_else(|| reread(history, Some(first), index));
     Some(vec![Some(index), Some(first), Some(lost), retry, reason])
 }
 
@@ -322,7 +321,9 @@ fn why_overtaken(history: History<'_>, other: usize, client: &str, token: Fencin
             });
             vec![reset.or(foreign_release), grant_of(history, other, client)]
         }
-        _ => Vec::new(),
+        _ => vec![
+            history.last(other, &|event| matches!(event.kind, TraceKind::ElectionDeleted { .. })),
+        ],
     }
 }
 

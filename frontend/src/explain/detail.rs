@@ -6,8 +6,8 @@ use protocol::trace::TraceKind;
 use protocol::transaction::account::Account;
 
 use super::history::History;
+use crate::playback::State;
 use crate::playback::summary::Mark;
-use crate::playback::{Playback, State};
 use crate::wording::dollars;
 
 /// A longer history has no room at the fence, and shows only its ends.
@@ -51,22 +51,43 @@ pub(super) fn add_votes(history: History<'_>, marks: &mut [Mark]) {
 /// Says which high-water mark each accepted write was checked against. Returns the resource and the
 /// values that its mark has had, if the drawn writes raised it.
 pub(super) fn add_high_water_marks(
-    log: &Playback,
+    history: History<'_>,
     marks: &mut [Mark],
     end: usize,
 ) -> Option<(NodeId, String)> {
+    let log = history.log;
     let is_accepted = |mark: &&mut Mark| mark.operation() == "write" && !mark.is_rejected();
     let mut writes = marks.iter_mut().filter(is_accepted).peekable();
     let resource = log.event(writes.peek()?.index)?.node.clone();
     let mark_at = |cursor: usize| match &log.snapshot_at(cursor).object(&resource)?.state {
         State::Resource(state) if state.guard != Guard::None && state.fences.len() <= 1 => {
-            Some(state.fences.first().map_or(0, |fence| fence.high_water_mark))
+            Some((state.guard, state.fences.first().map_or(0, |fence| fence.high_water_mark)))
         }
         _ => None,
     };
-    let (mut values, last) = (Vec::new(), mark_at(end)?);
+    let (mut values, (guard, last)) = (Vec::new(), mark_at(end)?);
     for write in writes.filter(|write| write.nodes().nth(1) == Some(&resource)) {
-        let before = mark_at(write.index)?;
+        // A write that is not atomic is checked before it is stored.
+        let check = history
+            .in_same_request(write.index, &|kind| matches!(kind, TraceKind::WriteAdmitted { .. }));
+        let (_, before) = mark_at(check.unwrap_or(write.index))?;
+        // Without the comparison that was made, the token would seem to pass a check that it fails.
+        let token = write
+            .arrow
+            .as_ref()
+            .and_then(|arrow| arrow.params.token)
+            .map_or(0, |token| token.get());
+        let sign = match guard {
+            Guard::Strict if token <= last => Some(">"),
+            Guard::AtLeast if token < last => Some("≥"),
+            _ => None,
+        };
+        let token = format!("token {token}");
+        if let Some(sign) = sign.filter(|_| write.labels[0].contains(&token)) {
+            write
+                .labels
+                .insert(0, write.labels[0].replace(&token, &format!("{token} {sign} {before}")));
+        }
         if write.sentence.contains("with token") && before < last {
             write.sentence += &format!(" The mark was {before}.");
         }

@@ -58,7 +58,7 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     if problem.is_some() {
         detail::add_votes(history, &mut sorted);
     }
-    let mark_history = detail::add_high_water_marks(log, &mut sorted, end);
+    let mark_history = detail::add_high_water_marks(history, &mut sorted, end);
     for mark in &mut sorted {
         mark.labels.retain(|label| !(scope.hides_epochs && label.contains(" · epoch")));
         if let Some(own) = scope.labels.iter().find(|own| mark.labels[0].starts_with(&own.derived))
@@ -240,8 +240,8 @@ fn number(history: History<'_>, problem: &Problem<'_>) -> Vec<Mark> {
     marks
 }
 
-/// The events in a cause that did the damage: the arrival of a delayed message, or else the last event
-/// and any stale write before it.
+/// The events in a cause that did the damage: a delayed message or a heuristic decision, or else the last
+/// event and any stale write before it.
 fn harmful(history: History<'_>, cause: &[Mark]) -> Vec<usize> {
     let is_late = |mark: &&Mark| {
         let is_delay = |other: &Mark| {
@@ -253,11 +253,12 @@ fn harmful(history: History<'_>, cause: &[Mark]) -> Vec<usize> {
             && cause.iter().any(is_delay)
     };
     let is_stale_write = |mark: &&Mark| {
+        let mut violations = history.log.violations_in(mark.index..mark.index + 1);
         mark.operation() == "write"
-            && history.log.violations_in(mark.index..mark.index + 1).next().is_some()
+            && violations.any(|(_, one)| one.invariant == Invariant::NoOlderEffect)
     };
-    match cause.iter().find(is_late) {
-        Some(late) => vec![late.index],
+    match cause.iter().find(|mark| is_late(mark) || mark.operation() == "resolve") {
+        Some(only) => vec![only.index],
         None => {
             cause.iter().filter(is_stale_write).chain(cause.last()).map(|mark| mark.index).collect()
         }

@@ -37,7 +37,7 @@ pub(super) fn LatestRequest(
         let (cursor, log) = (snapshot.read().cursor, lab_view.playback.read());
         let step = log.steps().iter().rfind(|span| span.start < cursor);
         step.zip(request.read().as_ref())
-            .is_some_and(|(step, request)| request.changed_at < step.start)
+            .is_some_and(|(step, request)| request.sent_at < step.start)
     };
     let open = move |_| {
         if let Some(message) = request.get_untracked() {

@@ -86,7 +86,7 @@ impl Snapshot {
                 if from.object_kind() == Some(ObjectKind::Transaction) {
                     let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
                     let outcome = match (has_reply, outcome.as_str()) {
-                        (false, _) => "no reply".to_owned(),
+                        (false, _) => "unknown".to_owned(),
                         // The transaction itself may well have committed.
                         (true, "refused") => "retry rejected".to_owned(),
                         (true, outcome) => outcome.replace('_', " "),

@@ -91,6 +91,11 @@ impl Object {
         self.host.rules.iter().any(on)
     }
 
+    /// Whether this is a coordinator whose transaction has ended.
+    pub fn is_finished(&self) -> bool {
+        matches!(&self.state, State::Transaction(transaction) if transaction.phase.is_over())
+    }
+
     /// The durable record, once there is one.
     pub fn record(&self) -> Option<&ObjectRecord> {
         self.host.record.as_deref()

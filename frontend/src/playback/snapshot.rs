@@ -54,12 +54,11 @@ const FINISHED_SHOWN: usize = 3;
 impl Snapshot {
     /// A copy without the older finished transactions and their messages.
     pub fn without_old_transactions(&self) -> Self {
-        let is_finished = |object: &Object| matches!(&object.state, State::Transaction(transaction) if transaction.phase.is_over());
-        let n_finished = self.objects.iter().filter(|object| is_finished(object)).count();
+        let n_finished = self.objects.iter().filter(|object| object.is_finished()).count();
         let mut n_to_hide = n_finished.saturating_sub(FINISHED_SHOWN);
         let mut trimmed = self.clone();
         trimmed.objects.retain(|object| {
-            if n_to_hide == 0 || !is_finished(object) {
+            if n_to_hide == 0 || !object.is_finished() {
                 return true;
             }
             n_to_hide -= 1;

@@ -64,17 +64,19 @@ impl Summary {
         snapshot.messages.retain(|message| {
             matches!(message.phase, Phase::Requesting | Phase::Delayed(_) | Phase::Held)
         });
-        // Playback pauses before the last response arrives, and a lost one never does.
+        // Playback pauses before the last response arrives, a lost one never does, and a script may
+        // collect a transfer's outcome only in a later step.
         let is_early = snapshot.cursor < self.end;
         for client in &mut snapshot.clients {
+            let Activity::Waiting { on } = &client.activity else { continue };
             let is_lost = |mark: &Mark| {
                 mark.arrow
                     .as_ref()
                     .is_some_and(|arrow| arrow.to == client.node && arrow.ending == Ending::Lost)
             };
-            if matches!(client.activity, Activity::Waiting { .. })
-                && (is_early || self.marks.iter().any(is_lost))
-            {
+            let is_over =
+                snapshot.objects.iter().any(|object| object.node == *on && object.is_finished());
+            if is_early || is_over || self.marks.iter().any(is_lost) {
                 client.activity = Activity::Idle;
             }
         }

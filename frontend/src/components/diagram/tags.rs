@@ -61,16 +61,22 @@ pub(super) fn place(snapshot: &Snapshot, layout: &Layout) -> Vec<Tag> {
     }
     let verdict = place_verdict(snapshot, layout, &tags);
     tags.extend(verdict);
-    tags.extend(place_mark_history(snapshot, layout));
+    let mark_history = place_mark_history(snapshot, layout, &tags);
+    tags.extend(mark_history);
     tags
 }
 
 /// Places the values of a high-water mark below its fence. A phone has no room for them.
-fn place_mark_history(snapshot: &Snapshot, layout: &Layout) -> Option<Tag> {
+fn place_mark_history(snapshot: &Snapshot, layout: &Layout, tags: &[Tag]) -> Option<Tag> {
     let (node, text) = snapshot.emphasis.mark_history.as_ref().filter(|_| !layout.is_narrow)?;
     let (card, width) = (layout.frame(node)?, measure::sans(text, TEXT) + 8.0);
-    let middle = Point::new(card.left() - 2.0 - width / 2.0, card.bottom() - 14.0);
-    let frame = Frame { middle, width, height: 18.0 };
+    // The lower position is clear of the arrowheads.
+    let at =
+        |y| Frame { middle: Point::new(card.left() - 2.0 - width / 2.0, y), width, height: 18.0 };
+    let frame = [card.bottom() + 6.0, card.bottom() - 14.0]
+        .map(at)
+        .into_iter()
+        .find(|frame| is_clear(*frame, node, layout, tags))?;
     Some(Tag { frame, text: text.clone(), class: "words verdict holds".to_owned() })
 }
 

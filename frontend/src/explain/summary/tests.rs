@@ -79,6 +79,29 @@ fn a_write_that_raised_the_fence_shows_the_mark_that_it_passed() {
 }
 
 #[test]
+fn every_drawn_token_check_is_true() {
+    let mut n_checked = 0;
+    for lesson in scripted_lessons() {
+        let summaries =
+            lesson.scopes().into_iter().filter_map(|scope| summarize(&lesson.log, &scope));
+        for mark in summaries.flat_map(|summary| summary.marks) {
+            let words: Vec<&str> = mark.labels[0].split(' ').collect();
+            let Some(at) = words.iter().position(|word| matches!(*word, ">" | "≥")) else {
+                continue;
+            };
+            let [token, mark] = [at - 1, at + 1].map(|at| words[at].parse::<u64>().unwrap());
+            assert!(
+                token > mark || token == mark && words[at] == "≥",
+                "{}: {words:?}",
+                lesson.name
+            );
+            n_checked += 1;
+        }
+    }
+    assert!(n_checked > 10, "{n_checked}");
+}
+
+#[test]
 fn a_long_step_shows_only_its_latest_actions() {
     let log = transfers(200);
     let summary = summarize(&log, &(0..log.len()).into()).unwrap();

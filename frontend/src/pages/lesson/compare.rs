@@ -207,7 +207,7 @@ fn step_rows(left: &[StepOutcomes], right: &[StepOutcomes], lesson: &Lesson) -> 
 }
 
 /// The ID of the step that each diagram shows: the run's last damage. A run without damage shows its
-/// rejection that prevented the other's damage, or else the last step up to that damage that both have.
+/// first rejection that prevented the other's damage, or else the last step up to that damage that both have.
 /// Without any damage, both show the first step whose outcomes differ.
 fn key_steps(
     runs: [Session; 2],
@@ -228,7 +228,8 @@ fn key_steps(
             let has_prevented = |(other, own): &(&StepOutcomes, &StepOutcomes)| {
                 other != own && has_rejection(runs[side], &own.0)
             };
-            let (_, (id, _)) = shared.clone().find(has_prevented).or(shared.clone().next())?;
+            let (_, (id, _)) =
+                shared.clone().filter(has_prevented).last().or(shared.clone().next())?;
             Some(id.clone())
         });
         damaged[side].clone().or(counterpart).or_else(|| first_difference.clone())
