@@ -13,7 +13,7 @@ test("lesson 0 leads to lesson 1 and to the one-hour path", () =>
     await lesson.open("what-is-a-durable-object?rules=counter&step=alarm");
     await page.getByRole("heading", { level: 1, name: "Alarms" }).waitFor();
     await page
-      .getByRole("img", { name: /Memory: hits = 3\. Storage: views = 0\. .* erases the view that B/ })
+      .getByRole("img", { name: /Memory: hits = 3\. Storage: views = 0\. .*B added a view.* erases it/ })
       .waitFor();
     await lesson.runToEnd();
     const target = (name) => page.locator(".next-lesson").getByRole("link", { name }).getAttribute("href");

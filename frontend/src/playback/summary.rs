@@ -44,7 +44,7 @@ pub struct Summary {
     pub caption: String,
     /// The rejection that the scope ends in, whose verdict stays on its object.
     pub rejection: Option<Arc<TraceEvent>>,
-    /// See [`super::Emphasis::mark_history`].
+    /// See [`super::emphasis::Emphasis::mark_history`].
     pub mark_history: Option<(NodeId, String)>,
     /// The cursor at the end of the scope.
     pub end: usize,
