@@ -20,7 +20,7 @@ use track::Span;
 /// The margin around the nodes.
 const MARGIN: f64 = 8.0;
 /// A narrower screen always gets rows, so that a phone never switches layouts.
-pub(super) const PHONE_WIDTH_MAX: f64 = 440.0;
+const PHONE_WIDTH_MAX: f64 = 440.0;
 /// The minimum zoom. It keeps the layout finite before the container has a measured size.
 const ZOOM_MIN: f64 = 0.2;
 /// The height of a coordinator that the step does not involve. It shows only its decision.

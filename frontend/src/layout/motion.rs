@@ -8,7 +8,6 @@ use protocol::trace::{MessageId, RequestParams};
 
 use super::curve::Curve;
 use super::detour::{self, Anchor};
-use super::diagram::PHONE_WIDTH_MAX;
 use super::fence::{FencePost, fence_post};
 use super::frame::{Frame, Point};
 use super::message_label;
@@ -344,7 +343,7 @@ fn avoid_cards(
     let bounds = Frame { middle, width: layout.width, height: layout.height };
     let curve = detour::around(direct, starts, ends, &cards, bounds);
     // The wider search is slow, and on a phone the cards often leave no way around.
-    if layout.width * layout.zoom <= PHONE_WIDTH_MAX || detour::is_clear(&curve, &cards, bounds) {
+    if layout.is_narrow || detour::is_clear(&curve, &cards, bounds) {
         return curve;
     }
     let fan = |anchors: &[Anchor]| -> Vec<Anchor> {
