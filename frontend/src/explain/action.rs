@@ -63,7 +63,7 @@ fn show_releases(marks: &mut [Mark]) {
     for position in 0..marks.len() {
         let (mark, later) = marks[position..].split_first_mut().expect("a position in the slice");
         let Some(arrow) = &mark.arrow else { continue };
-        let next = later.iter().find(|other| other.nodes().nth(1) == Some(&arrow.to));
+        let next = later.iter().find(|other| other.recipient() == Some(&arrow.to));
         let is_handover = next.is_none_or(|next| next.node != mark.node);
         match (arrow.operation.as_str(), next.map(Mark::operation)) {
             ("release", _) if is_handover => mark.weight = mark.weight.max(weight::REQUEST),

@@ -66,7 +66,7 @@ pub(super) fn add_high_water_marks(
         _ => None,
     };
     let (mut values, (guard, last)) = (Vec::new(), mark_at(end)?);
-    for write in writes.filter(|write| write.nodes().nth(1) == Some(&resource)) {
+    for write in writes.filter(|write| write.recipient() == Some(&resource)) {
         // A write that is not atomic is checked before it is stored.
         let check = history
             .in_same_request(write.index, &|kind| matches!(kind, TraceKind::WriteAdmitted { .. }));

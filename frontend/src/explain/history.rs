@@ -1,6 +1,7 @@
 //! Searches a log backward from an event, within a fixed distance.
 
 use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::invariant::Invariant;
 use protocol::trace::{RequestParams, TraceEvent, TraceKind, sender_of};
 
 use crate::playback::Playback;
@@ -61,11 +62,16 @@ impl<'a> History<'a> {
         self.last(index, &|event| event.request.as_ref() == Some(id) && matches(&event.kind))
     }
 
+    /// Whether the event at `index` violated `invariant`.
+    pub(super) fn violates(self, index: usize, invariant: Invariant) -> bool {
+        self.log.violations_in(index..index + 1).any(|(_, one)| one.invariant == invariant)
+    }
+
     /// Whether the event at `index` delivered an ABORT that its participant did not know and did not
     /// store. Only the acknowledgment, which is the next event, says so.
     pub(super) fn is_forgotten_abort(self, index: usize) -> bool {
         let next = self.log.event(index + 1).map(|event| &event.kind);
-        matches!(&self.at(index).kind, TraceKind::MessageDelivered { operation, .. } if operation == "abort")
+        delivers(self.at(index), "abort")
             && matches!(next, Some(TraceKind::MessageSent { summary, .. }) if summary.ends_with("unknown"))
     }
 
@@ -101,6 +107,11 @@ impl<'a> History<'a> {
 /// Whether the client named `client` sent the request that caused `event`.
 pub(super) fn is_from(event: &TraceEvent, client: &str) -> bool {
     event.request.as_ref().and_then(sender_of).is_some_and(|sender| sender.as_str() == client)
+}
+
+/// Whether `event` is the arrival of a message with this operation.
+pub(super) fn delivers(event: &TraceEvent, operation: &str) -> bool {
+    matches!(&event.kind, TraceKind::MessageDelivered { operation: own, .. } if own == operation)
 }
 
 /// The transaction that an event is about.

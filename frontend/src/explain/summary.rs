@@ -97,7 +97,7 @@ fn keep_beside_cause(
     };
     let broadcast = broadcast.filter(|cause| scope.events.contains(&cause.index));
     actions.retain_mut(|mark| {
-        let is_start = mark.operation() == "run" && mark.nodes().nth(1) == Some(&last.node);
+        let is_start = mark.operation() == "run" && mark.recipient() == Some(&last.node);
         if is_start || broadcast.is_some_and(|cause| is_sibling(mark, cause)) {
             mark.weight = weight::DECISIVE;
             return true;
@@ -154,8 +154,7 @@ fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<
                 && later.weight >= weight::REQUEST
                 && later.node == mark.node
                 && mark.node.is_client()
-                && later.arrow.as_ref().map(|arrow| &arrow.to)
-                    == mark.arrow.as_ref().map(|arrow| &arrow.to)
+                && later.recipient() == mark.recipient()
         };
         mark.is_rejected() && !actions.iter().any(is_success)
     };
@@ -228,8 +227,7 @@ fn number(history: History<'_>, problem: &Problem<'_>) -> Vec<Mark> {
         }
         let is_crash =
             matches!(history.at(mark.index).kind, TraceKind::Crashed { storage: None, .. });
-        let mut violations = history.log.violations_in(mark.index..mark.index + 1);
-        if is_crash && violations.any(|(_, one)| one.invariant == Invariant::NobodyStuck) {
+        if is_crash && history.violates(mark.index, Invariant::NobodyStuck) {
             mark.sentence = mark.sentence.replace("crashes.", "crashes with no alarm set.");
             mark.labels.insert(0, "crashes with no alarm".to_owned());
         }
@@ -253,9 +251,7 @@ fn harmful(history: History<'_>, cause: &[Mark]) -> Vec<usize> {
             && cause.iter().any(is_delay)
     };
     let is_stale_write = |mark: &&Mark| {
-        let mut violations = history.log.violations_in(mark.index..mark.index + 1);
-        mark.operation() == "write"
-            && violations.any(|(_, one)| one.invariant == Invariant::NoOlderEffect)
+        mark.operation() == "write" && history.violates(mark.index, Invariant::NoOlderEffect)
     };
     match cause.iter().find(|mark| is_late(mark) || mark.operation() == "resolve") {
         Some(only) => vec![only.index],

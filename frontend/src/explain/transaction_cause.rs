@@ -5,7 +5,7 @@ use protocol::invariant::Invariant;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
-use super::history::{Events, History, is_fault, transaction_of};
+use super::history::{Events, History, delivers, is_fault, transaction_of};
 
 /// How many repeats of one fault [`Transaction::faults`] looks past.
 const RETRIES_MAX: usize = 20;
@@ -53,8 +53,12 @@ impl<'a> Transaction<'a> {
     fn open_vote(self) -> Option<usize> {
         let is_vote = |kind: &TraceKind| matches!(kind, TraceKind::Prepared { .. });
         let earlier = |vote: &usize| self.before(*vote).last_kind(is_vote);
-        std::iter::successors(self.last_kind(is_vote), earlier)
-            .find(|vote| self.outcome_at(&self.history.at(*vote).node) < Some(*vote))
+        std::iter::successors(self.last_kind(is_vote), earlier).find(|vote| self.is_open(*vote))
+    }
+
+    /// Whether the participant that cast `vote` has had no outcome since.
+    fn is_open(self, vote: usize) -> bool {
+        self.outcome_at(&self.history.at(vote).node) < Some(vote)
     }
 
     fn outcome_at(self, account: &NodeId) -> Option<usize> {
@@ -151,9 +155,10 @@ pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invari
             // A debit keeps money reserved, which says more than a pending credit.
             let debit = transaction
                 .last_kind(|kind| matches!(kind, TraceKind::Prepared { delta: ..0, .. }));
-            let is_open =
-                |vote: &usize| transaction.outcome_at(&history.at(*vote).node) < Some(*vote);
-            let Some(vote) = debit.filter(is_open).or_else(any_vote) else { return Vec::new() };
+            let Some(vote) = debit.filter(|vote| transaction.is_open(*vote)).or_else(any_vote)
+            else {
+                return Vec::new();
+            };
             let early_abort = history.last(vote, &|other| {
                 other.node == history.at(vote).node
                     && matches!(&other.kind, TraceKind::MessageDelivered { from, operation }
@@ -205,8 +210,7 @@ pub(super) fn of_violation(history: History<'_>, index: usize, invariant: Invari
             // The vote that a late ABORT from the previous epoch took back.
             events.push(is_late(abort).and_then(|sent| {
                 history.last_in(sent, abort?, &|other| {
-                    Some(&other.node) == aborted
-                        && matches!(&other.kind, TraceKind::MessageDelivered { operation, .. } if operation == "prepare")
+                    Some(&other.node) == aborted && delivers(other, "prepare")
                 })
             }));
             events.extend(transaction.faults(aborted));
@@ -260,9 +264,7 @@ pub(super) fn of_doubt(history: History<'_>, account: &NodeId, end: usize) -> Ev
     let Some(vote) = open_vote(history, account, end) else { return Vec::new() };
     let mut events = of_vote(history, vote, end);
     let attempt = history.last_in(vote, end, &|event| {
-        event.node == *account
-            && (is_fault(&event.kind)
-                || matches!(&event.kind, TraceKind::MessageDelivered { operation, .. } if operation == "status"))
+        event.node == *account && (is_fault(&event.kind) || delivers(event, "status"))
     });
     events.push(attempt);
     events
@@ -275,7 +277,7 @@ fn open_vote(history: History<'_>, account: &NodeId, end: usize) -> Option<usize
         let vote = history.last(before, &|event| {
             event.node == *account && matches!(event.kind, TraceKind::Prepared { .. })
         })?;
-        if Transaction::of(history, vote)?.before(end).outcome_at(account) < Some(vote) {
+        if Transaction::of(history, vote)?.before(end).is_open(vote) {
             return Some(vote);
         }
         if end - vote > OPEN_VOTE_AGE_MAX {
@@ -291,8 +293,7 @@ fn of_vote(history: History<'_>, vote: usize, end: usize) -> Events {
     let transaction = transaction.before(end);
     let [last, earlier] = transaction.faults(Some(&history.at(vote).node));
     let precommit = history.last_in(vote, end, &|event| {
-        event.node == history.at(vote).node
-            && matches!(&event.kind, TraceKind::MessageDelivered { operation, .. } if operation == "precommit")
+        event.node == history.at(vote).node && delivers(event, "precommit")
     });
     vec![Some(vote), last, earlier, transaction.decision().or(precommit)]
 }

@@ -41,6 +41,13 @@ struct Link<'a> {
     arrow: Option<&'a Arrow>,
 }
 
+impl Link<'_> {
+    /// Whether both join the same two nodes, in either direction.
+    fn is_parallel_to(&self, other: &Link<'_>) -> bool {
+        self.ends.iter().all(|end| other.ends.contains(end))
+    }
+}
+
 /// A mark or a pending message.
 struct Item<'a> {
     path: MessagePath,
@@ -142,8 +149,7 @@ fn thin_out(items: &mut Vec<Item<'_>>, n_max: usize) {
     for priority in 0..weight::EFFECT {
         let is_crowded = |link: &Link<'_>| {
             let others = items.iter().filter_map(|item| item.link.as_ref());
-            others.filter(|other| other.ends.iter().all(|end| link.ends.contains(end))).count()
-                > n_max
+            others.filter(|other| other.is_parallel_to(link)).count() > n_max
         };
         let is_dropped: Vec<bool> = items
             .iter()
@@ -295,7 +301,7 @@ fn bend(links: &[&Link<'_>], index: usize) -> f64 {
     if link.edges.iter().any(|edge| matches!(edge, Edge::Top | Edge::Bottom)) {
         return 0.0;
     }
-    let is_parallel = |other: &&&Link<'_>| other.ends.iter().all(|end| link.ends.contains(end));
+    let is_parallel = |other: &&&Link<'_>| other.is_parallel_to(link);
     let [n_above, n] =
         [&links[..index], links].map(|links| links.iter().filter(is_parallel).count() as f64);
     let [from, to] = link.frames.map(|frame| frame.middle);

@@ -66,13 +66,14 @@ impl Playback {
     pub fn scope_of(&self, events: Range<usize>, scripted: &[StepFocus], position: usize) -> Scope {
         let step = &scripted[position];
         let end = if step.waits { events.end } else { self.end_before_timers(events.clone()) };
-        let previous = scripted[..position].last().filter(|_| !step.starts_scenario);
+        // A step that waits has already drawn what its timers caused.
+        let previous =
+            scripted[..position].last().filter(|previous| !previous.waits && !step.starts_scenario);
         let previous = previous.and_then(|previous| self.step(&previous.step));
         let idle_start =
             previous.map_or(events.start, |span| self.end_before_timers(span.start..events.start));
-        let has_waited = scripted[..position].last().is_some_and(|previous| previous.waits);
         Scope {
-            idle: if has_waited { 0..0 } else { idle_start..events.start },
+            idle: idle_start..events.start,
             scenario_start: self.scenario_start(scenario_at(scripted, position)).unwrap_or(0),
             damaged: step.damage.as_ref().map(|(node, _)| node.clone()),
             arrows: step.arrows.clone(),

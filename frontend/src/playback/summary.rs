@@ -130,7 +130,12 @@ pub struct Mark {
 impl Mark {
     /// The one or two nodes that the mark touches.
     pub fn nodes(&self) -> impl Iterator<Item = &NodeId> {
-        [&self.node].into_iter().chain(self.arrow.as_ref().map(|arrow| &arrow.to))
+        [&self.node].into_iter().chain(self.recipient())
+    }
+
+    /// Where the arrow ends. `None` for a note.
+    pub fn recipient(&self) -> Option<&NodeId> {
+        self.arrow.as_ref().map(|arrow| &arrow.to)
     }
 
     /// The arrow's operation. Empty for a note.
