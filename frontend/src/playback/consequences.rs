@@ -53,7 +53,10 @@ impl Consequences {
         }
         for violation in violations {
             let consequence = self.effects.harm(violation.invariant, event, snapshot);
-            self.add(Consequence { since: index, ..consequence }, Some(violation.invariant));
+            let stranded = harm::stranded(violation.invariant, event, snapshot);
+            for consequence in [consequence].into_iter().chain(stranded) {
+                self.add(Consequence { since: index, ..consequence }, Some(violation.invariant));
+            }
         }
         if let Some(consequence) = self.effects.observe(event, violations) {
             self.add(Consequence { since: index, ..consequence }, Some(Invariant::NoOlderEffect));

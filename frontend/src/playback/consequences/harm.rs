@@ -4,6 +4,7 @@ use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::{Invariant, Violation};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 use protocol::transaction::Decision;
+use protocol::transaction::account::Account;
 
 use super::remember;
 use crate::playback::emphasis::{Consequence, Tone};
@@ -41,6 +42,28 @@ struct Payment {
 fn harm(node: &NodeId, label: Option<String>, short_label: &'static str) -> Consequence {
     let label = label.unwrap_or_else(|| short_label.to_owned());
     Consequence::new(node.clone(), Tone::Harm, label, short_label)
+}
+
+fn stuck_money(account: &NodeId, delta: i64) -> Consequence {
+    harm(account, Some(dollars(delta.abs()) + " stuck after the end"), "money stuck")
+}
+
+/// The harm to each participant that is still in doubt when `event` ends its transaction.
+pub(super) fn stranded(
+    invariant: Invariant,
+    event: &TraceEvent,
+    snapshot: &Snapshot,
+) -> Vec<Consequence> {
+    let is_end = matches!(event.kind, TraceKind::TransactionDone { .. });
+    if invariant != Invariant::NothingLeftPrepared || !is_end {
+        return Vec::new();
+    }
+    let harmed = snapshot.objects.iter().filter_map(|object| {
+        let mut holds = object.record_of::<Account>()?.in_doubt();
+        let (_, hold) = holds.find(|(name, _)| name.as_str() == event.node.name())?;
+        Some(stuck_money(&object.node, hold.delta))
+    });
+    harmed.collect()
 }
 
 impl Effects {
@@ -127,7 +150,7 @@ impl Effects {
             ),
             (Stability, _) => (Some("decision reversed".to_owned()), "reversed"),
             (NothingLeftPrepared, TraceKind::Prepared { delta, .. }) => {
-                (Some(dollars(delta.abs()) + " stuck after the end"), "money stuck")
+                return stuck_money(&event.node, *delta);
             }
             (NothingLeftPrepared, _) => (Some("left a reservation".to_owned()), "money stuck"),
             (NobodyStuck, _) => (Some("no alarm, no recovery".to_owned()), "no recovery"),

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::playback::Playback;
-use crate::test_logs::{all_lessons, lesson};
+use crate::test_logs::{all_lessons, lesson, shortest_wins};
 
 /// The consequences at the end of a step.
 fn after(log: &Playback, step: &str) -> Vec<Consequence> {
@@ -47,6 +47,17 @@ fn vanished_money_is_shown_on_the_account_that_was_not_paid() {
     let shown = after(&lesson("the-decision-you-make-twice", "published"), "again");
     let vanished = shown.iter().find(|one| one.label.ends_with("never arrived")).expect("a loss");
     assert_eq!(vanished.node.name(), "bob");
+}
+
+#[test]
+fn every_stranded_participant_shows_its_money() {
+    let mut wins = shortest_wins().into_iter();
+    let (_, log, _) = wins.find(|(name, ..)| name.ends_with("strand-a-reservation")).unwrap();
+    let shown = log.snapshot_at(log.len()).emphasis.consequences;
+    for account in ["alice", "bob"] {
+        let own = shown.iter().find(|one| one.node.name() == account);
+        assert_eq!(own.map(|one| one.label.as_str()), Some("$30 stuck after the end"), "{account}");
+    }
 }
 
 #[test]
