@@ -21,6 +21,10 @@ use track::Span;
 const MARGIN: f64 = 8.0;
 /// A narrower screen always gets rows, so that a phone never switches layouts.
 const PHONE_WIDTH_MAX: f64 = 440.0;
+/// On a wider screen, rows must be larger than columns by [`ROWS_ADVANTAGE_MIN`] to be chosen,
+/// because their arrows can cross cards.
+const TABLET_WIDTH_MAX: f64 = 800.0;
+const ROWS_ADVANTAGE_MIN: f64 = 1.25;
 /// The minimum zoom. It keeps the layout finite before the container has a measured size.
 const ZOOM_MIN: f64 = 0.2;
 /// The height of a coordinator that the step does not involve. It shows only its decision.
@@ -40,7 +44,8 @@ pub fn layout(snapshot: &Snapshot, screen_width: f64, screen_height: f64) -> Lay
     };
     let wide_zoom = zoom(columns.size(), 1.0, (screen_width / 720.0).clamp(1.0, 1.6));
     let narrow_zoom = zoom(rows.size(), 0.82, 1.0);
-    let is_narrow = screen_width <= PHONE_WIDTH_MAX || narrow_zoom > wide_zoom;
+    let advantage_min = if screen_width > TABLET_WIDTH_MAX { ROWS_ADVANTAGE_MIN } else { 1.0 };
+    let is_narrow = screen_width <= PHONE_WIDTH_MAX || narrow_zoom > wide_zoom * advantage_min;
     let zoom = if is_narrow { narrow_zoom } else { wide_zoom };
     let (width, height) = (screen_width / zoom, screen_height / zoom);
     let area =

@@ -67,6 +67,13 @@ pub fn place(paths: &[MessagePath], layout: &Layout, text: &[Frame]) -> Vec<Opti
         // On a crowded path, a value matters more than a clear background.
         let mut texts = [&path.text].into_iter().chain(&path.fallbacks);
         let mut found = texts.find_map(|text| find(path, text, layout, &occupied, &cost));
+        // A note on an arrow, or between two nodes, has to say which node it is about.
+        if let (Some(node), Some(note)) = (&path.note_on, &found)
+            && cost(note.frame) > 0.0
+        {
+            let named = format!("{}: {}", node.name(), note.text);
+            found = find(path, &named, layout, &occupied, &cost).or(found);
+        }
         if found.is_none() && path.is_cause {
             found = find(path, "", layout, &occupied, &cost).or_else(|| {
                 // A number may crowd the space around a node, but not cover the node or its fence.

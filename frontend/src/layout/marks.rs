@@ -90,21 +90,41 @@ pub fn place(
             .filter_map(|path| pending(path, snapshot, layout)),
     );
     thin_out(&mut items, if layout.is_narrow { 2 } else { 3 });
-    if !has_cause && !layout.is_narrow {
-        number_in_order(&mut items);
+    loop {
+        if !has_cause && !layout.is_narrow {
+            number_in_order(&mut items);
+        }
+        let (order, paths) = paths_by_priority(&items, snapshot, layout);
+        let placed = labels::place(&paths, layout, occupied);
+        // Leaving out a numbered mark would leave a gap in the numbers, so they are given again.
+        let is_gap = |index: &usize| {
+            placed[*index].is_none() && paths[*index].number.is_some() && !has_cause
+        };
+        let Some(gap) = (0..paths.len()).find(is_gap) else {
+            let drawn = paths.into_iter().zip(placed);
+            return drawn.filter(|(path, label)| label.is_some() || path.is_held).collect();
+        };
+        items.remove(order[gap]);
     }
+}
+
+/// The items' indexes and routed paths, in ascending priority.
+fn paths_by_priority(
+    items: &[Item<'_>],
+    snapshot: &Snapshot,
+    layout: &Layout,
+) -> (Vec<usize>, Vec<MessagePath>) {
     let links: Vec<&Link<'_>> = items.iter().filter_map(|item| item.link.as_ref()).collect();
     let mut curves = (0..links.len()).map(|index| route(&links, index, snapshot, layout));
-    let mut paths: Vec<(MessagePath, u8)> = Vec::new();
-    for Item { path, priority, link, .. } in &items {
+    let (mut order, mut paths) = (Vec::<usize>::new(), Vec::new());
+    for (index, Item { path, priority, link, .. }) in items.iter().enumerate() {
         let curve = link.as_ref().and_then(|_| curves.next()).unwrap_or(path.curve);
         // The last path gets its label first, so of two notes on a node, the earlier is above it.
-        let position = paths.partition_point(|(_, other)| other < priority);
-        paths.insert(position, (MessagePath { curve, ..path.clone() }, *priority));
+        let position = order.partition_point(|other| items[*other].priority < *priority);
+        order.insert(position, index);
+        paths.insert(position, MessagePath { curve, ..path.clone() });
     }
-    let paths: Vec<_> = paths.into_iter().map(|(path, _)| path).collect();
-    let placed = labels::place(&paths, layout, occupied);
-    paths.into_iter().zip(placed).filter(|(path, label)| label.is_some() || path.is_held).collect()
+    (order, paths)
 }
 
 /// A message that is held or delayed, or a request that is waiting for its response.

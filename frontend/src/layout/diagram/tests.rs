@@ -1,5 +1,7 @@
 //! Tests for node placement, message routing and label placement.
 
+use std::collections::BTreeSet;
+
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
 
@@ -178,6 +180,10 @@ fn held_messages_and_causes_have_labels_that_cover_nothing() {
             if placed.iter().filter(|(path, _)| path.is_cause).count() != summary.causes().count() {
                 flaw("a cause is not drawn".to_owned());
             }
+            let numbers: BTreeSet<_> = placed.iter().filter_map(|(path, _)| path.number).collect();
+            if numbers.len() == 1 || numbers.last().is_some_and(|last| *last != numbers.len()) {
+                flaw(format!("the numbers are {numbers:?}"));
+            }
             for (index, (path, label)) in placed.iter().enumerate() {
                 let Some(label) = label else {
                     // More than two held messages can crowd each other out. The tray lists them all.
@@ -232,9 +238,7 @@ fn message_paths_avoid_unrelated_cards() {
     for (name, log) in all_lessons() {
         for cursor in 0..=log.len() {
             let snapshot = log.snapshot_at(cursor);
-            // Five stores below a lock server need more height, or they are laid out as on a phone.
-            let is_crowded = name.contains("do-you-need-a-lock") && snapshot.objects.len() > 5;
-            let layout = layout(&snapshot, 866.0, if is_crowded { 720.0 } else { 480.0 });
+            let layout = layout(&snapshot, 866.0, 480.0);
             for path in motion::messages(&snapshot, &layout) {
                 let ends = [0.0, 1.0].map(|end| path.curve.at(end));
                 let others = layout.nodes.iter().filter(|placed| {
@@ -270,6 +274,29 @@ fn rejected_write_stops_at_the_fence_and_accepted_write_passes_over() {
     assert!(post.end_point(from, true, 0, false).y > post.plates[0].middle.y);
     let over = post.end_point(from, false, 0, false);
     assert!(over.x > post.line() && over.y < post.tip());
+}
+
+#[test]
+fn a_note_on_an_arrow_names_its_node() {
+    let mut n_checked = 0;
+    for_each_scenario(|name, steps| {
+        for AtRest { snapshot, summary } in steps {
+            let Some(summary) = summary else { continue };
+            let placed = marks::place(summary, snapshot, &layout(snapshot, 952.0, 520.0), &[]);
+            for (path, label) in &placed {
+                let (Some(node), Some(label)) = (&path.note_on, label) else { continue };
+                let arrows = placed.iter().filter(|(path, _)| path.note_on.is_none());
+                let mut points = arrows.flat_map(|(arrow, _)| {
+                    (0..=24).map(|index| arrow.curve.at(arrow.to_t * f64::from(index) / 24.0))
+                });
+                if points.any(|at| label.frame.contains(at)) {
+                    assert!(label.text.starts_with(node.name()), "{name}: {}", label.text);
+                    n_checked += 1;
+                }
+            }
+        }
+    });
+    assert!(n_checked > 0);
 }
 
 #[test]
