@@ -35,10 +35,10 @@ test("a double payment is drawn on the payee, and the other invariants are one c
   }));
 
 const STALE_WRITE = [
-  "A reads $100.",
+  "Earlier: A reads $100.",
   "A pauses, and its lease expires.",
   "B writes $120 with token 3.",
-  "A writes $95 with token 2.",
+  "Now: A writes $95 with token 2.",
 ];
 
 /** Waits for a list of causes, and returns its sentences. */
@@ -141,5 +141,5 @@ test("the home page's demo starts unfaded, and ends with its cause", () =>
     assert.equal(await page.locator(".node.dim").count(), 0);
     await home.play();
     const causes = await causesIn(page.getByTestId("opening-stage"));
-    assert.deepEqual([causes.length, causes.at(-1)], [4, "A writes $95 with token 1."]);
+    assert.deepEqual([causes.length, causes.at(-1)], [4, "Now: A writes $95 with token 1."]);
   }));

@@ -77,8 +77,9 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     let rejection = rejection.and_then(|index| log.shared_event(index));
     // A lock server's verdict would cover the arrows below it.
     let rejection = rejection.filter(|event| !matches!(event.kind, TraceKind::LockRefused { .. }));
+    let start = scope.events.start;
 
-    Some(Summary { marks: sorted, caption, rejection, mark_history, end })
+    Some(Summary { marks: sorted, caption, rejection, mark_history, start, end })
 }
 
 /// Keeps the actions that complete a cause: the request that began its transaction, the rest of its
@@ -179,10 +180,9 @@ fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<
         let events = transaction_cause::of_doubt(history, &account.node, range.end);
         events.into_iter().map(|index| index.filter(is_foreground)).collect::<Events>()
     });
-    let doubts: Vec<Events> = doubts.filter(|events| events.iter().any(Option::is_some)).collect();
-    let first =
-        doubts.iter().find(|events| is_in_scope(events)).or(doubts.first().filter(|_| is_silent));
-    first.cloned().map(explained)
+    let mut doubts = doubts.filter(|events| events.iter().any(Option::is_some)).peekable();
+    let first = doubts.peek().filter(|_| is_silent).cloned();
+    doubts.find(is_in_scope).or(first).map(explained)
 }
 
 /// The numbered marks of a problem's cause, or none if the log does not explain it.

@@ -46,6 +46,8 @@ pub struct Summary {
     pub rejection: Option<Arc<TraceEvent>>,
     /// See [`super::emphasis::Emphasis::mark_history`].
     pub mark_history: Option<(NodeId, String)>,
+    /// The cursor at the start of the scope. A cause before it belongs to an earlier step.
+    pub start: usize,
     /// The cursor at the end of the scope.
     pub end: usize,
 }
@@ -54,6 +56,17 @@ impl Summary {
     /// The numbered marks.
     pub fn causes(&self) -> impl Iterator<Item = &Mark> {
         self.marks.iter().filter(|mark| mark.number.is_some())
+    }
+
+    /// The word that introduces `cause`, if the causes reach back before the scope and it is the
+    /// first on its side of that boundary.
+    pub fn time_word(&self, cause: &Mark) -> Option<&'static str> {
+        let first = self.causes().next().filter(|first| first.index < self.start)?;
+        let first_new = self.causes().find(|mark| mark.index >= self.start);
+        match cause.index {
+            index if index == first.index => Some("Earlier"),
+            index => first_new.filter(|new| new.index == index).map(|_| "Now"),
+        }
     }
 
     /// `snapshot` without what the marks replace.

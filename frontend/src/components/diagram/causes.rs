@@ -42,9 +42,10 @@ fn item(mark: &Mark, summary: &Summary, inputs: Inputs) -> AnyView {
         Style::Fault => "fault",
         Style::Harm => "harm",
     };
+    let time_word = summary.time_word(mark).map(|word| view! { <b>{word}": "</b> });
     let text = view! {
         <span class="cause-number" aria-hidden="true">{mark.number}</span>
-        <span>{with_code(&mark.sentence)}</span>
+        <span>{time_word}{with_code(&mark.sentence)}</span>
     }
     .into_any();
     let Some(on_seek) = inputs.on_seek else {

@@ -121,7 +121,9 @@ fn describe(text: &mut String, summary: Option<&Summary>) {
             };
             format!(" {head} {}", arrow.to.name())
         });
-        let sentence = mark.number.map_or(String::new(), |_| format!(" / {}", mark.sentence));
+        let word = summary.and_then(|summary| summary.time_word(mark));
+        let word = word.map_or(String::new(), |word| format!("{word}: "));
+        let sentence = mark.number.map_or(String::new(), |_| format!(" / {word}{}", mark.sentence));
         writeln!(text, "  {number} {}{arrow}: {}{sentence}", mark.node.name(), mark.labels[0])
             .unwrap();
     }

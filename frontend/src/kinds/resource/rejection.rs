@@ -137,7 +137,8 @@ pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<RuleInfo> {
         ),
         ("remember_write_ids", _) => (
             "idempotency keys",
-            "A retried write gets the original result.",
+            "A key belongs to one write. A retry gets the original result, and any other write is \
+             rejected.",
             "Leader paper §6C",
             "C2",
         ),

@@ -44,9 +44,11 @@ pub(super) fn of(
         TraceKind::WriteRepeated { .. } | TraceKind::OperationRepeated { .. } => {
             ("retry not applied twice", "applied once")
         }
-        TraceKind::WriteConflicted { .. }
-        | TraceKind::OperationConflicted { .. }
-        | TraceKind::RequestConflicted { .. } => ("reused ID rejected", "ID in use"),
+        TraceKind::WriteConflicted { .. } | TraceKind::RequestConflicted { .. } => {
+            ("reused key rejected", "key in use")
+        }
+        // At a shard, "key" would also name what it stores.
+        TraceKind::OperationConflicted { .. } => ("reused ID rejected", "ID in use"),
         TraceKind::RequestRepeated { .. } => ("retry gets the same response", "same response"),
         TraceKind::LeaseRefused { has_lapsed: true, .. } => {
             tone = Tone::Warning;
