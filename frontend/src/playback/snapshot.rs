@@ -156,8 +156,7 @@ impl Snapshot {
             return leads && now_ms <= belief.until_ms;
         }
         self.lease(&belief.lease).is_some_and(|lease| {
-            lease.token == belief.token.get()
-                && lease.holder_at(now_ms).is_some_and(|holder| holder.as_str() == client.name())
+            lease.token == belief.token.get() && lease.is_held_by(client.name(), now_ms)
         })
     }
 

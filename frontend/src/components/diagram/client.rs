@@ -6,7 +6,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use crate::components::diagram::context::Context;
 use crate::layout::frame::Frame;
 use crate::layout::measure::{self, TEXT};
-use crate::playback::{Activity, Client, Lease, Snapshot};
+use crate::playback::{Activity, Client, Snapshot};
 use crate::wording::{clock_offset_label, span, stored_value};
 
 /// The contents of the card.
@@ -75,9 +75,6 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
         .beliefs
         .iter()
         .any(|belief| belief.lease.object_kind() == Some(ObjectKind::Apiserver));
-    let is_own = |lease: &Lease| {
-        lease.holder_at(now).is_some_and(|holder| holder.as_str() == client.node.name())
-    };
     let mut state = match &client.activity {
         _ if is_stale && is_elected => "stale leader".to_owned(),
         _ if is_stale => "stale holder".to_owned(),
@@ -90,7 +87,9 @@ fn card(snapshot: &Snapshot, client: &Client, now_ms: f64, width: f64) -> Card {
         Activity::Paused { .. } => "paused".to_owned(),
         Activity::Idle if snapshot.leases().next().is_none() => String::new(),
         // The card must not deny what the ring shows.
-        Activity::Idle if snapshot.leases().any(is_own) => {
+        Activity::Idle
+            if snapshot.leases().any(|lease| lease.is_held_by(client.node.name(), now)) =>
+        {
             longest_that_fits(&["assumes no lease", "unaware"])
         }
         Activity::Idle => "no lease".to_owned(),

@@ -27,6 +27,11 @@ impl Lease {
         self.holder.as_ref().filter(|_| now_ms < self.expires_at_ms)
     }
 
+    /// Whether the client named `client` is the holder at `now_ms`.
+    pub fn is_held_by(&self, client: &str, now_ms: u64) -> bool {
+        self.holder_at(now_ms).is_some_and(|holder| holder.as_str() == client)
+    }
+
     /// The time left on the grant at `now_ms`.
     pub fn remaining_ms(&self, now_ms: f64) -> f64 {
         if self.holder.is_none() {
