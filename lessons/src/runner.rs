@@ -41,7 +41,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 
 use protocol::control::{ControlReply, OutboxAction};
-use protocol::ids::{Label, Name, NodeId};
+use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::trace::{Annotation, TraceEvent, TraceKind};
@@ -421,7 +421,10 @@ impl<D: Driver + 'static> Runner<D> {
                 let until_ms = self.expiries_ms.get(lease).copied();
                 let until_ms =
                     until_ms.ok_or("the lease has never been granted: acquire it first")?;
-                let until_ms = until_ms + EXPIRY_MARGIN_MS;
+                // The driver's clock can lag behind the lab's. The next client event would then
+                // have a timestamp from before the expiry.
+                self.read_log().await?;
+                let until_ms = until_ms.max(logged_expiry_ms(&self.log, lease)) + EXPIRY_MARGIN_MS;
                 self.sleep(until_ms.saturating_sub(self.driver.now_ms())).await;
             }
             Command::Note(text) => {
@@ -622,6 +625,19 @@ impl<D: Driver + 'static> Runner<D> {
             }
         }
     }
+}
+
+/// When the latest grant of `lease` expires by the log's timestamps, or 0 if the log has none.
+fn logged_expiry_ms(log: &[TraceEvent], lease: &Name) -> u64 {
+    let node = NodeId::Object(ObjectKind::Lease, lease.clone());
+    let expiry_ms = |event: &TraceEvent| match event.kind {
+        TraceKind::LeaseGranted { ttl_ms, .. } => Some(event.at_ms + ttl_ms),
+        TraceKind::LeaseRenewed { expires_at_ms, clock_ms, .. } => {
+            Some(event.at_ms + expires_at_ms.saturating_sub(clock_ms))
+        }
+        _ => None,
+    };
+    log.iter().rev().filter(|event| event.node == node).find_map(expiry_ms).unwrap_or(0)
 }
 
 /// A command's client outcome, control reply and assertion results.

@@ -169,13 +169,15 @@ fn a_client_is_rebuilt_from_the_log() {
 /// that succeed before the failure.
 struct FlakyDriver {
     inner: SimDriver,
+    /// How far the driver's clock is behind the lab's.
+    lag_ms: u64,
     reports_until_failure: Cell<u32>,
     requests_until_failure: Cell<u32>,
 }
 
 impl Driver for FlakyDriver {
     fn now_ms(&self) -> u64 {
-        self.inner.now_ms()
+        self.inner.now_ms() - self.lag_ms
     }
 
     async fn sleep(&self, ms: u64) {
@@ -219,6 +221,24 @@ impl Driver for FlakyDriver {
 }
 
 #[test]
+fn events_after_an_expiry_have_later_timestamps_although_the_clock_lags() {
+    for grant in ["A acquire orders ttl=2s", "A acquire orders ttl=1s\nA renew orders ttl=2s"] {
+        let text = format!("{PREAMBLE}{grant}\nwait until orders expires\npause A\n");
+        let driver = Rc::new(FlakyDriver {
+            inner: SimDriver::new(1_000_000, Preset::Repaired),
+            lag_ms: 400,
+            reports_until_failure: Cell::new(u32::MAX),
+            requests_until_failure: Cell::new(u32::MAX),
+        });
+        let mut runner = Runner::new(parse(&text).expect("a script"), Rc::clone(&driver));
+        block_on(runner.run_to_end()).expect("a run");
+        let world = driver.inner.world();
+        let paused = world.log().iter().find(|event| event.kind == TraceKind::ClientPaused);
+        assert!(paused.expect("a pause").at_ms > 1_002_000, "{grant}");
+    }
+}
+
+#[test]
 fn step_is_retried_if_reporting_its_start_fails() {
     let text = format!(
         "{PREAMBLE}wait 1ms\nA acquire orders ttl=1h\n-> granted token=1\nstep two \"Two\"\nwait 1ms\n\
@@ -230,6 +250,7 @@ fn step_is_retried_if_reporting_its_start_fails() {
         let script = parse(&text).expect("a script");
         let driver = Rc::new(FlakyDriver {
             inner: SimDriver::new(1_000_000, Preset::Repaired),
+            lag_ms: 0,
             reports_until_failure: Cell::new(failing_report),
             requests_until_failure: Cell::new(u32::MAX),
         });
@@ -253,6 +274,7 @@ fn step_is_retried_if_its_first_request_fails() {
     let text = format!("{PREAMBLE}A acquire orders ttl=1h\n-> granted token=1\n");
     let driver = Rc::new(FlakyDriver {
         inner: SimDriver::new(1_000_000, Preset::Repaired),
+        lag_ms: 0,
         reports_until_failure: Cell::new(u32::MAX),
         requests_until_failure: Cell::new(0),
     });
