@@ -409,7 +409,8 @@ pub(crate) fn scripted_lessons() -> Vec<ScriptedLesson> {
     all
 }
 
-static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().expect("a valid course"));
+pub(crate) static COURSE: LazyLock<Course> =
+    LazyLock::new(|| Course::load().expect("a valid course"));
 
 /// The log of each challenge's shortest win, and what its diagram summarizes.
 pub(crate) fn shortest_wins() -> Vec<(String, Playback, Scope)> {

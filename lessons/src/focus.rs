@@ -19,6 +19,9 @@ pub struct Focus {
     pub steps: Vec<StepFocus>,
     /// Whether the diagram shows the inside of one Durable Object instead of the whole lab.
     pub shows_anatomy: bool,
+    /// What Part 2 has changed, if both parts end in damage. Compare shows it above the diagrams.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub comparison: Option<String>,
 }
 
 /// The nodes that a step involves when it runs as scripted.
@@ -34,6 +37,9 @@ pub struct StepFocus {
     /// An object and its label, for damage that the step leaves and no invariant detects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<(NodeId, String)>,
+    /// The other objects that the same damage affects. The cause is drawn only for `damage`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub more_damage: Vec<(NodeId, String)>,
     /// The step's outcome, with names in backticks. It is shown only if a run matches the script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caption: Option<String>,
@@ -68,6 +74,11 @@ pub struct Relabel {
 }
 
 impl StepFocus {
+    /// Every damaged object, with its label.
+    pub fn damage_labels(&self) -> impl Iterator<Item = &(NodeId, String)> {
+        self.damage.iter().chain(&self.more_damage)
+    }
+
     /// Splits the complete log of a variant at its step markers.
     pub fn from_log(variant: &str, log: &[TraceEvent]) -> Vec<Self> {
         let chunks = log.chunk_by(|_, next| next.kind.step().is_none());
@@ -80,6 +91,7 @@ impl StepFocus {
                 step: events[0].kind.step()?.to_owned(),
                 nodes: Vec::new(),
                 damage: None,
+                more_damage: Vec::new(),
                 caption: None,
                 arrows: Vec::new(),
                 labels: Vec::new(),

@@ -192,10 +192,11 @@ fn draw_gates(canvas: &mut Canvas, notes: &Notes, left: f64, right: f64, column:
         [("Input", left, &notes.at_input, overtaking), ("Output", right, &notes.at_output, None)]
     {
         let (class, state) = match held {
+            Some(_) if name == "Input" => ("piece inferred closed", "was closed"),
             Some(_) => ("piece inferred closed", "closed"),
             None => ("piece inferred", "open"),
         };
-        canvas.rect(class, x, 137.0, 164.0, 26.0);
+        canvas.rect(class, x, 137.0, 190.0, 26.0);
         canvas.text("title", x, 155.0, &format!("{name} gate: {state}"));
         if let Some(message) = held.as_ref().or(passing.as_ref()) {
             canvas.rect("label", x, 102.0, column, 22.0);

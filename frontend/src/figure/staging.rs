@@ -62,8 +62,8 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         // The closing pages keep the last step's scenario.
         let open = step.get().checked_sub(1).and_then(|index| ids.get(index).or(ids.last()));
         log.stage(&mut snapshot, open.map(String::as_str), &scripted());
-        if let Some((node, label)) = as_scripted.and_then(|(_, step)| step.damage.clone()) {
-            snapshot.emphasis.show_damage(node, label);
+        for (node, label) in as_scripted.iter().flat_map(|(_, step)| step.damage_labels()) {
+            snapshot.emphasis.show_damage(node.clone(), label.clone());
         }
         snapshot
     });

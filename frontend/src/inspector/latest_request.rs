@@ -129,6 +129,10 @@ impl Summary {
                 ("pending", false)
             }
         };
+        // A rejection's status is 200 too, and an outcome such as `changed` would read as success.
+        let is_unclear =
+            has_response && message.rejected && !matches!(outcome, "fenced" | "refused");
+        let outcome = format!("{outcome}{}", if is_unclear { " (rejected)" } else { "" });
         let http = attempts().find_map(|exchange| match exchange.result {
             Received::Http { status, duration_ms, .. } => Some((status, duration_ms)),
             _ => None,

@@ -130,10 +130,14 @@ fn paths_by_priority(
 /// A message that is held or delayed, or a request that is waiting for its response.
 fn pending<'a>(mut path: MessagePath, snapshot: &'a Snapshot, layout: &Layout) -> Option<Item<'a>> {
     let message = snapshot.messages.iter().find(|message| Some(&message.id) == path.id.as_ref())?;
+    let is_sender_down = snapshot.object(&message.from).is_some_and(|from| from.host.is_down());
     if message.operation == "ack" {
         path.text.clone_from(&path.fallbacks[0]);
     } else if message.operation == "run" && message.phase == Phase::Requesting {
         (path.text, path.fallbacks, path.to_t) = ("waiting".to_owned(), Vec::new(), 1.0);
+    } else if path.is_held && is_sender_down {
+        // Beside a crashed sender, a bare COMMIT would seem to have got through.
+        path.text = format!("{} undelivered", path.fallbacks[0]);
     }
     let link = Some(link(layout, [&message.from, &message.to], None)?);
     let priority = if path.is_held { u8::MAX } else { 0 };

@@ -29,6 +29,9 @@ struct File {
     arrows: BTreeMap<String, BTreeMap<String, Vec<String>>>,
     #[serde(default)]
     labels: BTreeMap<String, Labels>,
+    /// Each lesson's [`Focus::comparison`].
+    #[serde(default)]
+    comparisons: BTreeMap<String, String>,
     #[serde(flatten)]
     listed: BTreeMap<String, Vec<Invariant>>,
 }
@@ -46,7 +49,7 @@ struct Damage {
 
 /// Returns one focus per lesson, in the same order.
 pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec<Focus>, String> {
-    let File { damage, mut scenarios, mut arrows, mut labels, mut listed } =
+    let File { damage, mut scenarios, mut arrows, mut labels, mut comparisons, mut listed } =
         toml::from_str(text).map_err(|error| format!("focus.toml: {error}"))?;
     let mut captions: BTreeMap<String, Captions> =
         toml::from_str(captions).map_err(|error| format!("captions.toml: {error}"))?;
@@ -74,7 +77,8 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
             describe().map_err(|problem: String| format!("focus.toml: {slug}: {problem}"))?;
         captions::add(&mut focus.steps, &captions.remove(slug).unwrap_or_default())
             .map_err(|problem| format!("captions.toml: {slug}: {problem}"))?;
-        all.push(Focus { shows_anatomy: slug == FIRST_LESSON, ..focus });
+        let comparison = comparisons.remove(slug);
+        all.push(Focus { shows_anatomy: slug == FIRST_LESSON, comparison, ..focus });
     }
     let damaged = damage.iter().map(|entry| &entry.lesson);
     let mut named = listed
@@ -82,6 +86,7 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
         .chain(scenarios.keys())
         .chain(arrows.keys())
         .chain(labels.keys())
+        .chain(comparisons.keys())
         .chain(damaged);
     if let Some(slug) = named.find(|slug| lessons.iter().all(|lesson| lesson.entry.slug != **slug))
     {
@@ -101,10 +106,15 @@ fn add_damage(focus: &mut Focus, damage: &Damage) -> Result<(), String> {
     if !is_shown {
         return Err(format!("{object} is not an object that variant {variant} uses"));
     }
-    match found.damage.replace((object.clone(), label.clone())) {
-        Some(_) => Err(format!("step {step} of variant {variant} has two damage labels")),
-        None => Ok(()),
+    if found.damage_labels().any(|(other, _)| other == object) {
+        return Err(format!("{object} has two damage labels in step {step} of variant {variant}"));
     }
+    let entry = (object.clone(), label.clone());
+    match found.damage {
+        None => found.damage = Some(entry),
+        Some(_) => found.more_damage.push(entry),
+    }
+    Ok(())
 }
 
 fn build(
@@ -149,7 +159,7 @@ fn build(
         }
     }
     let invariants = invariants.iter().map(|invariant| invariant.keyword().to_owned()).collect();
-    Ok(Focus { invariants, steps, shows_anatomy: false })
+    Ok(Focus { invariants, steps, ..Focus::default() })
 }
 
 /// Whether a message that `pattern` selects is sent or delivered in the step `id`.
@@ -231,6 +241,7 @@ step second "B tries"
         assert!(build(SCRIPT, &[Invariant::Agreement]).unwrap_err().contains("no event"));
         assert!(read("typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("scenarios.typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
+        assert!(read("comparisons.typo = ''", "", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("", "[typo]", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("typo = [\"agrement\"]", "", &[]).unwrap_err().contains("agrement"));
     }

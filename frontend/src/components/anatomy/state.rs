@@ -143,7 +143,7 @@ impl Anatomy {
                 match &notes.overtaking {
                     Some(other) => {
                         (notes.storage, notes.is_harmed) =
-                            (format!("{other}'s view is lost"), true);
+                            (format!("{client}'s {views} erased {other}'s view"), true);
                         format!(
                             "The input gate was open during `fetch()`, so {other} added a view. {resumes}, which erases it."
                         )
@@ -167,7 +167,8 @@ impl Anatomy {
                         "`{name}` crashes before {count} is durable, so the output gate never releases that response."
                     )
                 } else {
-                    notes.storage = "survived the crash".to_owned();
+                    let value = object.holder.as_ref().map_or(views.to_string(), Clone::clone);
+                    notes.storage = format!("{value} survived the crash");
                     format!("`{name}` crashes. Its memory is gone, and its storage is not.")
                 }
             }
@@ -183,7 +184,7 @@ impl Anatomy {
             }
             TraceKind::LeaseExpired { .. } => {
                 object.holder = None;
-                notes.storage = "cleared by alarm()".to_owned();
+                notes.storage = "alarm() cleared the holder".to_owned();
                 let wakes = if notes.has_crashed { " starts a new instance and" } else { "" };
                 format!("The alarm{wakes} clears the holder, without any request.")
             }
@@ -211,11 +212,12 @@ impl Notes {
                 "{client}'s request enters through the open gate and raises `views` to {views}."
             )
         } else if self.is_concurrent && first != client {
-            self.at_input = Some(format!("{client} waits for {first}"));
+            self.at_input = Some(format!("{client} waited for {first}"));
             format!(
-                "The input gate holds {client}'s request while {first}'s awaits storage. Both count: `views` is {views}."
+                "The input gate held {client}'s request while {first}'s awaited storage. Both count: `views` is {views}."
             )
         } else if self.has_crashed {
+            self.memory = "counts again from 0";
             format!(
                 "A new instance of `{name}` continues `views` at {views}, but starts `hits` again at {}.",
                 object.hits
@@ -264,10 +266,10 @@ mod tests {
         assert_eq!((name.objects[1].name.as_str(), name.objects[1].views), ("blog", Some(1)));
         assert_eq!(name.notes.at_input, None);
         assert_eq!(output.notes.at_output.as_deref(), Some("response 4 never leaves"));
-        assert_eq!(input.notes.at_input.as_deref(), Some("B waits for A"));
+        assert_eq!(input.notes.at_input.as_deref(), Some("B waited for A"));
         assert_eq!(
             (fetch.notes.storage.as_str(), fetch.notes.is_harmed),
-            ("B's view is lost", true)
+            ("A's 0 erased B's view", true)
         );
         let editor = &alarm.objects[alarm.shown];
         assert_eq!((editor.name.as_str(), editor.generation, &editor.holder), ("editor", 2, &None));

@@ -25,10 +25,14 @@ use crate::session::{LabError, Mode, Session};
 
 /// The page after Part 2.
 pub(super) fn compare_page(session: Session, lesson: Arc<Lesson>) -> AnyView {
+    let conclusion = use_context::<Focus>().and_then(|focus| focus.comparison);
+    let conclusion =
+        conclusion.map(|text| view! { <p class="compare-lead">{with_code(&text)}</p> });
     view! {
         <div class="debrief" data-testid="compare-page">
             <p class="eyebrow">"Compare"</p>
             <h1 class="serif">"Part 1 and Part 2, side by side"</h1>
+            {conclusion}
             <h2 class="sr-only">"Outcomes"</h2>
             {lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| both_parts(session, lesson))}
         </div>
@@ -279,4 +283,33 @@ fn outcomes_by_step(session: Session, skipped: &[String]) -> Vec<StepOutcomes> {
             (id, outcomes)
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use lessons::script::parse;
+
+    use crate::session::outline::{Outline, Part};
+    use crate::test_logs::{COURSE, lesson as play_lesson};
+
+    /// Two red diagrams would otherwise suggest that Part 2 changed nothing.
+    #[test]
+    fn compare_has_a_conclusion_exactly_if_both_parts_end_in_damage() {
+        for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
+            let (slug, script) = (&lesson.entry.slug, parse(&lesson.script).unwrap());
+            let outline = lesson.then.as_ref().map(|part| Outline::new(&script, part));
+            let has_damage = |variant: &str| {
+                !play_lesson(slug, variant).violations().is_empty()
+                    || focus
+                        .steps
+                        .iter()
+                        .any(|step| step.variant == variant && step.damage.is_some())
+            };
+            let needs_one = outline.is_some_and(|outline| {
+                outline.has_compare
+                    && [Part::One, Part::Two].iter().all(|part| has_damage(outline.variant(*part)))
+            });
+            assert_eq!(focus.comparison.is_some(), needs_one, "{slug}");
+        }
+    }
 }
