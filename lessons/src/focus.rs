@@ -19,7 +19,7 @@ pub struct Focus {
     pub steps: Vec<StepFocus>,
     /// Whether the diagram shows the inside of one Durable Object instead of the whole lab.
     pub shows_anatomy: bool,
-    /// What Part 2 has changed, if both parts end in damage. Compare shows it above the diagrams.
+    /// What Part 2 has changed, if the two diagrams of Compare do not show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comparison: Option<String>,
 }

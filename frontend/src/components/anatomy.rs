@@ -63,7 +63,8 @@ fn describe(anatomy: &Anatomy) -> String {
 }
 
 fn memory(object: &Instance) -> String {
-    if object.is_running { format!("hits = {}", object.hits) } else { "empty".to_owned() }
+    let has_field = object.is_running && !object.is_editor;
+    if has_field { format!("hits = {}", object.hits) } else { "empty".to_owned() }
 }
 
 fn storage(object: &Instance) -> String {
@@ -163,7 +164,8 @@ fn draw(anatomy: &Anatomy, width: f64) -> Vec<AnyView> {
     };
     let others =
         anatomy.objects.iter().filter(|other| other.generation > 0 && other.name != object.name);
-    for (other, x) in others.zip([left, right]).take(if service.is_some() { 1 } else { 2 }) {
+    let n_places = if service.is_some() || notes.has_alarm_fired { 1 } else { 2 };
+    for (other, x) in others.zip([left, right]).take(n_places) {
         let class = if *target == other.name { "piece" } else { "piece resting" };
         canvas.card(
             class,
@@ -177,6 +179,9 @@ fn draw(anatomy: &Anatomy, width: f64) -> Vec<AnyView> {
     if let Some(status) = service {
         canvas.arrow(right, 306.0, 321.0);
         canvas.card("piece inferred", right, 322.0, column, "Analytics service", &status);
+    } else if notes.has_alarm_fired {
+        canvas.arrow(right, 322.0, 307.0);
+        canvas.card("piece", right, 322.0, column, "Alarm", "fires, and calls alarm()");
     }
     canvas.text("quiet", middle, 383.0, "Dashed: illustrated, not reported by the runtime");
     canvas.0

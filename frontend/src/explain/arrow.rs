@@ -38,7 +38,8 @@ pub(super) fn draft(history: History<'_>, index: usize, shows_versions: bool) ->
     // `PREPARE -$30 · token 2` keeps its token longer than its amount.
     if let (Some((head, tail)), false) = (draft.labels[0].split_once(" · "), sent.from.is_client())
     {
-        let shorter = [format!("{name} · {tail}"), head.to_owned()];
+        let last = if tail.starts_with("token") { tail } else { head };
+        let shorter = [format!("{name} · {tail}"), last.to_owned()];
         draft.labels.extend(shorter);
     }
     draft.labels.push(name);
@@ -172,7 +173,8 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
                 .saying(format!("{who}'s write of {value} is rejected: {reason}."))
         }
         TraceKind::OperationRepeated { op_id, .. } => {
-            Draft::new(format!("retry · ID {op_id}"), weight::EFFECT)
+            Draft::new(format!("retry · ID {op_id} → already applied"), weight::EFFECT)
+                .or(format!("retry · ID {op_id}"))
         }
         TraceKind::WriteRepeated { write_id: id, .. } => {
             Draft::new(format!("retry · key {id}"), weight::EFFECT)
@@ -263,7 +265,7 @@ fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
             if matches!(operation, "acquire" | "renew") =>
         {
             Draft::new(format!("{operation} → token {token}"), weight::REQUEST)
-                .or(format!("{operation} → {token}"))
+                .or(format!("→ token {token}"))
                 .saying(format!("{holder} {operation}s the lease, and gets token {token}."))
         }
         TraceKind::LeaseRefused { holder, has_lapsed, .. } => {

@@ -1,7 +1,7 @@
 //! Adds to a summary's marks what their objects knew at the time, which the cards no longer show.
 
 use protocol::fence::Guard;
-use protocol::ids::NodeId;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 use protocol::transaction::account::Account;
 
@@ -44,6 +44,23 @@ pub(super) fn add_votes(history: History<'_>, marks: &mut [Mark]) {
             };
             mark.sentence.pop();
             mark.sentence += &clause;
+        }
+    }
+}
+
+/// Names the sender of each message from before `start`, if another coordinator also has arrows.
+/// The arrows of two coordinators cross, and a label near the crossing could belong to either.
+pub(super) fn name_earlier_coordinators(marks: &mut [Mark], start: usize) {
+    let is_from_coordinator = |mark: &Mark| {
+        mark.arrow.is_some() && mark.node.object_kind() == Some(ObjectKind::Transaction)
+    };
+    let Some(latest) = marks.iter().rposition(is_from_coordinator) else { return };
+    let latest = marks[latest].node.clone();
+    for mark in marks.iter_mut().filter(|mark| mark.index < start && mark.node != latest) {
+        if is_from_coordinator(mark) {
+            let name = mark.node.name();
+            let named = mark.labels.iter().map(|label| format!("{name}: {label}"));
+            mark.labels = named.chain(mark.labels.last().cloned()).collect();
         }
     }
 }

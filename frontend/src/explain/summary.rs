@@ -58,7 +58,11 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     if problem.is_some() {
         detail::add_votes(history, &mut sorted);
     }
-    let mark_history = detail::add_high_water_marks(history, &mut sorted, end);
+    // Beside damage that an author explains, the fence's values would seem to be the cause.
+    let mark_history = match scope.damaged {
+        Some(_) if !scope.arrows.is_empty() => None,
+        _ => detail::add_high_water_marks(history, &mut sorted, end),
+    };
     for mark in &mut sorted {
         mark.labels.retain(|label| !(scope.hides_epochs && label.contains(" · epoch")));
         if let Some(own) = scope.labels.iter().find(|own| mark.labels[0].starts_with(&own.derived))
@@ -69,6 +73,7 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
             }
         }
     }
+    detail::name_earlier_coordinators(&mut sorted, scope.events.start);
     let rejection = problem.as_ref().and_then(|problem| problem.rejection);
     let caption = match problem.and_then(|problem| problem.violation) {
         Some(violation) => violation.sentence.clone(),

@@ -75,7 +75,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "P1",
         ),
         "balance" => (
-            "sufficient funds",
+            "no overdraft",
             "A participant votes no on a debit that exceeds its balance. This rule is \
              always on.",
             "2PC paper §2",

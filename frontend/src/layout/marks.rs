@@ -138,6 +138,7 @@ fn pending<'a>(mut path: MessagePath, snapshot: &'a Snapshot, layout: &Layout) -
     } else if path.is_held && is_sender_down {
         // Beside a crashed sender, a bare COMMIT would seem to have got through.
         path.text = format!("{} undelivered", path.fallbacks[0]);
+        path.fallbacks.insert(0, "undelivered".to_owned());
     }
     let link = Some(link(layout, [&message.from, &message.to], None)?);
     let priority = if path.is_held { u8::MAX } else { 0 };

@@ -46,6 +46,7 @@ pub(super) struct Notes {
     /// The client whose `flush()` awaits the analytics service.
     pub(super) flushing: Option<String>,
     pub(super) has_flushed: bool,
+    pub(super) has_alarm_fired: bool,
     /// The client whose request ran first.
     first: Option<String>,
     is_concurrent: bool,
@@ -158,7 +159,8 @@ impl Anatomy {
             }
             TraceKind::Crashed { at, .. } => {
                 (object.is_running, object.hits) = (false, 0);
-                (notes.memory, notes.has_crashed) = ("emptied by the crash", true);
+                notes.memory = if object.is_editor { "" } else { "emptied by the crash" };
+                notes.has_crashed = true;
                 if *at == CrashPoint::BeforePersist && !object.is_editor {
                     let count = views + 1;
                     notes.at_output = Some(format!("response {count} never leaves"));
@@ -183,7 +185,7 @@ impl Anatomy {
                 format!("`{name}` stores {holder} as the holder and sets an alarm.")
             }
             TraceKind::LeaseExpired { .. } => {
-                object.holder = None;
+                (object.holder, notes.has_alarm_fired) = (None, true);
                 notes.storage = "alarm() cleared the holder".to_owned();
                 let wakes = if notes.has_crashed { " starts a new instance and" } else { "" };
                 format!("The alarm{wakes} clears the holder, without any request.")
@@ -224,7 +226,7 @@ impl Notes {
             )
         } else {
             format!(
-                "The name `{name}` always leads to the same instance, which counts {client}'s view: `views` is {views}."
+                "The name `{name}` always leads to the same Durable Object, which counts {client}'s view: `views` is {views}."
             )
         }
     }
