@@ -92,7 +92,7 @@ test("the stale write gets in before the first write, and a claim closes the gap
     const lesson = new LessonPage(page);
     await lesson.open("before-the-first-write");
     for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/the last write it saw was A's own/);
+    await lesson.predict(/no write has carried token 3 yet/);
     assert.match(await lesson.broken.first().innerText(), /no stale writes/);
     await lesson.predict(/because token 3 is higher than 2/);
     assert.match(await lesson.broken.first().innerText(), /no lost updates/);

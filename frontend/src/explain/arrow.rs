@@ -233,8 +233,7 @@ fn batch(history: History<'_>, index: usize, sent: &Sent<'_>) -> Option<Draft> {
         TraceKind::ReplyReceived { outcome, .. }
             if sent.operation == "work" && outcome == "queued" =>
         {
-            Draft::new("more operations → queued".to_owned(), weight::EFFECT)
-                .or("queued".to_owned())
+            Draft::new("another batch → queued".to_owned(), weight::EFFECT).or("queued".to_owned())
         }
         TraceKind::WorkDone { n, took_ms, .. } => {
             let since_sent = |sent| event.at_ms.saturating_sub(history.at(sent).at_ms);
@@ -265,7 +264,10 @@ fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
             if matches!(operation, "acquire" | "renew") =>
         {
             Draft::new(format!("{operation} → token {token}"), weight::REQUEST)
-                .or(format!("→ token {token}"))
+                .or(match operation {
+                    "acquire" => format!("gets token {token}"),
+                    _ => format!("{operation} → {token}"),
+                })
                 .saying(format!("{holder} {operation}s the lease, and gets token {token}."))
         }
         TraceKind::LeaseRefused { holder, has_lapsed, .. } => {

@@ -48,15 +48,15 @@ pub(super) fn add_votes(history: History<'_>, marks: &mut [Mark]) {
     }
 }
 
-/// Names the sender of each message from before `start`, if another coordinator also has arrows.
-/// The arrows of two coordinators cross, and a label near the crossing could belong to either.
-pub(super) fn name_earlier_coordinators(marks: &mut [Mark], start: usize) {
+/// Names the sender of each cause that is not from the last coordinator to send. The arrows of two
+/// coordinators cross, and a label near the crossing could belong to either.
+pub(super) fn name_other_coordinators(marks: &mut [Mark]) {
     let is_from_coordinator = |mark: &Mark| {
         mark.arrow.is_some() && mark.node.object_kind() == Some(ObjectKind::Transaction)
     };
     let Some(latest) = marks.iter().rposition(is_from_coordinator) else { return };
     let latest = marks[latest].node.clone();
-    for mark in marks.iter_mut().filter(|mark| mark.index < start && mark.node != latest) {
+    for mark in marks.iter_mut().filter(|mark| mark.number.is_some() && mark.node != latest) {
         if is_from_coordinator(mark) {
             let name = mark.node.name();
             let named = mark.labels.iter().map(|label| format!("{name}: {label}"));

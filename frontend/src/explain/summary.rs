@@ -58,10 +58,13 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     if problem.is_some() {
         detail::add_votes(history, &mut sorted);
     }
-    // Beside damage that an author explains, the fence's values would seem to be the cause.
-    let mark_history = match scope.damaged {
-        Some(_) if !scope.arrows.is_empty() => None,
-        _ => detail::add_high_water_marks(history, &mut sorted, end),
+    let rejection = problem.as_ref().and_then(|problem| problem.rejection);
+    // Beside another cause, the fence's values would seem to be part of it.
+    let has_other_cause = scope.damaged.is_some() && !scope.arrows.is_empty()
+        || is_version_conflict(history, rejection);
+    let mark_history = match has_other_cause {
+        true => None,
+        false => detail::add_high_water_marks(history, &mut sorted, end),
     };
     for mark in &mut sorted {
         mark.labels.retain(|label| !(scope.hides_epochs && label.contains(" · epoch")));
@@ -73,8 +76,7 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
             }
         }
     }
-    detail::name_earlier_coordinators(&mut sorted, scope.events.start);
-    let rejection = problem.as_ref().and_then(|problem| problem.rejection);
+    detail::name_other_coordinators(&mut sorted);
     let caption = match problem.and_then(|problem| problem.violation) {
         Some(violation) => violation.sentence.clone(),
         None => caption(log, rejection, &sorted)?,
@@ -190,11 +192,15 @@ fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<
     doubts.find(is_in_scope).or(first).map(explained)
 }
 
+fn is_version_conflict(history: History<'_>, rejection: Option<usize>) -> bool {
+    rejection.is_some_and(|index| {
+        matches!(&history.at(index).kind, TraceKind::WriteRefused { outcome, .. } if outcome == "changed")
+    })
+}
+
 /// The numbered marks of a problem's cause, or none if the log does not explain it.
 fn number(history: History<'_>, problem: &Problem<'_>) -> Vec<Mark> {
-    let shows_versions = problem.rejection.is_some_and(|index| {
-        matches!(&history.at(index).kind, TraceKind::WriteRefused { outcome, .. } if outcome == "changed")
-    });
+    let shows_versions = is_version_conflict(history, problem.rejection);
     let mut marks: Vec<Mark> = Vec::new();
     for index in problem.events.iter().flatten().copied() {
         let mark = match history.at(index).kind {

@@ -1,6 +1,6 @@
 //! The arrow for a client's request for a transfer, or for a message of its commit protocol.
 
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::message::Answer;
@@ -35,7 +35,7 @@ pub(super) fn draft(history: History<'_>, index: usize, sent: &Sent<'_>) -> Opti
                 }
                 "fenced" => "the token is stale".to_owned(),
                 "already_aborted" => "it has already aborted".to_owned(),
-                "stale_coordinator" => "it has seen a later epoch".to_owned(),
+                "stale_coordinator" => "it has stored a later epoch".to_owned(),
                 other => other.replace('_', " "),
             };
             message(weight::DECISIVE).saying(format!("{subject} votes no: {reason}."))
@@ -64,12 +64,17 @@ pub(super) fn draft(history: History<'_>, index: usize, sent: &Sent<'_>) -> Opti
         }
         TraceKind::DecisionRefused { answer, .. } => {
             let reason = match answer {
-                Answer::Stale => "it has seen a later epoch".to_owned(),
+                Answer::Stale => "it has stored a later epoch".to_owned(),
                 Answer::Unknown => "it never voted".to_owned(),
                 answer => format!("it has already {}", answer.as_str()),
             };
-            message(weight::DECISIVE)
-                .saying(format!("{subject} rejects {}: {reason}.", short_name(sent)))
+            let name = short_name(sent);
+            let draft = match answer {
+                Answer::Stale | Answer::Unknown => message(weight::DECISIVE),
+                // With its epoch, the message would seem to have been fenced off.
+                _ => Draft::new(format!("{name} → already {}", answer.as_str()), weight::DECISIVE),
+            };
+            draft.saying(format!("{subject} rejects {name}: {reason}."))
         }
         TraceKind::VoteIgnored { .. } => {
             Draft::new(format!("{} → ignored", short_name(sent)), weight::EFFECT)
@@ -84,8 +89,13 @@ pub(super) fn draft(history: History<'_>, index: usize, sent: &Sent<'_>) -> Opti
             };
             let name = short_name(sent);
             let sentence = format!("{subject} gets {name} from {}.", named(&sent.from));
-            let is_for_acceptor = sent.to.object_kind() == Some(ObjectKind::Acceptor);
-            Draft::new(if is_for_acceptor { name } else { summary }, weight).saying(sentence)
+            let label = match [&sent.from, &sent.to].map(NodeId::object_kind) {
+                [_, Some(ObjectKind::Acceptor)] => name,
+                // The arrows of a quorum run side by side.
+                [Some(ObjectKind::Acceptor), _] => format!("{}: {name}", sent.from.name()),
+                _ => summary,
+            };
+            Draft::new(label, weight).saying(sentence)
         }
         _ => return None,
     })
@@ -127,7 +137,8 @@ fn request(history: History<'_>, index: usize, sent: &Sent<'_>) -> Option<Draft>
 /// A heuristic decision.
 fn forced(decision: Decision, sent: &Sent<'_>) -> Draft {
     let (who, decision) = (capitalize(&actor(&sent.from)), decision.as_str().to_ascii_uppercase());
-    Draft::new(format!("force {decision}"), weight::FAULT)
+    Draft::new(format!("{who} forces {decision}"), weight::FAULT)
+        .or(format!("force {decision}"))
         .saying(format!("{who} forces {decision} at {}.", named(&sent.to)))
         .or(decision)
 }

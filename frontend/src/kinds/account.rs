@@ -148,9 +148,10 @@ pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
         TraceKind::Prepared { delta, .. } => {
             Verdict::doubt(format!("votes yes: +${delta} pending"))
         }
-        TraceKind::PrepareRefused { reason, .. } => {
-            Verdict::rejected(format!("no: {}", reason.replace('_', " ")))
-        }
+        TraceKind::PrepareRefused { reason, .. } => Verdict::rejected(format!(
+            "no: {}",
+            reason.replace("coordinator", "epoch").replace('_', " ")
+        )),
         TraceKind::HoldCommitted { delta, .. } => {
             Verdict::done(format!("committed: {}", signed_dollars(*delta)))
         }

@@ -55,8 +55,8 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
         ),
         "raise_fence" | "fence" => (
             "coordinator epochs",
-            "Each recovery increments the coordinator's epoch. Participants reject older \
-             epochs.",
+            "A coordinator increments its epoch when a retry or its alarm resumes a \
+             transaction. Participants reject older epochs.",
             "2PC paper §2.2",
             "P2",
         ),

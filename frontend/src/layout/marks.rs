@@ -23,6 +23,8 @@ const TOP_SPACING: f64 = 46.0;
 const LOST_AT: f64 = 0.86;
 /// Keeps ports away from a card's rounded corners.
 const CORNER: f64 = 10.0;
+/// How much further a resource's ports stay from its corners.
+const POST_INSET: f64 = 18.0;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Edge {
@@ -260,8 +262,13 @@ fn offset(links: &[&Link<'_>], index: usize, end: usize) -> f64 {
             }
         }
     }
-    let (length, spacing) =
-        if is_side { (frame.height, SIDE_SPACING) } else { (frame.width, TOP_SPACING) };
+    let is_fenced = link.ends[end].object_kind() == Some(ObjectKind::Resource);
+    let (length, spacing) = match is_side {
+        // An arrow above or below the post would seem to bypass the fence.
+        true if is_fenced => (frame.height - 2.0 * POST_INSET, SIDE_SPACING),
+        true => (frame.height, SIDE_SPACING),
+        false => (frame.width, TOP_SPACING),
+    };
     (n_before - (n - 1.0) / 2.0) * spacing.min((length - 2.0 * CORNER) / (n - 1.0_f64).max(1.0))
 }
 

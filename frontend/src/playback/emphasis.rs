@@ -60,11 +60,13 @@ pub struct Consequence {
     pub lost: Option<String>,
     /// The index of the event that caused it, or 0 if no single event did.
     pub since: usize,
+    /// Whether a resource's other checks decided it, so that its fence gets no credit.
+    pub is_past_fence: bool,
 }
 
 impl Consequence {
     pub fn new(node: NodeId, tone: Tone, label: String, short_label: &'static str) -> Self {
-        Self { node, tone, label, short_label, lost: None, since: 0 }
+        Self { node, tone, label, short_label, lost: None, since: 0, is_past_fence: false }
     }
 }
 

@@ -19,7 +19,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
     let stale_epoch = |transaction: &Name| {
         let hold = object.record_of::<Account>().and_then(|record| record.holds.get(transaction));
         let seen = hold.map_or(0, |hold| hold.fence);
-        (fact("message epoch", "stale"), fact("current epoch", seen))
+        (fact("message epoch", "older"), fact("stored epoch", seen))
     };
     Some(match event {
         TraceKind::PrepareRefused { transaction, reason, .. } if reason == "stale_coordinator" => {

@@ -15,9 +15,8 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         TraceKind::WriteRefused { lease, presented, outcome, .. } if outcome == "not_claimed" => {
             (fact("token", presented), fact("claimed by", claiming_token(object, lease)))
         }
-        TraceKind::WriteRefused { outcome, key, kept, .. } if outcome == "changed" => {
-            let current = kept.map_or("no value".to_owned(), |kept| kept.to_string());
-            (fact("based on", "an older version"), fact(key.as_str(), current))
+        TraceKind::WriteRefused { outcome, .. } if outcome == "changed" => {
+            (fact("based on", "an older version"), fact("stored", "a newer version"))
         }
         TraceKind::WriteRefused { presented, high_water_mark, .. }
         | TraceKind::ClaimRefused { presented, high_water_mark, .. }

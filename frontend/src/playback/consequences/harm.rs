@@ -241,7 +241,7 @@ impl Effects {
             }
             let amount = dollars(leg.delta.abs());
             Some(match leg.delta > 0 {
-                true => harm(&account, Some(amount + " never arrived"), "never paid"),
+                true => harm(&account, Some(amount + " never credited"), "never paid"),
                 false => harm(&account, Some(amount + " never debited"), "never debited"),
             })
         })

@@ -52,7 +52,7 @@ pub(super) fn of(
         TraceKind::RequestRepeated { .. } => ("retry gets the same response", "same response"),
         TraceKind::LeaseRefused { has_lapsed: true, .. } => {
             tone = Tone::Warning;
-            ("acquisition delayed", "delayed")
+            ("retry after the delay", "retry later")
         }
         TraceKind::LeaseRefused { .. } => ("second grant prevented", "one holder"),
         TraceKind::RenewalRefused { .. } => ("stale renewal blocked", "not renewed"),
@@ -79,7 +79,12 @@ pub(super) fn of(
         }
         _ => return None,
     };
-    Some(Consequence::new(event.node.clone(), tone, label.to_owned(), short_label))
+    let is_past_fence = match &event.kind {
+        TraceKind::WriteRefused { outcome, .. } => matches!(outcome.as_str(), "changed" | "gap"),
+        kind => matches!(kind, TraceKind::WriteRepeated { .. } | TraceKind::WriteConflicted { .. }),
+    };
+    let consequence = Consequence::new(event.node.clone(), tone, label.to_owned(), short_label);
+    Some(Consequence { is_past_fence, ..consequence })
 }
 
 /// What the event's account could spend if it were not in doubt: its prepared credits, and its

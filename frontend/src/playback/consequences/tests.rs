@@ -25,11 +25,11 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
         ("lost-replies", "repaired", "retry", Protection, "retry not applied twice"),
         ("redlock", "jump", "late", Harm, "B's $20 is lost"),
         ("the-coordinator-dies", "decided", "dies", Warning, "$30 stuck in doubt"),
-        ("the-decision-you-make-twice", "published", "again", Harm, "$50 never arrived"),
+        ("the-decision-you-make-twice", "published", "again", Harm, "$50 never credited"),
         ("the-decision-you-make-twice", "published", "again", Harm, "decision reversed to ABORT"),
         ("overdraft-by-two-honest-votes", "published", "both", Harm, "overdrawn by $60"),
         ("overdraft-by-two-honest-votes", "repaired", "second", Protection, "overdraft prevented"),
-        ("where-consensus-is-the-answer", "told", "guess", Harm, "$30 never arrived"),
+        ("where-consensus-is-the-answer", "told", "guess", Harm, "$30 never credited"),
         ("blast-radius", "shared", "late", Warning, "can't spend money in doubt"),
         ("a-transfer-under-a-lease", "bare", "wakes", Harm, "paid twice"),
         ("a-transfer-under-a-lease", "repaired", "wakes", Protection, "stale transfer blocked"),
@@ -45,7 +45,7 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
 #[test]
 fn vanished_money_is_shown_on_the_account_that_was_not_paid() {
     let shown = after(&lesson("the-decision-you-make-twice", "published"), "again");
-    let vanished = shown.iter().find(|one| one.label.ends_with("never arrived")).expect("a loss");
+    let vanished = shown.iter().find(|one| one.label.ends_with("never credited")).expect("a loss");
     assert_eq!(vanished.node.name(), "bob");
 }
 

@@ -35,7 +35,7 @@ fn content(acceptor: &Object, latest: Option<&Name>, area: Area) -> CardContent 
     });
     let mut lines: Vec<_> = lines.collect();
     if lines.is_empty() {
-        lines.push(Line::new("no votes", ""));
+        lines.push(Line::new("no new votes", ""));
     }
     CardContent::new("acceptor", area.draw_lines(area.title_y + 18.0, lines))
 }

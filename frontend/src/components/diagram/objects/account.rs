@@ -87,14 +87,16 @@ fn details(
     epoch: Option<u64>,
     earlier: Option<Name>,
 ) -> Vec<Line> {
-    let prefix = earlier.map_or(String::new(), |name| format!("{name}: "));
-    let (debits, credits) = (record.reserved(), incoming(record));
+    // The amounts of an earlier transfer would seem to belong to the one that is drawn.
+    let (debits, credits) =
+        if earlier.is_some() { (0, 0) } else { (record.reserved(), incoming(record)) };
     let reserves = account.is_on("reserve_holds");
     let verb = if reserves { "reserved" } else { "promised" };
     let fence = record.marks.values().max().filter(|_| account.is_on("fence_leases"));
     let lines = [
-        (debits > 0).then(|| Line::new(format!("{prefix}{} {verb}", dollars(debits)), "doubt")),
-        (credits > 0).then(|| Line::new(format!("{prefix}+{} pending", dollars(credits)), "doubt")),
+        earlier.map(|name| Line::new(format!("still in doubt: {name}"), "doubt")),
+        (debits > 0).then(|| Line::new(format!("{} {verb}", dollars(debits)), "doubt")),
+        (credits > 0).then(|| Line::new(format!("+{} pending", dollars(credits)), "doubt")),
         account.host.is_partitioned().then(|| Line::new("partitioned", "fault")),
         (!account.unsent.is_empty()).then(|| Line::new("reply not sent", "fault")),
         fence.map(|mark| Line::new(format!("fence: token ≥ {mark}"), "")),

@@ -22,6 +22,8 @@ struct ResourceCard {
     /// Whether reads are checked, even if writes are not.
     fences_reads: bool,
     post: FencePost,
+    /// Whether the fence had no part in the card's consequence.
+    is_fence_idle: bool,
     /// The value that a harmful write replaced.
     lost: Option<String>,
 }
@@ -38,13 +40,15 @@ pub(crate) fn draw(node: NodeId, context: Context, frame: Memo<Option<Frame>>) -
             let local_frame = Frame { middle: Default::default(), ..frame };
             let is_new =
                 resource.last_write.as_ref().is_some_and(|(_, at)| at + 1 == snapshot.cursor);
+            let consequence = snapshot.emphasis.consequence(&node);
             Some(ResourceCard {
                 title: card_title(&node, resource.store),
                 post: fence_post(resource, local_frame, is_across),
                 resource: resource.clone(),
                 is_down: object.host.is_down(),
                 is_new,
-                lost: snapshot.emphasis.consequence(&node).and_then(|shown| shown.lost.clone()),
+                is_fence_idle: consequence.is_some_and(|shown| shown.is_past_fence),
+                lost: consequence.and_then(|shown| shown.lost.clone()),
                 fences_reads: object.host.is_on("fence_reads"),
             })
         })
@@ -63,7 +67,8 @@ fn card_title(node: &NodeId, store: Store) -> String {
 }
 
 fn draw_resource(card: ResourceCard) -> impl IntoView {
-    let ResourceCard { title, resource, is_down, is_new, fences_reads, post, lost } = card;
+    let ResourceCard { title, resource, is_down, is_new, fences_reads, post, is_fence_idle, lost } =
+        card;
     let frame = post.frame;
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let values = match is_down {
@@ -73,7 +78,7 @@ fn draw_resource(card: ResourceCard) -> impl IntoView {
     let title = measure::fit(&title, TITLE, frame.width - 16.0);
     let footer = lost.unwrap_or_else(|| footer(&resource));
     view! {
-        <g class="resource" class:down=is_down>
+        <g class="resource" class:down=is_down class:fence-idle=is_fence_idle>
             <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
             <rect class="box" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" />
             <text class="title" y=-half_h + 22.0 text-anchor="middle">{title}</text>
