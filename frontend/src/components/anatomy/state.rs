@@ -221,7 +221,7 @@ impl Notes {
         } else if self.has_crashed {
             self.memory = "counts again from 0";
             format!(
-                "A new instance of `{name}` continues `views` at {views}, but starts `hits` again at {}.",
+                "Storage survives the crash, and memory doesn't: `views` continues at {views}, but `hits` starts again at {}.",
                 object.hits
             )
         } else {

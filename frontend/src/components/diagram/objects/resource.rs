@@ -100,6 +100,8 @@ fn values(resource: &Resource, is_new: bool, frame: Frame) -> AnyView {
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
     let changed = resource.last_write.as_ref().filter(|_| is_new).map(|(key, _)| key.as_str());
     match resource.values.as_slice() {
+        // The footer shows a claim, which is stored too.
+        [] if !footer(resource).is_empty() => placeholder("not written yet", "detail"),
         [] => placeholder(NOTHING_STORED, "detail"),
         [only] => {
             let text = stored_value(&only.key, only.value);
