@@ -121,6 +121,16 @@ test("Compare shows the last damage of Part 1, with its cause", () =>
     assert.equal(await partOne.locator(".invariant").count(), 0);
   }));
 
+test("Compare says what Part 2 has changed if both parts end in damage", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("a-transfer-under-a-lease");
+    while ((await lesson.stop()) !== "compare") await ((await lesson.isAsked()) ? lesson.answer(/./) : lesson.run());
+    await lesson.compare.getByText(/^The fence stops the stale holder of Part 1/).waitFor();
+    const partTwo = page.getByRole("region", { name: "A fence at every participant" });
+    for (const label of ["paid twice", "charged twice"]) await partTwo.locator(".tag.harm").getByText(label).waitFor();
+  }));
+
 test("a code review shows nothing of the one before it, and a Redis lock has no token", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);

@@ -159,6 +159,10 @@ test("the bar summarizes the latest request, and opens it", () =>
     await lesson.rejection.waitFor();
     await lesson.settled();
     assert.match(await inspector.latest.innerText(), /ledger\/write\s+→ 200 fenced · \d+ ms$/);
+
+    await lesson.open("a-file-in-a-bucket?rules=asked&step=file");
+    await lesson.answer(/./);
+    assert.match(await inspector.latest.innerText(), /→ 200 changed \(rejected\) · \d+ ms$/);
   }));
 
 test("the timeline keeps the active row and the axis in view", () =>

@@ -9,9 +9,6 @@ use crate::client::traffic::{Exchange, Received};
 use crate::playback::{Message, Phase, Playback, Snapshot};
 use crate::wording::span;
 
-/// A client that waits this much longer than its HTTP request took was delayed by a fault.
-const DELAY_SHOWN_MIN_MS: u64 = 1_000;
-
 /// A button that opens the latest request in the inspector.
 #[component]
 pub(super) fn LatestRequest(
@@ -30,12 +27,9 @@ pub(super) fn LatestRequest(
     let line = move || {
         let is_simulated = lab_view.mode.get() == Mode::Simulated;
         let message = &request.get()?;
-        let waited_ms = waited_ms(message, &lab_view.playback.read()).unwrap_or(0);
         Some(match lab_view.driver() {
-            Some(driver) => {
-                Summary::new(message, waited_ms, &driver.traffic().read(), is_simulated)
-            }
-            None => Summary::new(message, waited_ms, &[], is_simulated),
+            Some(driver) => Summary::new(message, &driver.traffic().read(), is_simulated),
+            None => Summary::new(message, &[], is_simulated),
         })
     };
     // A step without a client's request would otherwise seem to have this outcome.
@@ -101,12 +95,6 @@ fn with_next_response(message: &Message, log: &Playback, cursor: usize) -> Messa
     message
 }
 
-/// How long the client waited for its response, including any injected delay.
-fn waited_ms(message: &Message, log: &Playback) -> Option<u64> {
-    let received = log.event(message.changed_at).filter(|event| event.node.is_client())?;
-    received.at_ms.checked_sub(log.event(message.sent_at)?.at_ms)
-}
-
 struct Summary {
     /// `POST` if this tab sent the request over HTTP. Otherwise `Simulated` or the client's name.
     sender: String,
@@ -116,7 +104,7 @@ struct Summary {
 
 impl Summary {
     /// Shows a method, status code and latency only if `captured` has them.
-    fn new(message: &Message, waited_ms: u64, captured: &[Exchange], is_simulated: bool) -> Self {
+    fn new(message: &Message, captured: &[Exchange], is_simulated: bool) -> Self {
         let Message { id, from, to, operation, phase, .. } = message;
         let attempts = || captured.iter().filter(|exchange| exchange.id.as_ref() == Some(id));
         let kind = to.object_kind().map_or("", ObjectKind::plural);
@@ -150,13 +138,7 @@ impl Summary {
             _ => None,
         });
         let result = match http.filter(|_| has_response) {
-            Some((status, ms)) => {
-                let delay = match waited_ms.saturating_sub(u64::from(ms)) {
-                    delay_ms @ DELAY_SHOWN_MIN_MS.. => format!(" + {} delay", span(delay_ms)),
-                    _ => String::new(),
-                };
-                format!("→ {status} {outcome} · {}{delay}", latency(u64::from(ms)))
-            }
+            Some((status, ms)) => format!("→ {status} {outcome} · {}", latency(u64::from(ms))),
             None => format!("→ {outcome}"),
         };
         Self { sender, target, result }

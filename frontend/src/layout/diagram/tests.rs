@@ -300,6 +300,23 @@ fn a_note_on_an_arrow_names_its_node() {
 }
 
 #[test]
+fn a_held_message_from_a_crashed_sender_says_that_it_is_undelivered() {
+    let mut labels = Vec::new();
+    for_each_scenario(|name, steps| {
+        if name != "blast-radius shared" {
+            return;
+        }
+        let AtRest { snapshot, summary } = &steps[0];
+        let layout = layout(snapshot, 952.0, 520.0);
+        let placed = marks::place(summary.as_ref().unwrap(), snapshot, &layout, &[]);
+        let held = placed.into_iter().filter(|(path, _)| path.is_held);
+        labels.extend(held.map(|(_, label)| label.expect("a label").text));
+    });
+    assert_eq!(labels.len(), 6);
+    assert!(labels.iter().all(|label| label.ends_with("undelivered")), "{labels:?}");
+}
+
+#[test]
 fn an_accepted_write_points_at_the_fence_of_its_own_key() {
     let mut n_checked = 0;
     for_each_scenario(|name, steps| {

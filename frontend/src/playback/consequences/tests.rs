@@ -43,6 +43,21 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
 }
 
 #[test]
+fn the_fence_gets_credit_only_for_a_token_check() {
+    for (slug, variant, step, is_past_fence) in [
+        ("the-paused-holder", "strict", "wakes", false),
+        ("before-the-first-write", "claimed", "unclaimed", false),
+        ("before-the-first-write", "claimed", "premise", true),
+        ("lost-replies", "repaired", "reused", true),
+        ("lost-replies", "repaired", "still", true),
+    ] {
+        let shown = after(&lesson(slug, variant), step);
+        let ledger = shown.iter().find(|one| one.node.name() == "ledger").expect("a protection");
+        assert_eq!(ledger.is_past_fence, is_past_fence, "{slug} {step}");
+    }
+}
+
+#[test]
 fn vanished_money_is_shown_on_the_account_that_was_not_paid() {
     let shown = after(&lesson("the-decision-you-make-twice", "published"), "again");
     let vanished = shown.iter().find(|one| one.label.ends_with("never credited")).expect("a loss");

@@ -98,7 +98,9 @@ fn alarm(host: &HostState, record: &TxnRecord) -> Option<Line> {
     is_open.then(|| match record.next_attempt_at_ms {
         None if record.legs.iter().any(|leg| leg.mixed) => Line::new("needs an operator", "doubt"),
         None => Line::new("no alarm", "doubt"),
-        Some(_) if host.alarm_suppressed && !host.is_down() => Line::new("alarm set · paused", "fault"),
+        Some(_) if host.alarm_suppressed && !host.is_down() => {
+            Line::new("alarm set · paused", "fault")
+        }
         Some(_) => Line::new("alarm set", ""),
     })
 }
