@@ -15,7 +15,7 @@ const READ_RESULT_MS = 3500;
 const FRAMES_MAX = 400;
 const BYTES_MAX = 1_500_000;
 
-/** Each scene ends when its `result` is in the diagram. `speed` is relative to the page's own playback. */
+/** Each scene ends at rest, with its `result` and its cause in the diagram. `speed` is relative to the page's own playback. */
 const SCENES = [
   {
     link: "the-paused-holder?rules=strict&step=wakes",
@@ -73,7 +73,10 @@ async function recordScene(page, { link, title, result, speed }) {
     await page.clock.runFor(Math.round(FRAME_MS * speed));
     const clip = (await stage.boundingBox()) ?? undefined;
     frames.push({ image: await page.screenshot({ clip, animations: "disabled" }), delayMs: FRAME_MS });
-  } while ((await stage.locator("svg").getByText(result).count()) === 0);
+  } while (
+    (await stage.locator(".cause").count()) === 0 ||
+    (await stage.locator("svg").getByText(result).count()) === 0
+  );
   frames[0].delayMs = READ_TITLE_MS;
   frames[frames.length - 1].delayMs = READ_RESULT_MS;
   await page.clock.resume();

@@ -19,7 +19,7 @@ const STYLES = `
   .preview > .stage > svg { position: static; width: 736px; height: 566px; max-height: none; }`;
 
 /**
- * Shows the diagram after the lesson's first question, which is the moment that the lesson is about.
+ * Shows the first cause that Part 1 draws from its first question on, or else that question's step.
  *
  * @param {Page} page
  * @param {string} slug
@@ -30,6 +30,19 @@ export async function lessonPreview(page, slug) {
   await lesson.open(slug);
   while (!(await lesson.isAsked())) await lesson.run();
   await lesson.answer(/./);
+  const firstQuestion = await lesson.stop();
+  const isAtStep = async () => (await lesson.stop()).startsWith("Step");
+  const hasCause = async () => (await page.locator("#stage .cause").count()) > 0;
+  while ((await isAtStep()) && !(await hasCause())) {
+    await lesson.run();
+    if (await lesson.isAsked()) await lesson.answer(/./);
+  }
+  if (!(await isAtStep())) {
+    while ((await lesson.stop()) !== firstQuestion) {
+      await lesson.back.click();
+      await lesson.settled();
+    }
+  }
   return photograph(page, "Interactive lesson");
 }
 
