@@ -23,6 +23,7 @@ pub mod recording;
 mod checks;
 pub mod delivery;
 mod elector;
+mod expiry;
 mod flight;
 mod gateway;
 mod injected;
@@ -41,7 +42,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 
 use protocol::control::{ControlReply, OutboxAction};
-use protocol::ids::{Label, Name, NodeId, ObjectKind};
+use protocol::ids::{Label, Name, NodeId};
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::trace::{Annotation, TraceEvent, TraceKind};
@@ -60,8 +61,6 @@ use recording::Recording;
 use request::RequestContext;
 use ttl_scaling::TtlScaler;
 
-/// Extra time to wait after a lease's expiry, because its alarm may fire late.
-const EXPIRY_MARGIN_MS: u64 = 60;
 /// The polling interval of a client that is queued for a lease.
 const POLL_MS: u64 = 150;
 
@@ -417,16 +416,7 @@ impl<D: Driver + 'static> Runner<D> {
                 self.client_mut(client)?.set_fault(fault);
             }
             Command::Wait(ms) => self.sleep(self.scaler.stretch(*ms)).await,
-            Command::WaitExpiry(lease) => {
-                let until_ms = self.expiries_ms.get(lease).copied();
-                let until_ms =
-                    until_ms.ok_or("the lease has never been granted: acquire it first")?;
-                // The driver's clock can lag behind the lab's. The next client event would then
-                // have a timestamp from before the expiry.
-                self.read_log().await?;
-                let until_ms = until_ms.max(logged_expiry_ms(&self.log, lease)) + EXPIRY_MARGIN_MS;
-                self.sleep(until_ms.saturating_sub(self.driver.now_ms())).await;
-            }
+            Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
             Command::Note(text) => {
                 self.queue_lab_event(TraceKind::noted(text.clone()));
                 self.flush(None).await?;
@@ -625,19 +615,6 @@ impl<D: Driver + 'static> Runner<D> {
             }
         }
     }
-}
-
-/// When the latest grant of `lease` expires by the log's timestamps, or 0 if the log has none.
-fn logged_expiry_ms(log: &[TraceEvent], lease: &Name) -> u64 {
-    let node = NodeId::Object(ObjectKind::Lease, lease.clone());
-    let expiry_ms = |event: &TraceEvent| match event.kind {
-        TraceKind::LeaseGranted { ttl_ms, .. } => Some(event.at_ms + ttl_ms),
-        TraceKind::LeaseRenewed { expires_at_ms, clock_ms, .. } => {
-            Some(event.at_ms + expires_at_ms.saturating_sub(clock_ms))
-        }
-        _ => None,
-    };
-    log.iter().rev().filter(|event| event.node == node).find_map(expiry_ms).unwrap_or(0)
 }
 
 /// A command's client outcome, control reply and assertion results.

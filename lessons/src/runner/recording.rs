@@ -10,9 +10,10 @@ use protocol::ids::{Label, Name, NodeId};
 use protocol::rules::RulesUpdate;
 use protocol::trace::{TraceEvent, TraceKind};
 
+use super::Runner;
+use super::expiry::EXPIRY_MARGIN_MS;
 use super::report::{CommandReport, RunError};
 use super::step_title::step_title;
-use super::{EXPIRY_MARGIN_MS, Runner};
 use crate::client::Client;
 use crate::driver::Driver;
 use crate::script::{Command, Line, ObjectCommand, ReplyExpected, Step};
