@@ -25,15 +25,10 @@ use crate::session::{LabError, Mode, Session};
 
 /// The page after Part 2.
 pub(super) fn compare_page(session: Session, lesson: Arc<Lesson>) -> AnyView {
-    let conclusion = use_context::<Focus>().and_then(|focus| focus.comparison);
-    let conclusion =
-        conclusion.map(|text| view! { <p class="compare-lead">{with_code(&text)}</p> });
     view! {
         <div class="debrief" data-testid="compare-page">
             <p class="eyebrow">"Compare"</p>
             <h1 class="serif">"Part 1 and Part 2, side by side"</h1>
-            {conclusion}
-            <h2 class="sr-only">"Outcomes"</h2>
             {lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| both_parts(session, lesson))}
         </div>
     }
@@ -74,7 +69,18 @@ fn both_parts(session: Session, lesson: Arc<Lesson>) -> AnyView {
         }
     }
     let shared = session.step_ids().into_iter().take(outline.n_shared).collect();
-    comparison([first, session], first, shared, lesson)
+    let conclusion = use_context::<Focus>().and_then(|focus| focus.comparison);
+    let conclusion = move || {
+        let is_as_scripted = [first, session].iter().all(|run| run.divergence.read().is_none());
+        let text = conclusion.as_ref().filter(|_| is_as_scripted)?;
+        Some(view! { <p class="compare-lead">{with_code(text)}</p> })
+    };
+    view! {
+        {conclusion}
+        <h2 class="sr-only">"Outcomes"</h2>
+        {comparison([first, session], first, shared, lesson)}
+    }
+    .into_any()
 }
 
 /// Runs another variant in a separate lab, for as many steps as the current one has run.
