@@ -10,6 +10,7 @@ use protocol::trace::TraceKind;
 use super::history::{Events, History};
 use super::{action, cause, detail, mark, transaction_cause};
 use crate::narration;
+use crate::playback::rejection::is_past_fence;
 use crate::playback::summary::{Mark, Scope, Style, Summary, weight};
 use crate::playback::{Playback, Tone, severity};
 
@@ -61,7 +62,7 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     let rejection = problem.as_ref().and_then(|problem| problem.rejection);
     // Beside another cause, the fence's values would seem to be part of it.
     let has_other_cause = scope.damaged.is_some() && !scope.arrows.is_empty()
-        || is_version_conflict(history, rejection);
+        || rejection.is_some_and(|index| is_past_fence(&history.at(index).kind));
     let mark_history = match has_other_cause {
         true => None,
         false => detail::add_high_water_marks(history, &mut sorted, end),

@@ -63,18 +63,15 @@ pub(super) fn draft(history: History<'_>, index: usize, sent: &Sent<'_>) -> Opti
                 .saying(format!("{subject} gets ABORT first, and stores nothing."))
         }
         TraceKind::DecisionRefused { answer, .. } => {
-            let reason = match answer {
-                Answer::Stale => "it has stored a later epoch".to_owned(),
-                Answer::Unknown => "it never voted".to_owned(),
-                answer => format!("it has already {}", answer.as_str()),
-            };
-            let name = short_name(sent);
-            let draft = match answer {
-                Answer::Stale | Answer::Unknown => message(weight::DECISIVE),
+            let (name, state) = (short_name(sent), answer.as_str());
+            let (label, reason) = match answer {
+                Answer::Stale => (summary, "it has stored a later epoch".to_owned()),
+                Answer::Unknown => (summary, "it never voted".to_owned()),
                 // With its epoch, the message would seem to have been fenced off.
-                _ => Draft::new(format!("{name} → already {}", answer.as_str()), weight::DECISIVE),
+                _ => (format!("{name} → already {state}"), format!("it has already {state}")),
             };
-            draft.saying(format!("{subject} rejects {name}: {reason}."))
+            Draft::new(label, weight::DECISIVE)
+                .saying(format!("{subject} rejects {name}: {reason}."))
         }
         TraceKind::VoteIgnored { .. } => {
             Draft::new(format!("{} → ignored", short_name(sent)), weight::EFFECT)
