@@ -186,7 +186,7 @@ test("a mistake in a script is told at its line, and a script from a word proces
     await bench.script.fill("clients A\nlease orders\n\nstep one \"A asks\"\n  A acquire order ttl=2s\n");
     await page.getByTestId("play-script").click();
     const problem = page.getByTestId("script-problem");
-    assert.match(await problem.innerText(), /Line 5: order is not a declared lease: use orders, or declare it above with `lease order`/);
+    assert.match(await problem.innerText(), /Line 5: order is not a declared lease: use orders, or declare it above the first step with `lease order`/);
     const selected = await bench.script.evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd));
     assert.equal(selected, "  A acquire order ttl=2s");
     await bench.script.fill("Clients A\r\nLease orders\r\n\tRules orders repaired\r\nStep one “A asks <b>loudly</b>”\r\n A Acquire orders TTL=2s");

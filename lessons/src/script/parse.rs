@@ -4,6 +4,8 @@
 //! never creates a new object.
 
 mod client_commands;
+mod name_errors;
+mod names;
 mod object_commands;
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
@@ -11,13 +13,21 @@ use protocol::invariant::Invariant;
 use protocol::trace::DeliveryMode;
 
 use super::decode;
-use super::tokens::Tokens;
+use super::tokens::{Place, Tokens};
 use super::{
     Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault, Predict,
     ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter, parse_duration,
 };
 use client_commands::parse_client_command;
-use object_commands::{parse_object_command, parse_offset};
+use name_errors::{
+    CLIENT, closest_match, describe, example_declaration, find_ignoring_case, unresolved,
+    with_later_declarations,
+};
+use names::{
+    client, declared, declared_client, declared_object, find_client, find_object, is_client,
+    is_name, object,
+};
+use object_commands::{accepting_kinds, parse_object_command, parse_offset};
 
 type Parsed<T> = Result<T, ScriptError>;
 
@@ -26,8 +36,11 @@ pub fn parse(text: &str) -> Parsed<Script> {
     let mut script = Script::default();
     for (index, line) in decode::lines(text).enumerate() {
         let line = decode::normalize_punctuation(line);
+        let mut tokens = Tokens::new(index + 1, &line)?;
+        tokens.place = if script.steps.is_empty() { Place::Setup } else { Place::Step };
+        tokens.script = text;
         // A rejected line leaves the script unchanged, so retry it with lowercase keywords.
-        if let Err(problem) = parse_line(&mut script, &mut Tokens::new(index + 1, &line)?) {
+        if let Err(problem) = parse_line(&mut script, &mut tokens) {
             let lowercased = decode::lowercase_keywords(&line, |word| is_name(&script.cast, word));
             let retry = Tokens::new(index + 1, &lowercased)?;
             parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
@@ -40,6 +53,11 @@ pub fn parse(text: &str) -> Parsed<Script> {
 pub fn parse_command(declarations: &Declarations, text: &str) -> Parsed<Command> {
     let try_parse = |line: &str| {
         let mut tokens = Tokens::new(1, line)?;
+        if tokens.peek().is_some_and(is_declaration) && !is_client(declarations, &tokens) {
+            parse_declaration(declarations, &mut tokens)?;
+            let problem = "a declaration is not a command: put it at the top of the script";
+            return Err(tokens.error(problem));
+        }
         let command = parse_command_tokens(declarations, &mut tokens)?;
         tokens.finish()?;
         Ok(command)
@@ -51,9 +69,15 @@ pub fn parse_command(declarations: &Declarations, text: &str) -> Parsed<Command>
     })
 }
 
-fn is_name(declarations: &Declarations, word: &str) -> bool {
-    find_object(declarations, word).is_some()
-        || declarations.clients.iter().any(|client| client.as_str() == word)
+fn is_declaration(word: &str) -> bool {
+    word == "clients" || ObjectKind::from_word(word).is_some()
+}
+
+/// Whether a line that starts with `word` is something other than a client's request.
+fn is_keyword(word: &str) -> bool {
+    is_declaration(word)
+        || COMMANDS.contains(&word)
+        || ["title", "variant", "machine", "step", "predict", "note", "wake"].contains(&word)
 }
 
 /// Adds one line to the script. On error, the script is unchanged.
@@ -68,11 +92,13 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     match tokens.peek() {
         Some("title") => return parse_title(script, tokens),
         Some("variant") => return parse_variant(script, tokens),
-        Some(word) if word == "clients" || word.parse::<ObjectKind>().is_ok() => {
+        Some(word) if is_declaration(word) => {
+            let updated = parse_declaration(&script.cast, tokens)?;
             if !script.steps.is_empty() {
                 return Err(tokens.error("declare it above the first step"));
             }
-            return parse_declaration(&mut script.cast, tokens);
+            script.cast = updated;
+            return Ok(());
         }
         Some("machine") => return parse_machine(script, only, tokens),
         Some("step") => return parse_step(script, only, tokens),
@@ -126,26 +152,27 @@ fn parse_variant(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     Ok(())
 }
 
-fn parse_declaration(declarations: &mut Declarations, tokens: &mut Tokens<'_>) -> Parsed<()> {
-    let keyword = tokens.next("what to declare")?;
+/// Returns `declarations` with the line's names added.
+fn parse_declaration(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Declarations> {
+    let kind = ObjectKind::from_word(&tokens.next("what to declare")?.to_ascii_lowercase());
+    if tokens.is_empty() {
+        let example = example_declaration(declarations, kind, tokens);
+        return Err(tokens.error(format!("add a name: {example}")));
+    }
     let mut updated = declarations.clone();
-    let mut n_declared = 0;
-    while let Some(name) = tokens.peek().map(str::to_owned) {
-        tokens.next("a name")?;
-        n_declared += 1;
+    while !tokens.is_empty() {
+        let name = tokens.next("a name")?;
         if is_name(&updated, &name) {
-            return Err(tokens.error(format!("{name} is already declared: choose another name")));
+            let existing = describe(find_object(&updated, &name).and_then(NodeId::object_kind));
+            let problem = format!("{name} is already declared as {existing}: choose another name");
+            return Err(tokens.error(problem));
         }
-        match ObjectKind::from_word(&keyword) {
+        match kind {
             None => updated.clients.push(label(tokens, name)?),
             Some(kind) => updated.objects.push(NodeId::Object(kind, object_name(tokens, &name)?)),
         }
     }
-    if n_declared == 0 {
-        return Err(tokens.error(format!("add a name: {keyword} A")));
-    }
-    *declarations = updated;
-    Ok(())
+    Ok(updated)
 }
 
 fn parse_machine(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
@@ -260,21 +287,31 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         "wait" => Command::Wait(duration(tokens, "a duration: wait 500ms")?),
         "expect" => Command::Expect(parse_expectation(declarations, tokens)?),
         "note" => Command::Note(tokens.next("the text, in quotation marks")?),
-        name if declarations.clients.iter().any(|client| client.as_str() == name) => {
+        name if find_client(declarations, name).is_some() => {
             let client = label(tokens, first.clone())?;
             Command::Act { client, act: parse_client_command(declarations, tokens)?, start: false }
         }
-        other => {
-            let kinds = ObjectKind::ALL.map(ObjectKind::as_str);
-            let names = declarations.clients.iter().map(Label::as_str);
-            let known = COMMANDS.into_iter().chain(kinds).chain(["clients", "step"]).chain(names);
-            let advice = match closest_match(other, known) {
-                Some(word) => format!("did you mean {word}?"),
-                None => format!("use a client's name, {} or note", COMMANDS.join(", ")),
-            };
-            return Err(tokens.error(format!("there is no command {other:?}: {advice}")));
-        }
+        other => return Err(unknown_command(declarations, other, tokens)),
     })
+}
+
+fn unknown_command(declarations: &Declarations, word: &str, tokens: &Tokens<'_>) -> ScriptError {
+    if !is_keyword(&word.to_ascii_lowercase())
+        && find_ignoring_case(&with_later_declarations(declarations, tokens), word).is_some()
+    {
+        return unresolved(declarations, CLIENT, word, tokens);
+    }
+    let mut known = COMMANDS.to_vec();
+    if tokens.place != Place::CommandLine {
+        known.extend_from_slice(&ObjectKind::ALL.map(ObjectKind::as_str));
+        known.extend_from_slice(&["clients", "step"]);
+    }
+    known.extend(declarations.clients.iter().map(Label::as_str));
+    let advice = match closest_match(word, &known) {
+        Some(similar) => format!("did you mean {similar}?"),
+        None => format!("use a client's name, {} or note", COMMANDS.join(", ")),
+    };
+    tokens.error(format!("there is no command {word:?}: {advice}"))
 }
 
 fn parse_object(
@@ -282,7 +319,18 @@ fn parse_object(
     verb: &str,
     tokens: &mut Tokens<'_>,
 ) -> Parsed<Command> {
-    let object = object(declarations, tokens)?;
+    let name = tokens.next("an object")?;
+    let Some(object) = find_object(declarations, &name).cloned() else {
+        // `clock` also takes a client.
+        let means_client = verb == "clock"
+            && matches!(
+                find_ignoring_case(&with_later_declarations(declarations, tokens), &name),
+                Some((_, None))
+            );
+        let kinds =
+            if means_client { CLIENT } else { &accepting_kinds(declarations, verb, tokens) };
+        return Err(unresolved(declarations, kinds, &name, tokens));
+    };
     let act = parse_object_command(declarations, verb, &object, tokens)?;
     Ok(Command::Object(object, act))
 }
@@ -293,10 +341,8 @@ fn parse_wait_until(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Par
             parse_field(declarations, tokens, "wait until t1.phase=done_commit")?;
         return Ok(Command::WaitField { object, field, value });
     }
-    let is_next = |name: &Name| tokens.peek() == Some(name.as_str());
-    let names_server = declarations.of_kind(ObjectKind::Server).any(is_next);
-    let kind = if names_server { ObjectKind::Server } else { ObjectKind::Lease };
-    let lease = object_of_kind(declarations, kind, tokens)?;
+    let name = tokens.next("a lease")?;
+    let lease = declared(declarations, &[ObjectKind::Lease, ObjectKind::Server], &name, tokens)?;
     if !tokens.take("expires") {
         return Err(tokens.error("write: wait until orders expires"));
     }
@@ -357,9 +403,7 @@ fn parse_field(
     let Some(((name, field), want)) = field else {
         return Err(tokens.error(format!("write: {example}")));
     };
-    let object = find_object(declarations, name)
-        .cloned()
-        .ok_or_else(|| tokens.error(format!("{name} is not declared above")))?;
+    let object = declared_object(declarations, name, tokens)?;
     let value = field_expected(declarations, tokens, want)?;
     Ok((object, field.to_owned(), value))
 }
@@ -372,9 +416,7 @@ fn parse_field_path(
     let word = tokens.next(&format!("the field that holds the answer: {example}"))?;
     let path = word.split_once('.');
     let Some((name, field)) = path else { return Err(tokens.error(format!("write: {example}"))) };
-    let object = find_object(declarations, name).cloned();
-    let object = object.ok_or_else(|| tokens.error(format!("{name} is not declared above")))?;
-    Ok((object, field.to_owned()))
+    Ok((declared_object(declarations, name, tokens)?, field.to_owned()))
 }
 
 fn field_expected(
@@ -432,97 +474,4 @@ fn label(tokens: &Tokens<'_>, text: String) -> Parsed<Label> {
 
 fn object_name(tokens: &Tokens<'_>, text: &str) -> Parsed<Name> {
     text.try_into().map_err(|error: protocol::ids::BadName| tokens.error(error.to_string()))
-}
-
-fn client(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Label> {
-    let name = tokens.next("a client")?;
-    declared_client(declarations, &name, tokens)
-}
-
-fn is_client(declarations: &Declarations, tokens: &Tokens<'_>) -> bool {
-    tokens
-        .peek()
-        .is_some_and(|name| declarations.clients.iter().any(|client| client.as_str() == name))
-}
-
-fn declared_client(declarations: &Declarations, name: &str, tokens: &Tokens<'_>) -> Parsed<Label> {
-    let found = declarations.clients.iter().find(|client| client.as_str() == name);
-    found.cloned().ok_or_else(|| {
-        undeclared(
-            tokens,
-            name,
-            "client",
-            "clients",
-            declarations.clients.iter().map(Label::as_str),
-        )
-    })
-}
-
-fn find_object<'a>(declarations: &'a Declarations, name: &str) -> Option<&'a NodeId> {
-    declarations.objects.iter().find(|node| node.name() == name)
-}
-
-fn object(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<NodeId> {
-    let name = tokens.next("an object")?;
-    find_object(declarations, &name).cloned().ok_or_else(|| {
-        undeclared(
-            tokens,
-            &name,
-            "object",
-            "resource",
-            declarations.objects.iter().map(NodeId::name),
-        )
-    })
-}
-
-fn object_of_kind(
-    declarations: &Declarations,
-    kind: ObjectKind,
-    tokens: &mut Tokens<'_>,
-) -> Parsed<Name> {
-    let name = tokens.next(&format!("a {}", kind.as_str()))?;
-    declared(declarations, kind, &name, tokens)
-}
-
-fn declared_lease(declarations: &Declarations, name: &str, tokens: &Tokens<'_>) -> Parsed<Name> {
-    let found = declarations.leases().find(|candidate| candidate.as_str() == name);
-    found.cloned().map_or_else(|| declared(declarations, ObjectKind::Lease, name, tokens), Ok)
-}
-
-fn declared(
-    declarations: &Declarations,
-    kind: ObjectKind,
-    name: &str,
-    tokens: &Tokens<'_>,
-) -> Parsed<Name> {
-    let found = declarations.of_kind(kind).find(|candidate| candidate.as_str() == name);
-    found.cloned().ok_or_else(|| {
-        let names = declarations.of_kind(kind).map(Name::as_str);
-        undeclared(tokens, name, kind.as_str(), kind.as_str(), names)
-    })
-}
-
-/// The error for an undeclared name. It suggests a similar name, if any, and the declaration.
-fn undeclared<'a>(
-    tokens: &Tokens<'_>,
-    name: &str,
-    kind: &str,
-    keyword: &str,
-    known: impl Iterator<Item = &'a str>,
-) -> ScriptError {
-    let suggestion = closest_match(name, known);
-    let suggestion =
-        suggestion.map_or(String::new(), |suggestion| format!("use {suggestion}, or "));
-    tokens.error(format!(
-        "{name} is not a declared {kind}: {suggestion}declare it above with `{keyword} {name}`"
-    ))
-}
-
-/// The known word with the smallest edit distance to `word`, if it is close enough to be a typo.
-fn closest_match<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let candidates = known.map(|candidate| (strsim::osa_distance(word, candidate), candidate));
-    // Allow at most one edit per three characters.
-    let candidates =
-        candidates.filter(|(distance, candidate)| *distance > 0 && distance * 3 <= candidate.len());
-    candidates.min_by_key(|(distance, _)| *distance).map(|(_, candidate)| candidate)
 }

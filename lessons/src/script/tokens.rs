@@ -7,10 +7,23 @@ use std::collections::VecDeque;
 
 use super::ScriptError;
 
+/// Where a line is, which determines where a missing declaration must go.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Place {
+    Setup,
+    Step,
+    /// Outside a script, as in the sandbox's command line.
+    CommandLine,
+}
+
 /// The unconsumed tokens of one line.
+#[derive(Clone)]
 pub(super) struct Tokens<'a> {
     /// The line number, for errors.
     pub(super) number: usize,
+    pub(super) place: Place,
+    /// The text of the whole script, for errors. Empty outside a script.
+    pub(super) script: &'a str,
     text: &'a str,
     tokens: VecDeque<String>,
 }
@@ -33,7 +46,7 @@ impl<'a> Tokens<'a> {
             }
         }
         tokens.extend(token);
-        let tokens = Self { number, text, tokens };
+        let tokens = Self { number, place: Place::CommandLine, script: "", text, tokens };
         if quoted { Err(tokens.error("close the quotation mark")) } else { Ok(tokens) }
     }
 

@@ -6,10 +6,9 @@ use protocol::transaction::{Acceptors, Leg, Legs, Reason};
 use serde::de::DeserializeSeed as _;
 use serde_json::Value as Json;
 
-use super::{
-    Parsed, assignment, declared, declared_lease, find_object, label, object, object_of_kind,
-    optional_label, optional_number, value,
-};
+use super::name_errors::{none_declared, unresolved, unspecified_lease};
+use super::names::{declared, declared_lease, find_object, object_of_kind};
+use super::{Parsed, assignment, label, optional_label, optional_number, value};
 use crate::script::tokens::Tokens;
 use crate::script::{ClientCommand, Declarations, GrantRef, parse_duration};
 
@@ -43,11 +42,12 @@ pub(super) fn parse_client_command(
             }
         }
         "redlock" if declarations.of_kind(ObjectKind::Server).next().is_none() => {
-            return Err(tokens.error("declare the lock servers above: server one two three"));
+            return Err(none_declared(declarations, ObjectKind::Server, tokens));
         }
         "redlock" => ClientCommand::Redlock { ttl_ms: ttl(tokens)? },
         "claim" if is_kind(declarations, ObjectKind::Account, tokens) => {
-            let object = object(declarations, tokens)?;
+            let account = object_of_kind(declarations, ObjectKind::Account, tokens)?;
+            let object = NodeId::Object(ObjectKind::Account, account);
             let after_loss = optional_number(tokens, "after-loss")?;
             ClientCommand::Claim { object, under: parse_grant(declarations, tokens)?, after_loss }
         }
@@ -60,7 +60,11 @@ pub(super) fn parse_client_command(
             parse_run(declarations, transaction, tokens)?
         }
         "resolve" => parse_resolve(declarations, tokens)?,
-        "apply" | "seal" | "open" if !is_kind(declarations, ObjectKind::Account, tokens) => {
+        "open" if opens_account(declarations, tokens) => {
+            object_of_kind(declarations, ObjectKind::Account, &mut tokens.clone())?;
+            parse_generic_request(declarations, &verb, tokens)?
+        }
+        "apply" | "seal" | "open" => {
             let shard = object_of_kind(declarations, ObjectKind::Shard, tokens)?;
             parse_shard_command(declarations, &verb, shard, tokens)?
         }
@@ -155,7 +159,7 @@ fn parse_grant(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<G
     let lease = lease.transpose()?;
     let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
     if lease.is_none() && declarations.only_lease().is_none() {
-        return Err(tokens.error("specify the lease: lease=orders"));
+        return Err(unspecified_lease(declarations, tokens));
     }
     Ok(GrantRef { lease, token })
 }
@@ -198,16 +202,20 @@ fn parse_generic_request(
     verb: &str,
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
-    let mut known = Operation::ALL.iter().filter(|operation| operation.as_str() == verb);
-    let Some(first) = known.next() else {
+    let mut kinds = Vec::new();
+    for kind in ObjectKind::ALL {
+        if Operation::find(kind, verb).is_some() {
+            kinds.push(kind);
+        }
+    }
+    if kinds.is_empty() {
         return Err(tokens.error(format!("{verb:?} is not a client action: use {VERBS}")));
-    };
-    let object = object(declarations, tokens)?;
-    let operation = object.object_kind().and_then(|kind| Operation::find(kind, verb));
-    let Some(operation) = operation else {
-        let (name, kind) = (object.name(), first.kind().as_str());
-        return Err(tokens.error(format!("{name} cannot {verb}: use an object of kind {kind}")));
-    };
+    }
+    let name = tokens.next("an object")?;
+    let found = find_object(declarations, &name)
+        .and_then(|object| Some((object.clone(), Operation::find(object.object_kind()?, verb)?)));
+    let (object, operation) =
+        found.ok_or_else(|| unresolved(declarations, &kinds, &name, tokens))?;
     let fields = tokens.pairs("balance=100")?.into_iter();
     let fields = fields.map(|(name, value)| {
         let value = value.parse::<i64>().map_or(Json::String(value), Json::from);
@@ -219,6 +227,11 @@ fn parse_generic_request(
     let request =
         request.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?;
     Ok(ClientCommand::Ask { object, request })
+}
+
+/// Shards and accounts both have an `open` operation, but only an account has a balance.
+fn opens_account(declarations: &Declarations, tokens: &Tokens<'_>) -> bool {
+    is_kind(declarations, ObjectKind::Account, tokens) || tokens.clone().named("balance").is_some()
 }
 
 fn is_kind(declarations: &Declarations, kind: ObjectKind, tokens: &Tokens<'_>) -> bool {
@@ -240,7 +253,7 @@ fn parse_run(
     let token = tokens.named("token").map(|text| value(declarations, tokens, &text)).transpose()?;
     let lease = lease.or_else(|| token.as_ref().and(declarations.only_lease().cloned()));
     if token.is_some() && lease.is_none() {
-        return Err(tokens.error("specify the lease: lease=orders"));
+        return Err(unspecified_lease(declarations, tokens));
     }
     let under = lease.is_some().then_some(GrantRef { lease, token });
     let three_phase = tokens.flag("three-phase");
@@ -261,7 +274,7 @@ fn parse_run(
         let Some((name, delta)) = leg else {
             return Err(tokens.error("write the legs as in: run t1 alice-30 bob+30"));
         };
-        let account = declared(declarations, ObjectKind::Account, &name, tokens)?;
+        let account = declared(declarations, &[ObjectKind::Account], &name, tokens)?;
         let delta = delta.try_into().map_err(|error| tokens.error(format!("{name}: {error}")))?;
         legs.push(Leg { account, delta });
     }
@@ -275,7 +288,7 @@ fn parse_acceptors(
     tokens: &Tokens<'_>,
 ) -> Parsed<Acceptors> {
     let names =
-        names.split(',').map(|name| declared(declarations, ObjectKind::Acceptor, name, tokens));
+        names.split(',').map(|name| declared(declarations, &[ObjectKind::Acceptor], name, tokens));
     let names: Vec<Name> = names.collect::<Parsed<_>>()?;
     Acceptors::try_from(names).map_err(|problem| tokens.error(problem))
 }
@@ -285,21 +298,22 @@ fn parse_resolve(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed
     let reason = tokens.named("reason").unwrap_or_default();
     let reason = Reason::try_from(reason);
     let reason = reason.map_err(|error| tokens.error(format!("reason: {error}: {example}")))?;
-    let object = object(declarations, tokens)?;
-    let other = match object.object_kind() {
-        Some(ObjectKind::Account) => ObjectKind::Transaction,
-        Some(ObjectKind::Transaction) => ObjectKind::Account,
-        _ => {
-            return Err(tokens.error(format!(
-                "only a participant's prepared transaction can be resolved: {example}"
-            )));
-        }
-    };
+    let name = tokens.next("an object")?;
     let word = tokens.next(&format!("the decision: {example}"))?;
     let Some((about, decision)) = word.split_once('=') else {
         return Err(tokens.error(format!("write: {example}")));
     };
-    let about = declared(declarations, other, about, tokens)?;
+    // The command names a participant and a coordinator, in either order.
+    let kind_of = |name| find_object(declarations, name).and_then(NodeId::object_kind);
+    let (kind, other) = match (kind_of(&name), kind_of(about)) {
+        (Some(ObjectKind::Account), _) => (ObjectKind::Account, ObjectKind::Transaction),
+        (Some(ObjectKind::Transaction), _) | (_, Some(ObjectKind::Account)) => {
+            (ObjectKind::Transaction, ObjectKind::Account)
+        }
+        _ => (ObjectKind::Account, ObjectKind::Transaction),
+    };
+    let object = NodeId::Object(kind, declared(declarations, &[kind], &name, tokens)?);
+    let about = declared(declarations, &[other], about, tokens)?;
     let decision =
         decision.parse().map_err(|_| tokens.error(format!("{decision:?}: use commit or abort")))?;
     Ok(ClientCommand::Resolve { object, about, decision, reason })

@@ -9,7 +9,9 @@ use protocol::rules::{BadRule, Preset, RuleValue, RulesUpdate};
 use protocol::trace::{CrashPoint, Storage};
 use protocol::transaction::message::Message;
 
-use super::{Parsed, declared_client, duration, find_object, label, optional_number};
+use super::name_errors::unresolved;
+use super::names::{declared_client, find_object};
+use super::{Parsed, duration, label, optional_number};
 use crate::script::tokens::Tokens;
 use crate::script::{Declarations, ObjectCommand, parse_duration};
 
@@ -65,6 +67,24 @@ pub(super) fn parse_object_command(
             ObjectCommand::Alarm(word.parse().map_err(problem)?)
         }
     })
+}
+
+/// The kinds of object for which the rest of the line is valid, or all kinds if there are none.
+pub(super) fn accepting_kinds(
+    declarations: &Declarations,
+    verb: &str,
+    tokens: &Tokens<'_>,
+) -> Vec<ObjectKind> {
+    let mut kinds = Vec::new();
+    for kind in ObjectKind::ALL {
+        if let Ok(name) = Name::try_from(kind.as_str()) {
+            let object = NodeId::Object(kind, name);
+            if parse_object_command(declarations, verb, &object, &mut tokens.clone()).is_ok() {
+                kinds.push(kind);
+            }
+        }
+    }
+    if kinds.is_empty() { ObjectKind::ALL.to_vec() } else { kinds }
 }
 
 fn parse_rules(object: &NodeId, tokens: &mut Tokens<'_>) -> Parsed<RulesUpdate> {
@@ -151,12 +171,11 @@ fn parse_message_type(tokens: &mut Tokens<'_>) -> Parsed<String> {
 
 fn parse_to(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Option<Name>> {
     let Some(text) = tokens.named("to") else { return Ok(None) };
-    let found = find_object(declarations, &text);
-    let problem = || tokens.error(format!("to={text}: no such object is declared above"));
-    match found.ok_or_else(problem)? {
-        NodeId::Object(_, name) => Ok(Some(name.clone())),
-        NodeId::Client(_) | NodeId::Lab => Err(problem()),
+    if let Some(NodeId::Object(_, name)) = find_object(declarations, &text) {
+        return Ok(Some(name.clone()));
     }
+    let recipients = [ObjectKind::Account, ObjectKind::Transaction, ObjectKind::Acceptor];
+    Err(unresolved(declarations, &recipients, &text, tokens))
 }
 
 fn parse_fault(
