@@ -58,7 +58,7 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     if is_inside("dialog, [popover]") {
         return None;
     }
-    let key = event.key();
+    let key = latin_key(&event.key(), &event.code(), event.shift_key()).to_owned();
     if key == "Escape" {
         return Some(KeyAction::Close);
     }
@@ -102,6 +102,24 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
         "?" => KeyAction::ShowShortcuts,
         digit => KeyAction::Chapter(digit.parse().ok().filter(|n| (1..=9).contains(n))?),
     })
+}
+
+/// Returns `key` or, if it is in a non-Latin script, what the physical key `code` types on a US
+/// layout. Latin layouts such as Dvorak and AZERTY move the letters, so they go by character.
+fn latin_key<'a>(key: &'a str, code: &'a str, has_shift: bool) -> &'a str {
+    // Greek is the first non-Latin Unicode block. The gap has more Latin letters, and punctuation.
+    // Keep these ranges in sync with search.js.
+    if !matches!(key.chars().next(), Some('\u{370}'..='\u{1dff}' | '\u{2d00}'..)) {
+        return key;
+    }
+    match (code, has_shift) {
+        ("Period", false) => ".",
+        ("Slash", true) => "?",
+        _ => code
+            .strip_prefix("Key")
+            .or(code.strip_prefix("Digit").filter(|_| !has_shift))
+            .unwrap_or(key),
+    }
 }
 
 /// Calls `on_action` for each shortcut until the calling component is unmounted.
@@ -209,5 +227,40 @@ pub(crate) fn Dialog(
             </div>
             <div class="dialog-body">{children()}</div>
         </dialog>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::latin_key;
+
+    #[test]
+    fn non_latin_characters_fall_back_to_the_physical_key() {
+        for (key, code, expected) in [
+            ("ф", "KeyA", "A"),
+            ("Π", "KeyP", "P"),
+            ("لا", "KeyB", "B"),
+            ("ㅊ", "KeyC", "C"),
+            ("۲", "Digit2", "2"),
+            ("ю", "Period", "."),
+        ] {
+            assert_eq!(latin_key(key, code, false), expected);
+        }
+        assert_eq!(latin_key("؟", "Slash", true), "?");
+    }
+
+    #[test]
+    fn latin_characters_and_named_keys_ignore_the_physical_key() {
+        for (key, code) in [
+            ("q", "KeyA"),
+            ("p", "KeyR"),
+            ("ç", "KeyB"),
+            ("é", "Digit2"),
+            ("’", "KeyC"),
+            ("Dead", "KeyP"),
+            ("End", "Numpad1"),
+        ] {
+            assert_eq!(latin_key(key, code, false), key);
+        }
     }
 }

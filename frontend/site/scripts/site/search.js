@@ -5,6 +5,8 @@ import { search } from "./search_index.js";
 
 const PAGE_SIZE = 8;
 const DEBOUNCE_MS = 150;
+/** Keep these ranges in sync with `latin_key` in keys.rs. */
+const NON_LATIN = /^[\u0370-\u1dff\u2d00-\uffff]/;
 
 const dialog = find("#search", HTMLDialogElement);
 const input = find("input", HTMLInputElement, dialog);
@@ -20,7 +22,7 @@ let debounce = 0;
 export function enableSearch() {
   find("#search-open", HTMLButtonElement).addEventListener("click", open);
   document.addEventListener("keydown", (event) => {
-    if (event.key !== "k" || !(event.ctrlKey || event.metaKey)) return;
+    if (!isSearchShortcut(event)) return;
     event.preventDefault();
     open();
   });
@@ -87,6 +89,15 @@ function row({ url, title, context, excerptHtml }) {
     if (!(ctrlKey || metaKey || shiftKey)) dialog.close();
   });
   return create("li", {}, link);
+}
+
+/**
+ * Matches Ctrl K and Cmd K: by character on a Latin layout, and by physical key on any other.
+ * @param {KeyboardEvent} event
+ */
+function isSearchShortcut({ key, code, ctrlKey, metaKey, shiftKey, altKey }) {
+  if (!(ctrlKey || metaKey) || shiftKey || altKey) return false;
+  return NON_LATIN.test(key) ? code === "KeyK" : key.toLowerCase() === "k";
 }
 
 /** @param {KeyboardEvent} event */
