@@ -108,7 +108,7 @@ impl Client {
         self.elections.remove(name);
     }
 
-    fn observe(&mut self, now_ms: u64, name: &Name, lease: &Lease) {
+    pub(super) fn observe(&mut self, now_ms: u64, name: &Name, lease: &Lease) {
         let is_unchanged = |observed: &ObservedLease| observed.lease.version == lease.version;
         if !self.elections.get(name).is_some_and(is_unchanged) {
             let observed = ObservedLease { lease: lease.clone(), changed_at_ms: now_ms };
@@ -119,7 +119,7 @@ impl Client {
     }
 
     /// Makes the counters available to scripts: `token=A.version`, `token=A.transitions+1`.
-    pub(super) fn record_election_counters(&mut self, version: u64, transitions: u64) {
+    fn record_election_counters(&mut self, version: u64, transitions: u64) {
         for (key, number) in [("version", version), ("transitions", transitions)] {
             let number = i64::try_from(number).unwrap_or(Value::MAX);
             self.reads.insert(Label::try_from(key).expect("a label"), number);

@@ -1,12 +1,14 @@
 //! Rebuilds a client from the log after a page reload.
 //!
-//! The log has enough to continue: leases, reads and the pause state. In-flight requests are lost,
-//! as in any process crash.
+//! Two things are lost, as in any process crash: in-flight requests, including responses that a
+//! paused client has not read, and a fault that is set for the next request.
 
-use std::collections::BTreeMap;
+#[cfg(test)]
+mod tests;
 
-use protocol::ids::{Label, NodeId};
-use protocol::trace::{MessageId, ObjectRecord, TraceEvent, TraceKind};
+use protocol::apiserver::Lease;
+use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 use super::{Belief, Client, Sealed};
 
@@ -15,22 +17,18 @@ impl Client {
     pub fn restore(name: Label, boot_ms: u64, log: &[TraceEvent]) -> Self {
         let mut client = Self::new(name, boot_ms);
         let node = client.node();
-        let mut replies = BTreeMap::new();
-        for event in log {
+        for (index, event) in log.iter().enumerate() {
             if event.node == node {
                 client.lamport = client.lamport.max(event.lamport);
                 client.local_seq = client.local_seq.max(event.local_seq);
-                client.replay(event, &replies);
-            } else if let (Some(request), Some(data)) =
-                (&event.request, ReplyData::from_event(event))
-            {
-                replies.insert(request.clone(), data);
+                client.replay(log, index);
             }
         }
         client
     }
 
-    fn replay(&mut self, event: &TraceEvent, replies: &BTreeMap<MessageId, ReplyData>) {
+    fn replay(&mut self, log: &[TraceEvent], index: usize) {
+        let event = &log[index];
         match &event.kind {
             TraceKind::ClientPaused => self.paused_since_ms = Some(event.at_ms),
             TraceKind::ClientResumed { .. } => self.paused_since_ms = None,
@@ -43,48 +41,95 @@ impl Client {
                 self.tokens.insert(lease.clone(), token);
                 self.last_lease = Some(lease.clone());
             }
-            TraceKind::RequestSent { operation, .. } if operation == "lock" => self.n_locks += 1,
+            TraceKind::RequestSent { operation, summary, .. } if operation == "lock" => {
+                // A Redlock attempt sends the same value to every server, and counts once.
+                let next_value = format!(" {}-{} ", self.name, self.n_locks + 1);
+                self.n_locks += u64::from(summary.contains(next_value.as_str()));
+            }
             TraceKind::BeliefLost { lease: NodeId::Object(_, lease), .. } => {
                 self.beliefs.remove(lease);
             }
-            TraceKind::ReplyReceived { .. } => {
-                match event.request.as_ref().and_then(|request| replies.get(request)) {
-                    Some(ReplyData::Value { key, value, version }) => {
-                        self.record_read(key, *value, *version);
+            TraceKind::ReplyReceived {
+                from: from @ NodeId::Object(kind, name),
+                outcome,
+                summary,
+            } => {
+                let is_request = |sent: &TraceEvent| {
+                    sent.request == event.request
+                        && matches!(sent.kind, TraceKind::RequestSent { .. })
+                };
+                let sent = log[..index].iter().rposition(is_request).unwrap_or(0);
+                match (kind, outcome.as_str()) {
+                    (ObjectKind::Lease, "granted") => {
+                        self.requested_at_ms.insert(name.clone(), log[sent].at_ms);
                     }
-                    Some(ReplyData::Election { version, transitions }) => {
-                        self.record_election_counters(*version, *transitions);
+                    (ObjectKind::Apiserver, "found" | "stored") => {
+                        if let Some(lease) = returned_lease(log, index, from, summary) {
+                            self.observe(event.at_ms, name, lease);
+                        }
                     }
-                    Some(ReplyData::Sealed(sealed)) => self.sealed = sealed.clone(),
-                    None => {}
+                    (ObjectKind::Apiserver, "missing" | "deleted" | "conflict") => {
+                        self.forget_election(name)
+                    }
+                    (_, "value" | "sealed" | "storage_lost") => {
+                        self.replay_response(event, from, log, sent)
+                    }
+                    _ => {}
                 }
             }
             _ => {}
         }
     }
-}
 
-/// A reply's contents, taken from the object's event because the client's event omits them.
-enum ReplyData {
-    Value { key: Label, value: Option<i64>, version: u64 },
-    Sealed(Sealed),
-    Election { version: u64, transitions: u64 },
-}
-
-impl ReplyData {
-    fn from_event(event: &TraceEvent) -> Option<Self> {
-        match (&event.kind, &event.record) {
-            (TraceKind::ValueRead { key, value, version, .. }, _) => {
-                Some(Self::Value { key: key.clone(), value: *value, version: *version })
+    /// Takes a response's contents from the object's event, because the client's event omits them.
+    /// The first event after `log[sent]` counts: the client ignores the response to a duplicate.
+    fn replay_response(
+        &mut self,
+        received: &TraceEvent,
+        object: &NodeId,
+        log: &[TraceEvent],
+        sent: usize,
+    ) {
+        // A step that changes nothing, such as a repeated seal, logs no record.
+        let mut record = None;
+        for (index, event) in log.iter().enumerate().filter(|(_, event)| event.node == *object) {
+            record = event.record.as_ref().or(record);
+            if index < sent || event.request != received.request {
+                continue;
             }
-            (TraceKind::ElectionStored { version, transitions, .. }, _) => {
-                Some(Self::Election { version: *version, transitions: *transitions })
+            match (&event.kind, record) {
+                (TraceKind::ValueRead { key, value, version, .. }, _) => {
+                    self.record_read(key, *value, *version);
+                }
+                (TraceKind::LossNoticed { n_losses, .. }, _) => {
+                    self.losses.insert(object.clone(), (*n_losses, received.at_ms));
+                }
+                (TraceKind::ShardSealed { .. }, Some(ObjectRecord::Shard(record))) => {
+                    let (state, sequences) = (record.state.clone(), record.sequences.clone());
+                    self.sealed = Sealed { state, sequences, operations: record.operations() };
+                }
+                _ => continue,
             }
-            (TraceKind::ShardSealed { .. }, Some(ObjectRecord::Shard(record))) => {
-                let (state, sequences) = (record.state.clone(), record.sequences.clone());
-                Some(Self::Sealed(Sealed { state, sequences, operations: record.operations() }))
-            }
-            _ => None,
+            return;
         }
     }
+}
+
+/// The lease in the response at `log[index]`. An API server logs neither reads nor no-op updates,
+/// so this searches its records for the version that ends the response's summary.
+fn returned_lease<'a>(
+    log: &'a [TraceEvent],
+    index: usize,
+    server: &NodeId,
+    summary: &str,
+) -> Option<&'a Lease> {
+    let version: u64 = summary.rsplit_once(' ')?.1.parse().ok()?;
+    // Search backward first, because versions restart after a storage loss.
+    let (before, after) = log.split_at(index);
+    before.iter().rev().chain(after).find_map(|event| match &event.record {
+        Some(ObjectRecord::Apiserver(record)) if event.node == *server => {
+            record.leases.iter().find(|lease| lease.version == version)
+        }
+        _ => None,
+    })
 }
