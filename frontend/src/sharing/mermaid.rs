@@ -26,13 +26,13 @@ pub(crate) fn diagram<'a>(events: impl Iterator<Item = &'a TraceEvent>) -> Strin
         };
         let left = id(left);
         lines.push(match right {
-            Some(right) => format!("n{left}{arrow}n{}: {}", id(right), sanitize(&text)),
-            None => format!("Note over n{left}: {}", sanitize(&text)),
+            Some(right) => format!("n{left}{arrow}n{}: {}", id(right), escape(&text)),
+            None => format!("Note over n{left}: {}", escape(&text)),
         });
     }
     let mut diagram = "sequenceDiagram\n".to_owned();
     for (index, node) in nodes.iter().enumerate() {
-        let _ = writeln!(diagram, "  participant n{index} as {}", sanitize(&title(node)));
+        let _ = writeln!(diagram, "  participant n{index} as {}", escape(&title(node)));
     }
     for line in lines.iter().take(LINES_MAX) {
         let _ = writeln!(diagram, "  {line}");
@@ -76,9 +76,28 @@ fn line(event: &TraceEvent, has_begun: bool) -> Option<Line<'_>> {
     })
 }
 
-/// Removes the characters and the `end` keyword that Mermaid would parse as syntax.
-fn sanitize(text: &str) -> String {
-    text.replace([';', '#', '\n'], " ").replace(" end", " ended")
+/// Replaces the characters that Mermaid would interpret with entity codes, such as `#59;`. Keywords
+/// such as `end` have no meaning inside a label.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    for (index, c) in text.char_indices() {
+        let next = text.as_bytes().get(index + 1);
+        let is_syntax = match c {
+            // Statement separators, comments, directives, HTML and the line break `\n`.
+            ';' | '#' | '%' | '<' | '&' | '\\' => true,
+            // `$$` starts a formula.
+            '$' => next == Some(&b'$'),
+            // `wrap:` is an option, and Mermaid reads `style:#59;` as CSS.
+            ':' => escaped.ends_with("wrap") || next != Some(&b' '),
+            _ => false,
+        };
+        if is_syntax {
+            let _ = write!(escaped, "#{};", u32::from(c));
+        } else {
+            escaped.push(if c.is_ascii_control() { ' ' } else { c });
+        }
+    }
+    escaped
 }
 
 #[cfg(test)]
@@ -87,6 +106,32 @@ mod tests {
 
     use super::*;
     use crate::test_logs::play;
+
+    #[test]
+    fn names_that_start_with_a_keyword_are_unchanged() {
+        let text = "clients end\nresource endpoint\nstep s \"S\"\nend read endpoint end token=none";
+        let source = diagram(play(parse(text).expect("a script"), "").events());
+        for line_end in [" as end\n", " · endpoint\n", ": read end\n"] {
+            assert!(source.contains(line_end), "{source}");
+        }
+    }
+
+    #[test]
+    fn only_mermaid_syntax_is_escaped() {
+        for (text, expected) in [
+            ("put jobs: A · $100", "put jobs: A · $100"),
+            ("a; b #1", "a#59; b #35;1"),
+            ("<br> &lt", "#60;br> #38;lt"),
+            ("%%{init}%%", "#37;#37;{init}#37;#37;"),
+            (r"a\nb", "a#92;nb"),
+            ("$$x$$", "#36;$x#36;$"),
+            ("nowrap: a", "nowrap#58; a"),
+            ("style:;", "style#58;#59;"),
+            ("a\rb\nc", "a b c"),
+        ] {
+            assert_eq!(escape(text), expected);
+        }
+    }
 
     #[test]
     fn lesson_renders_as_mermaid_and_long_logs_are_truncated() {
