@@ -24,6 +24,13 @@ pub struct Focus {
     pub comparison: Option<String>,
 }
 
+impl Focus {
+    /// The steps of one variant, in order.
+    pub fn steps_of(&self, variant: &str) -> Vec<StepFocus> {
+        self.steps.iter().filter(|step| step.variant == variant).cloned().collect()
+    }
+}
+
 /// The nodes that a step involves when it runs as scripted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

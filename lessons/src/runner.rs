@@ -23,6 +23,7 @@ pub mod recording;
 mod checks;
 pub mod delivery;
 mod elector;
+pub mod experiment;
 mod expiry;
 mod flight;
 mod gateway;
@@ -199,9 +200,7 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Runs the next step. Returns `None` at the end of the script.
     pub async fn run_step(&mut self) -> Result<Option<StepReport>, RunError> {
-        if !self.is_set_up {
-            self.set_up().await?;
-        }
+        self.ensure_set_up().await?;
         let Some(step) = self.next_step().cloned() else { return Ok(None) };
         self.queue_lab_event(TraceKind::step_begun(&step.id));
         let index = self.script.steps.iter().position(|candidate| candidate.id == step.id);
@@ -270,11 +269,9 @@ impl<D: Driver + 'static> Runner<D> {
         self.in_flight.iter().filter(|pending| pending.outcome.is_some()).count()
     }
 
-    /// Runs a manual command, such as one from the sandbox or the "Break it" controls.
+    /// Runs a manual command, such as one from the sandbox.
     pub async fn perform(&mut self, command: Command) -> Result<CommandReport, RunError> {
-        if !self.is_set_up {
-            self.set_up().await?;
-        }
+        self.ensure_set_up().await?;
         match self.recording {
             // `wait 0ms` only triggers setup, so it is not recorded.
             Some(position) if command != Command::Wait(0) => {
@@ -294,8 +291,11 @@ impl<D: Driver + 'static> Runner<D> {
         Ok(report)
     }
 
-    /// Logs the variant and runs the commands before the first step.
-    async fn set_up(&mut self) -> Result<(), RunError> {
+    /// Logs the variant and runs the commands before the first step, unless that is done.
+    pub async fn ensure_set_up(&mut self) -> Result<(), RunError> {
+        if self.is_set_up {
+            return Ok(());
+        }
         self.queue_lab_event(TraceKind::variant_chosen(&self.variant));
         let mut setup = self.script.setup.clone();
         // Skip rules that equal the preset: each would cost two requests and two rows per object.

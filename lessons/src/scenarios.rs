@@ -11,6 +11,14 @@ pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/empty.txt"),
 ];
 
+/// The scenarios that the sandbox offers first: a lease with a ledger, and a transfer.
+pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/transfer.txt")];
+
+/// Every scenario, with the ready ones first.
+pub fn all_scenarios() -> impl Iterator<Item = &'static str> {
+    READY_SCENARIOS.iter().chain(&SCENARIOS[1..]).copied()
+}
+
 // Deprecated aliases of released names.
 
 #[deprecated(note = "renamed to `SCENARIOS`")]
@@ -48,7 +56,7 @@ mod tests {
 
     #[test]
     fn scenarios_round_trip_and_pass_their_assertions() {
-        for text in SCENARIOS {
+        for text in all_scenarios() {
             let script = parse(text).expect(text);
             assert_eq!(script.to_string(), text, "the scenario must be in canonical format");
             let driver = Rc::new(SimDriver::new(1_000_000, script.preset("")));

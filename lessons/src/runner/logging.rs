@@ -36,6 +36,11 @@ impl<D: Driver + 'static> Runner<D> {
         });
     }
 
+    /// Removes a step's marker, unless it has been logged.
+    pub(super) fn withdraw_marker(&mut self, step: &str) {
+        self.lab_events.retain(|event| event.kind.step() != Some(step));
+    }
+
     /// Sends all unreported events to the log, except those of a client that is about to send.
     pub(super) async fn flush(&mut self, except: Option<&Label>) -> Result<(), DriverError> {
         let clients = self.clients.values().filter(|client| Some(client.name()) != except);

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use protocol::control::{ControlReply, OutboxAction};
+use protocol::control::OutboxAction;
 use protocol::ids::{Label, Name, NodeId};
 use protocol::rules::RulesUpdate;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -59,7 +59,8 @@ impl<D: Driver + 'static> Runner<D> {
         match &node {
             NodeId::Client(name) => {
                 declarations.clients.push(name.clone());
-                let client = Client::new(name.clone(), self.driver.now_ms());
+                // An experiment may have used this client before a reload.
+                let client = Client::restore(name.clone(), self.driver.now_ms(), &self.log);
                 self.clients.insert(name.clone(), client);
             }
             NodeId::Object(..) => {
@@ -84,34 +85,51 @@ impl<D: Driver + 'static> Runner<D> {
         command: Command,
         previous: Recording,
     ) -> Result<CommandReport, RunError> {
-        let failed = |problem| RunError::at(&line(command.clone()), problem);
-        self.read_log().await.map_err(failed)?;
-        let waits = self.waits_since(previous);
+        let waits = self.waits_before(&command, previous).await?;
         let index = self.step_for(previous.title(&command));
         let result = self.perform_manual(command.clone()).await;
-        self.read_log().await.map_err(failed)?;
-        let succeeded = result
-            .as_ref()
-            .is_ok_and(|report| !matches!(report.control, Some(ControlReply::Refused { .. })));
-        if succeeded {
-            let outcome = result.as_ref().ok().and_then(|report| report.outcome.as_ref());
-            let replies = outcome.map(|outcome| ReplyExpected {
-                number: 0,
-                only: Default::default(),
-                outcome: outcome.word().to_owned(),
-                fields: Vec::new(),
-            });
+        let report = result.as_ref().ok().filter(|report| report.accepted().is_ok());
+        let done = report.map(|_| command.clone()).into_iter().collect();
+        self.append_to_step(index, waits, done, &command).await?;
+        if let Some(report) = report {
             let step = &mut self.script.steps[index];
-            step.lines.extend(waits.into_iter().map(line));
-            let replies = replies.into_iter().collect();
             step.title = previous.title(&command);
-            step.lines.push(Line { replies, ..line(command) });
-        } else {
-            self.discard_empty_step(index);
+            if let (Some(line), Some(outcome)) = (step.lines.last_mut(), &report.outcome) {
+                line.replies.push(ReplyExpected {
+                    number: 0,
+                    only: Default::default(),
+                    outcome: outcome.word().to_owned(),
+                    fields: Vec::new(),
+                });
+            }
         }
-        let seq = self.log.last().map_or(0, |event| event.seq);
-        self.recording = Some(Recording { at_ms: self.driver.now_ms(), seq, ..previous });
         result
+    }
+
+    /// Appends the commands that succeeded to the step at `index`, after their `waits`.
+    pub(super) async fn append_to_step(
+        &mut self,
+        index: usize,
+        waits: Vec<Command>,
+        done: Vec<Command>,
+        first: &Command,
+    ) -> Result<(), RunError> {
+        if done.is_empty() {
+            self.discard_empty_step(index);
+            return Ok(());
+        }
+        self.script.steps[index].lines.extend(waits.into_iter().chain(done).map(line));
+        self.read_log_for(first).await?;
+        if let Some(recording) = &mut self.recording {
+            recording.at_ms = self.driver.now_ms();
+            recording.seq = self.log.last().map_or(0, |event| event.seq);
+        }
+        Ok(())
+    }
+
+    /// Reads the log, and reports a failure as one of `command`.
+    async fn read_log_for(&mut self, command: &Command) -> Result<(), RunError> {
+        self.read_log().await.map_err(|problem| RunError::at(&line(command.clone()), problem))
     }
 
     /// Returns the index of the step to record into: the current recorded step if it has not ended
@@ -123,8 +141,13 @@ impl<D: Driver + 'static> Runner<D> {
         if let Some(index) = before.filter(|index| is_open(&self.script.steps[*index])) {
             return index;
         }
+        self.begin_step(STEP_ID_PREFIX, title)
+    }
+
+    /// Appends an empty step, queues its marker, and returns its index.
+    pub(super) fn begin_step(&mut self, id_prefix: &str, title: String) -> usize {
         let is_new = |id: &String| self.script.steps.iter().all(|step| step.id != *id);
-        let id = (1_u32..).map(|n| format!("{STEP_ID_PREFIX}{n}")).find(is_new).unwrap_or_default();
+        let id = (1_u32..).map(|n| format!("{id_prefix}{n}")).find(is_new).unwrap_or_default();
         self.queue_lab_event(TraceKind::step_begun(&id));
         let step = Step {
             number: 0,
@@ -147,28 +170,49 @@ impl<D: Driver + 'static> Runner<D> {
         let is_logged =
             !self.lab_events.iter().any(|event| event.kind.step() == Some(step.id.as_str()));
         if step.lines.is_empty() && !is_logged {
-            self.lab_events.retain(|event| event.kind.step() != Some(step.id.as_str()));
-            self.script.steps.remove(index);
+            let step = self.script.steps.remove(index);
+            self.withdraw_marker(&step.id);
             self.next_step -= 1;
         }
     }
 
     /// The wait commands that reproduce the time since the last manual command.
-    fn waits_since(&self, previous: Recording) -> Vec<Command> {
+    pub(super) async fn waits_before(
+        &mut self,
+        command: &Command,
+        previous: Recording,
+    ) -> Result<Vec<Command>, RunError> {
+        self.read_log_for(command).await?;
         let now_ms = self.driver.now_ms();
         let has_elapsed = |until_ms: u64| previous.at_ms < until_ms && until_ms <= now_ms;
         let expired = self.expiries_ms.iter().filter(|(lease, until_ms)| {
             has_elapsed(**until_ms + EXPIRY_MARGIN_MS) && !was_released(&self.log, lease)
         });
         let waits: Vec<_> = expired.map(|(lease, _)| Command::WaitExpiry(lease.clone())).collect();
-        let is_new_object_event =
-            |event: &TraceEvent| event.seq > previous.seq && event.node.object_kind().is_some();
-        if !waits.is_empty() || previous.seq == 0 || !self.log.iter().any(is_new_object_event) {
-            return waits;
-        }
-        let elapsed_ms = now_ms.saturating_sub(previous.at_ms).min(WAIT_MAX_MS);
-        vec![Command::Wait(elapsed_ms.next_multiple_of(WAIT_STEP_MS))]
+        let recent = self.log.iter().rev().take_while(|event| event.seq > previous.seq);
+        let changed_at_ms = recent.filter(|event| is_change(event)).map(|event| event.at_ms).max();
+        Ok(match changed_at_ms.filter(|_| waits.is_empty() && previous.seq > 0) {
+            Some(at_ms) => {
+                let elapsed_ms = now_ms.min(at_ms + WAIT_STEP_MS).saturating_sub(previous.at_ms);
+                vec![Command::Wait(elapsed_ms.min(WAIT_MAX_MS).next_multiple_of(WAIT_STEP_MS))]
+            }
+            None => waits,
+        })
     }
+}
+
+/// Whether a later command can depend on this event of an object. An in-doubt participant's failed
+/// inquiries change nothing, and they continue for as long as the user reads.
+fn is_change(event: &TraceEvent) -> bool {
+    event.node.object_kind().is_some()
+        && !matches!(
+            event.kind,
+            TraceKind::AlarmFired { .. }
+                | TraceKind::DecisionInquired { .. }
+                | TraceKind::MessageSent { .. }
+                | TraceKind::MessageFailed { .. }
+                | TraceKind::MessageDropped { .. }
+        )
 }
 
 /// The ID prefix of recorded steps.

@@ -48,6 +48,14 @@ pub struct CommandReport {
     pub checks: Vec<Check>,
 }
 
+impl CommandReport {
+    /// Fails with the object's reason if it rejected the command's control request.
+    pub fn accepted(&self) -> Result<(), RunError> {
+        let Some(ControlReply::Refused { reason }) = &self.control else { return Ok(()) };
+        Err(RunError { line: self.line, command: self.command.clone(), problem: reason.clone() })
+    }
+}
+
 /// An error that stops a run: an invalid command or an unreachable lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunError {

@@ -21,6 +21,8 @@ const WINDOW: usize = 9;
 
 #[derive(Debug, Default)]
 pub(super) struct TtlScaler {
+    /// Whether durations are used as scripted.
+    pub(super) is_suspended: bool,
     rtts_ms: VecDeque<u64>,
     /// The latest TTL that was lengthened: as scripted, and as sent.
     lengthened_ms: Cell<(u64, u64)>,
@@ -85,11 +87,18 @@ impl TtlScaler {
     /// so that it also outlasts the TTL as sent.
     pub(super) fn stretch(&self, ms: u64) -> u64 {
         let (script_ms, scaled_ms) = self.lengthened_ms.get();
-        if (script_ms..=scaled_ms).contains(&ms) { ms + scaled_ms - script_ms } else { ms }
+        if !self.is_suspended && (script_ms..=scaled_ms).contains(&ms) {
+            ms + scaled_ms - script_ms
+        } else {
+            ms
+        }
     }
 
     /// The slow round trip is the second slowest, because the slowest may be a cold start.
     pub(super) fn scale_ms(&self, script_ms: u64) -> u64 {
+        if self.is_suspended {
+            return script_ms;
+        }
         let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
         crate::small_sort::sort_by_key(&mut rtts_ms, |ms| *ms);
         let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);
