@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { openAllControls } from "./faults.mjs";
 import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -105,7 +106,7 @@ test("a step's picture stands still while its lease expires, until the learner a
     assert.ok(await caption.isVisible());
     assert.equal(await stage.getByLabel(/^client A, holds job-lock with token 2, paused/).count(), 1);
 
-    await page.getByTestId("break").click();
+    await openAllControls(page);
     await page.getByTestId("tray").getByTestId("pause-A").click();
     await stage.getByLabel(/^client A, wrongly believes/).waitFor();
     await caption.waitFor({ state: "detached" });

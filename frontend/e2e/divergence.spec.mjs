@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { openAllControls, watchLabs } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -14,18 +15,21 @@ const grades = (page) => page.locator(".option:is([data-state=right], [data-stat
 
 /** Calls `act` with the controls of one node in the "Inject faults" tray. */
 async function inject(page, node, act) {
-  await page.getByTestId("break").click();
-  const tray = page.getByTestId("tray");
+  const tray = await openAllControls(page);
   await act(tray.getByRole("group", { name: node }));
   await tray.getByRole("button", { name: "Close" }).click();
 }
 
-const crash = (page, node) =>
-  inject(page, node, async (row) => {
-    await row.getByLabel("stay down").check();
-    await row.getByRole("button", { name: "Crash now", exact: true }).click();
-    await row.getByText(/^down/).waitFor();
-  });
+/** Returns a function that controls the page's lab as another program would, without telling the page. */
+function outsider(page) {
+  const labs = watchLabs(page);
+  return async (path, data) => {
+    const response = await page.request.post(`${labs.at(-1)}/objects/${path}`, { data });
+    assert.ok(response.ok(), await response.text());
+  };
+}
+
+const STAY_DOWN = { at: "now", stay_down: true };
 
 /** Opens Part 2 of the 2PC lesson and waits for its first step to finish. */
 async function openPartTwo(page) {
@@ -56,8 +60,9 @@ async function assertNoticeCoversNothing(page) {
 for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
   test(`a diverged run is not graded, even after a reload, until it is rerun (${device})`, () =>
     browser.visit(options, async (page) => {
+      const control = outsider(page);
       const lesson = await openPartTwo(page);
-      await crash(page, /tx-3/);
+      await control("transaction/tx-3/crash", STAY_DOWN);
       await lesson.predict(/votes yes/);
       await assertUngraded(page);
       const text = await notice(page).innerText();
@@ -81,12 +86,11 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
 test("questions after a divergence are skipped, even after a reload", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
+    const control = outsider(page);
     await lesson.open("the-paused-holder");
     await lesson.run();
     await lesson.run();
-    await inject(page, /^B$/, (row) =>
-      row.getByRole("group", { name: "next request" }).getByRole("button", { name: "Drop" }).click(),
-    );
+    await control("resource/ledger/fault", { action: "unreachable", message: "write", times: 1 });
     await lesson.run();
     await notice(page).waitFor();
     await page.reload();
@@ -113,8 +117,9 @@ test("a question that opened during a fast-forward is withdrawn if an earlier st
 
 test("a step that a fault stops is not graded", () =>
   browser.visit({}, async (page) => {
+    const control = outsider(page);
     const lesson = await openPartTwo(page);
-    await page.getByTestId("messages").getByRole("button", { name: /^Drop/ }).click();
+    await control("transaction/tx-3/outbox/1/drop");
     await lesson.predict(/./);
     await notice(page).getByText("The run stopped.").waitFor();
     await assertUngraded(page);
@@ -147,12 +152,13 @@ test("a manual request after a step does not change its grade", () =>
 test("attendees are told when the presenter's run diverges, and their votes are not graded", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
+    const control = outsider(page);
     await page.goto("/room");
     await page.getByTestId("open-room").click();
     await page.getByRole("button", { name: /The paused holder/ }).click();
     await lesson.ready();
     await runToStaleWrite(lesson);
-    await crash(page, /ledger/);
+    await control("resource/ledger/crash", STAY_DOWN);
     await lesson.ask();
     await browser.visit(PHONE, async (attendee) => {
       const voteAndRun = async () => {

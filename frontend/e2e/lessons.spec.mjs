@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { openAllControls } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -131,9 +132,9 @@ test("a fault by hand reaches the real object", () =>
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
     await lesson.run();
-    await page.getByTestId("break").click();
+    await openAllControls(page);
     const tray = page.getByTestId("tray");
-    await tray.getByRole("button", { name: "Pause A" }).click();
+    await tray.getByRole("button", { name: "Pause A", exact: true }).click();
     await tray.getByRole("button", { name: "Resume A", exact: true }).waitFor();
     await tray.getByRole("group", { name: "lease · job-lock" }).getByRole("button", { name: "Crash" }).click();
     await page.keyboard.press("Escape");

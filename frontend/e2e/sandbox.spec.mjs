@@ -64,6 +64,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
   browser.visit({}, async (page, context) => {
     const bench = new Workbench(page);
     await bench.open();
+    await page.getByRole("button", { name: /^READY.*Simulate$/ }).click();
     await bench.act("A acquire orders ttl=10min", /with token 1/);
     await bench.act("A claim ledger", /claims resource ledger/);
     await page.locator("[data-add=client]").click();
@@ -118,17 +119,6 @@ test("one key leads to the clients in the picture, and Enter opens what they can
     assert.equal(await client.evaluate((one) => one === document.activeElement), true);
     await page.keyboard.press("Enter");
     assert.equal(await client.getAttribute("aria-expanded"), "true");
-  }));
-
-test("whoever does not know how to go on is led to the write that a fence refuses", () =>
-  browser.visit({}, async (page) => {
-    const bench = new Workbench(page);
-    await bench.open();
-    for (const said of [/is granted to client A/, /A pauses/, /has expired/, /is granted to client B/, /writes balance = 20/, /A resumes/, /is rejected/]) {
-      await page.getByTestId("do-turn").click();
-      await bench.says(said);
-    }
-    await page.getByTestId("do-turn").waitFor({ state: "hidden" });
   }));
 
 test("a script that was opened with a mistake can be mended in its place", () =>
@@ -212,6 +202,7 @@ step one "A, and then B"
   B acquire orders ttl=1h`);
     await page.getByTestId("play-all").click();
     await bench.says("Lease orders is granted to client B for 60 min with token 2.");
+    await page.getByText("This script waits for 60 min, which only the simulator can skip.").waitFor();
     // Whoever does something else at an earlier step tells another story, and keeps this one.
     await bench.part("scene");
     await new LessonPage(page).startOver();
@@ -220,7 +211,7 @@ step one "A, and then B"
     assert.equal(await page.getByTestId("own-scenes").getByRole("listitem").count(), 1);
   }));
 
-test("a scenario is simulated until the user runs it live, and can be model checked", () =>
+test("an example opens without a lab, can run live, and can be model checked", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     const labs = [];
@@ -339,6 +330,4 @@ test("a coordinator added to an empty scenario can be selected, and its menu sta
     await menu.getByRole("combobox").selectOption("after logging the decision");
     await menu.getByRole("button", { name: "Schedule crash" }).click();
     await menu.getByText("crash scheduled").waitFor();
-    const [hint, open] = [await page.getByText("Your turn:").locator("..").boundingBox(), await menu.boundingBox()];
-    assert.ok(hint.y + hint.height <= open.y, "the menu is below the suggestion");
   }));

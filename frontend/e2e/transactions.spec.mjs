@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -120,12 +121,12 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-coordinator-dies");
-    await page.getByTestId("break").click();
+    await openAllControls(page);
     const alice = page.getByTestId("tray").getByRole("group", { name: /participant · alice/ });
     await alice.getByRole("group", { name: "next message" }).getByRole("button", { name: "Hold" }).click();
     await alice.getByText("faults active").waitFor();
+    await page.getByTestId("tray").getByRole("button", { name: /^Run tx-1/ }).first().click();
     await page.keyboard.press("Escape");
-    await lesson.next.click();
     const deliver = page.getByTestId("messages").getByRole("button", { name: "Deliver: YES from alice to tx-1" });
     await deliver.click();
     await deliver.waitFor({ state: "detached" });
@@ -133,7 +134,7 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
     await page.getByRole("region", { name: "Diagram" }).getByText(/(COMMIT|ABORT) · logged/).waitFor();
   }));
 
-test("a letter that one delivers oneself is not asked for again by the next step", () =>
+test("delivering a message early does not disturb the next step", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("two-accounts-one-decision");

@@ -18,6 +18,7 @@ use crate::playback::{Object, Playback, Snapshot};
 use crate::wording::named;
 
 mod action;
+mod aftermath;
 mod arrow;
 mod cause;
 mod detail;

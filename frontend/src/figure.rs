@@ -60,12 +60,13 @@ pub(crate) fn Figure(
                     data-testid="show-again"
                     hidden=move || {
                         let has_run = session.step.get() <= session.n_run.get();
-                        is_outside_steps(session) || !has_run || session.is_playing()
+                        let has_events = has_run && !is_outside_steps(session) || session.is_off_script();
+                        !has_events || session.is_playing()
                     }
                     on:click=move |_| session.replay_step()
                 >
                     <Icon name="again" />
-                    <span>"Replay step"</span>
+                    <span>{move || if session.is_off_script() { "Replay" } else { "Replay step" }}</span>
                 </button>
             </div>
         </section>

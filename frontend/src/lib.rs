@@ -23,6 +23,7 @@ mod client;
 mod components;
 mod layout;
 mod explain;
+mod faults;
 mod figure;
 mod inspector;
 mod kinds;

@@ -4,6 +4,7 @@
 //! that the object knew. [`crate::explain`] explains which rule applied, and [`crate::kinds`]
 //! describes the events that are specific to one kind of object.
 
+use lessons::runner::experiment::is_experiment;
 use protocol::ids::{Label, NodeId};
 use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
 
@@ -63,6 +64,7 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
             format!("{article} {kind} is added: `{name}`.")
         }
         _ => match kind.annotation()? {
+            Annotation::Step(step) if is_experiment(step) => "An experiment begins.".to_owned(),
             Annotation::Step(step) => format!("Step: `{step}`."),
             // The script has no variants.
             Annotation::Variant("") => "The scenario is set up.".to_owned(),

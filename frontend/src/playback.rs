@@ -34,7 +34,7 @@ mod steps;
 pub mod summary;
 pub mod tracks;
 
-pub use client::{Activity, Client};
+pub use client::{Activity, Client, ReadValue};
 pub use consequences::severity;
 pub use emphasis::{Consequence, Tone};
 pub use host_state::{HostState, is_partition};
@@ -43,6 +43,7 @@ pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
 pub use snapshot::Snapshot;
 pub use status::Status;
+pub use steps::EDITED_ID_PREFIX;
 
 use consequences::Consequences;
 use entry::Entry;

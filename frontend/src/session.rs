@@ -7,6 +7,8 @@
 
 mod recording;
 pub(crate) mod divergence;
+mod manual;
+mod off_script;
 pub(crate) mod open;
 pub(crate) mod outline;
 mod parts;
@@ -39,6 +41,8 @@ pub(crate) struct Session {
     pub(crate) lab_view: LabView,
     /// Whether a step is running.
     pub(crate) stepping: RwSignal<bool>,
+    /// The number of manual actions that are queued or running.
+    n_actions: RwSignal<usize>,
     /// Whether the learner pressed Next before the lab was ready.
     pub(crate) next_queued: RwSignal<bool>,
     /// The open step: 0 is the introduction, and [`outline`] lists what follows the last step.
@@ -92,6 +96,8 @@ struct Engine {
     /// Set if manual commands are appended to the script. A pointer keeps the code that titles the
     /// recorded steps out of a lesson's download.
     start_recording: Option<fn(&mut Runner<LabDriver>)>,
+    /// Whether the simulator only previews the script, and the first action creates a live lab.
+    is_preview: bool,
     /// Set if the script belongs to a lesson.
     answer_key: Option<AnswerKey>,
     /// Set if the lesson has two parts.
@@ -122,6 +128,7 @@ impl Session {
         let session = Self {
             lab_view,
             stepping: RwSignal::new(false),
+            n_actions: RwSignal::new(0),
             next_queued: RwSignal::new(false),
             step: RwSignal::new(0),
             autoplay: RwSignal::new(false),
@@ -167,17 +174,22 @@ impl Session {
         self.engine.with_value(|engine| step_ids(&engine.script, &variant))
     }
 
+    /// The ID of a one-based step. The closing pages count as the last step.
+    pub(crate) fn step_id(self, step: usize) -> Option<String> {
+        self.step_ids().into_iter().take(step).next_back()
+    }
+
     /// How many steps there are, without the introduction and the debrief.
     pub(crate) fn n_steps(self) -> usize {
         self.step_ids().len()
     }
 
-    /// The cursor at the end of `step`, which is where the next step starts.
+    /// The cursor at the end of `step`, which is where the next step or an experiment starts.
     pub(crate) fn end_of_step(self, step: usize) -> usize {
         let ids = self.step_ids();
         self.playback.with(|log| {
             let starts = step_starts(log, &ids);
-            starts.get(step).copied().unwrap_or(log.len())
+            starts.get(step).copied().or(log.off_script_start()).unwrap_or(log.len())
         })
     }
 
@@ -228,9 +240,18 @@ impl Session {
         self.engine.with_value(|engine| Rc::clone(&engine.script))
     }
 
-    /// The clients and objects that the script declares.
+    /// The script's clients and objects, and the objects that experiments have added.
     pub(crate) fn declarations(self) -> Declarations {
-        self.engine.try_with_value(|engine| engine.script.cast.clone()).unwrap_or_default()
+        let declared = self.engine.try_with_value(|engine| engine.script.cast.clone());
+        let mut declared = declared.unwrap_or_default();
+        self.playback.try_with_untracked(|log| {
+            for node in log.steps().iter().flat_map(|span| &span.involved) {
+                if !node.is_client() && !declared.objects.contains(node) {
+                    declared.objects.push(node.clone());
+                }
+            }
+        });
+        declared
     }
 
     /// Saves the position to local storage, so that a reload resumes here.

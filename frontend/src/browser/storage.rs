@@ -3,6 +3,8 @@
 //! Values are small, and the event log is never stored here. Reads fall back to a lesson's former
 //! slug; writes use the current slug.
 
+pub(crate) mod scenarios;
+
 use std::collections::BTreeMap;
 
 use lessons::former_names;
@@ -147,37 +149,6 @@ fn further(known: Progress, other: Progress) -> Progress {
     if other.step * known.of.max(1) > known.step * other.of.max(1) { other } else { known }
 }
 
-/// A scenario written by the user.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct SavedScenario {
-    /// The creation time in Unix milliseconds.
-    pub(crate) id: u64,
-    pub(crate) script: String,
-}
-
-/// Bounds storage use.
-const SCENARIOS_MAX: usize = 40;
-
-/// The saved scenarios, most recent first.
-pub(crate) fn saved_scenarios() -> Vec<SavedScenario> {
-    get("scenes").unwrap_or_default()
-}
-
-/// Saves a scenario, replacing any with the same id.
-pub(crate) fn save_scenario(scenario: SavedScenario) {
-    let mut all = saved_scenarios();
-    all.retain(|saved| saved.id != scenario.id);
-    all.insert(0, scenario);
-    all.truncate(SCENARIOS_MAX);
-    set("scenes", &all);
-}
-
-pub(crate) fn delete_scenario(id: u64) {
-    let mut all = saved_scenarios();
-    all.retain(|saved| saved.id != id);
-    set("scenes", &all);
-}
-
 /// The URL of a public deployment, for links shared from localhost.
 pub(crate) fn deployment_url() -> Option<String> {
     get("copy")
@@ -240,9 +211,12 @@ fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
 }
 
 fn set<T: Serialize>(key: &str, value: &T) {
-    if let (Some(storage), Ok(text)) = (storage(), serde_json::to_string(value)) {
-        let _ = storage.set_item(&format!("{PREFIX}{key}"), &text);
-    }
+    try_set(key, value);
+}
+
+/// Returns `None` if the browser's storage is full or disabled.
+fn try_set<T: Serialize>(key: &str, value: &T) -> Option<()> {
+    storage()?.set_item(&format!("{PREFIX}{key}"), &serde_json::to_string(value).ok()?).ok()
 }
 
 #[cfg(test)]

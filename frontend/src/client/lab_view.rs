@@ -105,6 +105,8 @@ struct Engine {
     arrivals: Notify,
     /// Use the simulator even if a server is available.
     forces_simulator: bool,
+    /// Why the server did not create this lab.
+    fallback_reason: Option<String>,
 }
 
 impl Drop for Engine {
@@ -138,6 +140,11 @@ impl LabView {
     /// Whether the simulator was explicitly chosen.
     pub(crate) fn forces_simulator(self) -> bool {
         self.engine.try_with_value(|engine| engine.forces_simulator).unwrap_or(false)
+    }
+
+    /// Why the lab is simulated, if a live one was requested.
+    pub(crate) fn fallback_reason(self) -> Option<String> {
+        self.engine.with_value(|engine| engine.fallback_reason.clone())
     }
 
     /// Sets the callback that runs whenever the cursor reaches its target.

@@ -1,6 +1,6 @@
-//! The "Inject faults" panel: controls for clients, messages and objects.
+//! The "Inject faults" panel: the list of faults, and behind it the controls for each node.
 //!
-//! Each button runs one script command, which it shows as its tooltip.
+//! Each control runs one script command, which it shows as its tooltip.
 
 mod object;
 
@@ -8,7 +8,9 @@ use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::message::Message;
 
+use super::fault_list::fault_list;
 use super::icon::Icon;
+use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 use crate::kinds;
 use crate::kinds::menu_action::MenuAction;
@@ -17,7 +19,7 @@ use crate::playback::{Client, Snapshot};
 use crate::session::{Mode, Session};
 use object::object_row;
 
-/// The fault injection panel, with one row of controls per node.
+/// The fault injection panel. On a wide screen it takes the place of the text.
 #[component]
 pub(crate) fn FaultTray(
     session: Session,
@@ -28,6 +30,7 @@ pub(crate) fn FaultTray(
 ) -> impl IntoView {
     let scenario = Memo::new(move |_| {
         session.script_changed.track();
+        snapshot.track();
         scenario(session)
     });
     let on_command = Callback::new(move |text: String| session.run_command(&text));
@@ -48,6 +51,33 @@ pub(crate) fn FaultTray(
             scroll::page_to("stage");
         }
     });
+    // Faults apply to the lab's latest state, so show that.
+    if untrack(|| session.is_replay()) {
+        session.show_newest();
+        session.skip();
+    }
+    // A lesson's next page, or its restored one, needs its text.
+    let position = Memo::new(move |_| (session.step.get(), session.is_off_script()));
+    Effect::new(move |before: Option<(usize, bool)>| {
+        let now = position.get();
+        let has_moved = |(step, was_off)| {
+            step != now.0 || was_off && untrack(|| session.mode.get()) == Mode::Starting
+        };
+        if before.is_some_and(has_moved) && !session.is_recording() {
+            open.set(false);
+        }
+        now
+    });
+    // On a phone, the panel covers the result's explanation.
+    let narrow = narrow_screen();
+    let on_run = Callback::new(move |()| {
+        if narrow.get_untracked() {
+            close();
+            scroll::page_to("stage");
+        }
+    });
+    let can_skip_time = can_skip_time(session);
+    let shows_all = RwSignal::new(false);
     view! {
         <section
             class="tray"
@@ -59,13 +89,7 @@ pub(crate) fn FaultTray(
             on:keydown=on_key
         >
             <header>
-                <h2>"Inject faults"</h2>
-                <p class="soft">
-                    {move || match session.mode.get() {
-                        Mode::Simulated => "Faults apply to the simulation and appear in the event log.",
-                        _ => "Faults apply to the live Durable Objects and appear in the event log.",
-                    }}
-                </p>
+                <h1>"Inject faults"</h1>
                 <button
                     class="icon-button"
                     type="button"
@@ -76,7 +100,16 @@ pub(crate) fn FaultTray(
                 </button>
             </header>
             <div class="tray-body">
-                {move || rows(&scenario.read(), session.forces_simulator(), snapshot, on_command)}
+                {fault_list(session, on_run)}
+                <button
+                    class="link-button"
+                    type="button"
+                    aria-expanded=move || shows_all.get().to_string()
+                    on:click=move |_| shows_all.update(|shows| *shows = !*shows)
+                >
+                    "All controls"
+                </button>
+                {move || shows_all.get().then(|| rows(&scenario.read(), can_skip_time, snapshot, on_command))}
             </div>
         </section>
     }
@@ -85,12 +118,22 @@ pub(crate) fn FaultTray(
 /// The scenario of the session's current variant. Empty once the session is disposed.
 pub(crate) fn scenario(session: Session) -> Scenario {
     let variant = session.variant.try_get();
-    variant.map(|variant| Scenario::new(&session.script(), &variant)).unwrap_or_default()
+    let mut scenario =
+        variant.map(|variant| Scenario::new(&session.script(), &variant)).unwrap_or_default();
+    scenario.cast = session.declarations();
+    scenario
+}
+
+/// Whether time can be fast-forwarded to a lease's expiry, which only the simulator can do.
+pub(crate) fn can_skip_time(session: Session) -> Signal<bool> {
+    Signal::derive(move || {
+        session.mode.get() == Mode::Simulated && session.forces_simulator() && !session.is_preview()
+    })
 }
 
 fn rows(
     scenario: &Scenario,
-    can_skip_time: bool,
+    can_skip_time: Signal<bool>,
     snapshot: Memo<Snapshot>,
     on_command: Callback<String>,
 ) -> impl IntoView + use<> {
@@ -175,8 +218,7 @@ fn group(label: &'static str, buttons: Vec<AnyView>) -> AnyView {
 pub(crate) fn row(
     node: NodeId,
     scenario: &Scenario,
-    // Whether time can be fast-forwarded to a lease's expiry, which only the simulator can do.
-    can_skip_time: bool,
+    can_skip_time: Signal<bool>,
     snapshot: Memo<Snapshot>,
     on_command: Callback<String>,
 ) -> AnyView {
@@ -242,10 +284,10 @@ fn client_row(
                     if is_paused.get() { format!("Resume {title}") } else { format!("Pause {title}") }
                 }}
             </button>
-            {group("send request", actions)}
-            {move || snapshot.with(read_rule_note).map(|note| view! { <p class="small soft">{note}</p> })}
             {group("next request", on_request)}
             {group("next response", on_reply)}
+            {group("send request", actions)}
+            {move || snapshot.with(read_rule_note).map(|note| view! { <p class="small soft">{note}</p> })}
         </fieldset>
     }
     .into_any()

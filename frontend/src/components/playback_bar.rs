@@ -63,7 +63,7 @@ pub(crate) fn PlaybackBar(
         Press::Continue => "Continue",
         Press::Wait => "Running…",
         Press::Ask | Press::Answer(_) => ask_label.get(),
-        Press::Show(step) if step > session.n_steps() => end_label,
+        Press::Show(step) | Press::Restore(step) if step > session.n_steps() => end_label,
         _ if session.step.get() == 0 => "Start",
         _ => "Next",
     };
@@ -86,7 +86,7 @@ pub(crate) fn PlaybackBar(
                     id=NEXT_BUTTON
                     data-testid="next"
                     data-running=move || is_running().then_some("")
-                    data-walking=move || session.is_playing().then_some("")
+                    data-walking=move || (session.is_playing() || session.is_acting()).then_some("")
                     data-waits=move || awaits_answer().then_some("")
                     data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
                     aria-disabled=move || is_running().to_string()

@@ -8,7 +8,7 @@ use protocol::invariant::{Invariant, Violation};
 use protocol::trace::TraceKind;
 
 use super::history::{Events, History};
-use super::{action, cause, detail, mark, transaction_cause};
+use super::{action, aftermath, cause, detail, mark, transaction_cause};
 use crate::narration;
 use crate::playback::rejection::is_past_fence;
 use crate::playback::summary::{Mark, Scope, Style, Summary, weight};
@@ -80,6 +80,9 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     detail::name_other_coordinators(&mut sorted);
     let caption = match problem.and_then(|problem| problem.violation) {
         Some(violation) => violation.sentence.clone(),
+        None if rejection.is_none() && log.experiment_at(end).is_some() => {
+            aftermath::caption(log, scope.events.clone(), caption(log, None, &sorted)?)
+        }
         None => caption(log, rejection, &sorted)?,
     };
     let rejection = rejection.and_then(|index| log.shared_event(index));

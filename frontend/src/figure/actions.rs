@@ -50,7 +50,7 @@ pub(super) fn selection(
                     fault_tray::row(
                         node.clone(),
                         &scenario,
-                        session.forces_simulator(),
+                        fault_tray::can_skip_time(session),
                         newest,
                         on_command,
                     )

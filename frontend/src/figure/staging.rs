@@ -1,11 +1,13 @@
 //! Decides what a session's diagram shows: the open step's focus, and its picture at rest.
 
+use std::ops::Range;
+
 use leptos::prelude::*;
 use lessons::focus::{Focus, StepFocus, count_commands};
 
 use crate::components::diagram::resting::Resting;
-use crate::playback::Snapshot;
 use crate::playback::summary::Scope;
+use crate::playback::{Playback, Snapshot};
 use crate::session::Session;
 
 /// The inputs of a session's diagram.
@@ -32,12 +34,8 @@ struct Finished {
 
 /// Stages the one-based `step` at `cursor`, with the context's [`Focus`] if there is one.
 pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize>) -> Staged {
-    let all_steps = use_context::<Focus>().map(|focus| focus.steps).unwrap_or_default();
-    let all_steps = StoredValue::new(all_steps);
-    let scripted = move || -> Vec<StepFocus> {
-        let variant = session.variant.read();
-        all_steps.read_value().iter().filter(|step| step.variant == *variant).cloned().collect()
-    };
+    let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
+    let scripted = move || focus.read_value().steps_of(&session.variant.read());
     // While a question is open, its step has not run, and the cursor is still in the previous one.
     let step_at_cursor = Memo::new(move |_| session.step_at(cursor.get()));
     let finished = Memo::new(move |_| {
@@ -51,17 +49,30 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         (!starts_scenario && !is_running && !is_setup)
             .then(|| finish(session, at_cursor, &scripted))
     });
-    let at_rest = Memo::new(move |_| finished.get().filter(|step| cursor.get() >= step.rests_at));
+    let at_rest = Memo::new(move |_| {
+        let (cursor, log) = (cursor.get(), session.playback.read());
+        let finished = match log.experiment_at(cursor) {
+            Some((_, events)) => {
+                let is_busy = session.is_acting() || session.stepping.get();
+                (events.end < log.len() || !is_busy)
+                    .then(|| finish_experiment(&log, events, cursor))
+            }
+            None => finished.get(),
+        };
+        finished.filter(|step| cursor >= step.rests_at)
+    });
     let snapshot = Memo::new(move |_| {
         let at_rest = at_rest.read();
         let as_scripted =
             at_rest.as_ref().and_then(|step| Some((step.rests_at, step.scripted.as_ref()?)));
-        let (ids, log) = (session.step_ids(), session.playback.read());
+        let log = session.playback.read();
         let mut snapshot =
             log.snapshot_at(as_scripted.map_or(cursor.get(), |(rests_at, _)| rests_at));
-        // The closing pages keep the last step's scenario.
-        let open = step.get().checked_sub(1).and_then(|index| ids.get(index).or(ids.last()));
-        log.stage(&mut snapshot, open.map(String::as_str), &scripted());
+        log.stage(&mut snapshot, session.step_id(step.get()).as_deref(), &scripted());
+        // The picture at rest waits for any message's animation, and inquiries keep coming.
+        if at_rest.is_some() && log.experiment_at(snapshot.cursor).is_some() {
+            snapshot.messages.retain(|message| !message.is_over());
+        }
         for (node, label) in as_scripted.iter().flat_map(|(_, step)| step.damage_labels()) {
             snapshot.emphasis.show_damage(node.clone(), label.clone());
         }
@@ -69,7 +80,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
     });
     let scope = Memo::new(move |_| at_rest.get().map(|step| step.scope));
     let caption = Signal::derive(move || {
-        if session.awaits_manual_delivery(step.get()) {
+        if session.awaits_manual_delivery(step.get()) && !session.is_off_script() {
             return Some(
                 "Your turn: select the message in the diagram to deliver it, or press Next."
                     .to_owned(),
@@ -92,11 +103,18 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
     }
 }
 
+/// What timers cause later joins the summary as the cursor reaches it.
+fn finish_experiment(log: &Playback, events: Range<usize>, cursor: usize) -> Finished {
+    let end = log.end_before_timers(events.clone());
+    let scope = (events.start..end.max(cursor)).into();
+    Finished { scope, rests_at: log.pause_position(end), scripted: None }
+}
+
 fn finish(session: Session, step: usize, scripted: &[StepFocus]) -> Finished {
     let start = step.checked_sub(1).map_or(0, |previous| session.end_of_step(previous));
     let events = start..session.end_of_step(step);
     let log = session.playback.read();
-    // A step's events include the commands that the learner issued after it.
+    // A step's events include the commands that other programs sent after it.
     let is_as_scripted = |position: &usize| {
         let n_commands = || count_commands(log.slice(0..events.end), start);
         !session.has_diverged_by(step)

@@ -14,6 +14,7 @@ use super::state::Inspector;
 use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
 use crate::components::inline_code::with_code;
+use crate::playback::EDITED_ID_PREFIX;
 
 /// The client that sends edited requests. The original client may be paused, and a response to it
 /// would change what it believes.
@@ -71,7 +72,7 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
                 </p>
                 <p class="soft">
                     "Client " <code>{SENDER}</code> " sends this request to the lab in its current \
-                     state. It can change later steps, and is not saved in a script."
+                     state. It is not saved in a script."
                 </p>
             </div>
         </div>
@@ -82,7 +83,8 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
 fn send(inspector: Inspector, to: NodeId, request: Request) {
     let lab_view = inspector.lab_view;
     let Some(driver) = lab_view.driver() else { return };
-    let id = format!("{SENDER}.{}.{}", driver.now_ms(), inspector.rows.read_untracked().len());
+    let id =
+        format!("{EDITED_ID_PREFIX}{}.{}", driver.now_ms(), inspector.rows.read_untracked().len());
     let envelope = Envelope {
         request: Label::try_from(id.as_str()).ok(),
         from: Label::try_from(SENDER).ok(),

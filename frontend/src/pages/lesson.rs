@@ -26,6 +26,7 @@ use crate::client::lesson::load_with_focus;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction, KeySheet};
 use crate::components::notice::Notices;
+use crate::components::off_script_notice::off_script_notice;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key, menu_item};
 use crate::components::share_dialog::{Share, SharedScenario};
 use crate::components::toolbar::Toolbar;
@@ -243,7 +244,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                     Page::Compare => Some("compare"),
                     _ => None,
                 }
-                data-words=move || is_outside_steps(session).then_some("")
+                data-words=move || (is_outside_steps(session) && !tray.get()).then_some("")
                 tabindex="-1"
             >
                 <Prose session=session lesson=lesson.clone() on_source=on_source pane=pane narrow=narrow />
@@ -253,6 +254,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             </main>
             <div class="lesson-notices">
                 {room.map(|room| (room.hooks.notices)(room))}
+                {off_script_notice(session, is_attendee)}
                 <DivergenceNotice session is_attendee />
                 {(!is_attendee).then(|| view! { <Notices lab_view=session on_restart=on_restart /> })}
                 {is_attendee.then(|| attendee_lab_notice(session.connection))}

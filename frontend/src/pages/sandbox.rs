@@ -1,13 +1,13 @@
 //! The sandbox: a lesson's controls without its text, for building your own scenario. Manual
 //! actions are recorded as a script, which can be edited, replayed and shared.
 //!
-//! Invariant: opening a scenario simulates it in the browser and never modifies a saved scenario.
-//! Durable Objects are used only after the user asks for them.
+//! Invariant: opening a scenario never modifies a saved scenario.
 
 mod builder;
 mod editor;
 mod reference;
-mod suggestions;
+mod runtime;
+mod saved;
 
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
@@ -21,9 +21,9 @@ use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 use crate::browser::scroll::scroll_up;
-use crate::browser::storage::{self, SavedScenario};
+use crate::browser::storage::scenarios;
 use crate::browser::tab_title::set_title;
-use crate::components::badge::Badge;
+use crate::components::fault_list::FAULT_LIST;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::Notices;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
@@ -44,7 +44,8 @@ use crate::sharing::recording::Recording;
 use crate::sharing::initial_scenario::{self, InitialScenario};
 use builder::Builder;
 use editor::Editor;
-use suggestions::SUGGESTION_CARD;
+use runtime::Runtime;
+use saved::Autosave;
 
 /// The tabs beside the diagram.
 const TABS: [Tab; 3] = [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
@@ -104,17 +105,8 @@ struct SandboxState {
     session: Session,
     /// The current script, including recorded actions.
     script: Memo<Script>,
-    /// The script's text when it was opened. It is not saved until it differs from this.
-    original_text: RwSignal<String>,
-    /// The scenario's ID in local storage, or `None` until it has been saved.
-    saved_id: RwSignal<Option<u64>>,
-    /// The step IDs as last opened or saved. Acting from an earlier step changes this prefix, which
-    /// forks the scenario.
-    step_ids: StoredValue<Vec<String>>,
-    /// Whether this is a fork of a saved scenario, which was kept unchanged.
-    is_copy: RwSignal<bool>,
-    /// Whether the scenario runs on Durable Objects rather than in simulation.
-    is_live: RwSignal<bool>,
+    autosave: Autosave,
+    runtime: Runtime,
     /// The ID of the selected tab.
     tab: RwSignal<&'static str>,
     /// The text of an imported script that failed to parse, for the editor to show.
@@ -125,10 +117,11 @@ impl SandboxState {
     /// Switches to another scenario. The previous one stays in storage if it was saved.
     fn open(self, opening: InitialScenario) {
         let InitialScenario { script, variant, step } = opening;
-        self.saved_id.set(None);
-        self.is_copy.set(false);
-        self.original_text.set(script.to_string());
-        self.step_ids.set_value(ids(&script));
+        if !self.autosave.may_close() {
+            return;
+        }
+        self.autosave.open(&script);
+        self.runtime.prepare(&script, &variant);
         let start = Start { variant: Some(variant), up_to: step, open_next: false };
         self.session.play_script(script, start);
         // On a phone the diagram is above the tabs.
@@ -137,39 +130,22 @@ impl SandboxState {
 
     /// Replaces this scenario's script and runs its first `up_to` steps.
     fn replace_script(self, script: Script, up_to: usize) {
-        self.step_ids.set_value(ids(&script));
+        self.autosave.rewrite(&script);
+        self.runtime.prepare(&script, &self.session.variant.get_untracked());
+        if up_to > 0 {
+            self.session.end_preview();
+        }
         let start = Start { variant: None, up_to, open_next: false };
         self.session.play_script(script, start);
-    }
-
-    /// Saves the script if it has changed. A fork is saved under a new ID.
-    fn autosave(self, script: &Script) {
-        let text = script.to_string();
-        if text == self.original_text.get_untracked() {
-            return;
-        }
-        let steps = ids(script);
-        if !self.step_ids.with_value(|previous| steps.starts_with(previous)) {
-            self.is_copy.set(self.saved_id.get_untracked().is_some());
-            self.saved_id.set(None);
-        }
-        self.step_ids.set_value(steps);
-        let id = self.saved_id.get_untracked().unwrap_or_else(|| js_sys::Date::now() as u64);
-        self.saved_id.set(Some(id));
-        storage::save_scenario(SavedScenario { id, script: text });
     }
 }
 
 #[component]
 fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> impl IntoView {
     let InitialScenario { script, variant, step } = opening;
-    let (text, steps) = (script.to_string(), ids(&script));
-    let saved_id = storage::saved_scenarios()
-        .into_iter()
-        .find(|saved| saved.script == text)
-        .map(|saved| saved.id);
     let session = Session::new("", script);
-    session.set_forces_simulator(true);
+    let runtime = Runtime::new(session);
+    runtime.prepare(&session.script(), &variant);
     session.start_recording();
     session.start(Start { variant: Some(variant), up_to: step, open_next: false });
     let script = Memo::new(move |_| {
@@ -179,19 +155,15 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
     let sandbox = SandboxState {
         session,
         script,
-        original_text: RwSignal::new(text),
-        saved_id: RwSignal::new(saved_id),
-        step_ids: StoredValue::new(steps),
-        is_copy: RwSignal::new(false),
-        is_live: RwSignal::new(false),
-        tab: RwSignal::new("scene"),
+        autosave: Autosave::start(script),
+        runtime,
+        tab: RwSignal::new(if scenarios::draft().is_some() { "script" } else { "scene" }),
         draft: RwSignal::new(None),
     };
     let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
         SharedScenario { script: script.get(), variant: session.variant.get(), step }
     });
-    Effect::new(move |_| sandbox.autosave(&script.read()));
     Effect::new(move |_| sync_url(shared.get()));
 
     let tab = sandbox.tab;
@@ -202,10 +174,10 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
     let on_next = Callback::new(move |()| {
         let end = untrack(|| session.n_steps());
         match untrack(|| session.next_press()) {
-            // The script ends here, so move focus to the suggested action.
+            // The script ends here, so move focus to the list of faults.
             Press::Show(step) if step > end => {
                 tab.set("scene");
-                scroll::after_paint(|| focus(SUGGESTION_CARD));
+                scroll::after_paint(|| focus(FAULT_LIST));
             }
             Press::Continue => session.show_step(end),
             _ => session.next(),
@@ -252,7 +224,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
     view! {
         <div class="lesson-page lab-page workbench">
             <Toolbar crumb=crumb>
-                <Badge lab_view=session />
+                {runtime.badge()}
                 <Share lab_view=session title=title scenario=Some(shared.into()) />
                 <KeysButton open=keys_open />
             </Toolbar>
@@ -266,7 +238,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
                     <h1 class="serif" data-testid="scene-title">{title}</h1>
                     <Tabs label="Scenario" tabs=&TABS selected=tab />
                     <div role="tabpanel" id="panel-scene" aria-labelledby="tab-scene" hidden=move || hidden("scene")>
-                        <Builder sandbox=sandbox newest=newest on_file=on_file />
+                        <Builder sandbox=sandbox tray=tray on_file=on_file />
                     </div>
                     <div role="tabpanel" id="panel-script" aria-labelledby="tab-script" hidden=move || hidden("script")>
                         <Editor sandbox=sandbox />
@@ -281,7 +253,11 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
                 <Figure session=session chapters=titles newest=newest />
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
-            <Notices lab_view=session on_restart=on_restart />
+            <div class="lesson-notices">
+                {move || sandbox.autosave.notice()}
+                {move || runtime.notice()}
+                <Notices lab_view=session on_restart=on_restart />
+            </div>
             <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Your turn" />
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["C", "P"] />
@@ -296,10 +272,6 @@ fn scroll_to_tabs(event: &MouseEvent) {
     if let Some(tabs) = tabs {
         scroll::after_paint(move || scroll::align_top(&tabs));
     }
-}
-
-fn ids(script: &Script) -> Vec<String> {
-    script.steps.iter().map(|step| step.id.clone()).collect()
 }
 
 fn title_of(script: &Script) -> String {

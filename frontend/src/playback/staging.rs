@@ -10,17 +10,19 @@ use super::summary::Scope;
 use super::{Phase, Playback, Snapshot, Tone};
 
 impl Playback {
-    /// Focuses `snapshot` on the step with the ID `step`, or on no step.
+    /// Focuses `snapshot` on the step with the ID `step`, or on no step. An experiment at the
+    /// cursor takes the focus instead.
     ///
     /// `scripted` lists the steps of a lesson's variant. With it, a step has its focus before it
     /// runs, and every object has its place from the start, so that none moves. Without it, the
     /// focus comes from the log alone.
     pub fn stage(&self, snapshot: &mut Snapshot, step: Option<&str>, scripted: &[StepFocus]) {
-        let span = step.and_then(|step| self.step(step));
+        let experiment = self.experiment_at(snapshot.cursor).map(|(span, _)| span);
+        let span = experiment.or_else(|| self.step(step?));
         let start = span.map_or(snapshot.cursor, |span| span.start);
         let mut involved = span.map(|span| span.involved.clone()).unwrap_or_default();
         let position = scripted.iter().position(|scripted| Some(scripted.step.as_str()) == step);
-        if let Some(position) = position {
+        if let (Some(position), None) = (position, experiment) {
             involved.extend_from_slice(&scripted[position].nodes);
         }
         let scenario = scenario_at(scripted, position.unwrap_or(0));
@@ -59,7 +61,8 @@ impl Playback {
     /// Where `scenario` starts or will start, unless it is the first of its variant.
     fn scenario_start(&self, scenario: &[StepFocus]) -> Option<usize> {
         let first = scenario.first().filter(|first| first.starts_scenario)?;
-        Some(self.step(&first.step).map_or(self.len(), |span| span.start))
+        let start = self.step(&first.step).map(|span| span.start);
+        Some(start.or(self.off_script_start()).unwrap_or(self.len()))
     }
 
     /// What the diagram summarizes after the step at `position` has run as `scripted`.

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use lessons::focus::{add_involved, is_command, is_timer};
+use lessons::runner::experiment::{OFF_SCRIPT_STEP, is_experiment};
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
@@ -21,9 +22,24 @@ pub struct StepSpan {
     pub involved: Vec<NodeId>,
 }
 
+impl StepSpan {
+    pub fn is_off_script(&self) -> bool {
+        self.id == OFF_SCRIPT_STEP
+    }
+}
+
+/// The ID prefix of a request that the learner has edited in the inspector.
+pub const EDITED_ID_PREFIX: &str = "inspector-edit.";
+
+fn is_edited(event: &TraceEvent) -> bool {
+    event.request.as_ref().is_some_and(|id| id.as_str().starts_with(EDITED_ID_PREFIX))
+}
+
 /// Adds the event at `index` to `spans`.
 pub(super) fn observe(spans: &mut Vec<StepSpan>, index: usize, event: &TraceEvent) {
-    if let Some(id) = event.kind.step() {
+    // An edited request bypasses the runner, so no marker precedes it.
+    let leaves_script = is_edited(event) && spans.last().is_none_or(|span| !span.is_off_script());
+    if let Some(id) = event.kind.step().or(leaves_script.then_some(OFF_SCRIPT_STEP)) {
         spans.push(StepSpan { id: id.to_owned(), start: index, involved: Vec::new() });
     }
     if let Some(span) = spans.last_mut() {
@@ -40,6 +56,20 @@ impl Playback {
     /// The step with this ID, if it has begun.
     pub fn step(&self, id: &str) -> Option<&StepSpan> {
         self.steps().iter().rfind(|span| span.id == id)
+    }
+
+    /// Where the run left its script, if no scripted step has begun since.
+    pub fn off_script_start(&self) -> Option<usize> {
+        let off_script = self.steps.iter().rev().take_while(|span| span.is_off_script());
+        off_script.last().map(|span| span.start)
+    }
+
+    /// The experiment that the event before `cursor` belongs to, with all its events.
+    pub fn experiment_at(&self, cursor: usize) -> Option<(&StepSpan, Range<usize>)> {
+        let (begun, later) =
+            self.steps.split_at(self.steps.partition_point(|span| span.start < cursor));
+        let span = begun.last().filter(|span| is_experiment(&span.id))?;
+        Some((span, span.start..later.first().map_or(self.len(), |next| next.start)))
     }
 
     /// The events in `range`.

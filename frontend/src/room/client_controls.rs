@@ -33,7 +33,7 @@ pub(super) fn ClientControls(
     let row = fault_tray::row(
         NodeId::Client(client.clone()),
         &fault_tray::scenario(session),
-        false,
+        false.into(),
         newest,
         act,
     );

@@ -181,6 +181,9 @@ impl InRoom {
     /// Handles Next in a long text, and at a question, which the presenter does not answer: the
     /// first press closes voting and the second runs the step. Returns false elsewhere.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
+        if matches!(untrack(|| session.next_press()), NextPress::Restore(_)) {
+            return false;
+        }
         if paging::turn(Press::Next) {
             return true;
         }

@@ -1,4 +1,5 @@
-//! Detects when a run no longer matches its script, for example after an injected fault.
+//! Detects when a run no longer matches its script, for example because another program sent
+//! requests to its lab.
 //!
 //! Invariant: a lesson's first mismatch is recorded as a note in the lab's event log. Every view of
 //! the lab reads it from there, so a reloaded page and a room's attendees agree with the page that

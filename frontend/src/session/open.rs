@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use leptos::prelude::*;
 use lessons::runner::Runner;
-use lessons::script::Command;
 
 use super::outline::Part;
-use super::run::{JobQueue, RunEnd};
+use super::run::{Job, JobQueue, RunEnd};
 use super::{LabError, Mode, Session};
 use crate::browser::storage::{self, Place};
 use crate::client::live::LabDriver;
@@ -73,12 +72,14 @@ impl Session {
         if start.open_next {
             start.up_to = start.up_to.min(untrack(|| self.last_page()) - 1);
         }
+        self.begin_run(|jobs| self.run_in_fresh_lab(jobs));
+        self.enqueue(Job::SetUp);
         if start.up_to > 0 || start.open_next {
             // Open the target step now, so that the earlier steps do not flash by.
             self.stepping.set(true);
             self.set_step(start.up_to + usize::from(start.open_next));
+            self.enqueue(Job::Steps { n: start.up_to, open_next: start.open_next });
         }
-        self.begin_run(|jobs| self.run_in_fresh_lab(start, jobs));
     }
 
     /// Makes this session follow a presenter. It no longer starts runs of its own.
@@ -97,7 +98,7 @@ impl Session {
         }
     }
 
-    async fn run_in_fresh_lab(self, start: Start, jobs: JobQueue) {
+    async fn run_in_fresh_lab(self, jobs: JobQueue) {
         let Some(driver) = self.create_and_attach(self.generation()).await else { return };
         let variant = self.variant.get_untracked();
         let mut runner = Runner::with_variant((*self.script()).clone(), &variant, driver);
@@ -105,9 +106,6 @@ impl Session {
             start_recording(&mut runner);
         }
         self.save_position();
-        // An empty command makes the runner set up the declared nodes before the first step.
-        self.perform(Command::Wait(0));
-        self.run_up_to(start.up_to, start.open_next);
         self.flush_queued_press();
         self.run_with_fallback(runner, jobs).await;
     }
@@ -115,13 +113,8 @@ impl Session {
     /// Runs the script. If the daily quota ends the run, replays it in the simulator and continues.
     async fn run_with_fallback(self, runner: Runner<LabDriver>, jobs: JobQueue) {
         if self.run(runner, jobs).await == RunEnd::QuotaExceeded {
-            let (step, answers) = (self.step.get_untracked(), self.answers.get_untracked());
-            self.start(Start {
-                up_to: step.saturating_sub(1),
-                open_next: true,
-                ..Start::default()
-            });
-            self.answers.set(answers);
+            let step = self.step.get_untracked();
+            self.replay_to(step, true);
         }
     }
 
@@ -244,6 +237,8 @@ impl Session {
         self.lab_view.reset(empty);
         self.set_step(0);
         self.stepping.set(false);
+        self.n_actions.set(0);
+        self.pace.set(1.0);
         self.next_queued.set(false);
         self.autoplay.set(false);
         self.answers.set(Default::default());

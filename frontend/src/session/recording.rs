@@ -27,7 +27,32 @@ impl Session {
 
     /// Adds a client or object to the scenario.
     pub(crate) fn declare(self, node: NodeId, rules: RulesUpdate) {
-        self.enqueue(Job::Declare(node, rules));
+        self.enqueue(Job::Action(Box::new(move |runner| {
+            Box::pin(async move {
+                self.execute_declare(runner, node, rules).await;
+                true
+            })
+        })));
+    }
+
+    /// Sets whether the first action replaces a simulated lab with a live one.
+    pub(crate) fn set_preview(self, is_preview: bool) {
+        self.engine.update_value(|engine| engine.is_preview = is_preview);
+    }
+
+    /// Whether the lab is simulated only until the first action.
+    pub(crate) fn is_preview(self) -> bool {
+        self.engine.with_value(|engine| engine.is_preview)
+    }
+
+    /// Makes the next lab a live one, if this one is a preview. Returns whether it is.
+    pub(crate) fn end_preview(self) -> bool {
+        let was_preview = self.is_preview();
+        if was_preview {
+            self.set_preview(false);
+            self.set_forces_simulator(false);
+        }
+        was_preview
     }
 
     /// Replaces the script and runs it in a new lab.
@@ -42,10 +67,11 @@ impl Session {
         self.start(start);
     }
 
-    pub(super) async fn execute_declare(
+    async fn execute_declare(
         self,
         runner: &mut Runner<LabDriver>,
-        (node, rules): (NodeId, RulesUpdate),
+        node: NodeId,
+        rules: RulesUpdate,
     ) {
         match runner.declare(node.clone(), rules).await {
             Ok(()) => {

@@ -1,25 +1,20 @@
 //! The run loop, which executes script steps and manual commands.
 //!
 //! Invariant: one future owns the runner for the lifetime of a lab, and executes jobs in FIFO
-//! order. While it is busy, some control commands (see [`immediate_control`]) bypass the queue.
+//! order.
 
 use std::pin::pin;
 
 use futures_channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded};
 use futures_util::StreamExt as _;
-use futures_util::future::{AbortHandle, Either, abortable, select};
+use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, select};
 use leptos::prelude::*;
-use lessons::driver::Driver as _;
 use lessons::runner::{Check, RunError, Runner};
-use lessons::script::{Command, ObjectCommand, parse_command};
-use protocol::control::{Alarm, Clock, Control, ControlReply};
-use protocol::ids::{NodeId, OffsetMs};
-use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
 use super::outline::Page;
 use super::steps::Press;
-use super::{CursorTarget, LabError, Session, divergence};
+use super::{LabError, Session, divergence};
 use crate::client::live::LabDriver;
 use crate::playback::Playback;
 
@@ -32,11 +27,14 @@ pub(super) enum Job {
     Step,
     /// Fast-forward through `n` steps, then optionally open the next one.
     Steps { n: usize, open_next: bool },
-    /// Execute a manual command.
-    Command(Command),
-    /// Add a client or object.
-    Declare(NodeId, RulesUpdate),
+    /// Run the commands before the first step.
+    SetUp,
+    /// Run a manual action. A closure keeps its code out of a lesson's first download.
+    Action(Action),
 }
+
+/// Resolves to `false` if the daily quota has ended the run.
+pub(super) type Action = Box<dyn FnOnce(&mut Runner<LabDriver>) -> LocalBoxFuture<'_, bool>>;
 
 /// Why the run loop returned.
 #[derive(PartialEq, Eq)]
@@ -54,8 +52,6 @@ pub(super) type JobQueue = UnboundedReceiver<Job>;
 /// affect the next lab.
 pub(super) struct Run {
     jobs: UnboundedSender<Job>,
-    /// The number of jobs that are queued or running.
-    n_pending: usize,
     end: AbortHandle,
 }
 
@@ -73,7 +69,7 @@ impl Session {
     ) {
         let (jobs, queue) = unbounded();
         let (run, end) = abortable(run(queue));
-        self.engine.update_value(|engine| engine.run = Some(Run { jobs, n_pending: 0, end }));
+        self.engine.update_value(|engine| engine.run = Some(Run { jobs, end }));
         spawn_local(async move {
             // An error only means that the run was aborted.
             let _ = run.await;
@@ -81,9 +77,8 @@ impl Session {
     }
 
     pub(super) fn enqueue(self, job: Job) {
-        self.engine.update_value(|engine| {
-            if let Some(run) = &mut engine.run {
-                run.n_pending += 1;
+        self.engine.with_value(|engine| {
+            if let Some(run) = &engine.run {
                 // Sending fails if the run has ended, for example because it found no lab.
                 let _ = run.jobs.unbounded_send(job);
             }
@@ -97,31 +92,40 @@ impl Session {
             let can_continue = match job {
                 Job::Step => self.execute_step(&mut runner).await,
                 Job::Steps { n, open_next } => self.execute_steps(&mut runner, n, open_next).await,
-                Job::Command(command) => self.execute_command(&mut runner, command).await,
-                Job::Declare(node, rules) => {
-                    self.execute_declare(&mut runner, (node, rules)).await;
-                    true
-                }
+                Job::SetUp => self.execute_setup(&mut runner).await,
+                Job::Action(action) => action(&mut runner).await,
             };
             if !can_continue {
                 return RunEnd::QuotaExceeded;
             }
-            self.engine.update_value(|engine| {
-                if let Some(run) = &mut engine.run {
-                    run.n_pending -= 1;
-                }
-            });
         }
         RunEnd::Closed
     }
 
-    /// Runs the step that is open.
-    pub(super) fn run_step(self) {
-        if !self.stepping.get_untracked() {
-            self.stepping.set(true);
-            self.follow();
-            self.enqueue(Job::Step);
+    async fn execute_setup(self, runner: &mut Runner<LabDriver>) -> bool {
+        // A setup has no pace of its own to watch.
+        self.fast_forward(self.forces_simulator());
+        let result = runner.ensure_set_up().await;
+        self.fast_forward(false);
+        let can_continue = self.end_action(result).await;
+        if self.is_recording() {
+            self.skip();
         }
+        can_continue
+    }
+
+    /// Runs the step that is open, in a new lab if this one is off the script or only a preview.
+    pub(super) fn run_step(self) {
+        if self.stepping.get_untracked() {
+            return;
+        }
+        if untrack(|| self.is_off_script()) || self.end_preview() {
+            return self.replay_to(self.step.get_untracked(), true);
+        }
+        self.stepping.set(true);
+        self.pace.set(1.0);
+        self.follow();
+        self.enqueue(Job::Step);
     }
 
     async fn execute_step(self, runner: &mut Runner<LabDriver>) -> bool {
@@ -136,14 +140,6 @@ impl Session {
             self.schedule_autoplay();
         }
         true
-    }
-
-    /// Fast-forwards a new lab through its first `n` steps.
-    pub(super) fn run_up_to(self, n: usize, open_next: bool) {
-        if n > 0 || open_next {
-            self.stepping.set(true);
-            self.enqueue(Job::Steps { n, open_next });
-        }
     }
 
     async fn execute_steps(
@@ -208,7 +204,7 @@ impl Session {
         Ok(())
     }
 
-    fn fast_forward(self, enabled: bool) {
+    pub(super) fn fast_forward(self, enabled: bool) {
         if let Some(driver) = self.driver() {
             driver.set_fast_forward(enabled);
         }
@@ -222,7 +218,7 @@ impl Session {
         self.engine.update_value(|engine| engine.last_step_end = n_events);
         self.stepping.set(false);
         self.save_position();
-        if result.is_err() && self.driver().is_some_and(|driver| driver.is_over_quota()) {
+        if result.is_err() && self.is_over_quota() {
             return false;
         }
         if let Err(error) = result {
@@ -232,58 +228,19 @@ impl Session {
         true
     }
 
-    /// Executes a manual command, either immediately or after the queued jobs.
-    pub(crate) fn perform(self, command: Command) {
-        if self.run_step_if_matching(&command) {
-            return;
-        }
-        // While recording, every command is queued, so that the script has them in order.
-        let has_jobs = |engine: &super::Engine| {
-            engine.start_recording.is_none()
-                && engine.run.as_ref().is_some_and(|run| run.n_pending > 0)
-        };
-        let is_busy = self.engine.with_value(has_jobs);
-        if let (true, Command::Object(object, action)) = (is_busy, &command)
-            && let Some(control) = immediate_control(action)
-        {
-            let object = object.clone();
-            let Some(driver) = self.driver() else { return };
-            spawn_local(async move {
-                let result = driver.control(&object, &control).await;
-                if let Some(reason) = rejection_reason(result.map(Some).map_err(|error| error.0)) {
-                    self.lab_error.try_set(Some(LabError::Rejected(reason)));
-                }
-            });
-            return;
-        }
-        self.enqueue(Job::Command(command));
-    }
-
-    /// Parses a line of the script language and passes it to [`Self::perform`].
-    pub(crate) fn run_command(self, text: &str) {
-        match parse_command(&self.declarations(), text) {
-            Ok(command) => self.perform(command),
+    /// Like [`Self::end_step`], for work whose failure does not stop the run.
+    pub(super) async fn end_action(self, result: Result<(), RunError>) -> bool {
+        self.catch_up().await;
+        match result {
+            Ok(()) => self.clear_rejection(),
+            Err(_) if self.is_over_quota() => return false,
             Err(error) => self.lab_error.set(Some(LabError::Rejected(error.problem))),
         }
+        true
     }
 
-    async fn execute_command(self, runner: &mut Runner<LabDriver>, command: Command) -> bool {
-        self.leave_pause_position();
-        self.cursor_target.set(CursorTarget::Newest);
-        let waits = matches!(
-            command,
-            Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
-        );
-        self.fast_forward(waits && self.forces_simulator());
-        let result = runner.perform(command).await;
-        self.fast_forward(false);
-        self.catch_up().await;
-        match rejection_reason(result.map(|report| report.control).map_err(|error| error.problem)) {
-            Some(reason) => self.lab_error.set(Some(LabError::Rejected(reason))),
-            None => self.clear_rejection(),
-        }
-        self.sync_script(runner.script());
-        true
+    fn is_over_quota(self) -> bool {
+        self.driver().is_some_and(|driver| driver.is_over_quota())
     }
 
     /// Starts or stops autoplay.
@@ -338,27 +295,4 @@ async fn next_job(runner: &mut Runner<LabDriver>, jobs: &mut JobQueue) -> Option
         }
     }
     jobs.next().await
-}
-
-/// The reason that a manual command had no effect, if it failed or was rejected.
-fn rejection_reason(result: Result<Option<ControlReply>, String>) -> Option<String> {
-    match result {
-        Err(problem) => Some(problem),
-        Ok(Some(ControlReply::Refused { reason })) => Some(reason),
-        Ok(_) => None,
-    }
-}
-
-/// Converts an action to a control request, if it can be sent without the runner.
-fn immediate_control(action: &ObjectCommand) -> Option<Control> {
-    Some(match action {
-        ObjectCommand::Rules(update) => Control::Rules(update.clone()),
-        ObjectCommand::Crash(crash) => Control::Crash(crash.clone()),
-        ObjectCommand::Restart => Control::Restart,
-        ObjectCommand::Clock(offset_ms) => {
-            Control::Clock(Clock { offset_ms: OffsetMs::try_from(*offset_ms).ok()? })
-        }
-        ObjectCommand::Alarm(action) => Control::Alarm(Alarm { action: *action }),
-        _ => return None,
-    })
 }

@@ -3,6 +3,8 @@
 //! Invariant: only [`Session::next_press`] decides what Next does. The button, the keyboard, a
 //! presentation remote and autoplay all use it.
 
+use std::ops::Range;
+
 use leptos::prelude::*;
 use lessons::runner::delivery::{held_messages, target_of};
 use lessons::script::{Command, ObjectCommand};
@@ -35,6 +37,8 @@ pub(crate) enum Press {
     Answer(usize),
     /// The part or the lesson is over: continue to whatever follows it.
     Continue,
+    /// Undo the experiments, and then open this step.
+    Restore(usize),
     /// Do nothing until the error is resolved.
     Stop,
 }
@@ -49,6 +53,10 @@ impl Session {
         // Checked first, so that fast-forwarding does not stop at questions.
         if self.stepping.get() && step >= n_run {
             return Press::Wait;
+        }
+        let is_in_other_tab = *self.lab_error.read() == Some(LabError::OtherTab);
+        if step >= n_run && self.is_off_script() && !is_in_other_tab {
+            return Press::Restore(n_run + 1);
         }
         if self.waits_for_answer(step) {
             let picked = self.picked.get().unwrap_or(NO_GUESS);
@@ -83,6 +91,7 @@ impl Session {
         let skips_playback = untrack(|| self.is_playing()) && !self.autoplay.get_untracked();
         match press {
             Press::Ask | Press::Continue | Press::Stop => return,
+            Press::Restore(step) => return self.restore(step),
             Press::Queue => return self.next_queued.set(true),
             Press::Answer(option) => return self.answer(option),
             _ if skips_playback => self.skip(),
@@ -241,22 +250,30 @@ impl Session {
         // The introduction belongs to Part 1.
         let first = usize::from(untrack(|| self.part()) == Some(Part::Two));
         let step = (first..=n_run).find(|step| untrack(|| self.end_of_step(*step)) >= n_events);
-        let step = step.unwrap_or(n_run);
+        // An experiment belongs to the page on which it ran.
+        let step = step.unwrap_or(untrack(|| self.return_step()));
         if step != self.step.get_untracked() {
             self.open_step(step);
         }
         self.jump(n_events);
     }
 
-    /// Replays the open step from its first event.
-    pub(crate) fn replay_step(self) {
-        let step = self.step.get_untracked();
-        let start = untrack(|| self.end_of_step(step.saturating_sub(1)));
-        self.jump(start);
-        self.play_to(untrack(|| self.end_of_step(step)));
+    /// The events of the experiment at the cursor, or else those of `step`.
+    pub(crate) fn shown_events(self, step: usize) -> Range<usize> {
+        let experiment = self.playback.with(|log| Some(log.experiment_at(self.cursor.get())?.1));
+        experiment
+            .unwrap_or_else(|| self.end_of_step(step.saturating_sub(1))..self.end_of_step(step))
     }
 
-    fn open_step(self, step: usize) {
+    /// Replays the open step, or the experiment at the cursor, from its first event.
+    pub(crate) fn replay_step(self) {
+        let events = untrack(|| self.shown_events(self.step.get()));
+        self.pace.set(1.0);
+        self.jump(events.start);
+        self.play_to(events.end);
+    }
+
+    pub(super) fn open_step(self, step: usize) {
         self.set_step(step);
         self.clear_rejection();
         self.save_progress();

@@ -112,6 +112,14 @@ pub(crate) fn plans() -> String {
 pub(crate) fn sandbox() -> String {
     let sharing = |file, name| count(constant(&format!("frontend/src/sharing/{file}"), name));
     limits([
+        (
+            "Saved scenarios per browser",
+            count(constant("frontend/src/browser/storage/scenarios.rs", "SCENARIOS_MAX")),
+        ),
+        (
+            "A script's total waiting time, above which it opens simulated",
+            duration(constant("frontend/src/pages/sandbox/runtime.rs", "LIVE_WAIT_MAX_MS")),
+        ),
         ("Script in a link, in bytes", sharing("link.rs", "SCRIPT_MAX")),
         ("Compressed script in a link, in characters", sharing("link.rs", "PAYLOAD_MAX")),
         ("Link length without a warning, in characters", sharing("link.rs", "LENGTH_SAFE")),

@@ -29,6 +29,7 @@ impl LabView {
                 driver.end();
             }
             engine.socket = None;
+            engine.fallback_reason = None;
             engine.timer = None;
             engine.arrivals.notify_waiters();
         });
@@ -66,11 +67,17 @@ impl LabView {
             }
             _ => {
                 let make_lab = load!(simulator, simulated::lab => SimulatorFactory).await;
+                let error = live.and_then(Result::err);
                 let notice = match make_lab {
-                    Ok(_) => live.and_then(|live| fallback_notice(&live.err()?)),
+                    Ok(_) => error.as_ref().and_then(fallback_notice),
                     Err(_) => Some(LabError::Failed(SIMULATOR_FAILED.to_owned())),
                 };
-                if notice.is_some() && self.is_current(generation) {
+                if !self.is_current(generation) {
+                    return None;
+                }
+                let reason = error.map(|error| error.to_string());
+                self.engine.update_value(|engine| engine.fallback_reason = reason);
+                if notice.is_some() {
                     self.lab_error.set(notice);
                 }
                 (LabDriver::simulated(make_lab.ok()?, preset), Mode::Simulated)

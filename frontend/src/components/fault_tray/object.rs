@@ -39,7 +39,7 @@ fn uses_preset(object: &Object, preset: Preset) -> bool {
 pub(super) fn object_row(
     node: NodeId,
     scenario: &Scenario,
-    can_skip_time: bool,
+    can_skip_time: Signal<bool>,
     snapshot: Memo<Snapshot>,
     on_command: Callback<String>,
 ) -> AnyView {
@@ -83,20 +83,11 @@ pub(super) fn object_row(
         button(on_command, "Heal", for_object("heal @")),
     ];
     let mut groups = Vec::new();
-    if can_skip_time && kind == Some(ObjectKind::Lease) {
-        let skip_to_expiry =
-            button(on_command, "Skip to expiry", for_object("wait until @ expires"));
-        groups.push(group("time", vec![skip_to_expiry]));
-    }
-    // A transaction involves other objects too. Its requests are sent from the first client.
-    let sender =
-        kind.filter(|kind| *kind == ObjectKind::Transaction).zip(scenario.cast.clients.first());
-    if let Some((kind, client)) = sender {
-        let actions = kinds::menu_actions(kind, client.as_str(), &name, scenario);
-        let value = RwSignal::new(String::new());
-        let actions =
-            actions.into_iter().map(|action| action_control(action, value, on_command)).collect();
-        groups.push(group("send request", actions));
+    if kind == Some(ObjectKind::Lease) {
+        let command = for_object("wait until @ expires");
+        let skip =
+            move || group("time", vec![button(on_command, "Skip to expiry", command.clone())]);
+        groups.push((move || can_skip_time.get().then(&skip)).into_any());
     }
     if kind.is_some_and(sends_messages) {
         groups.push(group(
@@ -155,6 +146,16 @@ pub(super) fn object_row(
         })
     });
     groups.push(group("rules", presets.into()));
+    // A transaction involves other objects too. Its requests are sent from the first client.
+    let sender =
+        kind.filter(|kind| *kind == ObjectKind::Transaction).zip(scenario.cast.clients.first());
+    if let Some((kind, client)) = sender {
+        let actions = kinds::menu_actions(kind, client.as_str(), &name, scenario);
+        let value = RwSignal::new(String::new());
+        let actions =
+            actions.into_iter().map(|action| action_control(action, value, on_command)).collect();
+        groups.push(group("send request", actions));
+    }
     let heading = wording::title(&target);
     let restart = for_object("restart @");
     let state = move || {

@@ -9,6 +9,7 @@ use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction};
 use crate::components::notice::Notices;
+use crate::components::off_script_notice::off_script_notice;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
@@ -35,7 +36,7 @@ pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
 /// After the last step, the presenter goes to the next stop, and an attendee returns to the room.
 fn next(room: InRoom, session: Session) {
     let is_over = match session.next_press() {
-        Press::Show(step) => step > session.n_steps(),
+        Press::Show(step) | Press::Restore(step) => step > session.n_steps(),
         Press::Queue => session.n_steps() == 0,
         Press::Continue | Press::Stop => true,
         _ => false,
@@ -107,6 +108,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
             <div class="lesson-notices">
                 {instructions}
                 <RoomNotices connection />
+                {off_script_notice(session, is_attendee)}
                 {match is_attendee {
                     true => attendee_lab_notice(session.connection),
                     false => view! { <Notices lab_view=session on_restart /> }.into_any(),

@@ -1,7 +1,7 @@
 //! The form for one stop. Its draft survives closing the dialog and reloading the page.
 
 use leptos::prelude::*;
-use lessons::scenarios::SCENARIOS;
+use lessons::scenarios::all_scenarios;
 use lessons::script;
 use protocol::room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
@@ -170,11 +170,11 @@ fn picker(
 fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
     let available = || {
         // An edited scenario keeps the title of the example that it started from.
-        let saved = storage::saved_scenarios()
+        let saved = storage::scenarios::all()
             .into_iter()
             .filter_map(|saved| catalog::scenario(&saved.script));
         let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
-        saved.chain(SCENARIOS.into_iter().filter_map(catalog::scenario).map(labeled)).collect()
+        saved.chain(all_scenarios().filter_map(catalog::scenario).map(labeled)).collect()
     };
     let options = RwSignal::new(available());
     let handle = window_event_listener(leptos::ev::storage, move |_| options.set(available()));

@@ -1,21 +1,22 @@
-//! The sandbox's Scenario tab: adds clients and objects, runs commands, opens examples and saved
-//! scenarios, and selects the runtime.
+//! The sandbox's Scenario tab: opens scenarios, offers faults, adds nodes and runs commands.
 
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
+use lessons::focus::Focus;
 use lessons::runner::recording::name_for_client;
-use lessons::scenarios::SCENARIOS;
-use lessons::script::{Declarations, Script, parse, parse_command};
+use lessons::scenarios::{READY_SCENARIOS, all_scenarios};
+use lessons::script::{Declarations, parse, parse_command};
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::{RuleValue, RulesUpdate};
 use web_sys::File;
 
-use super::suggestions::suggestion_card;
+use super::saved::saved_scenarios;
 use super::{SandboxState, reference, title_of};
-use crate::browser::storage;
-use crate::components::icon::Icon;
+use crate::browser::scroll;
+use crate::components::fault_list::fault_list;
+use crate::faults;
 use crate::pages::model_checker;
-use crate::playback::Snapshot;
+use crate::session::Session;
 use crate::session::open::Start;
 use crate::sharing::file;
 use crate::sharing::initial_scenario::InitialScenario;
@@ -36,8 +37,8 @@ const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
 #[component]
 pub(super) fn Builder(
     sandbox: SandboxState,
-    /// The snapshot after the latest event.
-    newest: Memo<Snapshot>,
+    /// Whether the "Inject faults" panel is open. It then has the list of faults.
+    tray: RwSignal<bool>,
     on_file: Callback<File>,
 ) -> impl IntoView {
     let session = sandbox.session;
@@ -48,43 +49,41 @@ pub(super) fn Builder(
     };
     let kinds = KINDS.map(|(kind, label, names)| {
         let add = move |_| {
-            if let Some(name) = name_for(kind, names, &session.declarations()) {
-                session.declare(NodeId::Object(kind, name), default_rules(kind));
+            // The name of an object that is still being added would be chosen again.
+            if !untrack(|| session.is_acting()) {
+                add_object(session, kind, names);
             }
         };
-        view! { <button class="chip" type="button" data-add=kind.as_str() on:click=add>{label}</button> }
+        view! { <button class="chip" type="button" data-add=kind.as_str() aria-disabled=move || session.is_acting().to_string() on:click=add>{label}</button> }
     });
+    // On a phone the diagram is above the tabs.
+    let show_diagram = Callback::new(|()| scroll::page_to("stage"));
     view! {
+        <div class="ready-scenarios" role="group" aria-label="Ready scenarios">
+            {READY_SCENARIOS.iter().filter_map(|text| example_button(sandbox, text, "card-button")).collect_view()}
+        </div>
         {move || fork_prompt(sandbox)}
-        {move || suggestion_card(sandbox, newest)}
+        {move || (!tray.get()).then(|| untrack(|| fault_list(session, show_diagram)))}
         <p>
-            "Select a client or Durable Object in the diagram to send requests or inject faults. \
-             Your actions are recorded as a script."
-            " The clients here are built in. To use your own code, "
+            "For single requests and faults, select a client or Durable Object in the diagram. \
+             Your actions are recorded as a script. To use your own code, "
             <a href="/labs">"connect your client"</a> "."
         </p>
         <VariantSwitch sandbox=sandbox />
-        <Show when=move || sandbox.is_copy.get()>
-            <p class="card">"You are now editing a copy. The original is saved under “Your scenarios”."</p>
-        </Show>
         <h2>"Add"</h2>
         <div class="chips">
             <button class="chip" type="button" data-add="client" on:click=add_client>"Client"</button>
             {kinds.into_iter().collect_view()}
         </div>
         <CommandLine sandbox=sandbox />
-        <h2>"Examples"</h2>
+        <h2>"More examples"</h2>
         <ul class="scenes" data-testid="scenes">
-            {SCENARIOS
-                .iter()
-                .filter_map(|text| {
-                    let script = parse(text).ok()?;
-                    let step = script.steps.len();
-                    Some(view! { <li>{example_button(sandbox, script, step)}</li> })
-                })
+            {all_scenarios()
+                .skip(READY_SCENARIOS.len())
+                .map(|text| view! { <li>{example_button(sandbox, text, "link-button")}</li> })
                 .collect_view()}
         </ul>
-        <SavedScenarios sandbox=sandbox />
+        {move || saved_scenarios(sandbox)}
         <p>
             <label class="small">
                 "Import a script, an exported image or a recording. Drop the file here, or choose \
@@ -92,8 +91,21 @@ pub(super) fn Builder(
                 <input type="file" data-testid="open-file" on:change=move |event| file::take_selected(&event).into_iter().for_each(|file| on_file.run(file)) />
             </label>
         </p>
-        <RuntimeOptions sandbox=sandbox />
+        {model_checker_link(sandbox)}
     }
+}
+
+/// Adds an object. An account is also opened and funded.
+fn add_object(session: Session, kind: ObjectKind, names: &[&str]) -> Option<()> {
+    let node = NodeId::Object(kind, name_for(kind, names, &session.declarations())?);
+    if kind != ObjectKind::Account {
+        session.declare(node, default_rules(kind));
+        return Some(());
+    }
+    session.run_experiment(untrack(|| {
+        session.plan(&Focus::default(), |lab| faults::open_account(lab, node))
+    })?);
+    Some(())
 }
 
 /// The initial rules for an added object. A resource starts with the course's first fence: it
@@ -116,13 +128,16 @@ fn name_for(kind: ObjectKind, names: &[&str], cast: &Declarations) -> Option<Nam
     Name::try_from(name.as_str()).ok()
 }
 
-fn example_button(sandbox: SandboxState, script: Script, step: usize) -> impl IntoView {
-    let title = title_of(&script);
+/// Opens an example at its end.
+fn example_button(sandbox: SandboxState, text: &str, class: &'static str) -> Option<AnyView> {
+    let script = parse(text).ok()?;
+    let (label, title) = (title_of(&script), script.title.clone());
+    let is_open = move || (sandbox.script.read().title == title).then_some("true");
     let open = move |_| {
-        let (script, variant) = (script.clone(), String::new());
-        sandbox.open(InitialScenario { script, variant, step });
+        let (variant, step) = (String::new(), script.steps.len());
+        sandbox.open(InitialScenario { script: script.clone(), variant, step });
     };
-    view! { <button class="link-button" type="button" on:click=open>{title}</button> }
+    Some(view! { <button class=class type="button" aria-current=is_open on:click=open>{label}</button> }.into_any())
 }
 
 /// Before the end of the script, shows the current step and offers to continue from it in a copy.
@@ -230,86 +245,8 @@ fn CommandLine(sandbox: SandboxState) -> impl IntoView {
     }
 }
 
-/// Lists the saved scenarios other than the open one.
-#[component]
-fn SavedScenarios(sandbox: SandboxState) -> impl IntoView {
-    let n_deleted = RwSignal::new(0_u32);
-    move || {
-        sandbox.saved_id.track();
-        n_deleted.track();
-        let saved_scenarios = storage::saved_scenarios()
-            .into_iter()
-            .filter(|saved| Some(saved.id) != sandbox.saved_id.get());
-        let rows = saved_scenarios.filter_map(|saved| {
-            let script = parse(&saved.script).ok()?;
-            let title = saved_title(&script);
-            let summary = format!("{} steps, {}", script.steps.len(), format_timestamp(saved.id));
-            let open = move |_| {
-                let (script, variant) = (script.clone(), String::new());
-                sandbox.open(InitialScenario { script, variant, step: 0 });
-                sandbox.saved_id.set(Some(saved.id));
-            };
-            let delete = move |_| {
-                storage::delete_scenario(saved.id);
-                n_deleted.update(|n| *n += 1);
-            };
-            Some(view! {
-                <li>
-                    <button class="link-button" type="button" on:click=open>{title.clone()}</button>
-                    <span class="small soft">{summary}</span>
-                    <button class="icon-button" type="button" aria-label=format!("Delete {title}") on:click=delete>
-                        <Icon name="close" />
-                    </button>
-                </li>
-            })
-        });
-        let rows: Vec<_> = rows.collect();
-        (!rows.is_empty()).then(|| {
-            view! {
-                <h2>"Your scenarios"</h2>
-                <ul class="scenes" data-testid="own-scenes">{rows}</ul>
-            }
-        })
-    }
-}
-
-/// A saved scenario's title, with its last step, because all copies of an example share a title.
-fn saved_title(script: &Script) -> String {
-    let objects: Vec<_> = script.cast.objects.iter().map(NodeId::name).collect();
-    match script.steps.last() {
-        Some(step) => format!("{} ({})", title_of(script), step.title),
-        None if objects.is_empty() => title_of(script),
-        None => format!("{} ({})", title_of(script), objects.join(", ")),
-    }
-}
-
-/// Formats a timestamp in local time, such as `23 Dec 2026, 13:12`.
-fn format_timestamp(at_ms: u64) -> String {
-    let options = js_sys::Object::new();
-    for (part, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
-        let _ = js_sys::Reflect::set(&options, &part.into(), &style.into());
-    }
-    let date = js_sys::Date::new(&(at_ms as f64).into());
-    date.to_locale_string("en-GB", &options).into()
-}
-
-/// Switches between simulation and Durable Objects, and links to the model checker.
-#[component]
-fn RuntimeOptions(sandbox: SandboxState) -> impl IntoView {
+fn model_checker_link(sandbox: SandboxState) -> impl IntoView {
     let session = sandbox.session;
-    let switch = move |_| {
-        let is_live = !sandbox.is_live.get_untracked();
-        sandbox.is_live.set(is_live);
-        session.set_forces_simulator(!is_live);
-        let step = untrack(|| session.step.get().min(session.n_steps()));
-        if is_live && step > 0 {
-            // Replay from the start, so that the user can watch the live run.
-            session.run_again(0);
-            session.toggle_autoplay();
-        } else {
-            session.run_again(step);
-        }
-    };
     let open_model_checker = move |_| {
         let url = model_checker::from_scenario::search_url(
             &sandbox.script.read_untracked(),
@@ -318,19 +255,6 @@ fn RuntimeOptions(sandbox: SandboxState) -> impl IntoView {
         crate::browser::history::go_to(&url);
     };
     view! {
-        <h2>"Runtime"</h2>
-        <p>
-            {move || match sandbox.is_live.get() {
-                false => "This scenario is simulated in your browser. ",
-                true => "This scenario is running on real Durable Objects. ",
-            }}
-            <button class="link-button" type="button" data-testid="real" on:click=switch>
-                {move || match sandbox.is_live.get() {
-                    false => "Run on Durable Objects",
-                    true => "Switch to simulation",
-                }}
-            </button>
-        </p>
         <p>
             "Are this scenario's rules safe? "
             <button class="link-button" type="button" data-testid="search-scene" on:click=open_model_checker>

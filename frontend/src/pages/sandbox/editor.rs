@@ -4,15 +4,24 @@ use leptos::html::Textarea;
 use leptos::prelude::*;
 use lessons::script::{ScriptError, parse};
 
+use super::saved::confirm_unload;
 use super::{SandboxState, reference};
+use crate::browser::storage::scenarios;
 use crate::sharing::initial_scenario::without_predictions;
 
 /// The Script tab.
 #[component]
 pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     let current_text = Memo::new(move |_| sandbox.script.read().to_string());
-    let text = RwSignal::new(String::new());
-    let is_changed = RwSignal::new(false);
+    let draft = scenarios::draft();
+    let is_changed = RwSignal::new(draft.is_some());
+    let text = RwSignal::new(draft.unwrap_or_default());
+    let is_unsaved = RwSignal::new(false);
+    Effect::new(move |_| {
+        let draft = is_changed.get().then(|| text.get());
+        is_unsaved.set(!scenarios::set_draft(draft.as_deref()) && draft.is_some());
+    });
+    confirm_unload(move || is_unsaved.get_untracked());
     let problem = RwSignal::new(None::<ScriptError>);
     let field = NodeRef::<Textarea>::new();
     // Show newly recorded actions, unless the editor has unapplied changes.
@@ -91,6 +100,11 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                     })
             }}
         </div>
+        <Show when=move || is_unsaved.get()>
+            <p class="card" role="alert">
+                "This browser's storage is full or disabled, so a reload would lose your changes. Copy them first."
+            </p>
+        </Show>
         <div class="actions editor-actions">
             <button class="button primary" type="button" data-testid="play-script" on:click=move |_| play(false)>
                 "Step through"

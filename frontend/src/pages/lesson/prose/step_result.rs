@@ -31,7 +31,7 @@ pub(super) fn grading(session: Session, step: usize, is_attendee: bool) -> Optio
     }
     let question = session.prediction(step)?;
     let expected = session.expected_outcome(&question);
-    // A step's events include manual commands issued after it, which must not change the grade.
+    // A step's events include requests that other programs sent after it, which must not change the grade.
     let ends = session.end_of_step(step - 1) + 1..=session.end_of_step(step);
     let is_confirmed = session.playback.with(|log| {
         ends.rev().any(|end| answer(&question, log.events().take(end).rev()) == expected)
@@ -47,8 +47,8 @@ pub(super) fn grading(session: Session, step: usize, is_attendee: bool) -> Optio
 
 /// The half-open range of the step's event indexes that the cursor has passed.
 fn visible_range(session: Session, step: usize) -> (usize, usize) {
-    let start = session.end_of_step(step - 1);
-    (start, session.end_of_step(step).min(session.cursor.get()))
+    let events = session.shown_events(step);
+    (events.start, events.end.min(session.cursor.get()))
 }
 
 /// The step's rejections and violations, up to the cursor. Their code loads with the first one.

@@ -1,0 +1,36 @@
+// The list of faults, as the specs and the cost measurement use it.
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/**
+ * The list's entries that can be pressed, optionally by the start of their title.
+ * @param {Page} page
+ * @param {string} [title]
+ */
+export function entries(page, title = "") {
+  return page.getByTestId("faults").getByRole("button", { name: new RegExp(`^${title}`), disabled: false });
+}
+
+/**
+ * Opens the "Inject faults" panel with every node's controls, and returns it.
+ * @param {Page} page
+ */
+export async function openAllControls(page) {
+  await page.getByRole("button", { name: "Inject faults" }).click();
+  await page.getByRole("button", { name: "All controls" }).click();
+  return page.getByTestId("tray");
+}
+
+/**
+ * Collects the API path of each lab that the page connects to, oldest first.
+ * @param {Page} page
+ */
+export function watchLabs(page) {
+  /** @type {string[]} */
+  const paths = [];
+  page.on("request", (request) => {
+    const path = /\/api\/labs\/[^/?]+/.exec(request.url())?.[0];
+    if (path && !paths.includes(path)) paths.push(path);
+  });
+  return paths;
+}

@@ -1,0 +1,160 @@
+// The list of faults: two clicks to a live result, and the way back to a lesson's script.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { entries, openAllControls } from "./faults.mjs";
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const caption = (page, text) => page.locator("#stage .stage-caption").getByText(text);
+const offScript = (page) => page.getByTestId("off-script");
+
+const FAULTS = [
+  { title: "Pause A", slug: "the-fence", result: /A is paused, and doesn't know/ },
+  { title: "Write with a stale token", slug: "the-fence", result: /with token 1 is rejected/ },
+  {
+    title: "Crash the coordinator before it tells anyone",
+    slug: "the-coordinator-dies",
+    scenario: "A transfer between two accounts",
+    result: /Alice and Bob voted yes/,
+  },
+];
+
+async function tabTo(control) {
+  await control.waitFor();
+  for (let presses = 0; presses < 80; presses += 1) {
+    if (await control.evaluate((node) => node === document.activeElement)) return;
+    await control.page().keyboard.press("Tab");
+  }
+  assert.fail("Tab does not reach the control");
+}
+
+const INPUTS = {
+  mouse: [{ reducedMotion: "no-preference" }, (control) => control.click()],
+  touch: [PHONE, (control) => control.tap()],
+  keyboard: [{}, (control) => tabTo(control).then(() => control.page().keyboard.press("Enter"))],
+};
+
+for (const [input, [options, press]] of Object.entries(INPUTS)) {
+  test(`each of the three faults runs live after two clicks, in a lesson and the sandbox (${input})`, (t) =>
+    browser.visit(options, async (page) => {
+      await page.addInitScript(() => {
+        localStorage.clear();
+        globalThis.clicks = [];
+        addEventListener("click", () => globalThis.clicks.push(performance.now()), true);
+      });
+      for (const { title, slug, scenario, result } of FAULTS) {
+        for (const path of [`/lessons/${slug}`, "/lab"]) {
+          await page.goto(path);
+          await new LessonPage(page).ready();
+          const opener = path === "/lab" ? scenario : "Inject faults";
+          if (opener) await press(button(page, opener));
+          await press(entries(page, title));
+          await caption(page, result).waitFor();
+          const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
+          t.diagnostic(`${title} at ${path}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
+          assert.ok(clicks.length <= 2);
+          assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
+          assert.equal(await page.getByTestId("trouble").count(), 0);
+        }
+      }
+    }));
+}
+
+async function openAtStepThree(page) {
+  const lesson = new LessonPage(page);
+  await page.goto("/lessons/the-paused-holder?rules=unguarded&step=others");
+  await page.getByText("Step 3 of").waitFor();
+  await lesson.ready();
+  return lesson;
+}
+
+test("Next undoes a manual command first, and Back to step N keeps the answer after a reload", () =>
+  browser.visit({}, async (page) => {
+    const lesson = await openAtStepThree(page);
+    await (await openAllControls(page)).getByTestId("pause-A").click();
+    await button(page, "Back to step 3").waitFor();
+    await assertAccessible(page, "off the script");
+    await lesson.predict(/doesn't check incoming writes/);
+    const graded = await lesson.prediction.innerText();
+    assert.match(graded, /^Correct/i);
+    assert.equal(await offScript(page).count(), 0);
+
+    await button(page, "Inject faults").click();
+    await entries(page, "Crash resource").dblclick();
+    await entries(page, "Restart resource").waitFor();
+    await page.reload();
+    await caption(page, /crashes and stays down/).waitFor();
+    assert.equal(await lesson.prediction.innerText(), graded);
+    assert.equal((await lesson.transcript()).filter((line) => line.includes("An experiment begins")).length, 1);
+    await button(page, "Back to step 4").click();
+    await offScript(page).waitFor({ state: "detached" });
+    await lesson.ready();
+    assert.equal(await lesson.prediction.innerText(), graded);
+    await lesson.runToEnd();
+    assert.equal(await page.getByTestId("trouble").count(), 0);
+  }));
+
+test("a question that is answered off the script is graded against a restored run", () =>
+  browser.visit({}, async (page) => {
+    const lesson = await openAtStepThree(page);
+    await lesson.ask();
+    await button(page, "Inject faults").click();
+    await entries(page, "Crash resource").click();
+    await offScript(page).waitFor();
+    await page.keyboard.press("Escape");
+    await lesson.answer(/doesn't check incoming writes/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
+    assert.equal(await offScript(page).count(), 0);
+  }));
+
+test("a simulated lesson reaches its end with an experiment after every step", () =>
+  browser.visit({ expectErrors: true }, async (page) => {
+    await page.route("**/api/labs", (route) => route.abort());
+    const lesson = new LessonPage(page);
+    await lesson.open("the-coordinator-dies");
+    for (let turn = 0; !(await lesson.debrief.isVisible()); turn += 1) {
+      assert.ok(turn < 12, "the lesson has no end");
+      await button(page, "Inject faults").click();
+      await entries(page)
+        .nth(turn % 4)
+        .click();
+      await offScript(page).waitFor();
+      await lesson.run();
+      if (await lesson.isAsked()) await lesson.answer(/./);
+      assert.equal(await offScript(page).or(page.getByTestId("trouble")).count(), 0);
+    }
+  }));
+
+test("a presenter's experiment reaches the phones, and costs no vote", () =>
+  browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    await page.goto("/room");
+    await page.getByTestId("open-room").click();
+    await page.getByRole("button", { name: /The paused holder/ }).click();
+    await lesson.ready();
+    for (let step = 1; step <= 3; step += 1) await lesson.run();
+    await lesson.ask();
+    await page.keyboard.press("p");
+    await page.locator("[data-presents]").waitFor();
+    await browser.visit(PHONE, async (attendee) => {
+      await attendee.goto(page.url());
+      await attendee.getByRole("radio").first().check();
+      await attendee.getByTestId("predict").click();
+      await page.getByText("1 of 1 have voted").waitFor();
+      await button(page, "Inject faults").click();
+      await entries(page, "Crash resource").click();
+      await offScript(attendee).getByText("The presenter is off the script").waitFor();
+      await lesson.next.click();
+      await offScript(attendee).waitFor({ state: "detached" });
+      await lesson.ready();
+      await page.getByText("1 of 1 have voted").waitFor();
+      await button(page, "Close voting").click();
+      await button(page, "Show the answer").click();
+      await attendee.locator(".option[data-state=right]").waitFor();
+    });
+  }));

@@ -1,0 +1,147 @@
+// Where the sandbox runs a scenario, and how it keeps the user's work.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { entries, watchLabs } from "./faults.mjs";
+import { LessonPage, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+
+const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
+const caption = (page, text) => page.locator(".stage-caption").getByText(text).waitFor();
+const press = (page, name) => page.getByRole("button", { name }).click();
+const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"] ?? "[]"));
+
+async function run(page, title) {
+  await entries(page, title).click();
+  await new LessonPage(page).ready();
+}
+
+test("a shared link creates no lab until the visitor acts, and the badge switches runtimes", () =>
+  browser.visit({}, async (page) => {
+    const labs = watchLabs(page);
+    const requests = [];
+    page.on("request", (request) => requests.push(request.url()));
+    await page.goto("/lab#lesson=the-paused-holder&variant=strict&step=others");
+    await entries(page, "Resume A").waitFor();
+    await badge(page, "simulated");
+    assert.deepEqual(
+      requests.filter((url) => url.includes("/api/")),
+      [],
+    );
+    await page.getByTestId("next").click();
+    await badge(page, "live");
+    await caption(page, /is rejected/);
+    await press(page, /Simulate$/);
+    await badge(page, "simulated");
+    await run(page, "Crash resource");
+    assert.equal(labs.length, 1);
+    await press(page, /Go live$/);
+    await badge(page, "live");
+    await caption(page, /crashes and stays down/);
+  }));
+
+const problem = (status, type, reason) => (route) =>
+  route.fulfill({ status, json: { type: `urn:fencepost:problem:${type}`, status, reason } });
+
+for (const [cause, respond, explanation] of [
+  ["offline", (route) => route.abort(), /The server did not respond/],
+  ["without the access code", problem(401, "access-code"), /need an access code/],
+  ["over budget", problem(429, "used-up", "budget"), /reached its daily budget/],
+]) {
+  test(`${cause}, the sandbox simulates the first action and says why`, () =>
+    browser.visit({ expectErrors: true }, async (page) => {
+      await page.route("**/api/labs", respond);
+      await page.goto("/lab");
+      await run(page, "Write with a stale token");
+      await caption(page, /with token 1 is rejected/);
+      await badge(page, "simulated");
+      await page.getByRole("status").getByText(explanation).waitFor();
+    }));
+}
+
+test("added accounts are funded, so a coordinator can be crashed from an empty scenario", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/lab");
+    await press(page, /^Empty scenario$/);
+    await press(page, /^Account$/);
+    await press(page, /^Account$/);
+    await run(page, "Crash the coordinator before Bob");
+    await caption(page, /Bob voted yes/);
+    await run(page, "Restart");
+    await caption(page, /The transfer is complete/);
+    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$130/);
+  }));
+
+test("two tabs that edit one scenario keep both versions", () =>
+  browser.visit({}, async (page, context) => {
+    await page.goto("/lab");
+    await run(page, "Lose a response");
+    await page.waitForURL(/step=1/);
+    const second = await context.newPage();
+    await second.goto(page.url());
+    await run(second, "Crash resource");
+    await page.getByTestId("own-scenes").getByText("Crash resource").waitFor();
+    await second.close();
+    await run(page, "Pause A");
+    await page.getByText("Another tab changed this scenario").waitFor();
+    const steps = (await saved(page)).map(({ script }) => script.match(/(?<=^step \S+ ")\w+/gm));
+    assert.deepEqual(steps, [
+      ["Lose", "Pause"],
+      ["Lose", "Crash"],
+    ]);
+  }));
+
+test("a typed script survives a reload until it is discarded", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/lab");
+    await page.getByRole("tab", { name: "Script", exact: true }).click();
+    await page.getByTestId("script").fill("clients A # unfinished\nlea");
+    await page.reload();
+    assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
+    await press(page, "Discard changes");
+    await page.reload();
+    await entries(page, "Pause A").waitFor();
+    assert.match(await page.getByTestId("script").inputValue(), /lease orders/);
+  }));
+
+/** Runs in the page. */
+function fillStorage() {
+  for (let size = 2 ** 23; size >= 1; size /= 2) {
+    try {
+      localStorage.setItem("filler", (localStorage.filler ?? "") + "x".repeat(size));
+    } catch {
+      // A smaller piece may still fit.
+    }
+  }
+}
+
+for (const [limit, count, message] of [
+  ["list", 40, /limit of 40 saved scenarios/],
+  ["browser storage", 2, /storage is full/],
+]) {
+  test(`a full ${limit} is reported, and only the user deletes a scenario`, () =>
+    browser.visit({}, async (page) => {
+      const list = Array.from({ length: count }, (_, id) => ({
+        id,
+        script: `title "Old ${id}"\n#${"-".repeat(2000)}`,
+      }));
+      await page.goto("/lab");
+      await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
+      if (count < 40) await page.evaluate(fillStorage);
+      await page.reload();
+      await run(page, "Crash resource");
+      await page.getByTestId("not-saved").getByText(message).waitFor();
+      assert.deepEqual(await saved(page), list);
+
+      const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
+      await press(page, "A transfer between two accounts");
+      await dismissed;
+      await press(page, /^Delete Old 0$/);
+      await page.getByTestId("not-saved").waitFor({ state: "detached" });
+      const [latest, ...rest] = await saved(page);
+      assert.match(latest.script, /crash ledger/);
+      assert.deepEqual(rest, list.slice(1));
+    }));
+}

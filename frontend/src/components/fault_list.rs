@@ -1,0 +1,84 @@
+//! The short list of faults. One press runs a whole experiment.
+
+use leptos::prelude::*;
+use lessons::focus::Focus;
+
+use super::inline_code::with_code;
+use crate::browser::focus::focus_in_place;
+use crate::faults::{self, Experiment, FaultList};
+use crate::session::{LabError, Mode, Session};
+
+/// The list's element ID. A page shows one list at a time.
+pub(crate) const FAULT_LIST: &str = "fault-list";
+
+/// `on_run` is called when an experiment starts.
+pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
+    let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
+    let plan = move || session.plan(&focus.read_value(), faults::list);
+    let is_busy = Memo::new(move |_| {
+        session.is_acting()
+            || session.stepping.get()
+            || session.mode.get() == Mode::Starting
+            || matches!(*session.lab_error.read(), Some(LabError::OtherTab | LabError::Expired))
+    });
+    // The entries keep their places while the lab is changing.
+    let list = Memo::new(move |shown: Option<&FaultList>| match shown {
+        Some(shown) if is_busy.get() => shown.clone(),
+        _ => {
+            is_busy.track();
+            plan()
+        }
+    });
+    let run = Callback::new(move |title: String| {
+        // A TTL or an alarm may have run out since the list was drawn.
+        let FaultList { follow_ups, faults } = untrack(plan);
+        if let Some(experiment) =
+            follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)
+        {
+            // The entry may not be in the next list.
+            focus_in_place(FAULT_LIST);
+            session.run_experiment(experiment);
+            on_run.run(());
+        }
+    });
+    let group = move |heading: &'static str,
+                      class: &'static str,
+                      of: fn(&FaultList) -> &[Experiment]| {
+        let entries = move || of(&list.read()).to_vec();
+        view! {
+            <div class=class role="group" aria-label=heading hidden=move || of(&list.read()).is_empty()>
+                <div class="eyebrow" aria-hidden="true">{heading}</div>
+                <For each=entries key=|entry| (entry.title.clone(), entry.description.clone()) let:entry>
+                    {entry_button(entry, is_busy, run)}
+                </For>
+            </div>
+        }
+    };
+    view! {
+        <div class="fault-list" id=FAULT_LIST data-testid="faults" tabindex="-1" aria-busy=move || is_busy.get().to_string()>
+            {group("What comes next", "follow-ups", |list| &list.follow_ups)}
+            {group("Choose a fault", "faults", |list| &list.faults)}
+            <p class="soft" hidden=move || *list.read() != FaultList::default()>
+                "This scenario has no Durable Object to break yet."
+            </p>
+        </div>
+    }
+    .into_any()
+}
+
+fn entry_button(entry: Experiment, is_busy: Memo<bool>, run: Callback<String>) -> AnyView {
+    let (title, description) = (with_code(&entry.title), with_code(&entry.description));
+    let on_click = move |event: web_sys::MouseEvent| {
+        // The second click of a double click can land on the next list.
+        if !is_busy.get_untracked() && event.detail() < 2 {
+            run.run(entry.title.clone());
+        }
+    };
+    view! {
+        <button class="card-button" type="button" aria-disabled=move || is_busy.get().to_string() on:click=on_click>
+            <b>{title}</b>
+            <span>{description}</span>
+        </button>
+    }
+    .into_any()
+}

@@ -1,0 +1,96 @@
+//! What can follow a fault: resume, restart, heal, or probe a participant that is in doubt.
+
+use protocol::ids::ObjectKind;
+
+use super::lab::has_lasting_fault;
+use super::transfer::{coordinator_of, owner, record, spend_reserved};
+use super::{Experiment, Lab};
+use crate::playback::{Object, State};
+use crate::wording::named;
+
+/// An alarm that is due later than this is fired early, so that the learner does not wait for it.
+const ALARM_WAIT_MAX_MS: u64 = 300;
+
+pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
+    let mut entries = Vec::new();
+    for object in lab.shown() {
+        if object.host.is_down() {
+            entries.push(restart(lab, object));
+        } else if has_lasting_fault(object) {
+            entries.push(heal(lab, object));
+        }
+    }
+    for client in lab.clients().filter(|client| client.is_paused()) {
+        let (mut experiment, name) = (lab.begin(), client.node.name());
+        experiment.resume(&client.node);
+        let description = format!("{name} continues, unaware that time has passed.");
+        entries.push(experiment.titled(format!("Resume {name}"), description));
+    }
+    let blocked = || {
+        lab.shown()
+            .filter(|account| awaited(lab, account).any(|coordinator| coordinator.host.is_down()))
+    };
+    entries.extend(blocked().find_map(|account| spend_reserved(lab, account)));
+    entries.extend(blocked().find_map(|account| time_out(lab, account)));
+    entries
+}
+
+/// The coordinators whose decision an account lacks.
+fn awaited<'a>(lab: &'a Lab<'_>, account: &'a Object) -> impl Iterator<Item = &'a Object> {
+    let holds = record(account).into_iter().flat_map(|record| record.in_doubt());
+    holds.filter_map(|(transaction, _)| coordinator_of(lab, transaction))
+}
+
+fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
+    let mut experiment = lab.begin();
+    experiment.push(format!("restart {}", object.node.name()));
+    let description = match object.kind {
+        ObjectKind::Transaction => {
+            hasten_alarm(lab, &mut experiment, object);
+            experiment.settle();
+            "It restarts from its log. Recovery runs on its alarm, if it set one."
+        }
+        _ => "It starts again from its storage.",
+    };
+    experiment.titled(format!("Restart {}", named(&object.node)), description)
+}
+
+fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
+    let mut experiment = lab.begin();
+    experiment.push(format!("heal {}", object.node.name()));
+    for coordinator in awaited(lab, object).filter(|coordinator| !coordinator.host.is_down()) {
+        hasten_alarm(lab, &mut experiment, coordinator);
+        experiment.settle();
+    }
+    let fault = if object.host.is_partitioned() { "partition" } else { "network" };
+    experiment.titled(
+        format!("Heal the {fault} at {}", named(&object.node)),
+        "Messages get through again.",
+    )
+}
+
+/// Fires a coordinator's alarm only if it is set, because a missing alarm is a bug to be seen.
+fn hasten_alarm(lab: &Lab<'_>, experiment: &mut Experiment, coordinator: &Object) {
+    if let State::Transaction(transaction) = &coordinator.state
+        && let Some(due_ms) = transaction.next_attempt_at_ms
+        && (coordinator.host.alarm_suppressed || due_ms > lab.now_ms + ALARM_WAIT_MAX_MS)
+    {
+        experiment.push(format!("alarm {} fire", coordinator.node.name()));
+    }
+}
+
+/// Starts the termination protocol of a participant whose alarm a lesson has suspended.
+fn time_out(lab: &Lab<'_>, account: &Object) -> Option<Experiment> {
+    let can_terminate = record(account)?.in_doubt().any(|(_, hold)| hold.termination.is_some());
+    if !can_terminate || !account.host.alarm_suppressed || account.host.is_down() {
+        return None;
+    }
+    let (mut experiment, name) = (lab.begin(), owner(account));
+    // The first timeout only asks for the outcome.
+    for _ in 0..2 {
+        experiment.push(format!("alarm {} fire", account.node.name()));
+        experiment.settle();
+    }
+    let description = format!("{name} tries to finish the transfer without the coordinator.");
+    Some(experiment.titled(format!("Let {name} time out"), description))
+}

@@ -1,0 +1,244 @@
+//! Faults of a commit protocol. Each starts a transfer with a coordinator of its own.
+
+use lessons::script::{ClientCommand, Command};
+use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::transaction::account::{Account, AccountRecord};
+
+use super::lab::is_healthy;
+use super::{Experiment, Lab};
+use crate::playback::Object;
+use crate::wording::{capitalize, dollars, named};
+
+const AMOUNT: i64 = 30;
+const OPENING_BALANCE: i64 = 100;
+
+pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
+    let Some(transfer) = Transfer::new(lab) else { return Vec::new() };
+    let (payer, payee) = (owner(transfer.payer), owner(transfer.payee));
+    let (account, sends) = (transfer.payee.node.name(), transfer.sentence());
+    let crash = |point: &str| format!("crash @ at {point} and stay down");
+    let mut entries = vec![
+        (
+            "Crash the coordinator before it decides".to_owned(),
+            format!("{sends} Both vote, and no decision is logged."),
+            vec![crash("before_decision")],
+        ),
+        (
+            "Crash the coordinator before it tells anyone".to_owned(),
+            format!("{sends} The decision is logged, but not sent."),
+            vec![crash("after_decision")],
+        ),
+        (
+            format!("Crash the coordinator before {payee} is told"),
+            format!("{sends} The COMMIT reaches {payer}, and {payee}'s is lost."),
+            vec![format!("drop @ commit to={account} times=1"), crash("after_nth_ack n=1")],
+        ),
+        (
+            format!("Partition {payee}"),
+            format!("{sends} {payee} votes, and is then cut off from the coordinator."),
+            vec![format!("unreachable {account} commit"), format!("drop {account} inquire")],
+        ),
+    ];
+    // A second crash could cost the majority, and the client would wait for the vote timeout.
+    if let Some(acceptor) = lab.healthy(ObjectKind::Acceptor).nth(2) {
+        entries.insert(
+            0,
+            (
+                format!("Crash {}", named(&acceptor.node)),
+                format!("It stays down, and then {sends}"),
+                vec![format!("crash {} at now and stay down", acceptor.node.name())],
+            ),
+        );
+    }
+    let mut faults: Vec<_> = entries
+        .into_iter()
+        .filter_map(|(title, text, faults)| {
+            Some(transfer.with_faults(&faults)?.titled(title, text))
+        })
+        .collect();
+    // Under manual delivery, the learner has picked the point in the protocol.
+    let mut coordinators = lab.healthy(ObjectKind::Transaction);
+    if let Some(active) =
+        coordinators.find(|object| object.record().is_some() && !object.is_finished())
+        && lab.is_delivery_manual()
+    {
+        let crash = lab.crash(active);
+        faults.insert(0, Experiment { title: format!("{} now", crash.title), ..crash });
+    }
+    faults
+}
+
+/// Tries to spend the money that `account` has reserved.
+pub(super) fn spend_reserved(lab: &Lab<'_>, account: &Object) -> Option<Experiment> {
+    let record = record(account).filter(|record| record.reserved() > 0 && is_healthy(account))?;
+    let amount = record.balance.filter(|balance| *balance > 0)?;
+    let payee =
+        lab.healthy(ObjectKind::Account).filter(|other| other.node != account.node).last()?;
+    let title =
+        format!("Try to spend {}'s reserved {}", owner(account), dollars(record.reserved()));
+    let description =
+        format!("A second transfer asks for the whole balance of {}.", dollars(amount));
+    Some(
+        Transfer { lab, payer: account, payee, amount }
+            .with_faults(&[])?
+            .titled(title, description),
+    )
+}
+
+/// Adds an account, and opens it.
+pub(crate) fn open_account(lab: &Lab<'_>, account: NodeId) -> Option<Experiment> {
+    let mut experiment = lab.begin();
+    experiment.send(&lab.client(None)?, open_request(&account));
+    let title = format!("Open account `{}` with {}", account.name(), dollars(OPENING_BALANCE));
+    experiment.nodes.push(account);
+    Some(experiment.titled(title, ""))
+}
+
+fn open_request(account: &NodeId) -> String {
+    format!("open {} balance={OPENING_BALANCE}", account.name())
+}
+
+/// A transfer that its payer can afford.
+pub(super) struct Transfer<'a> {
+    lab: &'a Lab<'a>,
+    payer: &'a Object,
+    payee: &'a Object,
+    amount: i64,
+}
+
+impl<'a> Transfer<'a> {
+    pub(super) fn new(lab: &'a Lab<'a>) -> Option<Self> {
+        let accounts = || lab.healthy(ObjectKind::Account);
+        let affordable = |account: &Object| {
+            record(account).map_or(OPENING_BALANCE, AccountRecord::available).min(AMOUNT)
+        };
+        let payer = accounts().min_by_key(|account| -affordable(account))?;
+        // An overdrawn account votes no even on a credit.
+        let others = accounts().filter(|account| account.node != payer.node);
+        let payee = others.min_by_key(|account| affordable(account) < AMOUNT)?;
+        let amount = affordable(payer);
+        (amount > 0).then_some(Self { lab, payer, payee, amount })
+    }
+
+    fn sentence(&self) -> String {
+        format!("{} pays {} {}.", owner(self.payer), owner(self.payee), dollars(self.amount))
+    }
+
+    /// Runs the transfer after the commands in `faults`, where `@` stands for the coordinator.
+    fn with_faults(&self, faults: &[String]) -> Option<Experiment> {
+        let (mut experiment, client) = (self.lab.begin(), self.lab.client(None)?);
+        let coordinator = self.prepare(&mut experiment, &client)?;
+        faults.iter().for_each(|fault| experiment.push(fault.replace('@', &coordinator)));
+        experiment.send(&client, self.request(&coordinator));
+        experiment.settle();
+        Some(experiment)
+    }
+
+    /// Runs the transfer with the client's token for `lease`.
+    pub(super) fn run_under(
+        &self,
+        experiment: &mut Experiment,
+        client: &NodeId,
+        lease: &NodeId,
+    ) -> Option<()> {
+        let coordinator = self.prepare(experiment, client)?;
+        experiment.send(client, format!("{} lease={}", self.request(&coordinator), lease.name()));
+        experiment.settle();
+        Some(())
+    }
+
+    /// Readies the accounts and the network, and returns the name of an unused coordinator.
+    fn prepare(&self, experiment: &mut Experiment, client: &NodeId) -> Option<String> {
+        let lab = self.lab;
+        if experiment.coordinators.is_empty() {
+            if lab.is_delivery_manual() {
+                experiment.push("delivery auto".to_owned());
+                experiment.settle();
+            }
+            for account in [self.payer, self.payee] {
+                // A fault with a count may still be waiting for its message.
+                if !account.host.faults.is_empty() {
+                    experiment.push(format!("heal {}", account.node.name()));
+                }
+                if record(account).is_none() {
+                    experiment.send(client, open_request(&account.node));
+                }
+            }
+        }
+        let is_free = |name: &str| experiment.coordinators.iter().all(|used| used != name);
+        let is_unused = |object: &&Object| {
+            let mut involved = lab.log.steps().iter().flat_map(|span| &span.involved);
+            object.record().is_none()
+                && is_healthy(object)
+                && is_free(object.node.name())
+                && !involved.any(|node| *node == object.node)
+        };
+        let node = match lab.placed(ObjectKind::Transaction).find(is_unused) {
+            Some(object) => object.node.clone(),
+            None => {
+                let names = (1_u32..).map(|n| format!("tx-{n}")).filter(|name| is_free(name));
+                let node = lab.new_object(ObjectKind::Transaction, names)?;
+                experiment.commands.extend(self.copy_rules(&node));
+                node
+            }
+        };
+        let name = node.name().to_owned();
+        experiment.coordinators.push(name.clone());
+        experiment.nodes.push(node);
+        Some(name)
+    }
+
+    /// Gives a new coordinator the rules of the scenario's own, if they differ from the defaults.
+    fn copy_rules(&self, coordinator: &NodeId) -> Option<String> {
+        let model = self.lab.placed(ObjectKind::Transaction).next()?;
+        let defaults = protocol::object::rules(ObjectKind::Transaction, self.lab.log.preset());
+        let changed = defaults.iter().filter_map(|(rule, default)| {
+            model
+                .host
+                .rule(rule)
+                .filter(|value| *value != default)
+                .map(|value| format!(" {rule}={value}"))
+        });
+        let changed: String = changed.collect();
+        (!changed.is_empty()).then(|| format!("rules {}{changed}", coordinator.name()))
+    }
+
+    fn request(&self, coordinator: &str) -> String {
+        let (payer, payee, amount) = (self.payer.node.name(), self.payee.node.name(), self.amount);
+        format!("run {coordinator} {payer}-{amount} {payee}+{amount}{}", self.protocol())
+    }
+
+    /// The options that select the scenario's commit protocol.
+    fn protocol(&self) -> String {
+        let Lab { script, variant, .. } = self.lab;
+        let acceptors: Vec<_> =
+            self.lab.placed(ObjectKind::Acceptor).map(|object| object.node.name()).collect();
+        let mut lines = script.steps_of(variant).flat_map(|step| &step.lines);
+        let is_three_phase = lines.any(|line| {
+            line.only.includes(variant)
+                && matches!(
+                    line.command,
+                    Command::Act { act: ClientCommand::Run { three_phase: true, .. }, .. }
+                )
+        });
+        match (is_three_phase, acceptors.is_empty()) {
+            (true, _) => " three-phase".to_owned(),
+            (false, true) => String::new(),
+            (false, false) => format!(" acceptors={}", acceptors.join(",")),
+        }
+    }
+}
+
+/// The record of an account that is open.
+pub(super) fn record(account: &Object) -> Option<&AccountRecord> {
+    account.record_of::<Account>().filter(|record| record.balance.is_some())
+}
+
+/// The coordinator of a transaction.
+pub(super) fn coordinator_of<'a>(lab: &'a Lab<'_>, transaction: &Name) -> Option<&'a Object> {
+    lab.state.object(&NodeId::Object(ObjectKind::Transaction, transaction.clone()))
+}
+
+pub(super) fn owner(account: &Object) -> String {
+    capitalize(account.node.name())
+}

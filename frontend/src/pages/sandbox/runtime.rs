@@ -1,0 +1,165 @@
+//! Chooses between Durable Objects and the simulator.
+//!
+//! Invariant: opening a scenario creates no lab. The simulator previews it until the first action.
+
+use leptos::prelude::*;
+use lessons::script::{ClientCommand, Command, Script};
+
+use crate::components::badge::Badge;
+use crate::session::{Mode, Session};
+use crate::wording::span;
+
+/// A live lab cannot skip time, so a script that waits longer than this opens simulated.
+const LIVE_WAIT_MAX_MS: u64 = 15_000;
+
+#[derive(Clone, Copy)]
+pub(super) struct Runtime {
+    session: Session,
+    /// Whether the user has switched to the simulator.
+    prefers_simulator: StoredValue<bool>,
+    /// Why the scenario is simulated although the user did not ask for that.
+    reason: RwSignal<Option<String>>,
+}
+
+impl Runtime {
+    pub(super) fn new(session: Session) -> Self {
+        let reason = RwSignal::new(None);
+        Effect::new(move |_| {
+            session.mode.track();
+            if let Some(fallback) = session.fallback_reason() {
+                session.set_forces_simulator(true);
+                reason.set(Some(fallback));
+            }
+        });
+        Self { session, prefers_simulator: StoredValue::new(false), reason }
+    }
+
+    /// Makes the next lab a preview of `script`, or a simulation if it is not to run live.
+    pub(super) fn prepare(self, script: &Script, variant: &str) {
+        let wait_ms = total_wait_ms(script, variant);
+        let wants_live = !self.prefers_simulator.get_value();
+        let reason = (wants_live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
+            format!("This script waits for {}, which only the simulator can skip.", span(wait_ms))
+        });
+        self.session.set_forces_simulator(true);
+        self.session.set_preview(wants_live && reason.is_none());
+        self.reason.set(reason);
+    }
+
+    /// Whether the preview shows nothing but the setup.
+    fn is_ready(self) -> bool {
+        self.is_preview() && self.session.n_reached() == 0
+    }
+
+    fn is_preview(self) -> bool {
+        self.session.mode.get() == Mode::Simulated && self.session.is_preview()
+    }
+
+    fn is_simulated(self) -> bool {
+        self.session.mode.get() == Mode::Simulated && !self.is_ready()
+    }
+
+    /// Replays the scenario in the other runtime.
+    fn switch(self) {
+        let (session, simulates) = (self.session, !self.is_simulated());
+        self.prefers_simulator.set_value(simulates);
+        self.reason.set(None);
+        session.set_preview(false);
+        session.set_forces_simulator(simulates);
+        session.run_again(session.n_reached());
+    }
+
+    /// The badge, as a button that switches the runtime.
+    pub(super) fn badge(self) -> AnyView {
+        let badge = move || {
+            let (state, label) = match (self.is_ready(), self.is_preview()) {
+                (true, _) => ("ready", "READY"),
+                (_, true) => ("simulated", "SIMULATED"),
+                _ => return view! { <Badge lab_view=self.session /> }.into_any(),
+            };
+            view! {
+                <span class="badge" data-testid="badge" data-state=state>
+                    <i aria-hidden="true"></i>
+                    <b>{label}</b>
+                    <span class="badge-place">"live from your first action"</span>
+                </span>
+            }
+            .into_any()
+        };
+        let on_click = move |event: web_sys::MouseEvent| {
+            if event.detail() < 2 {
+                untrack(|| self.switch());
+            }
+        };
+        view! {
+            <button class="badge-switch" type="button" data-testid="real" on:click=on_click>
+                {badge}
+                <span>{move || if self.is_simulated() { "Go live" } else { "Simulate" }}</span>
+            </button>
+        }
+        .into_any()
+    }
+
+    /// Says why the scenario is simulated, unless an error notice does.
+    pub(super) fn notice(self) -> Option<AnyView> {
+        let reason = self.reason.get().filter(|_| self.session.lab_error.read().is_none())?;
+        let notice = view! {
+            <div class="notice" data-kind="amber" role="status" data-testid="why-simulated">
+                <p><b>"Simulated in your browser. "</b>{reason}</p>
+            </div>
+        };
+        Some(notice.into_any())
+    }
+}
+
+/// An estimate of the time that a variant spends in `wait` commands for durations and expiries.
+fn total_wait_ms(script: &Script, variant: &str) -> u64 {
+    let variant = if variant.is_empty() { script.default_variant() } else { variant };
+    let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|step| &step.lines));
+    // Redlock names no lease.
+    let (mut ttls_ms, mut total_ms) = (Vec::new(), 0_u64);
+    for line in lines.filter(|line| line.only.includes(variant)) {
+        match &line.command {
+            Command::Act {
+                act:
+                    ClientCommand::Acquire { lease, ttl_ms, .. }
+                    | ClientCommand::Renew { lease, ttl_ms, .. },
+                ..
+            } => ttls_ms.push((Some(lease), ttl_ms.get())),
+            Command::Act { act: ClientCommand::Redlock { ttl_ms }, .. } => {
+                ttls_ms.push((None, ttl_ms.get()))
+            }
+            Command::Wait(ms) => total_ms = total_ms.saturating_add(*ms),
+            Command::WaitExpiry(name) => {
+                let latest = |of| ttls_ms.iter().rfind(|(lease, _)| *lease == of);
+                total_ms = total_ms
+                    .saturating_add(latest(Some(name)).or(latest(None)).map_or(0, |(_, ms)| *ms));
+            }
+            _ => {}
+        }
+    }
+    total_ms
+}
+
+#[cfg(test)]
+mod tests {
+    use lessons::script::parse;
+
+    use super::*;
+    use crate::test_logs::COURSE;
+
+    #[test]
+    fn a_wait_for_an_expiry_lasts_for_the_latest_ttl_of_that_lease() {
+        let text = "clients A\nlease a b\nstep one \"One\"\nA acquire a ttl=1h\nA renew a ttl=1min\n\
+                    A acquire b ttl=1s\nwait until a expires\nwait 2s";
+        assert_eq!(total_wait_ms(&parse(text).unwrap(), ""), 62_000);
+    }
+
+    #[test]
+    fn every_lesson_and_example_can_open_live() {
+        let lessons = COURSE.lessons.iter().map(|lesson| lesson.script.as_str());
+        for text in lessons.chain(lessons::scenarios::all_scenarios()) {
+            assert!(total_wait_ms(&parse(text).unwrap(), "") <= LIVE_WAIT_MAX_MS, "{text}");
+        }
+    }
+}

@@ -1,0 +1,196 @@
+//! Saves the open scenario after every change, and lists the saved ones.
+
+use leptos::prelude::*;
+use lessons::script::{Script, parse};
+use protocol::ids::NodeId;
+
+use super::{SandboxState, title_of};
+use crate::browser::storage::scenarios::{self, SCENARIOS_MAX, SaveError, SavedScenario};
+use crate::components::icon::Icon;
+use crate::sharing::initial_scenario::InitialScenario;
+
+#[derive(Clone, Copy)]
+pub(super) struct Autosave {
+    /// The script as last opened or saved.
+    base: StoredValue<Script>,
+    /// The stored entry that the next save replaces.
+    entry: RwSignal<Option<SavedScenario>>,
+    /// Why the open scenario has become a copy.
+    copy_reason: RwSignal<Option<&'static str>>,
+    error: RwSignal<Option<SaveError>>,
+    /// Notified when this tab deletes a scenario, or another tab changes the list.
+    list_changed: Trigger,
+}
+
+impl Autosave {
+    /// Saves `script` whenever it changes. A failed save is retried when the list changes.
+    pub(super) fn start(script: Memo<Script>) -> Self {
+        let autosave = Self {
+            base: StoredValue::new(Script::default()),
+            entry: RwSignal::new(None),
+            copy_reason: RwSignal::new(None),
+            error: RwSignal::new(None),
+            list_changed: Trigger::new(),
+        };
+        autosave.open(&script.read_untracked());
+        Effect::new(move |_| {
+            autosave.list_changed.track();
+            autosave.save(&script.read());
+        });
+        let listener =
+            window_event_listener(leptos::ev::storage, move |_| autosave.list_changed.notify());
+        on_cleanup(move || listener.remove());
+        confirm_unload(move || autosave.error.get_untracked().is_some());
+        autosave
+    }
+
+    /// Starts from another scenario, which is not saved until it changes.
+    pub(super) fn open(self, script: &Script) {
+        let text = script.to_string();
+        self.entry.set(scenarios::all().into_iter().find(|saved| saved.script == text));
+        self.base.set_value(script.clone());
+        self.copy_reason.set(None);
+        self.error.set(None);
+    }
+
+    /// Saves an edited script in place of the open one, even if it drops steps.
+    pub(super) fn rewrite(self, script: &Script) {
+        let is_changed = self.base.read_value().to_string() != script.to_string();
+        self.base.set_value(if is_changed { Script::default() } else { script.clone() });
+    }
+
+    /// Whether the open scenario may be closed. Asks the user if it is not saved.
+    pub(super) fn may_close(self) -> bool {
+        self.error.get_untracked().is_none()
+            || window().confirm_with_message("This scenario is not saved. Discard it?") == Ok(true)
+    }
+
+    fn save(self, script: &Script) {
+        let base = self.base.get_value();
+        if *script == base {
+            return;
+        }
+        // Acting from an earlier step drops the later ones, which the original keeps.
+        let is_fork = base.steps.len() > script.steps.len()
+            || base.steps.iter().zip(&script.steps).any(|(old, new)| old.id != new.id);
+        let entry = self.entry.get_untracked();
+        let result = scenarios::save(entry.as_ref().filter(|_| !is_fork), script.to_string());
+        self.error.set(result.as_ref().err().copied());
+        let Ok(saved) = result else { return };
+        let is_kept = |id| id != saved.id && scenarios::all().iter().any(|other| other.id == id);
+        if entry.is_some_and(|entry| is_kept(entry.id)) {
+            self.copy_reason.set(Some(match is_fork {
+                true => "The original is saved under “Your scenarios”.",
+                false => {
+                    "Another tab changed this scenario. Its version is under “Your scenarios”."
+                }
+            }));
+        }
+        self.base.set_value(script.clone());
+        self.entry.set(Some(saved));
+    }
+
+    /// Reports a failed save, or else that the scenario is now a copy.
+    pub(super) fn notice(self) -> Option<AnyView> {
+        let Some(error) = self.error.get() else {
+            let reason = self.copy_reason.get()?;
+            return Some(view! {
+                <div class="notice" data-kind="amber" role="status">
+                    <p><b>"You are now editing a copy. "</b>{reason}</p>
+                    <button class="icon-button" type="button" aria-label="Dismiss" on:click=move |_| self.copy_reason.set(None)>
+                        <Icon name="close" />
+                    </button>
+                </div>
+            }.into_any());
+        };
+        let cause = match error {
+            SaveError::ListFull => {
+                format!("You have reached the limit of {SCENARIOS_MAX} saved scenarios.")
+            }
+            SaveError::Storage => "This browser's storage is full or disabled.".to_owned(),
+        };
+        Some(
+            view! {
+                <div class="notice" data-kind="red" role="alert" data-testid="not-saved">
+                    <p>
+                        <b>"This scenario is not saved. "</b>{cause}
+                        " Delete one under “Your scenarios”, or select Share to export this one."
+                    </p>
+                </div>
+            }
+            .into_any(),
+        )
+    }
+}
+
+/// Has the browser ask before it leaves the page, while work would be lost.
+pub(super) fn confirm_unload(is_unsaved: impl Fn() -> bool + 'static) {
+    let listener = window_event_listener_untyped("beforeunload", move |event| {
+        if is_unsaved() {
+            event.prevent_default();
+        }
+    });
+    on_cleanup(move || listener.remove());
+}
+
+/// Lists the saved scenarios other than the open one.
+pub(super) fn saved_scenarios(sandbox: SandboxState) -> Option<AnyView> {
+    let Autosave { entry, list_changed, .. } = sandbox.autosave;
+    list_changed.track();
+    let open_entry = entry.get();
+    let others = scenarios::all().into_iter().filter(|saved| Some(saved) != open_entry.as_ref());
+    let rows = others.filter_map(|saved| {
+        let script = parse(&saved.script).ok()?;
+        let title = saved_title(&script);
+        let n_steps = script.steps.len();
+        let unit = if n_steps == 1 { "step" } else { "steps" };
+        let summary = format!("{n_steps} {unit}, {}", format_timestamp(saved.id));
+        let open = move |_| {
+            sandbox.open(InitialScenario { script: script.clone(), variant: String::new(), step: 0 });
+        };
+        let delete = move |event: web_sys::MouseEvent| {
+            // The next row moves under the pointer, and a double click would delete it too.
+            if event.detail() < 2 {
+                scenarios::delete(saved.id);
+                list_changed.notify();
+            }
+        };
+        Some(view! {
+            <li>
+                <button class="link-button" type="button" on:click=open>{title.clone()}</button>
+                <span class="small soft">{summary}</span>
+                <button class="icon-button" type="button" aria-label=format!("Delete {title}") on:click=delete>
+                    <Icon name="close" />
+                </button>
+            </li>
+        })
+    });
+    let rows: Vec<_> = rows.collect();
+    (!rows.is_empty()).then(|| {
+        view! {
+            <h2>"Your scenarios"</h2>
+            <ul class="scenes" data-testid="own-scenes">{rows}</ul>
+        }
+        .into_any()
+    })
+}
+
+/// A saved scenario's title, with its last step, because all copies of an example share a title.
+fn saved_title(script: &Script) -> String {
+    let objects: Vec<_> = script.cast.objects.iter().map(NodeId::name).collect();
+    match script.steps.last() {
+        Some(step) => format!("{} ({})", title_of(script), step.title),
+        None if objects.is_empty() => title_of(script),
+        None => format!("{} ({})", title_of(script), objects.join(", ")),
+    }
+}
+
+/// Formats a timestamp in local time, such as `23 Dec 2026, 13:12`.
+fn format_timestamp(at_ms: u64) -> String {
+    let options = js_sys::Object::new();
+    for (part, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
+        let _ = js_sys::Reflect::set(&options, &part.into(), &style.into());
+    }
+    let date = js_sys::Date::new(&(at_ms as f64).into());
+    date.to_locale_string("en-GB", &options).into()
+}
