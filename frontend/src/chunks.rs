@@ -6,7 +6,7 @@
 //! | Chunk | Contents |
 //! |---|---|
 //! | `lesson` | the lesson page |
-//! | `panels` | the dock's tabs, fault controls, rejection cards, summaries, dialogs, exports and closing pages |
+//! | `panels` | the dock's tabs, faults and manual commands, rejection cards, summaries, dialogs, exports and closing pages |
 //! | `simulator` | the simulator, the home page's transfer demo, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms |

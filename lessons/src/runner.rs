@@ -417,10 +417,7 @@ impl<D: Driver + 'static> Runner<D> {
             }
             Command::Wait(ms) => self.sleep(self.scaler.stretch(*ms)).await,
             Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
-            Command::Note(text) => {
-                self.queue_lab_event(TraceKind::noted(text.clone()));
-                self.flush(None).await?;
-            }
+            Command::Note(text) => self.note(text.clone()).await?,
         }
         Ok((None, None, Vec::new()))
     }

@@ -60,7 +60,7 @@ pub(super) fn find<'a>(
 pub(super) async fn record<D: Driver + 'static>(runner: &mut Runner<D>, reason: &str) {
     let note = format!("{NOTE_PREFIX}{reason}");
     // If sending fails, the runner keeps the note and sends it with its next request.
-    let _ = runner.perform(Command::Note(note)).await;
+    let _ = runner.note(note).await;
 }
 
 /// Describes a step's first failed check, or else an outcome that contradicts the right answer.

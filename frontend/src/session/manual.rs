@@ -11,11 +11,13 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::run::Job;
 use super::{LabError, Session};
+use crate::chunks::load;
 use crate::client::live::LabDriver;
 use crate::faults::{Experiment, Lab};
 
 /// An experiment plays this fast, so that its result appears within a few seconds.
-const EXPERIMENT_PACE: f64 = 0.15;
+const EXPERIMENT_PACE: f64 = 0.1;
+const LOAD_FAILED: &str = "Part of this page failed to load. Check your connection and try again.";
 
 impl Session {
     /// Whether a manual action is queued or running.
@@ -52,6 +54,17 @@ impl Session {
         if self.run_step_if_matching(&command) {
             return;
         }
+        spawn_local(async move {
+            let perform = load!(panels, Session::perform_unscripted => fn(Session, Command)).await;
+            match perform {
+                _ if self.step.is_disposed() => {}
+                Ok(perform) => perform(self, command),
+                Err(_) => self.lab_error.set(Some(LabError::Rejected(LOAD_FAILED.to_owned()))),
+            }
+        });
+    }
+
+    fn perform_unscripted(self, command: Command) {
         // A manual request may be waiting for this control. A scripted step is never disturbed, and
         // a recording needs its commands in order.
         let may_overtake =

@@ -36,6 +36,12 @@ impl<D: Driver + 'static> Runner<D> {
         });
     }
 
+    /// Appends a note to the lab's log, without recording it in the script.
+    pub async fn note(&mut self, text: String) -> Result<(), DriverError> {
+        self.queue_lab_event(TraceKind::noted(text));
+        self.flush(None).await
+    }
+
     /// Removes a step's marker, unless it has been logged.
     pub(super) fn withdraw_marker(&mut self, step: &str) {
         self.lab_events.retain(|event| event.kind.step() != Some(step));

@@ -2,15 +2,24 @@
 
 use leptos::prelude::*;
 
+use crate::chunks::lazy_view;
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
 use crate::session::divergence::Divergence;
 use crate::session::outline::Part;
 use crate::session::{LabError, Session};
 
-/// Dismissing the notice hides it for this step only, because later text may not match either.
 #[component]
 pub(super) fn DivergenceNotice(session: Session, is_attendee: bool) -> impl IntoView {
+    let has_diverged = Memo::new(move |_| session.divergence.read().is_some());
+    let content = move || {
+        lazy_view!(panels, |session: Session, is_attendee: bool| notice(session, is_attendee))
+    };
+    move || has_diverged.get().then(content)
+}
+
+/// Dismissing the notice hides it for this step only, because later text may not match either.
+fn notice(session: Session, is_attendee: bool) -> impl IntoView {
     let is_dismissed = RwSignal::new(false);
     Effect::new(move |_| {
         session.step.track();
