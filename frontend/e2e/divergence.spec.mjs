@@ -115,6 +115,21 @@ test("a question that opened during a fast-forward is withdrawn if an earlier st
     assert.equal(await lesson.prediction.count(), 0);
   }));
 
+test("Compare states no conclusion about a run that diverged", () =>
+  browser.visit({}, async (page) => {
+    await page.route("**/lessons/the-fencepost.json", async (route) => {
+      const json = await (await route.fetch()).json();
+      assert.ok(json.focus.comparison);
+      await route.fulfill({ json: { ...json, script: json.script.replace("-> granted", "-> refused") } });
+    });
+    await page.goto("/lessons/the-fencepost?rules=at_least&step=same-gap");
+    await notice(page).waitFor();
+    const lesson = new LessonPage(page);
+    await lesson.goOn();
+    await lesson.compare.getByText("Differences are highlighted").waitFor();
+    assert.equal(await page.locator(".compare-lead").count(), 0);
+  }));
+
 test("a step that a fault stops is not graded", () =>
   browser.visit({}, async (page) => {
     const control = outsider(page);

@@ -19,7 +19,7 @@ const FAULTS = [
   {
     title: "Crash the coordinator before it tells anyone",
     slug: "the-coordinator-dies",
-    scenario: "A transfer between two accounts",
+    scenario: /^A transfer between two accounts/,
     result: /Alice and Bob voted yes/,
   },
 ];

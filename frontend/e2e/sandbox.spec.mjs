@@ -330,4 +330,6 @@ test("a coordinator added to an empty scenario can be selected, and its menu sta
     await menu.getByRole("combobox").selectOption("after logging the decision");
     await menu.getByRole("button", { name: "Schedule crash" }).click();
     await menu.getByText("crash scheduled").waitFor();
+    const [tab, open] = [await page.locator("#tab-script").boundingBox(), await menu.boundingBox()];
+    assert.ok(tab.y + tab.height <= open.y, "the menu is below the tabs");
   }));

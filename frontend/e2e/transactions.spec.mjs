@@ -131,7 +131,7 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
     await deliver.click();
     await deliver.waitFor({ state: "detached" });
     // The coordinator gives votes a second. Whoever needs longer has let it decide without hers.
-    await page.getByRole("region", { name: "Diagram" }).getByText(/(COMMIT|ABORT) · logged/).waitFor();
+    await page.getByRole("region", { name: "Diagram" }).getByText(/(COMMIT|ABORT) · done/).waitFor();
   }));
 
 test("delivering a message early does not disturb the next step", () =>

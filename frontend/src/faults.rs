@@ -38,7 +38,7 @@ pub(crate) fn list(lab: &Lab<'_>) -> FaultList {
     let mut follow_ups = recovery::follow_ups(lab);
     follow_ups.truncate(FOLLOW_UPS_MAX);
     let mut by_kind =
-        [lease::faults, transfer::faults, shard::faults, redlock::faults, election::faults]
+        [redlock::faults, election::faults, lease::faults, transfer::faults, shard::faults]
             .map(|faults| faults(lab));
     // Each kind lists its most typical faults first, and the longest list gives way.
     while by_kind.iter().map(Vec::len).sum::<usize>() + follow_ups.len() > ENTRIES_MAX {

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::focus::Focus;
+use wasm_bindgen::JsCast as _;
 
 use super::inline_code::with_code;
 use crate::browser::focus::focus_in_place;
@@ -9,7 +10,15 @@ use crate::faults::{self, Experiment, FaultList};
 use crate::session::{LabError, Mode, Session};
 
 /// The list's element ID. A page shows one list at a time.
-pub(crate) const FAULT_LIST: &str = "fault-list";
+const FAULT_LIST: &str = "fault-list";
+
+/// Scrolls to the list's first entry, and focuses it.
+pub(crate) fn focus_first_entry() {
+    let entry = document().query_selector(&format!("#{FAULT_LIST} button")).ok().flatten();
+    if let Some(entry) = entry.and_then(|entry| entry.dyn_into::<web_sys::HtmlElement>().ok()) {
+        let _ = entry.focus();
+    }
+}
 
 /// `on_run` is called when an experiment starts.
 pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
@@ -30,7 +39,7 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
         }
     });
     let run = Callback::new(move |title: String| {
-        // A TTL or an alarm may have run out since the list was drawn.
+        // A lease may have expired since the list was drawn.
         let FaultList { follow_ups, faults } = untrack(plan);
         if let Some(experiment) =
             follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)

@@ -43,17 +43,21 @@ pub(super) fn caption(log: &Playback, events: Range<usize>, last: String) -> Str
         };
         return format!("{} {found}. {effect}", capitalize(&named(&done.node)));
     }
-    let has_voted = |name: &&str| {
-        let mut events = log.slice(events.clone());
-        events.any(|event| {
-            event.node.name() == *name && matches!(event.kind, TraceKind::Prepared { .. })
-        })
+    // A participant can also be in doubt about an earlier transaction.
+    let awaits_decision = |name: &&str| {
+        let mut own = log.slice(events.clone()).rev().filter(|event| event.node.name() == *name);
+        let is_prepared = own.find_map(|event| match event.kind {
+            TraceKind::Prepared { .. } => Some(true),
+            TraceKind::HoldCommitted { .. } | TraceKind::HoldAborted { .. } => Some(false),
+            _ => None,
+        });
+        is_prepared == Some(true)
     };
     let stuck = snapshot.emphasis.consequences.iter().filter(|shown| {
         shown.tone == Tone::Warning && shown.node.object_kind() == Some(ObjectKind::Account)
     });
     let stuck: Vec<_> =
-        stuck.map(|shown| shown.node.name()).filter(has_voted).map(capitalize).collect();
+        stuck.map(|shown| shown.node.name()).filter(awaits_decision).map(capitalize).collect();
     match stuck.is_empty() {
         true => last,
         false => {

@@ -94,7 +94,7 @@ impl<'a> Lab<'a> {
 
     /// An idempotency key that no earlier experiment has used.
     pub(super) fn new_key(&self) -> String {
-        format!("key-{}", self.log.steps().len() + 1)
+        format!("k{}", self.log.steps().len() + 1)
     }
 
     /// An experiment without commands.

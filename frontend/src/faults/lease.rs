@@ -97,7 +97,8 @@ impl<'a> Situation<'a> {
     fn pause(&self) -> Option<Experiment> {
         let (experiment, how) = self.takeover().filter(|_| !self.holder_is_paused())?;
         let (holder, successor) = (self.holder.name(), self.successor.name());
-        let description = format!("{holder} {how}. The lease expires, and {successor} takes over.");
+        let description =
+            format!("{holder} {how}. The lease expires, and {successor} takes over the work.");
         Some(experiment.titled(format!("Pause {holder}"), description))
     }
 

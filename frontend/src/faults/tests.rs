@@ -289,6 +289,13 @@ fn the_ready_scenarios_state_each_result() {
     );
     check(1, &[("Crash the coordinator before it tells", both_stuck), ("Restart", complete)]);
     check(1, &[("Crash the coordinator before Bob", bob_stuck), ("Restart", complete)]);
+    check(
+        1,
+        &[
+            ("Crash the coordinator before it tells", both_stuck),
+            ("Crash the coordinator before Bob", ". Bob voted yes"),
+        ],
+    );
     check(1, &[("Partition Bob", bob_stuck), ("Heal", complete)]);
 }
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use leptos::prelude::*;
-use lessons::focus::{Focus, StepFocus, count_commands};
+use lessons::focus::{Focus, StepFocus, count_commands, is_timer};
 
 use crate::components::diagram::resting::Resting;
 use crate::playback::summary::Scope;
@@ -105,7 +105,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
 
 /// What timers cause later joins the summary as the cursor reaches it.
 fn finish_experiment(log: &Playback, events: Range<usize>, cursor: usize) -> Finished {
-    let end = log.end_before_timers(events.clone());
+    let is_client = |index: &usize| log.event(*index).is_some_and(|event| event.node.is_client());
+    let last_client = events.clone().rfind(is_client).unwrap_or(events.start);
+    let timer = (last_client..events.end).find(|index| log.event(*index).is_some_and(is_timer));
+    let end = timer.unwrap_or(events.end);
     let scope = (events.start..end.max(cursor)).into();
     Finished { scope, rests_at: log.pause_position(end), scripted: None }
 }

@@ -16,14 +16,13 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, File, MouseEvent};
 
-use crate::browser::focus::focus;
 use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 use crate::browser::scroll::scroll_up;
 use crate::browser::storage::scenarios;
 use crate::browser::tab_title::set_title;
-use crate::components::fault_list::FAULT_LIST;
+use crate::components::fault_list::focus_first_entry;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::Notices;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
@@ -177,7 +176,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
             // The script ends here, so move focus to the list of faults.
             Press::Show(step) if step > end => {
                 tab.set("scene");
-                scroll::after_paint(|| focus(FAULT_LIST));
+                scroll::after_paint(focus_first_entry);
             }
             Press::Continue => session.show_step(end),
             _ => session.next(),
@@ -258,7 +257,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
                 {move || runtime.notice()}
                 <Notices lab_view=session on_restart=on_restart />
             </div>
-            <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Your turn" />
+            <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["C", "P"] />
         </div>

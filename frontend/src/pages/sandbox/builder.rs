@@ -33,6 +33,9 @@ const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
     (ObjectKind::Apiserver, "Kubernetes API server", &["elections"]),
 ];
 
+/// What each of the [`READY_SCENARIOS`] is for.
+const READY_TOPICS: [&str; 2] = ["Pauses, stale tokens", "Coordinator crashes"];
+
 /// The Scenario tab.
 #[component]
 pub(super) fn Builder(
@@ -60,7 +63,7 @@ pub(super) fn Builder(
     let show_diagram = Callback::new(|()| scroll::page_to("stage"));
     view! {
         <div class="ready-scenarios" role="group" aria-label="Ready scenarios">
-            {READY_SCENARIOS.iter().filter_map(|text| example_button(sandbox, text, "card-button")).collect_view()}
+            {READY_SCENARIOS.iter().zip(READY_TOPICS).filter_map(|(text, topic)| example_button(sandbox, text, Some(topic))).collect_view()}
         </div>
         {move || fork_prompt(sandbox)}
         {move || (!tray.get()).then(|| untrack(|| fault_list(session, show_diagram)))}
@@ -80,7 +83,7 @@ pub(super) fn Builder(
         <ul class="scenes" data-testid="scenes">
             {all_scenarios()
                 .skip(READY_SCENARIOS.len())
-                .map(|text| view! { <li>{example_button(sandbox, text, "link-button")}</li> })
+                .map(|text| view! { <li>{example_button(sandbox, text, None)}</li> })
                 .collect_view()}
         </ul>
         {move || saved_scenarios(sandbox)}
@@ -128,16 +131,22 @@ fn name_for(kind: ObjectKind, names: &[&str], cast: &Declarations) -> Option<Nam
     Name::try_from(name.as_str()).ok()
 }
 
-/// Opens an example at its end.
-fn example_button(sandbox: SandboxState, text: &str, class: &'static str) -> Option<AnyView> {
+/// Opens an example at its end. With a `topic`, the button is a card.
+fn example_button(
+    sandbox: SandboxState,
+    text: &str,
+    topic: Option<&'static str>,
+) -> Option<AnyView> {
     let script = parse(text).ok()?;
     let (label, title) = (title_of(&script), script.title.clone());
+    let class = if topic.is_some() { "card-button" } else { "link-button" };
+    let topic = topic.map(|topic| view! { <span>{topic}</span> });
     let is_open = move || (sandbox.script.read().title == title).then_some("true");
     let open = move |_| {
         let (variant, step) = (String::new(), script.steps.len());
         sandbox.open(InitialScenario { script: script.clone(), variant, step });
     };
-    Some(view! { <button class=class type="button" aria-current=is_open on:click=open>{label}</button> }.into_any())
+    Some(view! { <button class=class type="button" aria-current=is_open on:click=open>{label}{topic}</button> }.into_any())
 }
 
 /// Before the end of the script, shows the current step and offers to continue from it in a copy.
