@@ -108,14 +108,14 @@ pub(super) struct Transfer<'a> {
 
 impl<'a> Transfer<'a> {
     pub(super) fn new(lab: &'a Lab<'a>) -> Option<Self> {
-        let accounts = || lab.healthy(ObjectKind::Account);
         let affordable = |account: &Object| {
             record(account).map_or(OPENING_BALANCE, AccountRecord::available).min(AMOUNT)
         };
-        let payer = accounts().min_by_key(|account| -affordable(account))?;
         // An overdrawn account votes no even on a credit.
-        let others = accounts().filter(|account| account.node != payer.node);
-        let payee = others.min_by_key(|account| affordable(account) < AMOUNT)?;
+        let accounts =
+            || lab.healthy(ObjectKind::Account).filter(|account| affordable(account) >= 0);
+        let payer = accounts().min_by_key(|account| -affordable(account))?;
+        let payee = accounts().find(|account| account.node != payer.node)?;
         let amount = affordable(payer);
         (amount > 0).then_some(Self { lab, payer, payee, amount })
     }
