@@ -300,14 +300,19 @@ fn the_ready_scenarios_state_each_result() {
 }
 
 #[test]
-fn reading_while_a_coordinator_is_down_records_no_wait() {
-    let mut run = Run::at(&parse(READY_SCENARIOS[1]).unwrap(), "", 0, 1);
-    run.runner.start_recording();
-    run.choose("Crash the coordinator before it tells");
-    while run.driver.now_ms() < START_MS + 30_000 {
-        assert!(run.driver.idle(), "the participants keep asking");
+fn reading_while_a_participant_is_in_doubt_records_no_wait() {
+    for (fault, recovery, first_line) in [
+        ("Crash the coordinator before it tells", "Restart", "restart tx-1"),
+        ("Partition Bob", "Heal", "heal bob"),
+    ] {
+        let mut run = Run::at(&parse(READY_SCENARIOS[1]).unwrap(), "", 0, 1);
+        run.runner.start_recording();
+        run.choose(fault);
+        while run.driver.now_ms() < START_MS + 30_000 {
+            assert!(run.driver.idle(), "the participant keeps asking");
+        }
+        run.read_log();
+        run.choose(recovery);
+        assert_eq!(run.runner.script().steps[1].lines[0].command.to_string(), first_line);
     }
-    run.read_log();
-    run.choose("Restart");
-    assert_eq!(run.runner.script().steps[1].lines[0].command.to_string(), "restart tx-1");
 }

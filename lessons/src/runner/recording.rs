@@ -201,14 +201,15 @@ impl<D: Driver + 'static> Runner<D> {
     }
 }
 
-/// Whether a later command can depend on this event of an object. An in-doubt participant's failed
-/// inquiries change nothing, and they continue for as long as the user reads.
+/// Whether a later command can depend on this event of an object. Inquiries and retries that fail
+/// change no outcome, and they continue for as long as the user reads.
 fn is_change(event: &TraceEvent) -> bool {
     event.node.object_kind().is_some()
         && !matches!(
             event.kind,
             TraceKind::AlarmFired { .. }
                 | TraceKind::DecisionInquired { .. }
+                | TraceKind::RecoveryStarted { .. }
                 | TraceKind::MessageSent { .. }
                 | TraceKind::MessageFailed { .. }
                 | TraceKind::MessageDropped { .. }
