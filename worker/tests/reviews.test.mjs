@@ -21,7 +21,7 @@ await sql`
   CREATE TABLE accounts (id text PRIMARY KEY, balance bigint NOT NULL DEFAULT 100, token bigint NOT NULL DEFAULT 0);
   CREATE TABLE invoices (id text PRIMARY KEY, sent boolean NOT NULL DEFAULT false, token bigint NOT NULL DEFAULT 0);
   CREATE TABLE stock (id text PRIMARY KEY, units bigint NOT NULL DEFAULT 100);
-  CREATE TABLE deposits (event_id text PRIMARY KEY)`;
+  CREATE TABLE deposits (id text PRIMARY KEY)`;
 
 /** Compiles a printed function, with `globals` in its scope. */
 function compile(code, globals = {}) {
@@ -72,6 +72,20 @@ test("review 1: a second build starts a minute into the first, unless the TTL ou
   assert.equal(await countBuilds(reportCode.replace("30 seconds", "15 minutes")), 1);
 });
 
+test("review 1: a long TTL stalls the job after a healthy run too, unless the lock is released", async () => {
+  let nBuilds = 0;
+  const buildReport = compile(reportCode.replace("30 seconds", "15 minutes"), { report: { build: () => nBuilds++ } });
+  const release = () => sql`INSERT INTO locks VALUES ('report') ON CONFLICT (name) DO UPDATE SET until = '-infinity'`;
+  await release();
+  await buildReport();
+  await sql`UPDATE locks SET until = until - interval '6 minutes'`;
+  await buildReport();
+  assert.equal(nBuilds, 1);
+  await release();
+  await buildReport();
+  assert.equal(nBuilds, 2);
+});
+
 test("review 2: a stale holder is fenced, whether it pauses before or after its claim", async () => {
   await sql`INSERT INTO accounts VALUES ('fenced')`;
   const adjust = compile(adjustCode, { lock: expiringLock() });
@@ -113,6 +127,19 @@ test("review 3: a holder that pauses after its claim sends a second email", asyn
   assert.deepEqual(sent, ["healthy", "paused", "paused"]);
 });
 
+test("review 3: setting `sent` in the claim prevents the duplicate, but a crash loses the email", async () => {
+  await sql`INSERT INTO invoices VALUES ('once'), ('lost')`;
+  const code = remindCode.replace("SET token =", "SET sent = true, token =");
+  const sent = [];
+  const globals = { lock: expiringLock(), mailer: { send: (id) => sent.push(id) } };
+  const remind = compile(code, globals);
+  await compile(code, { ...globals, sql: pausedAfterFirstStatement(() => remind("once")) })("once");
+  const crashing = pausedAfterFirstStatement(() => Promise.reject(new Error("crashed")));
+  await assert.rejects(compile(code, { ...globals, sql: crashing })("lost"), /crashed/);
+  await remind("lost");
+  assert.deepEqual(sent, ["once"]);
+});
+
 test("review 4: a holder whose lock expires loses an update, and one statement does not", async () => {
   await sql`INSERT INTO stock VALUES ('locked'), ('atomic')`;
   async function addDuringPause(code, id) {
@@ -139,7 +166,8 @@ test("review 4: a holder whose lock expires loses an update, and one statement d
 test("review 5: concurrent and repeated deliveries credit each deposit once", async () => {
   await sql`INSERT INTO accounts VALUES ('wallet')`;
   const onDeposit = compile(depositCode);
-  const event = { id: "event-1", account: "wallet", amount: 20 };
+  const deposit = { id: "deposit-1", account: "wallet", amount: 20 };
+  const event = { id: "event-1", deposit };
   // A prepared transaction keeps the first delivery uncommitted while the second one runs.
   const uncommitted = (parts, ...values) => {
     const inTransaction = parts.with(0, `BEGIN; ${parts[0]}`).with(-1, `${parts.at(-1)}; PREPARE TRANSACTION 'first'`);
@@ -151,9 +179,17 @@ test("review 5: concurrent and repeated deliveries credit each deposit once", as
   await sql`COMMIT PREPARED 'first'`;
   await second;
   await onDeposit(event);
+  await onDeposit({ id: "event-2", deposit });
   assert.equal(await balance("wallet"), 120);
-  await onDeposit({ ...event, id: "event-2" });
+  await onDeposit({ id: "event-3", deposit: { ...deposit, id: "deposit-2" } });
   assert.equal(await balance("wallet"), 140);
+});
+
+test("review 5: using the event's ID as the key credits one deposit twice", async () => {
+  await sql`INSERT INTO accounts VALUES ('by-event')`;
+  const onDeposit = compile(depositCode);
+  for (const id of ["event-4", "event-5"]) await onDeposit({ deposit: { id, account: "by-event", amount: 20 } });
+  assert.equal(await balance("by-event"), 140);
 });
 
 test("review 6: the cleanup job rolls back one side of a committed transfer", async () => {
