@@ -37,12 +37,13 @@ CREATE TABLE IF NOT EXISTS ledger (
 INSERT INTO ledger (owner, key, value, token, version)
   VALUES ('shop', 'balance', 100, 0, 1) ON CONFLICT DO NOTHING;
 
--- The idempotency keys of applied ledger writes.
-CREATE TABLE done (write_id text PRIMARY KEY);
+-- The idempotency key and the arguments of each applied ledger write.
+CREATE TABLE done (write_id text PRIMARY KEY, request text NOT NULL);
 
 -- Nightly jobs. The primary keys of runs and payments are idempotency keys.
 CREATE TABLE runs (job text, day date, PRIMARY KEY (job, day));
-CREATE TABLE accounts (id bigint PRIMARY KEY, balance bigint, salary bigint);
+CREATE TABLE accounts (
+  id bigint PRIMARY KEY, balance bigint NOT NULL, salary bigint NOT NULL);
 INSERT INTO accounts VALUES (1, 0, 30), (2, 0, 30);
 CREATE TABLE payments (
   account bigint REFERENCES accounts, day date,
@@ -55,8 +56,10 @@ ALTER TABLE jobs
   ADD until timestamptz, ADD done_at timestamptz, ADD result text;
 INSERT INTO jobs (id) VALUES (1);
 
--- The idempotency keys of transfers between accounts.
-CREATE TABLE transfers (id text PRIMARY KEY);
+-- The idempotency key and the arguments of each transfer between accounts.
+CREATE TABLE transfers (
+  id text PRIMARY KEY, payer bigint, payee bigint,
+  amount bigint CHECK (amount > 0));
 
 -- Orders and their transactional outbox.
 CREATE TABLE orders (id bigint PRIMARY KEY, state text);
@@ -121,6 +124,7 @@ RETURNING token;
 \echo '\n[2.3] A writes $120 with idempotency key w1.'
 \set mine 1
 \set write_id '''w1'''
+\set request '''deposit 20'''
 \set balance 120
 WITH me AS (
   SELECT 1 FROM lease
@@ -128,7 +132,7 @@ WITH me AS (
     AND token = :mine FOR SHARE
 ), new AS (
   INSERT INTO done
-  SELECT :write_id FROM me
+  SELECT :write_id, :request FROM me
   ON CONFLICT DO NOTHING RETURNING 1
 )
 UPDATE ledger SET value = :balance,
@@ -143,7 +147,7 @@ WITH me AS (
     AND token = :mine FOR SHARE
 ), new AS (
   INSERT INTO done
-  SELECT :write_id FROM me
+  SELECT :write_id, :request FROM me
   ON CONFLICT DO NOTHING RETURNING 1
 )
 UPDATE ledger SET value = :balance,
@@ -151,9 +155,10 @@ UPDATE ledger SET value = :balance,
 FROM new
 WHERE owner = 'shop' AND key = 'balance';
 
-\echo '\n[2.5] The key is stored, so A knows that the retry was a duplicate.'
-SELECT write_id FROM done
-WHERE write_id = :write_id;
+\echo '\n[2.5] The key is stored with A''s request, so the retry was a duplicate.'
+UPDATE done SET request = request
+WHERE write_id = :write_id
+RETURNING request;
 
 \echo '\n[2.6] A renews its lease.'
 UPDATE lease
@@ -173,6 +178,7 @@ RETURNING token;
 
 \echo '\n[2.9] A resumes and sends $115. No row changes, even though B has not written yet.'
 \set write_id '''w2'''
+\set request '''withdraw 5'''
 \set balance 115
 WITH me AS (
   SELECT 1 FROM lease
@@ -180,7 +186,7 @@ WITH me AS (
     AND token = :mine FOR SHARE
 ), new AS (
   INSERT INTO done
-  SELECT :write_id FROM me
+  SELECT :write_id, :request FROM me
   ON CONFLICT DO NOTHING RETURNING 1
 )
 UPDATE ledger SET value = :balance,
@@ -189,8 +195,9 @@ FROM new
 WHERE owner = 'shop' AND key = 'balance';
 
 \echo '\n[2.10] The key is not stored, so A knows that it was fenced.'
-SELECT write_id FROM done
-WHERE write_id = :write_id;
+UPDATE done SET request = request
+WHERE write_id = :write_id
+RETURNING request;
 
 \echo '\n[2.11] A cannot renew either.'
 UPDATE lease
@@ -201,6 +208,7 @@ WHERE name = 'orders'
 \echo '\n[2.12] B writes $140 with token 2.'
 \set mine 2
 \set write_id '''w3'''
+\set request '''deposit 20'''
 \set balance 140
 WITH me AS (
   SELECT 1 FROM lease
@@ -208,7 +216,7 @@ WITH me AS (
     AND token = :mine FOR SHARE
 ), new AS (
   INSERT INTO done
-  SELECT :write_id FROM me
+  SELECT :write_id, :request FROM me
   ON CONFLICT DO NOTHING RETURNING 1
 )
 UPDATE ledger SET value = :balance,
@@ -247,9 +255,12 @@ WHERE name = 'orders'
 INSERT INTO runs (job, day) VALUES ('payday', :day)
 ON CONFLICT (job, day) DO NOTHING;
 
-\echo '\n[4.2] B inserts no row, so B skips the run.'
+\echo '\n[4.2] B inserts no row.'
 INSERT INTO runs (job, day) VALUES ('payday', :day)
 ON CONFLICT (job, day) DO NOTHING;
+
+\echo '\n[4.3] B confirms the run, and skips it.'
+UPDATE runs SET day = day WHERE job = 'payday' AND day = :day;
 
 \echo '\n== 5. A long payroll job (Production recipes) =='
 
@@ -289,9 +300,8 @@ WITH me AS (
 UPDATE accounts SET balance = balance + salary
 FROM new WHERE id = new.account;
 
-\echo '\n[5.6] A cannot renew, so it was fenced and must stop.'
-UPDATE lease SET until = now() + interval '1 minute'
-WHERE name = 'payday' AND token = :mine;
+\echo '\n[5.6] A cannot confirm that payment, so A must stop.'
+UPDATE payments SET day = day WHERE account = :account AND day = :day;
 
 \echo '\n[5.7] B starts from account 1. No row changes.'
 \set mine 2
@@ -305,9 +315,8 @@ WITH me AS (
 UPDATE accounts SET balance = balance + salary
 FROM new WHERE id = new.account;
 
-\echo '\n[5.8] B can renew, so that payment was a duplicate and B continues.'
-UPDATE lease SET until = now() + interval '1 minute'
-WHERE name = 'payday' AND token = :mine;
+\echo '\n[5.8] B confirms that account 1 is paid, and continues.'
+UPDATE payments SET day = day WHERE account = :account AND day = :day;
 
 \echo '\n[5.9] B pays $30 into account 2.'
 \set account 2
@@ -359,33 +368,46 @@ WHERE id = :id AND attempt = :attempt AND done_at IS NULL;
 UPDATE jobs SET done_at = now(), result = :result
 WHERE id = :id AND attempt = :attempt AND done_at IS NULL;
 
-\echo '\n[6.7] The job holds B''s result.'
-SELECT attempt, result FROM jobs;
+\echo '\n[6.7] The response is lost, so B confirms that the job holds its result.'
+UPDATE jobs SET result = result
+WHERE id = :id AND attempt = :attempt AND done_at IS NOT NULL
+RETURNING result;
 
 \echo '\n== 7. Payments (Production recipes) =='
 
-\echo '\n[7.1] A starts a $20 transfer by inserting its idempotency key.'
+\echo '\n[7.1] A starts a $20 transfer by inserting its idempotency key and arguments.'
 \set payment '''t1'''
-INSERT INTO transfers (id) VALUES (:payment) ON CONFLICT DO NOTHING;
+\set payer 1
+\set payee 2
+\set amount 20
+INSERT INTO transfers VALUES (:payment, :payer, :payee, :amount)
+ON CONFLICT DO NOTHING;
 
 \echo '\n[7.2] Account 1 has $30, so the debit succeeds.'
-\set payer 1
-\set amount 20
 UPDATE accounts SET balance = balance - :amount
 WHERE id = :payer AND balance >= :amount;
 
 \echo '\n[7.3] A credits account 2.'
-\set payee 2
 UPDATE accounts SET balance = balance + :amount WHERE id = :payee;
 
-\echo '\n[7.4] The response is lost, so A retries. The key exists, so A stops.'
-INSERT INTO transfers (id) VALUES (:payment) ON CONFLICT DO NOTHING;
+\echo '\n[7.4] The response is lost, so A retries. The key exists.'
+INSERT INTO transfers VALUES (:payment, :payer, :payee, :amount)
+ON CONFLICT DO NOTHING;
 
-\echo '\n[7.5] Another $20 debit would overdraw account 1, so no row changes.'
+\echo '\n[7.5] The arguments match, so A reports success.'
+UPDATE transfers SET amount = amount
+WHERE id = :payment AND payer = :payer AND payee = :payee AND amount = :amount;
+
+\echo '\n[7.6] The same key with $25 matches no row, which is an error.'
+\set amount 25
+UPDATE transfers SET amount = amount
+WHERE id = :payment AND payer = :payer AND payee = :payee AND amount = :amount;
+
+\echo '\n[7.7] A $25 debit would overdraw account 1, so no row changes.'
 UPDATE accounts SET balance = balance - :amount
 WHERE id = :payer AND balance >= :amount;
 
-\echo '\n[7.6] A marks order 1 as paying and adds a charge to the outbox.'
+\echo '\n[7.8] A marks order 1 as paying and adds a charge to the outbox.'
 \set order 1
 \set payment '''p1'''
 \set message '''charge $30'''
@@ -394,15 +416,16 @@ WITH paying AS (
 )
 INSERT INTO outbox (id, message) SELECT :payment, :message FROM paying;
 
-\echo '\n[7.7] B tries to pay the same order and inserts nothing.'
+\echo '\n[7.9] B tries to pay the same order and inserts nothing.'
 \set payment '''p2'''
 WITH paying AS (
   UPDATE orders SET state = 'paying' WHERE id = :order AND state = 'new' RETURNING id
 )
 INSERT INTO outbox (id, message) SELECT :payment, :message FROM paying;
 
-\echo '\n[7.8] The outbox holds one charge.'
-SELECT id, message FROM outbox;
+\echo '\n[7.10] The sender confirms A''s charge before sending it.'
+\set payment '''p1'''
+UPDATE outbox SET message = message WHERE id = :payment RETURNING message;
 
 \echo '\n== 8. Recovering after a restore (Production recipes) =='
 

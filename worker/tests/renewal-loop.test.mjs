@@ -88,16 +88,40 @@ test("a late response does not shorten a newer deadline", async (t) => {
   assert.equal(outcome, true);
 });
 
-test("an outage that, with one round trip, is shorter than a third of the TTL never cancels the work", async (t) => {
-  const roundTripMs = TTL_MS / 10;
+/** Evaluates the printed TTL formula. */
+const isLongEnough = compileFunction(`return ${/^ttl > .*/m.exec(recipes)[0]}`, ["ttl", "outage", "roundTrip"], {
+  contextExtensions: [{ max: Math.max }],
+});
+
+/** Whether the work survives an outage, wherever in the first TTL it starts. */
+async function survives(t, outageMs, roundTripMs) {
   for (let start = roundTripMs; start < TTL_MS; start += 1_000) {
     // A renewal also fails if it is in flight when the outage starts.
-    const end = start + TTL_MS / 3 - roundTripMs - TICK_MS;
-    const isDown = () => Date.now() + roundTripMs >= start && Date.now() < end;
+    const isDown = () => Date.now() + roundTripMs >= start && Date.now() < start + outageMs;
     const lock = {
       acquire: () => after(roundTripMs, 7),
       renew: () => (isDown() ? unreachable() : after(roundTripMs, true)),
     };
-    assert.equal((await hold(t, lock, 2 * TTL_MS)).outcome, true, `outage at ${start} ms`);
+    if ((await hold(t, lock, 2 * TTL_MS)).outcome !== true) return false;
   }
+  return true;
+}
+
+test("the work survives the longest outage that the TTL formula allows, but not one 2 seconds longer", async (t) => {
+  for (const roundTripMs of [TICK_MS, TTL_MS / 10 - TICK_MS]) {
+    let outageMs = 0;
+    while (isLongEnough(TTL_MS, outageMs + TICK_MS, roundTripMs)) outageMs += TICK_MS;
+    assert.equal(await survives(t, outageMs, roundTripMs), true);
+    assert.equal(await survives(t, outageMs + 2_000, roundTripMs), false);
+  }
+});
+
+test("the TTL formula rejects a round trip that is too slow for a short outage", async (t) => {
+  assert.equal(isLongEnough(TTL_MS, 1_000, 5_000), false);
+  assert.equal(await survives(t, 1_000, 5_000), false);
+});
+
+test("the TTL example follows from the formula", () => {
+  const [, outage, roundTrip, ttl] = /(\d+)-second outage and a (\d+)-second .* above (\d+) /.exec(recipes).map(Number);
+  assert.deepEqual([isLongEnough(ttl, outage, roundTrip), isLongEnough(ttl + 1, outage, roundTrip)], [false, true]);
 });

@@ -4,8 +4,16 @@
 //! The submodules run the course's SQL and `fencepost.sql` on PostgreSQL, and its Redis commands
 //! on Redis.
 
+#[path = "stores/database_locks.rs"]
+mod database_locks;
+#[path = "stores/decision_table/mod.rs"]
+mod decision_table;
 #[path = "stores/demo.rs"]
 mod demo;
+#[path = "stores/duplicates.rs"]
+mod duplicates;
+#[path = "stores/external_store.rs"]
+mod external_store;
 #[path = "stores/fenced_lease.rs"]
 mod fenced_lease;
 #[path = "stores/jobs.rs"]

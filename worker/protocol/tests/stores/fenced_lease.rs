@@ -26,10 +26,16 @@ impl Sql {
     }
 
     pub(crate) fn write(&self, token: &str, id: &str, balance: &str) -> String {
-        bind(self.write, &[("mine", token), ("write_id", id), ("balance", balance)])
+        self.write_request(token, id, "deposit", balance)
     }
 
-    fn find_write(&self, id: &str) -> String {
+    fn write_request(&self, token: &str, id: &str, request: &str, balance: &str) -> String {
+        let values =
+            [("mine", token), ("write_id", id), ("request", request), ("balance", balance)];
+        bind(self.write, &values)
+    }
+
+    pub(crate) fn find_write(&self, id: &str) -> String {
         bind(self.find_write, &[("write_id", id)])
     }
 
@@ -65,15 +71,15 @@ fn stale_write_is_rejected_and_distinguishable_from_a_duplicate() {
     assert_eq!(b.query(sql.acquire), "UPDATE 0", "A holds the lease");
     assert_eq!(a.query(&sql.write("1", "w1", "110")), "UPDATE 1");
     assert_eq!(a.query(&sql.write("1", "w1", "110")), "UPDATE 0", "a duplicate write");
-    assert_eq!(a.query(&sql.find_write("w1")), "w1");
+    assert_eq!(a.query(&sql.find_write("w1")), "deposit UPDATE 1");
 
     server.query(EXPIRE_LEASE);
     assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
     assert_eq!(a.query(&sql.write("1", "w2", "95")), "UPDATE 0", "fenced before B's first write");
     assert_eq!(b.query(&sql.write("2", "w3", "120")), "UPDATE 1");
     assert_eq!(a.query(&sql.write("1", "w2", "95")), "UPDATE 0");
-    assert_eq!(a.query(&sql.find_write("w2")), "", "fenced");
-    assert_eq!(a.query(&sql.find_write("w1")), "w1", "a fenced client can look up its writes");
+    assert_eq!(a.query(&sql.find_write("w2")), "UPDATE 0", "fenced");
+    assert_eq!(a.query(&sql.find_write("w1")), "deposit UPDATE 1", "even when fenced");
     assert_eq!(a.query(&sql.renew("1")), "UPDATE 0");
     assert_eq!(b.query(&sql.renew("2")), "UPDATE 1");
     assert_eq!(balance(&server), "120");
@@ -117,7 +123,7 @@ fn concurrent_writes_and_acquisitions_are_serialized() {
     server.wait_until_blocked();
     assert_eq!(a.query("COMMIT;"), "COMMIT");
     assert_eq!(b.receive(), "UPDATE 0");
-    assert_eq!(b.query(&sql.find_write("w3")), "w3");
+    assert_eq!(b.query(&sql.find_write("w3")), "deposit UPDATE 1");
 }
 
 #[test]
@@ -132,6 +138,11 @@ fn claiming_an_external_token_fences_the_previous_holder() {
     assert_eq!(b.query(&sql.claim("34")), "UPDATE 1", "a claim can be retried");
     assert_eq!(b.query(&sql.write("34", "w3", "120")), "UPDATE 1");
     assert_eq!(balance(&server), "120");
+
+    // Acquiring in SQL as well issues the token that the other service grants next.
+    assert_eq!(a.query(sql.acquire), "35 UPDATE 1");
+    assert_eq!(b.query(&sql.claim("35")), "UPDATE 1");
+    assert_eq!(a.query(&sql.write("35", "w4", "95")), "UPDATE 1");
 }
 
 #[test]
@@ -143,6 +154,22 @@ fn only_the_holder_can_release_the_lease() {
     assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
     assert_eq!(a.query(&sql.release("1")), "UPDATE 0", "a late duplicate");
     assert_eq!(a.query(sql.acquire), "UPDATE 0");
+}
+
+#[test]
+fn a_reused_key_is_detected_by_its_stored_request() {
+    let sql = Sql::from_page();
+    let (server, mut a, _) = setup(&sql);
+    assert_eq!(a.query(sql.acquire), "1 UPDATE 1");
+    assert_eq!(a.query(&sql.write_request("1", "w1", "deposit 20", "120")), "UPDATE 1");
+    assert_eq!(a.query(&sql.write_request("1", "w1", "deposit 50", "170")), "UPDATE 0");
+    assert_eq!(a.query(&sql.find_write("w1")), "deposit 20 UPDATE 1");
+    assert_eq!(balance(&server), "120");
+
+    // The recipe requires the ledger row, because the key is stored without it.
+    server.query("DELETE FROM ledger");
+    assert_eq!(a.query(&sql.write("1", "w2", "140")), "UPDATE 0");
+    assert_eq!(a.query(&sql.find_write("w2")), "deposit UPDATE 1");
 }
 
 /// Verifies the recipe's condition that a holder keeps one write in flight.

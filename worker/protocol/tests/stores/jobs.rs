@@ -1,4 +1,4 @@
-//! Runs the production recipes for nightly jobs, queue workers and database locks.
+//! Runs the production recipes for nightly jobs and queue workers.
 
 use crate::postgres::Postgres;
 use crate::printed::{bind, documented_output, recipe, statements};
@@ -7,53 +7,65 @@ use crate::schema::create_table;
 const NIGHTLY_JOB: &str = "A nightly job";
 
 /// The tables that the page assumes, as `fencepost.sql` defines them, with test data.
-fn assumed_tables() -> String {
+pub(crate) fn assumed_tables() -> String {
     ["accounts", "jobs"].map(create_table).concat()
         + "INSERT INTO accounts SELECT number, 0, 10 FROM generate_series(1, 100) AS number;
            INSERT INTO jobs VALUES (1), (2);"
 }
 
 /// The article's SQL statements.
-struct Sql {
+pub(crate) struct Sql {
     create_runs: &'static str,
-    run: &'static str,
+    pub(crate) run: &'static str,
+    pub(crate) confirm_run: &'static str,
     create_lease: &'static str,
-    acquire: &'static str,
+    pub(crate) acquire: &'static str,
     pay: &'static str,
+    confirm_payment: &'static str,
     renew: &'static str,
     alter_jobs: &'static str,
-    next_job: &'static str,
+    pub(crate) next_job: &'static str,
     extend_job: &'static str,
-    finish: &'static str,
+    pub(crate) finish: &'static str,
+    pub(crate) confirm_finish: &'static str,
 }
 
 impl Sql {
-    fn from_page() -> Self {
-        let [create_runs, run, create_lease, acquire, pay, renew] = statements(recipe(NIGHTLY_JOB));
-        let [alter_jobs, next_job, extend_job, finish] = statements(recipe("Workers take jobs"));
+    pub(crate) fn from_page() -> Self {
+        let [create_runs, run, confirm_run, create_lease, acquire, pay, confirm_payment, renew] =
+            statements(recipe(NIGHTLY_JOB));
+        let [alter_jobs, next_job, extend_job, finish, confirm_finish] =
+            statements(recipe("Workers take jobs"));
         Self {
             create_runs,
             run,
+            confirm_run,
             create_lease,
             acquire,
             pay,
+            confirm_payment,
             renew,
             alter_jobs,
             next_job,
             extend_job,
             finish,
+            confirm_finish,
         }
     }
 
     /// Starts a server with every table that the article uses.
-    fn start(&self) -> Postgres {
+    pub(crate) fn start(&self) -> Postgres {
         let Self { create_runs, create_lease, alter_jobs, .. } = self;
         Postgres::start(&format!("{}{create_runs}{create_lease}{alter_jobs}", assumed_tables()))
     }
 
-    fn pay(&self, token: &str, account: u32) -> String {
+    pub(crate) fn pay(&self, token: &str, account: u32) -> String {
         let account = account.to_string();
         bind(self.pay, &[("mine", token), ("account", &account), ("day", "2026-12-21")])
+    }
+
+    pub(crate) fn confirm_payment(&self, account: u32) -> String {
+        bind(self.confirm_payment, &[("account", &account.to_string()), ("day", "2026-12-21")])
     }
 
     fn renew(&self, token: &str) -> String {
@@ -99,14 +111,15 @@ fn long_job_pays_every_account_once_across_a_takeover() {
         assert_eq!(b.query(sql.acquire), "UPDATE 0", "A has renewed in time");
         assert_eq!(a.query(&sql.renew("1")), "UPDATE 1");
     }
-    // A retries after a lost response. It still holds the lease, so zero rows means a duplicate.
+    // A retries after a lost response.
     assert_eq!(a.query(&sql.pay("1", 60)), "UPDATE 0");
-    assert_eq!(a.query(&sql.renew("1")), "UPDATE 1");
+    assert_eq!(a.query(&sql.confirm_payment(60)), "UPDATE 1");
 
     // A pauses for longer than its one-minute lease.
     elapse(61);
     assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
     assert_eq!(a.query(&sql.pay("1", 61)), "UPDATE 0", "fenced before B's first payment");
+    assert_eq!(a.query(&sql.confirm_payment(61)), "UPDATE 0");
     assert_eq!(a.query(&sql.renew("1")), "UPDATE 0", "fenced");
     for account in 1..=100 {
         let expected = if account <= 60 { "UPDATE 0" } else { "UPDATE 1" };
@@ -146,6 +159,41 @@ fn idle_timeout_rolls_back_a_stalled_payment() {
     // B blocks until A's idle transaction times out.
     assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
     assert_eq!(b.query(&sql.pay("2", 1)), "UPDATE 1", "A's payment was rolled back");
+}
+
+/// A new `FOR SHARE` lock overtakes an `UPDATE` that is waiting for the row.
+#[test]
+fn overlapping_payments_block_takeover_and_renewal() {
+    assert!(recipe(NIGHTLY_JOB).contains("Pay one account at a time"));
+    let sql = Sql::from_page();
+    let server = sql.start();
+    let (mut older, mut newer, mut waiter) = (server.connect(), server.connect(), server.connect());
+    assert_eq!(older.query(sql.acquire), "1 UPDATE 1");
+    server.query("UPDATE lease SET until = now()");
+
+    let rounds =
+        [("1", 1, sql.acquire.to_owned(), "2 UPDATE 1"), ("2", 11, sql.renew("2"), "UPDATE 1")];
+    for (token, first, statement, expected) in rounds {
+        let begin_payment = |account| format!("BEGIN; {}", sql.pay(token, account));
+        assert_eq!(older.query(&begin_payment(first)), "BEGIN UPDATE 1");
+        waiter.send(&statement);
+        for account in first + 1..first + 5 {
+            server.wait_until_blocked();
+            assert_eq!(newer.query(&begin_payment(account)), "BEGIN UPDATE 1");
+            assert_eq!(older.query("COMMIT;"), "COMMIT");
+            std::mem::swap(&mut older, &mut newer);
+        }
+        // The statement runs as soon as a payment ends without another one open.
+        server.wait_until_blocked();
+        assert_eq!(older.query("COMMIT;"), "COMMIT");
+        assert_eq!(waiter.receive(), expected);
+    }
+
+    // The recipe requires `NOT NULL` columns, because a missing salary erases the balance.
+    server.query("ALTER TABLE accounts ALTER balance DROP NOT NULL, ALTER salary DROP NOT NULL");
+    server.query("UPDATE accounts SET salary = NULL WHERE id = 50");
+    assert_eq!(older.query(&sql.pay("2", 50)), "UPDATE 1");
+    assert_eq!(older.query("SELECT id FROM accounts WHERE balance IS NULL;"), "50");
 }
 
 #[test]
@@ -200,53 +248,7 @@ fn only_the_latest_attempt_can_finish_a_queued_job() {
     assert_eq!(a.query(&finish("1", "old")), "UPDATE 0");
     assert_eq!(b.query(&finish("2", "new")), "UPDATE 1");
     assert_eq!(b.query(&finish("2", "new")), "UPDATE 0", "a duplicate");
-    assert_eq!(server.query("SELECT result FROM jobs WHERE id = 1").trim(), "new");
-}
-
-/// Verifies a statement in the lesson "Fencing an external database".
-#[test]
-fn read_committed_allows_lost_updates() {
-    let server = Postgres::start(&assumed_tables());
-    let (mut a, mut b) = (server.connect(), server.connect());
-    let write = |balance| format!("UPDATE accounts SET balance = {balance} WHERE id = 1;");
-    assert_eq!(a.query("SHOW transaction_isolation;"), "read committed");
-    assert_eq!(a.query("BEGIN; SELECT balance FROM accounts WHERE id = 1;"), "BEGIN 0");
-    assert_eq!(b.query(&write(120)), "UPDATE 1", "the read took no lock");
-    assert_eq!(a.query(&format!("{} COMMIT;", write(95))), "UPDATE 1 COMMIT");
-    assert_eq!(b.query("SELECT balance FROM accounts WHERE id = 1;"), "95");
-}
-
-/// Verifies the article's description of row locks and advisory locks.
-#[test]
-fn database_locks_protect_only_while_held() {
-    let server = Postgres::start(&assumed_tables());
-    let (mut a, mut b) = (server.connect(), server.connect());
-    let read = "SELECT balance FROM accounts WHERE id = 1";
-    let write = |balance| format!("UPDATE accounts SET balance = {balance} WHERE id = 1;");
-
-    assert_eq!(a.query(&format!("BEGIN; {read} FOR UPDATE;")), "BEGIN 0");
-    assert_eq!(b.query(&format!("{read};")), "0", "a plain read does not block");
-    b.send(&write(120));
-    server.wait_until_blocked();
-    assert_eq!(a.query("COMMIT;"), "COMMIT");
-    assert_eq!(b.receive(), "UPDATE 1");
-    assert_eq!(a.query(&write(95)), "UPDATE 1", "A's stale write is accepted");
-
-    let transaction_lock = "SELECT pg_try_advisory_xact_lock(1);";
-    assert_eq!(a.query(&format!("BEGIN; {transaction_lock}")), "BEGIN t");
-    assert_eq!(b.query(transaction_lock), "f");
-    assert_eq!(a.query("COMMIT;"), "COMMIT");
-    assert_eq!(b.query(transaction_lock), "t", "the lock ends with the transaction");
-
-    let lock = "SELECT pg_try_advisory_lock(1);";
-    assert_eq!(a.query(&format!("BEGIN; {lock} COMMIT;")), "BEGIN t COMMIT");
-    assert_eq!(b.query(lock), "f", "the lock outlives the transaction");
-    assert_eq!(b.query(&write(120)), "UPDATE 1", "no row is locked");
-    server
-        .query("SELECT pg_terminate_backend(pid, 10000) FROM pg_locks WHERE locktype = 'advisory'");
-    assert_eq!(b.query(lock), "t");
-    let error = a.query(&write(95));
-    assert!(error.ends_with("connection to server was lost (end)"), "{error}");
-    let mut a = server.connect();
-    assert_eq!(a.query(&write(95)), "UPDATE 1", "over a new connection");
+    let confirm = |attempt| bind(sql.confirm_finish, &[("id", "1"), ("attempt", attempt)]);
+    assert_eq!(a.query(&confirm("1")), "UPDATE 0");
+    assert_eq!(b.query(&confirm("2")), "new UPDATE 1");
 }

@@ -6,45 +6,71 @@ use crate::schema::create_table;
 use crate::session::Session;
 
 /// The output of a transfer whose three statements each changed a row.
-const TRANSFERRED: &str = "BEGIN INSERT 0 1 UPDATE 1 UPDATE 1";
+pub(crate) const TRANSFERRED: &str = "BEGIN INSERT 0 1 UPDATE 1 UPDATE 1";
 
-fn blocks() -> [&'static str; 3] {
+fn blocks() -> [&'static str; 5] {
     statements(recipe("A payment goes"))
 }
 
 /// Starts a server on which account 1 has $70 and account 2 has $0.
-fn setup() -> (Postgres, Session, Session) {
+pub(crate) fn setup() -> (Postgres, Session, Session) {
     let tables = ["accounts", "orders", "outbox"].map(create_table).concat();
-    let rows = "INSERT INTO accounts VALUES (1, 70), (2, 0); INSERT INTO orders VALUES (1, 'new');";
+    let rows = "INSERT INTO accounts VALUES (1, 70, 0), (2, 0, 0);
+                INSERT INTO orders VALUES (1, 'new');";
     let server = Postgres::start(&format!("{tables}{rows}{}", blocks()[0]));
     let (a, b) = (server.connect(), server.connect());
     (server, a, b)
 }
 
-/// Begins a $30 transfer from account 1, and leaves its transaction open.
-fn transfer(payment: &str, payee: &str) -> String {
+/// The statements that store a transfer's key, debit the payer and credit the payee.
+pub(crate) fn transfer_steps(payment: &str, payer: &str, payee: &str, amount: &str) -> [String; 3] {
     let [insert, debit, credit] = blocks()[1].split_inclusive(';').collect::<Vec<_>>()[..] else {
         panic!("a transfer has three statements");
     };
-    let insert = bind(insert, &[("payment", payment)]);
-    let debit = bind(debit, &[("amount", "30"), ("payer", "1")]);
-    let credit = bind(credit, &[("amount", "30"), ("payee", payee)]);
-    format!("BEGIN; {insert} {debit} {credit}")
+    [
+        bind(
+            insert,
+            &[("payment", payment), ("payer", payer), ("payee", payee), ("amount", amount)],
+        ),
+        bind(debit, &[("amount", amount), ("payer", payer)]),
+        bind(credit, &[("amount", amount), ("payee", payee)]),
+    ]
+}
+
+/// Begins a $30 transfer from account 1, and leaves its transaction open.
+pub(crate) fn transfer(payment: &str, payee: &str) -> String {
+    format!("BEGIN; {}", transfer_steps(payment, "1", payee, "30").concat())
+}
+
+pub(crate) fn confirm_transfer(payment: &str, payer: &str, payee: &str, amount: &str) -> String {
+    bind(
+        blocks()[2],
+        &[("payment", payment), ("payer", payer), ("payee", payee), ("amount", amount)],
+    )
+}
+
+/// Marks order 1 as paying and adds its charge to the outbox.
+pub(crate) fn checkout(payment: &str) -> String {
+    bind(blocks()[3], &[("order", "1"), ("payment", payment), ("message", "charge $30")])
+}
+
+pub(crate) fn confirm_message(payment: &str) -> String {
+    bind(blocks()[4], &[("payment", payment)])
 }
 
 /// Commits only if each statement changed a row, as the recipe says. Returns the statements' output.
-fn finish(session: &mut Session) -> String {
+pub(crate) fn finish(session: &mut Session) -> String {
     let output = session.receive();
     session.query(if output == TRANSFERRED { "COMMIT;" } else { "ROLLBACK;" });
     output
 }
 
-fn pay(session: &mut Session, payment: &str, payee: &str) -> String {
+pub(crate) fn pay(session: &mut Session, payment: &str, payee: &str) -> String {
     session.send(&transfer(payment, payee));
     finish(session)
 }
 
-fn balances(server: &Postgres) -> String {
+pub(crate) fn balances(server: &Postgres) -> String {
     server.query("SELECT balance FROM accounts ORDER BY id").trim().replace('\n', " ")
 }
 
@@ -80,16 +106,48 @@ fn concurrent_transfers_cannot_overdraw_or_lose_money() {
 }
 
 #[test]
+fn a_fractional_or_negative_amount_is_unsafe() {
+    let (server, mut a, _) = setup();
+    let [negative, ..] = transfer_steps("p1", "1", "2", "-30");
+    assert!(a.query(&negative).contains("violates check constraint"));
+
+    // Some drivers send a fraction as a `numeric` literal.
+    let values = [(":payment", "'p1'"), (":payer", "1"), (":payee", "2"), (":amount", "10.5")];
+    let sql =
+        values.iter().fold(blocks()[1].to_owned(), |sql, (name, value)| sql.replace(name, value));
+    server.query(&sql);
+    assert_eq!(balances(&server), "60 11", "$70 became $71");
+}
+
+#[test]
+fn opposite_transfers_deadlock_and_one_is_aborted() {
+    let (server, mut a, mut b) = setup();
+    server.query("UPDATE accounts SET balance = 70");
+    let steps = [transfer_steps("p1", "1", "2", "30"), transfer_steps("p2", "2", "1", "30")];
+    for (session, [insert, debit, _]) in [&mut a, &mut b].into_iter().zip(&steps) {
+        session.query(&format!("SET deadlock_timeout = '10ms'; BEGIN; {insert} {debit}"));
+    }
+    a.send(&format!("{} COMMIT;", steps[0][2]));
+    b.send(&format!("{} COMMIT;", steps[1][2]));
+    let outputs = [a.receive(), b.receive()];
+    let aborted = outputs.iter().position(|output| output.contains("deadlock detected"));
+    let aborted = aborted.expect("a deadlock");
+    assert_eq!(outputs[1 - aborted], "UPDATE 1 COMMIT");
+    let mut retry = server.connect();
+    retry.send(&format!("BEGIN; {}", steps[aborted].concat()));
+    assert_eq!(finish(&mut retry), TRANSFERRED);
+    assert_eq!(balances(&server), "70 70");
+}
+
+#[test]
 fn concurrent_checkouts_add_one_charge_to_the_outbox() {
     let (server, mut a, mut b) = setup();
-    let checkout = |payment| {
-        bind(blocks()[2], &[("order", "1"), ("payment", payment), ("message", "charge $30")])
-    };
     assert_eq!(a.query(&format!("BEGIN; {}", checkout("p1"))), "BEGIN INSERT 0 1");
     b.send(&checkout("p2"));
     server.wait_until_blocked();
     assert_eq!(a.query("COMMIT;"), "COMMIT");
     assert_eq!(b.receive(), "INSERT 0 0");
     assert_eq!(a.query(&checkout("p1")), "INSERT 0 0", "a retry");
-    assert_eq!(server.query("SELECT id FROM outbox").trim(), "p1");
+    assert_eq!(a.query(&confirm_message("p1")), "charge $30 UPDATE 1");
+    assert_eq!(b.query(&confirm_message("p2")), "UPDATE 0");
 }

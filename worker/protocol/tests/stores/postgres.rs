@@ -57,6 +57,21 @@ impl Postgres {
         standby
     }
 
+    /// Makes every commit that writes wait for a standby.
+    pub(crate) fn require_standby(&self) {
+        self.query("ALTER SYSTEM SET synchronous_standby_names = '*'; SELECT pg_reload_conf();");
+        self.wait_for("SELECT 1 WHERE current_setting('synchronous_standby_names') = '*'");
+        // Commits start to wait only after the checkpointer has seen the new setting.
+        self.query("CHECKPOINT");
+    }
+
+    /// Waits until a commit is waiting for the standby, and cancels that wait.
+    pub(crate) fn cancel_commit_wait(&self) {
+        self.wait_for(
+            "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'",
+        );
+    }
+
     /// Cuts this standby off from its primary.
     pub(crate) fn disconnect(&self) {
         self.query("ALTER SYSTEM SET primary_conninfo = ''; SELECT pg_reload_conf();");
@@ -82,14 +97,20 @@ impl Postgres {
     }
 
     fn launch(&self) {
-        let options = format!("-F -c listen_addresses='' -k '{}'", self.dir.display());
+        let settings = "-c listen_addresses='' -c max_prepared_transactions=4";
+        let options = format!("-F {settings} -k '{}'", self.dir.display());
         self.run("pg_ctl", &["start", "--wait", "--log=log", "--options", &options], "");
     }
 
     /// Opens a persistent connection.
     pub(crate) fn connect(&self) -> Session {
+        self.connect_to("postgres")
+    }
+
+    /// Opens a persistent connection to one of the server's databases.
+    pub(crate) fn connect_to(&self, database: &str) -> Session {
         let mut command = self.command("psql");
-        command.args(PSQL_OPTIONS);
+        command.args(PSQL_OPTIONS).arg(database);
         Session::start(command)
     }
 

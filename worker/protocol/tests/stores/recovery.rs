@@ -15,7 +15,7 @@ fn take_over(server: &Postgres, sql: &Sql) -> String {
     server.query(sql.acquire).trim().to_owned()
 }
 
-fn fail_over(primary: Postgres, standby: Postgres) -> Postgres {
+pub(crate) fn fail_over(primary: Postgres, standby: Postgres) -> Postgres {
     drop(primary);
     assert_eq!(standby.query("SELECT pg_promote()").trim(), "t");
     standby
@@ -33,10 +33,8 @@ fn lose_a_grant(sql: &Sql) -> Postgres {
 fn start_synchronous_pair(sql: &Sql) -> (Postgres, Postgres) {
     let primary = Postgres::start(sql.create);
     let standby = primary.start_standby();
-    primary.query("ALTER SYSTEM SET synchronous_standby_names = '*'; SELECT pg_reload_conf();");
+    primary.require_standby();
     primary.wait_for("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'");
-    // Commits start to wait only after the checkpointer has seen the new setting.
-    primary.query("CHECKPOINT");
     (primary, standby)
 }
 
@@ -69,9 +67,11 @@ fn synchronous_failover_keeps_the_fence() {
     let sql = Sql::from_page();
     let (primary, standby) = start_synchronous_pair(&sql);
     assert_eq!(take_over(&primary, &sql), "1");
-    let server = fail_over(primary, standby);
-    assert_eq!(take_over(&server, &sql), "2");
-    assert_eq!(server.connect().query(&sql.write("1", "a1", "95")), "UPDATE 0");
+    assert_eq!(standby.query("SELECT pg_promote()").trim(), "t");
+    assert_eq!(take_over(&standby, &sql), "2");
+    let stale_write = format!("BEGIN; {}", sql.write("1", "a1", "95"));
+    assert_eq!(standby.connect().query(&stale_write), "BEGIN UPDATE 0");
+    assert_eq!(primary.connect().query(&stale_write), "BEGIN UPDATE 1", "it was not stopped");
 }
 
 #[test]
@@ -81,9 +81,7 @@ fn a_grant_waits_for_the_standby_and_a_canceled_wait_only_warns() {
     standby.disconnect();
     let mut a = primary.connect();
     a.send(sql.acquire);
-    primary.wait_for(
-        "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'",
-    );
+    primary.cancel_commit_wait();
     let output = a.receive();
     assert!(output.contains("WARNING") && output.ends_with(" 1 UPDATE 1"), "{output}");
     assert_eq!(take_over(&fail_over(primary, standby), &sql), "1", "the grant was lost");

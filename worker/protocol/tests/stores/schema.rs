@@ -8,7 +8,7 @@ use protocol::fence::outside::CREATE;
 use crate::demo::SCRIPT;
 use crate::fenced_lease::Sql;
 use crate::postgres::Postgres;
-use crate::printed::{sql_blocks, statements};
+use crate::printed::sql_blocks;
 
 /// The section of the script that creates the tables and the sample data.
 pub(crate) fn schema() -> &'static str {
@@ -84,8 +84,9 @@ fn the_ledger_matches_the_workers_d1_table() {
 
 #[test]
 fn the_lesson_and_the_recipe_can_be_pasted_into_one_database() {
-    let [_, upsert, create_ledger] =
-        statements(include_str!("../../../../lessons/content/somebody-elses-store.md"));
+    let blocks = sql_blocks(include_str!("../../../../lessons/content/somebody-elses-store.md"));
+    let find = |text| *blocks.iter().find(|sql| sql.contains(text)).expect(text);
+    let (upsert, create_ledger) = (find("<= excluded.token"), find("CREATE TABLE"));
     let recipe = Sql::from_page();
     let server = Postgres::start(create_ledger);
     server.query(&format!("PREPARE upsert AS {upsert} EXECUTE upsert ('shop', 'balance', 95, 1);"));
