@@ -7,6 +7,15 @@ import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
 
+/** Presses a snippet's Copy button, and returns the clipboard's text. */
+async function copy(snippet) {
+  const page = snippet.page();
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await snippet.getByRole("button", { name: "Copy" }).click();
+  await snippet.getByText("Copied", { exact: true }).waitFor();
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
 test("lesson 0 leads to lesson 1 and to the one-hour path", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
@@ -36,11 +45,25 @@ test("the Source tab and the snippet show the deciding comparison, unwrapped on 
     await assertComparison(page.locator("#panel-source .lit"), /if presented < mark\.high_water_mark/);
     await lesson.runToEnd();
     const snippet = lesson.debrief.locator(".snippet");
-    await assertComparison(snippet.getByRole("insertion").nth(1), /if \(token < mark\) return "fenced"/);
+    assert.match(await snippet.getByRole("insertion").innerText(), /if \(token < mark\) return "fenced"/);
     assert.equal(await snippet.locator("pre").evaluate((pre) => pre.scrollWidth - pre.clientWidth), 0);
-    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-    await snippet.getByRole("button", { name: "Copy" }).click();
-    await snippet.getByText("Copied").waitFor();
-    assert.match(await page.evaluate(() => navigator.clipboard.readText()), /^write\(.*\{\n( {2}.*;\n)+\}$/);
+    assert.match(await copy(snippet), /^(\/\/ .*\n)+write\(.*\{\n( {2}.*\n)+\}$/);
     await assertAccessible(page, "a debrief with a snippet");
+  }));
+
+test("a snippet labels its faulty line, and neither Copy nor a selection includes it", () =>
+  browser.visit({ viewport: { width: 390, height: 844 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-fencepost");
+    await lesson.runToEnd();
+    const snippet = lesson.debrief.locator(".snippet");
+    assert.match(await snippet.getByRole("deletion").textContent(), /^Faulty code.*\n.*token <= mark/);
+    assert.equal(await snippet.locator("pre").evaluate((pre) => pre.scrollWidth - pre.clientWidth), 0);
+    await snippet.locator("code").selectText();
+    const selected = await page.evaluate(() => String(getSelection()));
+    for (const code of [selected, await copy(snippet)]) {
+      assert.match(code, /\?\? 0;\n+ {2}if \(token < mark\)/);
+      assert.doesNotMatch(code, /Faulty|<=/);
+    }
+    await assertAccessible(page, "a snippet with a faulty line");
   }));

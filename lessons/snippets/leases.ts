@@ -3,13 +3,18 @@
 import { DurableObject } from "cloudflare:workers";
 
 import type {
+  Copy,
   Env,
   Grant,
   Op,
+  Renewal,
+  Stored,
   Write,
 } from "./types";
 
 export class KeepCounter extends DurableObject {
+  // Omits: acquire(), which calls nextToken
+  // only if no unexpired grant exists.
   nextToken() {
     const { kv } = this.ctx.storage;
     const last = kv.get<number>("token") ?? 0;
@@ -17,28 +22,54 @@ export class KeepCounter extends DurableObject {
     return last + 1;
   }
 
-  endGrant() {
+  async release(token: number) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
     const { kv } = this.ctx.storage;
-    kv.delete("grant"); // fix, was: kv.delete("grant"); kv.delete("token");
+    const grant = kv.get<Grant>("grant");
+    if (grant?.token !== token) return "lost";
+    // was: await this.ctx.storage.deleteAll();
+    kv.delete("grant"); // fix
+    return "released";
   }
 }
 
-export class Renew extends DurableObject {
-  renew(token: number, ttlMs: number) {
+export class Renew extends KeepCounter {
+  // Omits: acquire() and release().
+  renew(req: Renewal) {
+    const { token, ttlMs } = req;
+    for (const number of [token, ttlMs])
+      if (!Number.isSafeInteger(number))
+        throw new TypeError("not an integer");
+    if (ttlMs < 1 || ttlMs > 3_600_000)
+      throw new RangeError("invalid TTL");
     const { kv } = this.ctx.storage;
     const now = Date.now();
-    const grant = kv.get<Grant>("grant");
-    if (grant?.token !== token) return "lost"; // fix
-    if (grant.until <= now) return "lost"; // fix
+    const old = kv.get<Grant>("grant");
+    const free = !old || old.until <= now;
+    // was: const mine = old?.holder === req.holder;
+    // was: if (!free && !mine) return "lost";
+    // was: const next = { ...req, until: 0 };
+    // was: next.token = this.nextToken();
+    if (free) return "lost"; // fix
+    if (old.token !== token) return "lost"; // fix
+    const next = { ...old }; // fix
     const end = now + ttlMs;
-    const until = Math.max(grant.until, end);
-    kv.put("grant", { token, until }); // fix, was: kv.put("grant", { token: grant.token + 1, until });
-    return "renewed";
+    next.until = Math.max(next.until, end);
+    kv.put("grant", next);
+    return next.token;
   }
 }
 
 export class Fence extends DurableObject {
+  // Omits: claiming before a read, and
+  // idempotency keys. One lease per object.
   write({ token, key, value }: Write) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
     const { kv } = this.ctx.storage;
     const mark = kv.get<number>("mark") ?? 0; // fix
     if (token < mark) return "fenced"; // fix
@@ -49,9 +80,19 @@ export class Fence extends DurableObject {
 }
 
 export class FencePerLease extends DurableObject {
+  // Omits: claims, idempotency keys, and
+  // checking that the lease covers the key.
   write({ lease, token, key, value }: Write) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [lease, key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
+    if (!lease)
+      throw new TypeError("empty lease name");
     const { kv } = this.ctx.storage;
-    const scope = `mark:${lease}`; // fix, was: const scope = `mark:${key}`;
+    // was: const scope = `mark:${key}`;
+    const scope = `mark:${lease}`; // fix
     const mark = kv.get<number>(scope) ?? 0;
     if (token < mark) return "fenced";
     kv.put(scope, token);
@@ -61,18 +102,29 @@ export class FencePerLease extends DurableObject {
 }
 
 export class NonStrictFence extends DurableObject {
+  // Omits: claiming before a read, and
+  // idempotency keys. One lease per object.
   write({ token, key, value }: Write) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
     const { kv } = this.ctx.storage;
     const mark = kv.get<number>("mark") ?? 0;
-    if (token < mark) return "fenced"; // fix, was: if (token <= mark) return "fenced";
+    // was: if (token <= mark) return "fenced";
+    if (token < mark) return "fenced"; // fix
     kv.put("mark", token);
     kv.put(`value:${key}`, value);
     return "applied";
   }
 }
 
-export class Claim extends Fence {
+export class Claim extends DurableObject {
+  // Omits: write(), which checks this mark.
   claim(token: number) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
     const { kv } = this.ctx.storage;
     const mark = kv.get<number>("mark") ?? 0;
     if (token < mark) return "fenced";
@@ -81,8 +133,15 @@ export class Claim extends Fence {
   }
 }
 
-export class ClaimedWrite extends Claim {
+export class ClaimedWrite extends DurableObject {
+  // Omits: claim(), which stores the mark,
+  // and idempotency keys for retries.
   write({ token, key, value }: Write) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
     const { kv } = this.ctx.storage;
     const claimed = kv.get<number>("mark"); // fix
     if (token !== claimed) return "fenced"; // fix
@@ -92,55 +151,193 @@ export class ClaimedWrite extends Claim {
 }
 
 export class IdempotentWrite extends DurableObject {
+  // Omits: claim(), which stores the mark,
+  // and cleanup. IDs are globally unique.
   write({ id, token, key, value }: Write) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [id, key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
+    if (!id) throw new TypeError("empty ID");
     const { kv } = this.ctx.storage;
-    const request = `${key}=${value}`; // fix
+    const args = JSON.stringify([key, value]); // fix
     const seen = kv.get(`write:${id}`); // fix
-    if (seen === request) return "duplicate"; // fix
+    if (seen === args) return "duplicate"; // fix
     if (seen) return "conflict"; // fix
     const claimed = kv.get<number>("mark");
     if (token !== claimed) return "fenced";
-    kv.put(`value:${key}`, value);
-    kv.put(`write:${id}`, request); // fix
+    this.ctx.storage.transactionSync(() => {
+      kv.put(`write:${id}`, args); // fix
+      kv.put(`value:${key}`, value);
+    });
     return "applied";
   }
 }
 
 export class AtomicWrite extends DurableObject<Env> {
+  // Omits: claims, idempotency keys, and
+  // alarm(), which sends the outbox.
   async write({ token, key, value }: Write) {
-    const { kv } = this.ctx.storage;
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
+    const { storage } = this.ctx;
+    const { kv } = storage;
+    const due = await storage.getAlarm(); // fix
     const mark = kv.get<number>("mark") ?? 0;
     if (token < mark) return "fenced";
-    kv.put("mark", token);
-    kv.put(`value:${key}`, value); // fix, was: await this.env.AUDIT.record(key);
-    await this.env.AUDIT.record(key); // fix, was: kv.put(`value:${key}`, value);
+    const id = crypto.randomUUID();
+    const body = { token, key, value };
+    // was: kv.put("mark", token);
+    // was: await this.env.AUDIT.record(id, body);
+    storage.transactionSync(() => {
+      kv.put("mark", token); // fix
+      kv.put(`value:${key}`, value);
+      kv.put(`outbox:${id}`, body); // fix
+    });
+    const now = Date.now(); // fix
+    if (!due) await storage.setAlarm(now); // fix
     return "applied";
+  }
+}
+
+export class Outbox extends DurableObject<Env> {
+  // Omits: ordering, paging and backoff.
+  // record() must deduplicate by ID, and
+  // throw unless it stored the message.
+  async alarm() {
+    const { storage } = this.ctx;
+    const { kv } = storage;
+    const prefix = "outbox:";
+    const outbox = [...kv.list({ prefix })];
+    if (outbox.length === 0) return;
+    await storage.setAlarm(Date.now() + 5000); // fix
+    for (const [id, body] of outbox) {
+      try {
+        await this.env.AUDIT.record(id, body);
+        kv.delete(id); // fix
+      } catch (error) {
+        console.error(id, error);
+      }
+    }
+  }
+}
+
+export class ClaimFile extends DurableObject<Env> {
+  // Omits: retrying after "changed".
+  // Deleting the file deletes its fence.
+  async claim(key: string, token: number) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    if (typeof key !== "string" || !key)
+      throw new TypeError("invalid key");
+    const { BUCKET } = this.env;
+    const file = await BUCKET.get(key);
+    const old = file
+      ? await file.json<Stored>()
+      : { token: 0, value: null };
+    if (!Number.isSafeInteger(old.token))
+      throw new Error("file has no token");
+    if (token < old.token) return "fenced"; // fix
+    // was: const next = old;
+    const next = { ...old, token }; // fix
+    const body = JSON.stringify(next);
+    const onlyIf = file
+      ? { etagMatches: file.etag }
+      : { etagDoesNotMatch: "*" };
+    const put = await BUCKET.put(key, body, {
+      onlyIf,
+    });
+    return put ? next : "changed";
   }
 }
 
 export class TokenInFile extends DurableObject<Env> {
-  async put(etag: string, write: Write) {
-    const { token, key, value } = write;
+  // Omits: claim(), which stores the token,
+  // and idempotency keys for retries.
+  async write({ token, key, value }: Write) {
+    if (!Number.isSafeInteger(token))
+      throw new TypeError("invalid token");
+    for (const text of [key, value])
+      if (typeof text !== "string")
+        throw new TypeError("not a string");
     const { BUCKET } = this.env;
-    const body = `${value} token ${token}`; // fix, was: const body = `${value}`;
-    const file = await BUCKET.put(key, body, {
-      onlyIf: { etagMatches: etag },
+    const file = await BUCKET.get(key);
+    if (!file?.etag) return "fenced";
+    // was: const next = { value };
+    const old = await file.json<Stored>(); // fix
+    if (old.token !== token) return "fenced"; // fix
+    const next = { token, value }; // fix
+    const body = JSON.stringify(next);
+    const put = await BUCKET.put(key, body, {
+      onlyIf: { etagMatches: file.etag },
     });
-    return file ? "applied" : "changed";
+    return put ? "applied" : "changed";
   }
 }
 
 export class Shard extends DurableObject {
+  // Omits: seal(), open() and cleanup.
+  // Operation IDs are globally unique.
   apply({ id, epoch, key, delta }: Op) {
+    for (const text of [id, key])
+      if (typeof text !== "string" || !text)
+        throw new TypeError("invalid string");
+    for (const number of [epoch, delta])
+      if (!Number.isSafeInteger(number))
+        throw new TypeError("not an integer");
     const { kv } = this.ctx.storage;
-    const seen = kv.get(`op:${id}`); // fix
-    if (seen) return "duplicate"; // fix
+    const args = JSON.stringify([key, delta]);
+    const seen = kv.get(`data:op:${id}`);
+    if (seen === args) return "duplicate";
+    if (seen) return "conflict";
+    if (kv.get("sealed")) return "sealed"; // fix
     const own = kv.get<number>("epoch"); // fix
     if (epoch !== own) return "wrong_epoch"; // fix
-    const name = `count:${key}`;
-    const count = kv.get<number>(name) ?? 0;
-    kv.put(name, count + delta);
-    kv.put(`op:${id}`, true); // fix
+    const row = `data:count:${key}`;
+    const count = kv.get<number>(row) ?? 0;
+    if (!Number.isSafeInteger(count + delta))
+      throw new RangeError("count overflows");
+    this.ctx.storage.transactionSync(() => {
+      kv.put(`data:op:${id}`, args);
+      kv.put(row, count + delta);
+    });
     return "applied";
+  }
+}
+
+export class Reshard extends DurableObject {
+  // Omits: paging, and the job that gives
+  // seal()'s copy to exactly one new shard.
+  seal() {
+    const { kv } = this.ctx.storage;
+    if (!kv.get("from")) return "not_open";
+    kv.put("sealed", true); // fix
+    // was: const prefix = "data:count:";
+    const prefix = "data:"; // fix
+    const rows = [...kv.list({ prefix })];
+    const from = this.ctx.id.toString();
+    const epoch = Number(kv.get("epoch")) + 1;
+    return { from, epoch, rows };
+  }
+
+  open({ from, epoch, rows }: Copy) {
+    if (!Number.isSafeInteger(epoch))
+      throw new TypeError("invalid epoch");
+    if (typeof from !== "string" || !from)
+      throw new TypeError("invalid source");
+    const { kv } = this.ctx.storage;
+    const first = kv.get("from");
+    if (first === from) return "duplicate";
+    if (first) return "conflict";
+    this.ctx.storage.transactionSync(() => {
+      rows.forEach(([k, v]) => kv.put(k, v));
+      kv.put("from", from);
+      kv.put("epoch", epoch);
+    });
+    return "opened";
   }
 }

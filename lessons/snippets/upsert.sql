@@ -1,9 +1,25 @@
-INSERT INTO ledger
-  (owner, key, value, token, version)
-VALUES ($1, $2, $3, $4, 1)
-ON CONFLICT (owner, key) DO UPDATE
-SET value = excluded.value,
-  token = excluded.token,
-  version = ledger.version + 1
-WHERE ledger.token <= excluded.token -- fix
-RETURNING value, token, version;
+-- Omits: idempotency keys, and replication
+-- that keeps a claim across a failover.
+-- Never DELETE a row: it holds the fence.
+CREATE TABLE balances (
+  account text PRIMARY KEY,
+  cents bigint NOT NULL DEFAULT 0,
+  token bigint NOT NULL
+);
+
+-- Claim and read. No row means fenced.
+-- was: SELECT cents FROM balances
+-- was: WHERE account = $1;
+INSERT INTO balances (account, token) -- fix
+VALUES ($1, $2) -- fix
+ON CONFLICT (account) DO UPDATE -- fix
+SET token = excluded.token -- fix
+WHERE balances.token <= excluded.token -- fix
+RETURNING cents; -- fix
+
+-- Write. No row means fenced.
+-- was: UPDATE balances SET cents = $3, token = $2
+-- was: WHERE account = $1 AND token <= $2
+UPDATE balances SET cents = $3 -- fix
+WHERE account = $1 AND token = $2 -- fix
+RETURNING cents;

@@ -12,7 +12,8 @@ mod tests;
 
 use super::markdown::{COPY_BUTTON, Renderer};
 use crate::highlight::line_html;
-use snippet::Snippet;
+use crate::html::escape_text;
+use snippet::{Kind, Language, Line, Snippet};
 
 const HEADING: &str = "<h2 class=\"serif fix-heading\">The fix as code</h2>\n";
 
@@ -45,17 +46,39 @@ fn figure_html(arguments: &str) -> Result<String, String> {
         [target, reference] => (target, link_html(reference)?),
         _ => return Err("write `snippet FILE#CLASS`, then optionally a reference file".to_owned()),
     };
-    let snippet = Snippet::find(target)?;
-    let mut code = String::new();
-    for line in &snippet.lines {
-        let tag = if line.is_fix { "ins" } else { "span" };
-        let text = line_html(line.code, snippet.keywords);
-        code += &format!("<{tag} class=\"code-line\">{text}\n</{tag}>");
-    }
+    let Snippet { lines, language } = Snippet::find(target)?;
+    let blocks = lines.chunk_by(|a, b| a.kind == b.kind);
+    let code: String = blocks.map(|block| block_html(block, &language)).collect();
     Ok(format!(
         "<div class=\"sql snippet\"><pre tabindex=\"0\"><code class=\"code\">{code}</code></pre>\
          {link}{COPY_BUTTON}</div>\n"
     ))
+}
+
+/// Renders adjacent lines of one kind. The Copy button skips `<del>`, including its labels.
+fn block_html(block: &[Line], language: &Language) -> String {
+    let lines = block.iter().map(|line| highlighted(line, language) + "\n");
+    let html: String = lines.collect();
+    match block[0].kind {
+        Kind::Unchanged => html,
+        Kind::Fix => format!("<ins>{html}</ins>"),
+        // Text marks both ends, because most screen readers don't announce `<del>`.
+        Kind::Faulty => format!(
+            "<del><b>Faulty code, not copied:</b>\n{html}\
+             <span class=\"sr-only\">End of faulty code.</span></del>"
+        ),
+    }
+}
+
+fn highlighted(Line { code, kind }: &Line, language: &Language) -> String {
+    if *kind == Kind::Faulty {
+        escape_text(code)
+    } else if code.starts_with(language.comment) {
+        // The highlighter doesn't know SQL's comments.
+        format!("<span class=\"c\">{}</span>", escape_text(code))
+    } else {
+        line_html(code, language.keywords)
+    }
 }
 
 fn link_html(file: &str) -> Result<String, String> {

@@ -1,10 +1,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use protocol::fence::outside::store_sql;
 use protocol::object;
 use protocol::rules::{RuleValue, RulesUpdate};
 
+use super::snippet::{FILES, TYPESCRIPT};
 use super::*;
 use crate::publish::SOURCES;
 use crate::publish::page::Page;
@@ -20,25 +20,33 @@ fn every_lesson_that_turns_a_rule_on_shows_a_snippet() {
 }
 
 #[test]
-fn a_snippet_is_a_class_body_with_the_fix_highlighted_and_no_markers() {
+fn every_snippet_renders() {
+    for (file, text) in FILES {
+        let classes = text.lines().filter_map(|line| line.strip_prefix("export class "));
+        for class in classes.filter_map(|declaration| declaration.split(' ').next()) {
+            figure_html(&format!("{file}#{class}")).unwrap();
+        }
+    }
+}
+
+#[test]
+fn a_snippet_is_a_class_body_with_its_fix_marked_and_its_faulty_line_labeled() {
     let html = figure_html("leases.ts#NonStrictFence resource.ts").unwrap();
     let (code, footer) = html.split_once("</code>").unwrap();
-    let code = code.replace("<ins class=\"code-line\">", "+");
-    let text: String = code.split(['<', '>']).step_by(2).collect();
-    assert!(
-        text.starts_with("write(") && text.ends_with("\n}\n") && !text.contains("//"),
-        "{text}"
-    );
-    let highlighted: Vec<_> = text.lines().filter(|line| line.starts_with('+')).collect();
-    assert_eq!(highlighted, ["+  if (token &lt; mark) return \"fenced\";"]);
+    let text = outline(code);
+    assert!(text.starts_with("// Omits: ") && text.ends_with("\n}\n"), "{text}");
+    let change = "\n[-Faulty code, not copied:\n  if (token &lt;= mark) return \"fenced\";\n\
+                  End of faulty code.-][+  if (token &lt; mark) return \"fenced\";\n+]  kv.put(";
+    assert!(text.contains(change), "{text}");
     assert!(footer.contains("\"/examples/typescript/resource\"") && footer.contains(">Copy<"));
 }
 
 #[test]
-fn the_sql_snippet_is_the_statement_that_the_lesson_runs() {
-    let lines = Snippet::find("upsert.sql").unwrap().lines;
-    let clauses: Vec<_> = lines.iter().map(|line| line.code.trim()).collect();
-    assert_eq!(clauses.join(" "), store_sql(true, false) + ";");
+fn adjacent_faulty_lines_share_one_label_and_sql_comments_are_not_highlighted() {
+    let html = figure_html("upsert.sql").unwrap();
+    let faulty = "[-Faulty code, not copied:\nSELECT cents FROM balances\nWHERE account";
+    assert!(outline(&html).contains(faulty), "{html}");
+    assert!(html.contains("<span class=\"c\">-- Write. No row means fenced.</span>"), "{html}");
 }
 
 #[test]
@@ -67,12 +75,20 @@ fn a_missing_anchor_fails_the_build() {
 fn a_snippet_must_mark_its_fix_and_fit_a_phone() {
     for (lines, expected) in [
         (vec!["a();"], "end each line of the fix with `// fix`"),
-        (vec!["a(); // fix"; 13], "from 13 lines to 12"),
+        (vec!["a(); // fix, was: b();"], "as `CODE // fix` or `// was: CODE`"),
+        (vec!["a(); // fix"; 31], "from 31 lines to 30"),
         (vec!["if (token < highWaterMark) return \"rejected\"; // fix"], "to 44 columns"),
     ] {
-        let problem = Snippet::new(lines.into_iter(), " // fix", &[]).err().unwrap();
+        let problem = Snippet::new(lines.into_iter(), TYPESCRIPT).err().unwrap();
         assert!(problem.contains(expected), "{problem}");
     }
+}
+
+/// The text of `html`, with `[+insertions+]` and `[-deletions-]`.
+fn outline(html: &str) -> String {
+    let marks = [("<ins>", "[+"), ("</ins>", "+]"), ("<del>", "[-"), ("</del>", "-]")];
+    let marked = marks.iter().fold(html.to_owned(), |html, (tag, mark)| html.replace(tag, mark));
+    marked.split(['<', '>']).step_by(2).collect()
 }
 
 /// The rules that differ between variants or that a step turns on, with their values on one object.
