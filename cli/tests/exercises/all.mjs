@@ -2,7 +2,7 @@
 //
 // Usage: node cli/tests/exercises/all.mjs [PATTERN]
 
-import { globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 
@@ -23,6 +23,8 @@ function* programs(exercise) {
   if (exercises.find((other) => other.class === exercise.class) === exercise) {
     yield ["reference", "survived", join(EXAMPLE, "src/index.ts")];
   }
+  const snippets = join(import.meta.dirname, `snippets/${name}.ts`);
+  if (existsSync(snippets)) yield ["snippets", "survived", snippets];
   for (const [title, expected, ...edits] of VARIANTS[name]) {
     const file = join(scratch, "variant.ts");
     writeFileSync(file, edited(name, ...edits));
