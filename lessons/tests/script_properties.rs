@@ -22,6 +22,14 @@ fn mutated_script() -> impl Strategy<Value = String> {
     })
 }
 
+#[test]
+fn ids_that_need_quotes_survive_printing() {
+    for id in ["", "two words", "#1", "“"] {
+        let text = format!("variant \"{id}\" \"V\"\n\nstep \"{id}\" \"S\"\n  predict \"{id}\"\n");
+        assert_eq!(parse(&text).unwrap().to_string(), text);
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 3_000,

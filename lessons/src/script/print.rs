@@ -20,7 +20,7 @@ impl Display for Script {
             writeln!(f, "title \"{}\"", self.title.replace('"', "'"))?;
         }
         for variant in &self.variants {
-            writeln!(f, "variant {} \"{}\"", variant.id, variant.title)?;
+            writeln!(f, "variant {} \"{}\"", token(&variant.id), variant.title)?;
         }
         if !self.cast.clients.is_empty() {
             writeln!(f, "clients{}", spaced(&self.cast.clients))?;
@@ -40,9 +40,9 @@ impl Display for Script {
 
 impl Display for Step {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}step {} \"{}\"", self.only, self.id, self.title)?;
+        writeln!(f, "{}step {} \"{}\"", self.only, token(&self.id), self.title)?;
         for Predict { only, id, by } in &self.predicts {
-            write!(f, "  {only}predict {id}")?;
+            write!(f, "  {only}predict {}", token(id))?;
             if let Some((object, field)) = by {
                 write!(f, " by {}.{field}", object.name())?;
             }
@@ -63,6 +63,15 @@ fn fmt_line(f: &mut Formatter<'_>, indent: &str, line: &Line) -> fmt::Result {
     line.replies.iter().try_for_each(|reply| writeln!(f, "{indent}  {reply}"))
 }
 
+/// Quotes `word` if the parser would not read it back as one token.
+fn token(word: &str) -> String {
+    // Outside quotes, the parser splits at whitespace and replaces typographic punctuation.
+    let is_changed_by_parser = |c: char| c.is_whitespace() || !c.is_ascii();
+    let needs_quotes =
+        word.is_empty() || word.starts_with('#') || word.contains(is_changed_by_parser);
+    if needs_quotes { format!("\"{word}\"") } else { word.to_owned() }
+}
+
 impl Display for VariantFilter {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if self.0.is_empty() { Ok(()) } else { write!(f, "[{}] ", self.0.join("|")) }
@@ -71,7 +80,7 @@ impl Display for VariantFilter {
 
 impl Display for ReplyExpected {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-> {}", self.only, self.outcome)?;
+        write!(f, "{}-> {}", self.only, token(&self.outcome))?;
         self.fields.iter().try_for_each(|(name, value)| write!(f, " {name}={value}"))
     }
 }
@@ -80,8 +89,7 @@ impl Display for FieldExpected {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Number(value) => value.fmt(f),
-            Self::Word(word) if word.contains(char::is_whitespace) => write!(f, "\"{word}\""),
-            Self::Word(word) => f.write_str(word),
+            Self::Word(word) => f.write_str(&token(word)),
         }
     }
 }
