@@ -2,7 +2,8 @@
 --
 --   psql -f fencepost.sql [your usual connection options]
 --
--- Runs every SQL statement in the course, and prints each one with its result.
+-- Runs the statements of Production recipes and lesson 7's upsert, and prints each
+-- one with its result.
 -- It uses only temporary tables and rolls back at the end, so it does not read or
 -- change your tables, and you can run it repeatedly.
 --
@@ -410,7 +411,7 @@ WHERE id = :payer AND balance >= :amount;
 \echo '\n[7.8] A marks order 1 as paying and adds a charge to the outbox.'
 \set order 1
 \set payment '''p1'''
-\set message '''charge $30'''
+\set message '''order 1: charge $30'''
 WITH paying AS (
   UPDATE orders SET state = 'paying' WHERE id = :order AND state = 'new' RETURNING id
 )

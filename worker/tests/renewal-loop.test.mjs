@@ -125,3 +125,8 @@ test("the TTL example follows from the formula", () => {
   const [, outage, roundTrip, ttl] = /(\d+)-second outage and a (\d+)-second .* above (\d+) /.exec(recipes).map(Number);
   assert.deepEqual([isLongEnough(ttl, outage, roundTrip), isLongEnough(ttl + 1, outage, roundTrip)], [false, true]);
 });
+
+test("a missing row counts as a lease that was not granted", async (t) => {
+  const seen = await hold(t, { acquire: async () => undefined });
+  assert.deepEqual([seen.outcome, "token" in seen], [false, false]);
+});

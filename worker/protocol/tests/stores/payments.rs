@@ -51,7 +51,7 @@ pub(crate) fn confirm_transfer(payment: &str, payer: &str, payee: &str, amount: 
 
 /// Marks order 1 as paying and adds its charge to the outbox.
 pub(crate) fn checkout(payment: &str) -> String {
-    bind(blocks()[3], &[("order", "1"), ("payment", payment), ("message", "charge $30")])
+    bind(blocks()[3], &[("order", "1"), ("payment", payment), ("message", "order 1: charge $30")])
 }
 
 pub(crate) fn confirm_message(payment: &str) -> String {
@@ -148,6 +148,6 @@ fn concurrent_checkouts_add_one_charge_to_the_outbox() {
     assert_eq!(a.query("COMMIT;"), "COMMIT");
     assert_eq!(b.receive(), "INSERT 0 0");
     assert_eq!(a.query(&checkout("p1")), "INSERT 0 0", "a retry");
-    assert_eq!(a.query(&confirm_message("p1")), "charge $30 UPDATE 1");
+    assert_eq!(a.query(&confirm_message("p1")), "order 1: charge $30 UPDATE 1");
     assert_eq!(b.query(&confirm_message("p2")), "UPDATE 0");
 }

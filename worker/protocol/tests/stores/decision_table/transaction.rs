@@ -3,10 +3,10 @@
 use crate::postgres::Postgres;
 
 pub(super) const ROW: super::Row = [
-    "**A transaction** when all the data is in one database.",
-    "Every writer is serializable (acts as if it ran alone), or first locks every row it \
-     depends on. `UPDATE` locks only the rows it changes. For a count or a missing row, lock a \
-     parent row.",
+    "**A transaction** within one database.",
+    "All writers are serializable (act as if alone), or all use Read Committed and first lock \
+     every row they depend on. `UPDATE` locks only rows it changes. For a count or missing row, \
+     lock a parent, then query.",
 ];
 
 const TABLES: &str = "
@@ -69,6 +69,7 @@ fn a_limit_holds_only_if_every_writer_is_serializable_or_locks_what_it_depends_o
     assert_eq!(total_after_withdrawals(&server, [lock_accounts; 2]), "20");
     assert_eq!(total_after_withdrawals(&server, [""; 2]), "-60", "each UPDATE locks one row");
     assert_eq!(total_after_withdrawals(&server, [SERIALIZABLE, ""]), "-60");
+    assert_eq!(total_after_withdrawals(&server, [lock_accounts, SERIALIZABLE]), "-60");
 
     let lock_parent = "SELECT FROM shows FOR UPDATE;";
     let locked_tickets = "(SELECT FROM tickets FOR UPDATE) AS locked";
@@ -76,6 +77,9 @@ fn a_limit_holds_only_if_every_writer_is_serializable_or_locks_what_it_depends_o
     assert_eq!(tickets_sold(&server, 1, lock_parent, "tickets"), "1");
     assert_eq!(tickets_sold(&server, 2, "", locked_tickets), "3", "the count misses the new row");
     assert_eq!(tickets_sold(&server, 1, "", locked_tickets), "2", "there is no row to lock");
+
+    let repeatable_read = format!("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; {lock_parent}");
+    assert_eq!(tickets_sold(&server, 1, &repeatable_read, "tickets"), "2", "the snapshot is old");
 
     // A statement that waits for the parent row still counts with its earlier snapshot.
     let in_one_statement = "tickets, (SELECT FROM shows FOR UPDATE) AS parent";
