@@ -62,8 +62,8 @@ export class Renew extends KeepCounter {
 }
 
 export class Fence extends DurableObject {
-  // Omits: claiming before a read, and
-  // idempotency keys. One lease per object.
+  // Omits: safe reads (lesson 5) and retries
+  // (lesson 8). One lease per object.
   write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -121,7 +121,8 @@ export class NonStrictFence extends DurableObject {
 }
 
 export class Claim extends DurableObject {
-  // Omits: write(), which checks this mark.
+  // Omits: write(), which must check this
+  // same mark. One lease per object.
   claim(token: number) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -135,7 +136,8 @@ export class Claim extends DurableObject {
 
 export class ClaimedWrite extends DurableObject {
   // Omits: claim(), which stores the mark,
-  // and idempotency keys for retries.
+  // and safe retries (lesson 8). One lease
+  // per object, one write in flight.
   write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -152,7 +154,8 @@ export class ClaimedWrite extends DurableObject {
 
 export class IdempotentWrite extends DurableObject {
   // Omits: claim(), which stores the mark,
-  // and cleanup. IDs are globally unique.
+  // and cleanup. One lease per object, one
+  // write in flight, globally unique IDs.
   write({ id, token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -178,6 +181,7 @@ export class IdempotentWrite extends DurableObject {
 export class AtomicWrite extends DurableObject<Env> {
   // Omits: claims, idempotency keys, and
   // alarm(), which sends the outbox.
+  // One lease per object.
   async write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -228,7 +232,8 @@ export class Outbox extends DurableObject<Env> {
 
 export class ClaimFile extends DurableObject<Env> {
   // Omits: retrying after "changed".
-  // Deleting the file deletes its fence.
+  // Each file has its own fence, which is
+  // lost if you delete the file.
   async claim(key: string, token: number) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -270,7 +275,7 @@ export class TokenInFile extends DurableObject<Env> {
     // was: const next = { value };
     const old = await file.json<Stored>(); // fix
     if (old.token !== token) return "fenced"; // fix
-    const next = { token, value }; // fix
+    const next = { ...old, value }; // fix
     const body = JSON.stringify(next);
     const put = await BUCKET.put(key, body, {
       onlyIf: { etagMatches: file.etag },
@@ -280,8 +285,10 @@ export class TokenInFile extends DurableObject<Env> {
 }
 
 export class Shard extends DurableObject {
-  // Omits: seal(), open() and cleanup.
-  // Operation IDs are globally unique.
+  // Omits: seal(), open(), cleanup, and
+  // checking that this shard owns the key.
+  // IDs are globally unique. Clients send
+  // the epoch that this shard opened with.
   apply({ id, epoch, key, delta }: Op) {
     for (const text of [id, key])
       if (typeof text !== "string" || !text)
@@ -310,8 +317,8 @@ export class Shard extends DurableObject {
 }
 
 export class Reshard extends DurableObject {
-  // Omits: paging, and the job that gives
-  // seal()'s copy to exactly one new shard.
+  // Omits: paging. Give seal()'s copy to only
+  // one shard. Open the first with no rows.
   seal() {
     const { kv } = this.ctx.storage;
     if (!kv.get("from")) return "not_open";

@@ -11,8 +11,8 @@ import type {
 } from "./types";
 
 export class Reserve extends DurableObject {
-  // Omits: commit() and abort(), which must
-  // store done:ID. Amounts are in cents.
+  // Omits: open(), which stores the cents;
+  // commit() and abort(), storing done:ID.
   vote(id: string, delta: number) {
     if (typeof id !== "string" || !id)
       throw new TypeError("invalid ID");
@@ -26,8 +26,8 @@ export class Reserve extends DurableObject {
     const held = kv.get(prefix + id);
     if (held === delta) return "yes";
     if (held !== undefined) return "conflict";
-    const balance =
-      kv.get<number>("balance") ?? 0;
+    const balance = kv.get<number>("balance");
+    if (balance === undefined) return "no";
     let [free, most] = [balance, balance];
     const holds = kv.list<number>({ prefix });
     for (const [, hold] of holds) {

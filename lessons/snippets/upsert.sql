@@ -1,6 +1,9 @@
 -- Omits: idempotency keys, and replication
 -- that keeps a claim across a failover.
--- Never DELETE a row: it holds the fence.
+-- Each row has its own fence: never DELETE
+-- it. To change several, claim them all,
+-- write in one transaction, and ROLLBACK
+-- if any statement returns no row.
 CREATE TABLE balances (
   account text PRIMARY KEY,
   cents bigint NOT NULL DEFAULT 0,

@@ -159,6 +159,11 @@ export const TokenInFile = {
       await client.each(claim(2), write(2, 40));
       assert.deepEqual(await client.each(write(1, 25), claim(2)), ["fenced", { token: 2, value: "40" }]);
     },
+    async "a write keeps the file's other fields"(client) {
+      await (await client.file("balance")).put('{"token":1,"value":"30","currency":"USD"}');
+      await client.call(...write(1, 25));
+      assert.deepEqual(await client.call(...claim(1)), { token: 1, value: "25", currency: "USD" });
+    },
     async "a write can't recreate a deleted file"(client) {
       const resume = await client.pause(...write(1, 25));
       await (await client.file("balance")).delete();

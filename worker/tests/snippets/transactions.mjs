@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { until } from "../support.mjs";
 import { BAD_INTEGERS, BAD_STRINGS, vary } from "./arguments.mjs";
-import { UNREACHABLE } from "./runtime.mjs";
+import { Snippet, UNREACHABLE } from "./runtime.mjs";
 
 const vote = (id, delta) => ["vote", id, delta];
 const prepare = (id, delta) => ["prepare", id, delta];
@@ -33,6 +33,9 @@ export const Reserve = {
     },
   },
   more: {
+    async "an account that was never opened can't be paid"() {
+      assert.equal(await new Snippet("Reserve").call(...vote("a", 30)), "no");
+    },
     async "pending credits can't take the balance past the safe integers"(account) {
       assert.deepEqual(await account.each(vote("a", 2 ** 52), vote("b", 2 ** 52)), ["yes", "no"]);
     },
