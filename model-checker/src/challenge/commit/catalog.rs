@@ -27,7 +27,8 @@ pub(in crate::challenge) static CHALLENGES: [Definition<CommitGame>; 5] = [
             ("reserve", |game| {
                 game.rules.reserve_holds = true;
                 game.participant_code[1].1 = "  vote yes if available >= amount";
-                game.participant_code.insert(2, (Handler::Other, "  if yes: available -= amount"));
+                game.participant_code
+                    .insert(1, (Handler::Other, "  available = balance - reserved"));
                 game.require_funds_and_agreement();
             }),
             ("mutex", |game| {
