@@ -122,7 +122,7 @@ test("Compare states no conclusion about a run that diverged", () =>
       assert.ok(json.focus.comparison);
       await route.fulfill({ json: { ...json, script: json.script.replace("-> granted", "-> refused") } });
     });
-    await page.goto("/lessons/the-fencepost?rules=at_least&step=same-gap");
+    await page.goto("/lessons/the-fencepost?rules=at_least&step=second");
     await notice(page).waitFor();
     const lesson = new LessonPage(page);
     await lesson.goOn();

@@ -155,7 +155,7 @@ test("the bar summarizes the latest request, and opens it", () =>
     await inspector.details.waitFor({ state: "detached" });
 
     // Playback pauses on the rejection, before its response.
-    await lesson.open("the-fence?rules=per-key&step=restart");
+    await lesson.open("lost-replies?rules=repaired&step=deposed");
     await lesson.rejection.waitFor();
     await lesson.settled();
     assert.match(await inspector.latest.innerText(), /ledger\/write\s+→ 200 fenced · \d+ ms$/);

@@ -280,6 +280,7 @@ impl Session {
             answers: self.answers.get_untracked(),
             running: self.stepping.get_untracked(),
             digest: self.engine.with_value(|engine| engine.digest),
+            step_ids: untrack(|| self.step_ids()),
         }
     }
 

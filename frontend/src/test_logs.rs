@@ -337,7 +337,8 @@ fn run(legs: [(&str, i64); 2]) -> Request {
 
 /// The log of a lesson's script, played in the simulator.
 pub(crate) fn lesson(name: &str, variant: &str) -> Playback {
-    let text = fs::read_to_string(scripts().join(format!("{name}.txt"))).expect("a lesson");
+    let read = |folder: &str| fs::read_to_string(scripts().join(format!("{folder}/{name}.txt")));
+    let text = read(".").or_else(|_| read("../tests/scripts")).expect("a lesson or a test script");
     play(script::parse(&text).expect("a script"), variant)
 }
 

@@ -65,6 +65,9 @@ pub struct StepFocus {
     /// The step's [`count_commands`]. A run with more has had manual commands.
     #[serde(default)]
     pub n_commands: usize,
+    /// Whether the diagram leaves out coordinator epochs, because the lesson never mentions them.
+    #[serde(default)]
+    pub hides_epochs: bool,
 }
 
 /// An author's wording for a mark in the diagram. It is used only if a run matches the script.
@@ -104,6 +107,7 @@ impl StepFocus {
                 labels: Vec::new(),
                 starts_scenario: false,
                 waits: false,
+                hides_epochs: false,
                 n_commands: count_commands(log[..end].iter(), start),
             };
             events.iter().for_each(|event| add_involved(&mut step.nodes, event));

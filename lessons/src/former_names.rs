@@ -1,20 +1,113 @@
-//! Maps former lesson slugs and moved steps to their current locations, for old links, bookmarks
-//! and browser storage.
+//! Maps former lesson slugs and steps to their current locations, for old links, bookmarks and
+//! browser storage.
 //!
 //! A former slug starts with its file's number, which is not the lesson's position in the course.
 
 /// Steps that moved to another lesson: the former lesson, the step ID and the current lesson.
-const MOVED_STEPS: [(&str, &str, &str); 4] = [
+const MOVED_STEPS: [(&str, &str, &str); 7] = [
     ("partition", "enough", "the-clock-jumps"),
     ("partition", "far", "the-clock-jumps"),
     ("somebody-elses-store", "back", "a-file-in-a-bucket"),
     ("somebody-elses-store", "file", "a-file-in-a-bucket"),
+    ("the-lease", "jump", "the-clock-jumps"),
+    ("the-lease", "put-right", "the-clock-jumps"),
+    ("the-lease", "two-believe", "the-clock-jumps"),
+];
+
+/// Removed steps: the lesson, the step ID and the closest remaining step. A moved step is listed
+/// under the lesson that it moved to.
+const REMOVED_STEPS: [(&str, &str, &str); 28] = [
+    ("before-the-first-write", "unclaimed", "again"),
+    ("half-a-step", "overtaken", "lease"),
+    ("lost-replies", "asks-again", "works"),
+    ("lost-replies", "lost-grant", "works"),
+    ("nobody-set-the-alarm", "between", "waits"),
+    ("nobody-set-the-alarm", "hand", "waits"),
+    ("one-name-one-writer", "in-order", "again"),
+    ("one-name-one-writer", "swapped", "two-maps"),
+    ("partition", "late", "cut"),
+    ("partition", "other-line", "cut"),
+    ("redlock", "counter", "late"),
+    ("redlock", "order", "late"),
+    ("renewal-is-not-acquisition", "gap", "write"),
+    ("the-clock-jumps", "enough", "far"),
+    ("the-clock-jumps", "jump", "ahead"),
+    ("the-clock-jumps", "no-date", "ahead"),
+    ("the-clock-jumps", "two-believe", "right"),
+    ("the-coordinator-dies", "again", "back"),
+    ("the-decision-you-make-twice", "callers", "again"),
+    ("the-decision-you-make-twice", "overtaken", "again"),
+    ("the-decision-you-make-twice", "two", "again"),
+    ("the-fence", "restart", "stale"),
+    ("the-fencepost", "reads", "pause"),
+    ("the-fencepost", "same-gap", "gap"),
+    ("the-lease", "leaves", "alarm"),
+    ("the-paused-holder", "delay", "wakes"),
+    ("two-accounts-one-decision", "price", "late"),
+    ("where-consensus-is-the-answer", "cut", "three"),
+];
+
+/// The steps behind a position that was saved as a number alone: the lesson, its variant (or "" for
+/// all) and their step IDs at that time. A variant that only lost its last steps needs no entry.
+const FORMER_ORDERS: [(&str, &str, &str); 12] = [
+    (
+        "before-the-first-write",
+        "claimed",
+        "works pause begins lands writes unclaimed again premise",
+    ),
+    ("half-a-step", "", "works overtaken lease"),
+    ("lost-replies", "published", "lost-grant asks-again works lost-write retry twice"),
+    (
+        "lost-replies",
+        "repaired",
+        "lost-grant asks-again works lost-write retry reused deposed still",
+    ),
+    ("one-name-one-writer", "published", "works spelling lost again two-maps swapped"),
+    (
+        "one-name-one-writer",
+        "repaired",
+        "works spelling lost again two-maps hand-over old-map swapped in-order",
+    ),
+    ("partition", "", "works cut other-line late two-shops meanwhile merge shares"),
+    (
+        "the-clock-jumps",
+        "fenced",
+        "own takes-over looks writes stopwatch far enough date no-date ahead right put-right",
+    ),
+    ("the-coordinator-dies", "decided", "dies alone second back again lost by-hand"),
+    ("the-fence", "", "works pause crash survives writes stale restart other-key"),
+    ("the-fencepost", "strict", "works second renew pause reads gap"),
+    ("where-consensus-is-the-answer", "told", "three alone cut guess"),
 ];
 
 /// Returns the slug of the lesson that now contains this step.
 pub fn lesson_with<'a>(slug: &'a str, step: &str) -> &'a str {
     let moved = MOVED_STEPS.iter().find(|(from, id, _)| (*from, *id) == (slug, step));
     moved.map_or(slug, |(_, _, to)| to)
+}
+
+/// Maps a removed step of this lesson to its replacement. Any other step is returned unchanged.
+pub fn current_step<'a>(slug: &str, step: &'a str) -> &'a str {
+    let removed = REMOVED_STEPS.iter().find(|(lesson, id, _)| (*lesson, *id) == (slug, step));
+    removed.map_or(step, |(_, _, replacement)| replacement)
+}
+
+/// Returns the step IDs that a position refers to, if it was saved without them and they have
+/// changed since.
+pub fn former_steps(slug: &str, variant: &str) -> Option<Vec<String>> {
+    let (.., steps) = FORMER_ORDERS
+        .iter()
+        .find(|(lesson, only, _)| *lesson == slug && (only.is_empty() || *only == variant))?;
+    Some(steps.split(' ').map(str::to_owned).collect())
+}
+
+/// Converts a position among the `former` steps to one among the `current` steps. Position 0 is the
+/// introduction. A removed step becomes the next one that remains, or the page after the last step.
+pub fn current_position(position: usize, former: &[String], current: &[String]) -> usize {
+    let Some(index) = position.checked_sub(1) else { return 0 };
+    let mut ahead = former.iter().skip(index);
+    let found = ahead.find_map(|id| current.iter().position(|other| other == id));
+    1 + found.unwrap_or(current.len() + index.saturating_sub(former.len()))
 }
 
 /// All former slugs. The current slug is the part after the number.

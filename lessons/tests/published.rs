@@ -60,7 +60,7 @@ fn every_published_file_deserializes() {
     }
 }
 
-/// The path covers a pause, a stale token, a lost response and a coordinator crash, then reviews.
+/// The path covers a pause, a stale token, a lost response, a commit, a crash, then reviews.
 #[test]
 fn one_hour_path_fits_in_an_hour() {
     let lessons = publish::lessons().unwrap();
@@ -71,6 +71,7 @@ fn one_hour_path_fits_in_an_hour() {
         "the-paused-holder",
         "before-the-first-write",
         "lost-replies",
+        "two-accounts-one-decision",
         "the-coordinator-dies",
         "do-you-need-a-lock",
     ];
@@ -103,6 +104,16 @@ fn debrief_repeats_the_table_from_the_introduction() {
 }
 
 #[test]
+fn summaries_do_not_share_an_opening() {
+    let lessons = publish::lessons().unwrap();
+    let opening = |summary: &str| summary.split(' ').take(2).collect::<Vec<_>>().join(" ");
+    let openings: Vec<_> = lessons.iter().map(|lesson| opening(&lesson.entry.summary)).collect();
+    for one in &openings {
+        assert!(openings.iter().filter(|other| *other == one).count() <= 2, "{one}");
+    }
+}
+
+#[test]
 fn every_script_has_its_lesson() {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
     assert_eq!(std::fs::read_dir(folder).unwrap().count(), publish::SOURCES.len());
@@ -117,14 +128,6 @@ fn every_former_slug_resolves_to_a_lesson() {
         assert_eq!(former_names::former_slug(current), Some(former));
     }
     assert_eq!(former_names::all().count(), 24);
-    // Steps that moved to another lesson.
-    let current = former_names::lesson_with("somebody-elses-store", "file");
-    let script = lessons::script::parse(source(current).script).unwrap();
-    assert_eq!(script.find_step("plain", "file"), Some(("plain", 2)));
-    let current = former_names::lesson_with("partition", "far");
-    let script = lessons::script::parse(source(current).script).unwrap();
-    assert_eq!(script.find_step("adds", "far"), Some(("fenced", 5)));
-    assert_eq!(former_names::lesson_with("the-fence", "file"), "the-fence");
     assert_eq!(former_names::current_slug("99-the-fence"), "99-the-fence");
 }
 
@@ -181,7 +184,7 @@ fn invalid_lesson_is_rejected_with_all_its_errors() {
         .markdown
         .replace("## step others", "## step other")
         .replace("- [x] applied: It stores $95", "- [ ] applied: It stores $95")
-        .replace("lesson:the-fence", "lesson:99")
+        .replace("lesson:what-is-a-durable-object", "lesson:99")
         .replace("fence.rs#admit", "fence.rs#admits")
         .replace("cases: FC-03", "cases: Z9");
     let markdown: &'static str = Box::leak(markdown.into_boxed_str());

@@ -10,12 +10,12 @@ import { until } from "./support.mjs";
 
 const lesson = readFileSync(new URL("../../lessons/content/what-is-a-durable-object.md", import.meta.url), "utf8");
 const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1]);
-const [worker, counter, outputGate, inputGate, flush, alarm, ...untested] = blocks;
+const [worker, counter, outputGate, inputGate, flush, alarm, archive, ...untested] = blocks;
 
 /** The printed code, unchanged, and a subclass that adds crashes and a view of storage. */
 const script = `
 ${worker}
-${counter.replace(/}\s*$/, () => `${flush}${alarm}}`)}
+${counter.replace(/}\s*$/, () => `${flush}${alarm}${archive}}`)}
 
 export class Probe extends Counter {
   async fetch(request) {
@@ -27,6 +27,13 @@ export class Probe extends Counter {
   }
   crash() {
     this.ctx.abort("crashed");
+  }
+  days() {
+    return this.store.sql.exec("SELECT * FROM days").toArray();
+  }
+  archiveWithoutTransaction(day) {
+    const { kv, sql } = this.store;
+    return this.archive.call({ store: { kv, sql, transactionSync: (run) => run() } }, day);
   }
   async addAndAnnounce(shouldCrash) {
     const { views } = await this.add();
@@ -124,4 +131,19 @@ test("an alarm wakes a crashed object without a request", async () => {
   await assert.rejects(call("editor", "editAndCrash", "A", 300), /crashed/);
   await until(() => received["/alarm"].includes("A"));
   assert.equal(await call("editor", "read", "holder"), null);
+});
+
+test("an exception undoes earlier writes only inside transactionSync", async () => {
+  for (const [method, kept] of [
+    ["archive", 1],
+    ["archiveWithoutTransaction", 0],
+  ]) {
+    await view(method);
+    await view(method);
+    await call(method, method, "monday");
+    await view(method);
+    await assert.rejects(call(method, method, "monday"), /UNIQUE/);
+    assert.deepEqual(await call(method, "days"), [{ day: "monday", views: 2 }]);
+    assert.equal(await call(method, "read", "views"), kept);
+  }
 });

@@ -31,6 +31,9 @@ pub(crate) struct Place {
     /// A hash of the script that ran in the lab. Releases up to 0.2 did not save one.
     #[serde(default)]
     pub(crate) digest: u32,
+    /// The variant's step IDs, which locate `step` after the script changes. Empty if not saved.
+    #[serde(default)]
+    pub(crate) step_ids: Vec<String>,
 }
 
 /// The learner's furthest progress in a lesson.

@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn a_loss_names_its_transaction_and_leaves_out_pending_money() {
-        let (_, text) = verdict_after("the-decision-you-make-twice", "published", "callers");
+        let (_, text) = verdict_after("concurrent-requests", "published", "callers");
         assert!(
             text.starts_with("✕ $50 lost in tx-1: the total was $200; +$20 is pending"),
             "{text}"

@@ -107,6 +107,13 @@ fn partition(history: History<'_>, index: usize) -> Option<Draft> {
         history.last(index, &|other| other.node == event.node && is_partitioned(other).is_some());
     let was_before = before.is_some_and(|before| is_partitioned(history.at(before)) == Some(true));
     let label = if is_now { "partition begins" } else { "partition heals" };
+    // Dropped messages are no partition, but healing them is still an action.
+    let had_faults =
+        |index| history.at(index).kind.faults_in_force().is_some_and(|all| !all.is_empty());
+    let is_healed = !had_faults(index) && before.is_some_and(had_faults);
+    if is_healed && !was_before {
+        return Some(Draft::new("network heals".to_owned(), weight::DETAIL));
+    }
     (is_now != was_before).then(|| Draft::new(label.to_owned(), weight::DETAIL))
 }
 

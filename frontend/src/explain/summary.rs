@@ -11,7 +11,7 @@ use super::history::{Events, History};
 use super::{action, aftermath, cause, detail, mark, transaction_cause};
 use crate::narration;
 use crate::playback::rejection::is_past_fence;
-use crate::playback::summary::{Mark, Scope, Style, Summary, weight};
+use crate::playback::summary::{Mark, Scope, Style, Summary, weight, without_epoch};
 use crate::playback::{Playback, Tone, severity};
 
 const CAUSES_MIN: usize = 2;
@@ -68,7 +68,9 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
         false => detail::add_high_water_marks(history, &mut sorted, end),
     };
     for mark in &mut sorted {
-        mark.labels.retain(|label| !(scope.hides_epochs && label.contains(" · epoch")));
+        if scope.hides_epochs {
+            mark.labels.iter_mut().for_each(|label| *label = without_epoch(label));
+        }
         if let Some(own) = scope.labels.iter().find(|own| mark.labels[0].starts_with(&own.derived))
         {
             mark.labels.insert(0, own.label.clone());

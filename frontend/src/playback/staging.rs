@@ -6,7 +6,7 @@ use lessons::focus::StepFocus;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::summary::Scope;
+use super::summary::{Scope, without_epoch};
 use super::{Phase, Playback, Snapshot, Tone};
 
 impl Playback {
@@ -54,6 +54,12 @@ impl Playback {
             let is_spotlit = spotlit.as_ref() == Some(&message.id);
             is_lost || if is_spotlit { !(ends_batch && message.is_over()) } else { !is_earlier }
         });
+        if scripted.first().is_some_and(|step| step.hides_epochs) {
+            snapshot.emphasis.hides_epochs = true;
+            for message in &mut snapshot.messages {
+                message.request = without_epoch(&message.request);
+            }
+        }
         snapshot.emphasis.involved = involved;
         snapshot.emphasis.places_all = true;
     }
@@ -81,6 +87,7 @@ impl Playback {
             damaged: step.damage.as_ref().map(|(node, _)| node.clone()),
             arrows: step.arrows.clone(),
             labels: step.labels.clone(),
+            hides_epochs: step.hides_epochs,
             ..(events.start..end).into()
         }
     }

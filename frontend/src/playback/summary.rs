@@ -35,6 +35,14 @@ impl From<Range<usize>> for Scope {
     }
 }
 
+/// Removes the coordinator's epoch from a label: `ABORT · epoch 2` becomes `ABORT`.
+pub fn without_epoch(label: &str) -> String {
+    match label.split_once(" · epoch ") {
+        Some((start, rest)) => start.to_owned() + rest.trim_start_matches(char::is_numeric),
+        None => label.to_owned(),
+    }
+}
+
 /// The main actions in a [`Scope`], or the cause of its damage, rejection or in-doubt state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {

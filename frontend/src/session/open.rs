@@ -3,7 +3,9 @@
 use std::rc::Rc;
 
 use leptos::prelude::*;
+use lessons::former_names;
 use lessons::runner::Runner;
+use protocol::trace::TraceEvent;
 
 use super::outline::Part;
 use super::run::{Job, JobQueue, RunEnd};
@@ -29,9 +31,37 @@ impl Session {
         let (slug, digest) = self.engine.with_value(|engine| (engine.slug.clone(), engine.digest));
         match storage::place(&slug).filter(|place| !place.lab.is_empty()) {
             Some(place) if place.digest == digest => self.reopen(place),
-            Some(place) => self.rerun_to(place),
+            Some(place) => self.rerun_to(self.in_current_script(place)),
             None => self.start(Start::default()),
         }
+    }
+
+    /// Renumbers the step of a position that was saved with an earlier script.
+    fn in_current_script(self, place: Place) -> Place {
+        let slug = self.engine.with_value(|engine| engine.slug.clone());
+        let saved = Some(place.step_ids.clone()).filter(|ids| !ids.is_empty());
+        let Some(former) = saved.or_else(|| former_names::former_steps(&slug, &place.variant))
+        else {
+            return place;
+        };
+        let current = super::step_ids(&self.script(), &place.variant);
+        Place { step: former_names::current_position(place.step, &former, &current), ..place }
+    }
+
+    /// Whether `log` has other steps than this lesson's script. A room saves no digest to compare.
+    fn is_from_earlier_script(self, log: &[TraceEvent]) -> bool {
+        let slug = self.engine.with_value(|engine| engine.slug.clone());
+        let current = untrack(|| self.step_ids());
+        let script = self.script();
+        let is_scripted = |id: &&str| {
+            let is_removed =
+                former_names::current_step(former_names::lesson_with(&slug, id), id) != *id;
+            is_removed || script.steps.iter().any(|step| step.id == *id)
+        };
+        let mut logged = log.iter().filter_map(|event| event.kind.step()).filter(is_scripted);
+        let is_lesson = self.engine.with_value(|engine| engine.answer_key.is_some());
+        let mut expected = current.iter();
+        is_lesson && logged.any(|id| expected.next().is_none_or(|next| next != id))
     }
 
     /// Resumes a run, and shows its step while the lab connects.
@@ -55,6 +85,7 @@ impl Session {
     /// introduction if there is no such step.
     pub(crate) fn start_at(self, variant: &str, step: &str) {
         let script = self.script();
+        let step = self.engine.with_value(|engine| former_names::current_step(&engine.slug, step));
         self.start(match script.find_step(variant, step) {
             Some((variant, up_to)) => {
                 Start { variant: Some(variant.to_owned()), up_to, open_next: true }
@@ -143,6 +174,9 @@ impl Session {
         if log.len() <= 1 {
             // The page was closed before the lab was set up.
             return self.rerun_to(position);
+        }
+        if position.digest == 0 && self.is_from_earlier_script(&log) {
+            return self.rerun_to(self.in_current_script(position));
         }
         // The learner may have answered the open question while the lab was connecting.
         let mut answers = position.answers;

@@ -1,5 +1,6 @@
 //! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
+use lessons::former_names;
 use lessons::scenarios::SCENARIOS;
 use lessons::script::{Script, parse};
 
@@ -30,10 +31,12 @@ impl InitialScenario {
                 Ok(Self::from_text(&text)?.at(&variant, step))
             }
             LinkTarget::Lesson { slug, variant, step } => {
-                let lesson = lesson::load(slug).await?;
+                let slug = former_names::lesson_with(&slug, &step);
+                let step = former_names::current_step(slug, &step);
+                let lesson = lesson::load(slug.to_owned()).await?;
                 let mut opening = Self::from_text(&lesson.script)?;
                 opening.script.title = lesson.entry.title;
-                let found = opening.script.find_step(&variant, &step);
+                let found = opening.script.find_step(&variant, step);
                 let (variant, step) = found.map_or((variant.clone(), 0), |(variant, position)| {
                     (variant.to_owned(), position + 1)
                 });

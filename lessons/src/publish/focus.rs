@@ -77,6 +77,9 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
             describe().map_err(|problem: String| format!("focus.toml: {slug}: {problem}"))?;
         captions::add(&mut focus.steps, &captions.remove(slug).unwrap_or_default())
             .map_err(|problem| format!("captions.toml: {slug}: {problem}"))?;
+        let mut texts = lesson.steps.iter().map(|step| &step.html).chain([&lesson.intro_html]);
+        let hides_epochs = !texts.any(|html| html.contains("epoch"));
+        focus.steps.iter_mut().for_each(|step| step.hides_epochs = hides_epochs);
         let comparison = comparisons.remove(slug);
         all.push(Focus { shows_anatomy: slug == FIRST_LESSON, comparison, ..focus });
     }

@@ -71,7 +71,8 @@ fn a_write_that_raised_the_fence_shows_the_mark_that_it_passed() {
     let mark_after = |variant, step| {
         let log = lesson("the-fencepost", variant);
         let position = log.steps().iter().position(|span| span.id == step).unwrap();
-        let events = log.steps()[position].start..log.steps()[position + 1].start;
+        let end = log.steps().get(position + 1).map_or(log.len(), |next| next.start);
+        let events = log.steps()[position].start..end;
         summarize(&log, &events.into()).unwrap().mark_history.map(|(_, text)| text)
     };
     assert_eq!(mark_after("strict", "renew").as_deref(), Some("mark 1 → 2"));

@@ -79,6 +79,8 @@ fn last_votes(rounds: Vec<Round>) -> Vec<Round> {
 fn contents(rounds: &[Round], lessons: &[Lesson]) -> AnyView {
     let node = NodeRef::<leptos::html::Div>::new();
     let entries: Vec<_> = rounds.iter().filter_map(|round| entry(round, lessons)).collect();
+    let has_removed = rounds.iter().any(|round| Question::from_round(round, lessons).is_none());
+    let removed = "Some votes are not listed, because the course no longer has their questions.";
     // A lesson's takeaways give its answers away.
     let is_revealed = |lesson: &&Lesson| {
         let mut hidden = rounds.iter().filter(|round| !round.is_revealed);
@@ -95,6 +97,7 @@ fn contents(rounds: &[Round], lessons: &[Lesson]) -> AnyView {
             {button("Download notes", move || _ = node.get_untracked().and_then(|node| download(&node)))}
             <span class="soft">"The file works without this server."</span>
         </div>
+        {has_removed.then(|| view! { <p class="soft">{removed}</p> })}
         <div class="taken-home" node_ref=node>{entries} {takeaways.collect_view()}</div>
     }
     .into_any()

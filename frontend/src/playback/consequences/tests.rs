@@ -46,7 +46,7 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
 fn the_fence_gets_credit_only_for_a_token_check() {
     for (slug, variant, step, is_past_fence) in [
         ("the-paused-holder", "strict", "wakes", false),
-        ("before-the-first-write", "claimed", "unclaimed", false),
+        ("rare-responses", "", "unclaimed", false),
         ("before-the-first-write", "claimed", "premise", true),
         ("lost-replies", "repaired", "reused", true),
         ("lost-replies", "repaired", "still", true),

@@ -1,0 +1,81 @@
+// Links, saved runs and stored rooms that refer to steps that a lesson no longer has.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { call } from "../../worker/tests/support.mjs";
+import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { serverAt } from "./scripted-room.mjs";
+
+const browser = browserForTests();
+
+const LESSON = "**/lessons/lost-replies.json";
+const REMOVED = ["lost-grant", "asks-again"];
+
+/** Serves "Lost replies" with the two steps that it used to start with. */
+function serveFormerLesson(page) {
+  return page.route(LESSON, async (route) => {
+    const json = await (await route.fetch()).json();
+    const script = REMOVED.map((id) => `step ${id} "Former"\n  A acquire job-lock ttl=1h\n\n`).join("");
+    json.script = json.script.replace("step works", `${script}step works`).replaceAll(/ token=\d+/g, "");
+    json.steps.unshift(...REMOVED.map((id) => ({ ...json.steps[0], id, title: "Former" })));
+    json.focus.steps = json.focus.steps.flatMap((step) =>
+      step.step === "works" ? [...REMOVED.map((id) => ({ ...step, step: id })), step] : step,
+    );
+    await route.fulfill({ json });
+  });
+}
+
+/** Runs four former steps, reloads with today's lesson, and expects the same step as the second. */
+async function assertKeepsItsStep(page, beforeReload) {
+  const lesson = new LessonPage(page);
+  await lesson.ready();
+  for (let step = 1; step <= 4; step += 1) await lesson.run();
+  const heading = await lesson.heading();
+  await beforeReload?.();
+  await page.unroute(LESSON);
+  await page.reload();
+  await page.getByRole("heading", { level: 1, name: heading }).waitFor();
+  await lesson.ready();
+  assert.equal(await lesson.step(), 2);
+  assert.equal(await page.getByTestId("trouble").count(), 0);
+}
+
+test("a link to a removed step opens its replacement, in a lesson and in the sandbox", () =>
+  browser.visit({}, async (page) => {
+    for (const [link, heading] of [
+      ["the-fence?rules=per-key&step=restart", "A resumes and writes"],
+      ["the-lease?rules=kept&step=jump", "The authority's clock jumps"],
+      ["nobody-set-the-alarm?rules=published&step=late", "The last vote arrives"],
+    ]) {
+      await page.goto(`/lessons/${link}`);
+      await page.getByRole("heading", { level: 1, name: heading }).waitFor();
+    }
+    await page.goto("/lab#lesson=the-lease&variant=kept&step=jump");
+    await page.getByText("The authority's clock jumps").first().waitFor();
+  }));
+
+for (const [name, hasStepIds] of [
+  ["with its step IDs", true],
+  ["as a step number alone", false],
+]) {
+  test(`a run saved ${name} keeps its step after earlier steps are removed`, () =>
+    browser.visit({}, async (page) => {
+      await serveFormerLesson(page);
+      await page.goto("/lessons/lost-replies");
+      const forgetStepIds = () => {
+        const key = "fencepost.place.lost-replies";
+        localStorage[key] = JSON.stringify({ ...JSON.parse(localStorage[key]), step_ids: undefined });
+      };
+      await assertKeepsItsStep(page, () => hasStepIds || page.evaluate(forgetStepIds));
+    }));
+}
+
+test("a stored room keeps its step after earlier steps are removed", () =>
+  browser.visit({}, async (page) => {
+    const { code, key } = (await call(serverAt(baseURL), "POST", "/api/rooms")).body;
+    await serveFormerLesson(page);
+    await page.goto(`/room/${code}#${key}`);
+    await page.getByRole("button", { name: /Lost replies/ }).click();
+    await assertKeepsItsStep(page);
+  }));
