@@ -38,7 +38,7 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
 
     // The same script, one rule changed, from where it matters.
     await lesson.otherHalf("With a fence");
-    assert.equal(await lesson.stop(), "Step 6 of 7");
+    assert.equal(await lesson.stop(), "Step 6 of 6");
     await lesson.answer(/because token 2 is lower than 3/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
     await lesson.rejection.waitFor();
