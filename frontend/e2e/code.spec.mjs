@@ -26,7 +26,7 @@ test("lesson 0 leads to lesson 1 and to the one-hour path", () =>
       .waitFor();
     await lesson.runToEnd();
     const target = (name) => page.locator(".next-lesson").getByRole("link", { name }).getAttribute("href");
-    assert.equal(await target("Next lesson"), "/lessons/the-lease");
+    assert.equal(await target("next in the full course"), "/lessons/the-lease");
     assert.equal(await target("one-hour path"), "/lessons/the-paused-holder");
   }));
 

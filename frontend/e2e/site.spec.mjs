@@ -44,9 +44,9 @@ test("Start the course becomes Continue, and the theme is saved", () =>
     const link = page.locator("#continue");
     const done = { step: 6, of: 6 };
     for (const [key, value, label, slug] of [
-      ["progress", { "the-lease": null }, "Start the course", "what-is-a-durable-object"],
+      ["progress", { "the-lease": null }, "Start the course", "the-paused-holder"],
       ["progress", { "03-the-paused-holder": { step: 2, of: 6 } }, "Continue", "the-paused-holder"],
-      ["progress", { "the-paused-holder": done }, "Continue", "the-fence"],
+      ["progress", { "the-paused-holder": done }, "Continue", "before-the-first-write"],
       // Part 2 is still open.
       ["finished.the-paused-holder", [], "Continue", "the-paused-holder"],
       ["last-lesson", "redlock", "Continue", "redlock"],

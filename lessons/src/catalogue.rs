@@ -3,8 +3,11 @@
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
 
-/// The slug of lesson 0, which starts the course.
+/// The slug of lesson 0, which is first in the full course.
 pub const FIRST_LESSON: &str = "what-is-a-durable-object";
+
+/// The slug of the one-hour path's first lesson, which "Start the course" opens.
+pub const PATH_START: &str = "the-paused-holder";
 
 /// A lesson's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +51,10 @@ impl Entry {
         match self.number {
             0 if self.slug.is_empty() => "Found by the model checker".to_owned(),
             0 if !self.is_numbered() => format!("Extra lesson · about {} min", self.minutes),
-            number => format!("Lesson {number} · about {} min", self.minutes),
+            number => {
+                let kind = if self.in_an_hour { "one-hour path" } else { "optional" };
+                format!("Lesson {number} · {kind} · about {} min", self.minutes)
+            }
         }
     }
 }

@@ -76,6 +76,7 @@ fn one_hour_path_fits_in_an_hour() {
         "do-you-need-a-lock",
     ];
     assert_eq!(slugs, expected);
+    assert_eq!(slugs[0], lessons::catalogue::PATH_START);
     let minutes: u32 = path.iter().map(|entry| entry.minutes).sum();
     assert!((45..=60).contains(&minutes), "{minutes} minutes");
 }

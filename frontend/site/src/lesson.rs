@@ -18,6 +18,8 @@ struct LessonText<'a> {
     lesson: &'a Lesson,
     diagram_html: &'a str,
     sections: Vec<Section<'a>>,
+    /// The one-hour path's next lesson, if it differs from `next`.
+    next_on_path: Option<&'a Entry>,
     next: Option<&'a Entry>,
     previous: Option<&'a Entry>,
 }
@@ -68,6 +70,10 @@ pub(crate) fn page(
         lesson,
         diagram_html: initial_diagram,
         sections: sections(lesson, &script, answer_diagram),
+        next_on_path: catalog
+            .iter()
+            .find(|other| other.in_an_hour && other.number > entry.number)
+            .filter(|other| entry.in_an_hour && other.number > entry.number + 1),
         next: neighbor(entry.number + 1),
         previous: entry.number.checked_sub(1).and_then(neighbor),
     };

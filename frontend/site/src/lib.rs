@@ -42,7 +42,7 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
         challenges::extend_debrief(&course.challenges, lesson)?;
     }
     let mut files = course.json_files()?;
-    let mut pages = pages::all(root, &course, &outline.catalog)?;
+    let mut pages = pages::all(root, &course, &outline)?;
     pages.extend(take_home.pages(root)?);
     pages.extend(challenges::pages(&course.challenges)?);
     for page in pages {

@@ -1,6 +1,6 @@
 //! The site map and course outline that every page's header shows.
 
-use lessons::catalogue::Entry;
+use lessons::catalogue::{Entry, Part};
 use lessons::lesson::Lesson;
 use lessons::publish;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ pub(crate) const SECTIONS: &[Section] = &[
         summary: None,
         links: &[
             ("/#course", "The one-hour path"),
-            ("/#lessons", "All lessons"),
+            ("/#lessons", "Optional lessons"),
             ("/glossary", "Glossary"),
             ("/claims", "The two papers"),
             ("/progress", "Your progress"),
@@ -109,5 +109,22 @@ impl Outline {
             json!([lesson.entry.slug, lesson.then.as_ref().map(|part_two| &part_two.variant)])
         });
         Self { catalog: publish::catalogue(lessons), sequence: sequence.collect() }
+    }
+
+    /// The lessons of the one-hour path.
+    pub(crate) fn path(&self) -> Vec<&Entry> {
+        self.catalog.iter().filter(|entry| entry.in_an_hour).collect()
+    }
+
+    /// The path's slugs, for `scripts/site/progress.js`.
+    pub(crate) fn path_slugs(&self) -> Value {
+        self.path().iter().map(|entry| entry.slug.as_str()).collect()
+    }
+
+    /// The other numbered lessons, by part.
+    pub(crate) fn optional(&self) -> [(Part, Vec<&Entry>); 3] {
+        Part::ALL.map(|part| {
+            (part, part.lessons(&self.catalog).filter(|entry| !entry.in_an_hour).collect())
+        })
     }
 }

@@ -6,13 +6,12 @@ use std::path::Path;
 use anyhow::Result;
 use askama::Template;
 use lessons::article::Article;
-use lessons::catalogue::{Entry, Part};
 use lessons::claim::{Claim, Findings, Verdict};
 use lessons::publish::{Course, GlossaryEntry};
 use serde_json::{Value, json};
 
 use crate::layout::{Kind, Page};
-use crate::navigation::SECTIONS;
+use crate::navigation::{Outline, SECTIONS};
 use crate::{inline, lesson};
 
 const HOME_TITLE: &str = "Leases, fencing tokens and two-phase commit";
@@ -44,7 +43,7 @@ const TOOLS: [(&str, &str, &str, &str); 7] = [
     (
         "progress",
         "Your progress",
-        "See which lessons you have finished, and move your progress to another browser.",
+        "See your results and the lessons that you have finished, and move your progress to another browser.",
         include_str!("../templates/progress.html"),
     ),
     (
@@ -73,14 +72,8 @@ const TOOLS: [(&str, &str, &str, &str); 7] = [
 #[derive(Template)]
 #[template(path = "home.html")]
 struct Home<'a> {
-    course: &'a [Entry],
+    outline: &'a Outline,
     diagram_html: String,
-}
-
-impl Home<'_> {
-    fn n_lessons(&self) -> usize {
-        self.course.iter().filter(|entry| entry.is_numbered()).count()
-    }
 }
 
 #[derive(Template)]
@@ -136,12 +129,12 @@ pub(crate) fn glossary_json(terms: &[GlossaryEntry]) -> String {
     records.collect::<Value>().to_string()
 }
 
-pub(crate) fn all(root: &Path, course: &Course, catalog: &[Entry]) -> Result<Vec<Page>> {
+pub(crate) fn all(root: &Path, course: &Course, outline: &Outline) -> Result<Vec<Page>> {
     // A new lesson has no diagram until the test in `frontend/src/prerender.rs` writes it.
     let diagram = |name: &str| {
         fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
     };
-    let home = Home { course: catalog, diagram_html: diagram("index") }.render()?;
+    let home = Home { outline, diagram_html: diagram("index") }.render()?;
     let claims = Claims { findings: &course.findings }.render()?;
     let glossary = Glossary::new(&course.glossary).render()?;
     let mut pages = vec![
@@ -170,7 +163,7 @@ pub(crate) fn all(root: &Path, course: &Course, catalog: &[Entry]) -> Result<Vec
         let slug = &lesson.entry.slug;
         pages.push(lesson::page(
             lesson,
-            catalog,
+            &outline.catalog,
             &diagram(&format!("{slug}-begins")),
             &diagram(slug),
         )?);

@@ -13,6 +13,9 @@ use serde::{Deserialize, Serialize};
 
 const PREFIX: &str = "fencepost.";
 
+/// The chosen option, by question ID.
+pub(crate) type Answers = BTreeMap<String, usize>;
+
 /// Where the learner is in a lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Place {
@@ -22,9 +25,8 @@ pub(crate) struct Place {
     pub(crate) variant: String,
     /// Which step is open; 0 is the introduction.
     pub(crate) step: usize,
-    /// The option chosen, by question.
     #[serde(default)]
-    pub(crate) answers: BTreeMap<String, usize>,
+    pub(crate) answers: Answers,
     /// Whether a step was running when this was saved.
     #[serde(default)]
     pub(crate) running: bool,
@@ -89,10 +91,27 @@ pub(crate) fn save_progress(slug: &str, reached: Progress, part_two: Option<&str
     let mut all = all_progress();
     let known = all.entry(slug.to_owned()).or_default();
     let merged = advance(*known, known.is_done_with(part_two, &finished(slug)), reached);
+    if !merged.is_done() {
+        set_current_lesson(slug);
+    }
     if merged != *known {
         *known = merged;
         set("progress", &all);
     }
+}
+
+/// Sets the lesson that the header's Continue link opens (`site/scripts/site/progress.js`).
+pub(crate) fn set_current_lesson(slug: &str) {
+    set("last-lesson", &slug);
+}
+
+/// The latest answers in any run of a lesson. Releases up to 0.2 kept only those of the last run.
+pub(crate) fn answers(slug: &str) -> Answers {
+    get_for_lesson("answers", slug).or_else(|| Some(place(slug)?.answers)).unwrap_or_default()
+}
+
+pub(crate) fn set_answers(slug: &str, answers: &Answers) {
+    set(&format!("answers.{slug}"), answers);
 }
 
 /// Merges new progress into saved progress, whose lesson may have had another number of steps.
@@ -123,13 +142,15 @@ pub(crate) struct ExportedProgress {
     /// The completed variants.
     #[serde(default)]
     pub(crate) finished: Vec<String>,
+    #[serde(default)]
+    pub(crate) answers: Answers,
 }
 
 /// Exports all progress, for transfer to another browser.
 pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
     let export = |(slug, progress): (String, Progress)| {
-        let finished = finished(&slug);
-        (slug, ExportedProgress { progress, finished })
+        let (finished, answers) = (finished(&slug), answers(&slug));
+        (slug, ExportedProgress { progress, finished, answers })
     };
     all_progress().into_iter().map(export).collect()
 }
@@ -137,9 +158,11 @@ pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
 /// Merges exported progress without losing local progress.
 pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
     let mut all = all_progress();
-    for (slug, exported) in others {
+    for (slug, mut exported) in others {
         let slug = former_names::current_slug(&slug).to_owned();
         exported.finished.iter().for_each(|variant| mark_finished(&slug, variant));
+        exported.answers.append(&mut answers(&slug));
+        set_answers(&slug, &exported.answers);
         let known = all.entry(slug).or_default();
         *known = further(*known, exported.progress);
     }

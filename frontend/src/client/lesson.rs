@@ -1,10 +1,15 @@
-//! Downloads a published lesson.
+//! Downloads a published lesson, and links to its steps.
 
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use serde_json::Value;
 
 use super::api;
+
+/// The URL that opens a lesson at a step.
+pub(crate) fn step_url(slug: &str, variant: &str, step: &str) -> String {
+    format!("/lessons/{slug}?rules={variant}&step={step}")
+}
 
 pub(crate) async fn load(slug: String) -> Result<Lesson, String> {
     Ok(load_with_focus(slug).await?.0)

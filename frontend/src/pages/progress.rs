@@ -1,18 +1,27 @@
-//! Shows lesson progress, and exports and imports it as a file to move it between browsers.
+//! Shows results and progress, and moves them between browsers as a file.
 
 mod lesson_list;
+mod results;
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use leptos::prelude::*;
+use lessons::catalogue::Entry;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::browser::storage::{self, ExportedProgress};
 use crate::browser::tab_title::set_title;
+use crate::client::api;
+use crate::loading::{load_into, start_loading};
 use crate::room::catalog::is_challenge;
 use crate::sharing::file;
-use lesson_list::LessonList;
+use lesson_list::lesson_list;
+use results::results;
+
+/// Saved progress, by slug.
+type Saved = BTreeMap<String, ExportedProgress>;
 
 /// The format version that this page writes, and the newest one that it reads.
 const FORMAT_VERSION: u32 = 1;
@@ -31,12 +40,21 @@ pub(crate) fn ProgressPage() -> impl IntoView {
     set_title("Your progress");
     let progress = RwSignal::new(storage::export_progress());
     let status = RwSignal::new(None::<Result<String, String>>);
-    let parts = part_two_variants();
+    // Progress can change in another tab, or while this page is in the back/forward cache.
+    for event in ["storage", "pageshow"] {
+        let handle = window_event_listener_untyped(event, move |_| {
+            let saved = storage::export_progress();
+            if *progress.read_untracked() != saved {
+                progress.set(saved);
+            }
+        });
+        on_cleanup(move || handle.remove());
+    }
     let summary = move || {
         let progress = progress.read();
         let count = |challenges: bool| {
             let started = progress.iter().filter(|(slug, _)| is_challenge(slug) == challenges);
-            let done = started.clone().filter(|(slug, entry)| is_done(&parts, slug, entry));
+            let done = started.clone().filter(|(slug, _)| is_done(&progress, slug));
             (started.count(), done.count())
         };
         let lessons = match count(false) {
@@ -47,6 +65,16 @@ pub(crate) fn ProgressPage() -> impl IntoView {
             (0, _) => lessons,
             (n, n_done) => format!("{lessons} Challenges: {n} broken, {n_done} fixed."),
         }
+    };
+    let fetch_course = || async { api::json_file("/lessons/index.json").await.ok() };
+    let show_course = move |course: &Vec<Entry>| {
+        let (results, course) = (results(course, progress), course.clone());
+        view! {
+            {results}
+            <p class="serif" data-testid="progress">{summary}</p>
+            {move || lesson_list(&course, &progress.read())}
+        }
+        .into_any()
     };
     let export = move |_| {
         file::save(
@@ -76,8 +104,7 @@ pub(crate) fn ProgressPage() -> impl IntoView {
     view! {
         <main id="main" class="reading progress-page" tabindex="-1">
             <h1 class="serif">"Your progress"</h1>
-            <p class="serif" data-testid="progress">{summary}</p>
-            <LessonList progress />
+            {with_retry("the lessons", fetch_course, show_course)}
             <h2 class="serif">"Move your progress to another browser"</h2>
             <p>
                 <button class="button" type="button" data-testid="save-progress" on:click=export>
@@ -100,11 +127,34 @@ pub(crate) fn ProgressPage() -> impl IntoView {
     }
 }
 
-/// Whether a lesson is done, given the result of [`part_two_variants`].
-fn is_done(parts: &[(String, Option<String>)], slug: &str, entry: &ExportedProgress) -> bool {
-    let part_two = parts.iter().find(|(lesson, _)| lesson == slug);
+/// Shows the result of `fetch`, or an error that names `subject` and offers a retry.
+fn with_retry<T: Send + Sync + 'static, F: Future<Output = Option<T>> + 'static>(
+    subject: &'static str,
+    fetch: impl Fn() -> F + Copy + Send + 'static,
+    show: impl Fn(&T) -> AnyView + Send + 'static,
+) -> AnyView {
+    let loaded = start_loading(fetch());
+    let retry = move |_| load_into(loaded, fetch());
+    let content = move || match &*loaded.read() {
+        None => view! { <p class="soft">{format!("Loading {subject}…")}</p> }.into_any(),
+        Some(Some(value)) => show(value),
+        Some(None) => view! {
+            <p role="alert">
+                {format!("Could not load {subject}. ")}
+                <button class="button small" type="button" on:click=retry>"Try again"</button>
+            </p>
+        }
+        .into_any(),
+    };
+    content.into_any()
+}
+
+/// Whether a lesson is done, including its Part 2.
+fn is_done(saved: &Saved, slug: &str) -> bool {
+    static PARTS: LazyLock<Vec<(String, Option<String>)>> = LazyLock::new(part_two_variants);
+    let part_two = PARTS.iter().find(|(lesson, _)| lesson == slug);
     let part_two = part_two.and_then(|(_, variant)| variant.as_deref());
-    entry.progress.is_done_with(part_two, &entry.finished)
+    saved.get(slug).is_some_and(|saved| saved.progress.is_done_with(part_two, &saved.finished))
 }
 
 /// Each lesson's slug and Part 2 variant, from the site header.
@@ -114,14 +164,14 @@ fn part_two_variants() -> Vec<(String, Option<String>)> {
     protocol::json::from_str(&text.unwrap_or_default()).unwrap_or_default()
 }
 
-fn to_json(lessons: &BTreeMap<String, ExportedProgress>) -> String {
+fn to_json(lessons: &Saved) -> String {
     let lessons = serde_json::to_value(lessons).unwrap_or_default();
     serde_json::to_string_pretty(&ProgressFile { progress: FORMAT_VERSION, lessons })
         .unwrap_or_default()
 }
 
 /// Parses and validates a progress file. The error is a message for the user.
-fn from_json(text: &str) -> Result<BTreeMap<String, ExportedProgress>, String> {
+fn from_json(text: &str) -> Result<Saved, String> {
     let invalid = || {
         "This is not a progress file, or it is incomplete. Choose a file exported from this page."
             .to_owned()
@@ -133,8 +183,7 @@ fn from_json(text: &str) -> Result<BTreeMap<String, ExportedProgress>, String> {
             "This file is from a newer release. Import it on an up-to-date deployment.".to_owned()
         );
     }
-    let lessons: BTreeMap<String, ExportedProgress> =
-        protocol::json::from_value(&file.lessons).map_err(|_| invalid())?;
+    let lessons: Saved = protocol::json::from_value(&file.lessons).map_err(|_| invalid())?;
     let is_valid_slug = |slug: &String| {
         let is_slug_char = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         slug.len() <= 60 && slug.chars().all(is_slug_char)
@@ -158,6 +207,7 @@ mod tests {
         let entry = ExportedProgress {
             progress: Progress { step: 3, of: 8 },
             finished: vec!["strict".into()],
+            answers: [("wakes".into(), 1)].into(),
         };
         let lessons = BTreeMap::from([("the-fence".to_owned(), entry)]);
         let text = to_json(&lessons);

@@ -200,12 +200,26 @@ impl Session {
         let step = self.step.get_untracked();
         let Some(question) = untrack(|| self.open_question()) else { return };
         let runs = untrack(|| self.waits_for_answer(step));
+        self.save_answer(&question, option);
         self.answers.update(|answers| {
             answers.insert(question, option);
         });
         self.save_position();
         if runs {
             self.run_step();
+        }
+    }
+
+    /// Saves an answer for the path's results. Skipping a question keeps an earlier answer.
+    fn save_answer(self, question: &str, option: usize) {
+        let slug = self.engine.with_value(|engine| engine.slug.clone());
+        if slug.is_empty() {
+            return;
+        }
+        let mut saved = storage::answers(&slug);
+        if option != NO_GUESS || !saved.contains_key(question) {
+            saved.insert(question.to_owned(), option);
+            storage::set_answers(&slug, &saved);
         }
     }
 

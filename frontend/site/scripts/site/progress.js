@@ -1,27 +1,23 @@
 // Shows saved progress in the lists of lessons and challenges, and turns "Start the course" into "Continue".
 
 import { find } from "./dom.js";
-import { load, save } from "./storage.js";
+import { load } from "./storage.js";
 
 /** @typedef {Map<string, {step: number, of: number, isDone: boolean}>} Progress By slug. `of` is the takeaways. */
 /** @typedef {Map<string, string | null>} Sequence Slugs in course order, with each part 2 variant. */
 
 export function trackProgress() {
+  const { dataset } = find(".site-header", HTMLElement);
   /** @type {Sequence} */
-  const sequence = new Map(JSON.parse(find(".site-header", HTMLElement).dataset.sequence ?? "[]"));
+  const sequence = new Map(JSON.parse(dataset.sequence ?? "[]"));
   const render = () => {
     const progress = loadProgress(sequence);
     renderLists(progress);
     renderChallenges(progress);
-    renderContinue(progress, sequence);
+    renderContinue(progress, sequence, JSON.parse(dataset.path ?? "[]"));
   };
-  const visit = () => {
-    const slug = location.pathname.replace("/lessons/", "");
-    if (sequence.has(slug)) save("last-lesson", slug);
-    render();
-  };
-  visit();
-  addEventListener("pageshow", visit);
+  render();
+  addEventListener("pageshow", render);
   addEventListener("storage", render);
   document.getElementById("lesson-list")?.addEventListener("beforetoggle", render);
 }
@@ -73,17 +69,15 @@ function renderChallenges(progress) {
 }
 
 /**
- * Links to the first unfinished lesson, counting from the one that was open last.
+ * Links to the lesson that the learner is taking, the path's first unfinished lesson, or the results.
  * @param {Progress} progress
  * @param {Sequence} sequence
+ * @param {string[]} path The slugs of the one-hour path.
  */
-function renderContinue(progress, sequence) {
+function renderContinue(progress, sequence, path) {
   const link = document.getElementById("continue");
-  const slugs = [...sequence.keys()];
-  const furthest = slugs.findLastIndex((slug) => progress.has(slug));
-  if (!link || furthest < 0) return;
-  const last = slugs.indexOf(load("last-lesson"));
-  const next = [...slugs.slice(last < 0 ? furthest : last), ...slugs].find((slug) => !progress.get(slug)?.isDone);
-  link.textContent = next ? "Continue" : "Review";
-  link.setAttribute("href", next ? `/lessons/${next}` : "/#course");
+  if (!link || ![...sequence.keys()].some((slug) => progress.has(slug))) return;
+  const next = [load("last-lesson"), ...path].find((slug) => sequence.has(slug) && !progress.get(slug)?.isDone);
+  link.textContent = next ? "Continue" : "Your results";
+  link.setAttribute("href", next ? `/lessons/${next}` : "/progress");
 }

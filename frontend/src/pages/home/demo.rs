@@ -3,7 +3,7 @@
 //! Invariant: the diagram's values all come from the event log. The buttons only advance the demo.
 
 use leptos::prelude::*;
-use lessons::catalogue::FIRST_LESSON;
+use lessons::catalogue::PATH_START;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::scenario::{DemoState, Ending, Phase};
@@ -187,7 +187,7 @@ fn Controls(demo: DemoState) -> impl IntoView {
 
 /// A link to the first lesson.
 fn first_lesson_link() -> impl IntoView {
-    view! { <a class="button" href=format!("/lessons/{FIRST_LESSON}")>"Start the course"</a> }
+    view! { <a class="button" href=format!("/lessons/{PATH_START}")>"Start the course"</a> }
 }
 
 /// Narrates the current phase, then shows the ending and a restart button.

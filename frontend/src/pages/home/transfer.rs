@@ -86,7 +86,7 @@ fn Verdict(run: TransferRun) -> impl IntoView {
             <button id=RESTART_BUTTON class="button" type="button" on:click=move |_| run.restart()>
                 "Run again"
             </button>
-            <a class="button primary" href="/lessons/the-coordinator-dies">"Take the lesson"</a>
+            <a class="button primary" href="/lessons/two-accounts-one-decision">"Learn two-phase commit"</a>
         }
     };
     view! {

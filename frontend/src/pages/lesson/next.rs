@@ -25,7 +25,7 @@ pub(super) const CONTINUE_BUTTON: &str = "way-on";
 pub(in crate::pages) fn press_button(session: Session) {
     match untrack(|| session.next_press()) {
         Press::Ask | Press::Answer(_) => by_id(QUESTION).iter().for_each(reveal),
-        Press::Continue => continue_after_lesson(),
+        Press::Continue => by_id(CONTINUE_BUTTON).iter().for_each(HtmlElement::click),
         _ => session.next(),
     }
 }

@@ -18,6 +18,7 @@ use crate::session::outline::{Page, Part};
 mod step_result;
 mod debrief;
 mod introduction;
+mod next_lesson;
 pub(super) mod part_two;
 mod ttl_notice;
 

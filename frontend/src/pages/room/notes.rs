@@ -9,6 +9,7 @@ use web_sys::Element;
 use super::results::lessons_of;
 use crate::browser::storage::{self, Vote};
 use crate::browser::tab_title::set_title;
+use crate::client::lesson;
 use crate::loading::start_loading;
 use crate::room::ballots::saved_rounds;
 use crate::room::question::Question;
@@ -131,7 +132,7 @@ fn step_url(round: &Round, lessons: &[Lesson]) -> Option<String> {
         .steps
         .iter()
         .find(|step| step.prediction(round.poll.question.id.as_str()).is_some())?;
-    Some(format!("/lessons/{slug}?rules={variant}&step={}", step.id))
+    Some(lesson::step_url(slug.as_str(), variant.as_str(), &step.id))
 }
 
 /// Saves the notes as one HTML file. Links to a plain-HTTP server are dropped: it is usually the

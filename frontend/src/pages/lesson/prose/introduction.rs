@@ -22,7 +22,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
         _ => "Start",
     };
     view! {
-        <div>
+        <div class="introduction">
             <p class="eyebrow">{entry.place()}</p>
             <h1 class="serif">{entry.title.clone()}</h1>
             <div class="text" inner_html=lesson.intro_html.clone()></div>

@@ -1,0 +1,110 @@
+// The one-hour path: its start, Continue, and its results.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+
+const EARLIER = [
+  "the-paused-holder",
+  "before-the-first-write",
+  "lost-replies",
+  "two-accounts-one-decision",
+  "the-coordinator-dies",
+];
+const REVIEWS = "do-you-need-a-lock";
+
+/** Saves progress in which these lessons are done, and any other values. */
+async function seed(page, slugs, others = {}) {
+  const progress = Object.fromEntries(slugs.map((slug) => [slug, { step: 7, of: 7 }]));
+  await page.goto("/glossary");
+  await page.evaluate(
+    (items) => items.forEach(([key, value]) => localStorage.setItem(`fencepost.${key}`, JSON.stringify(value))),
+    Object.entries({ progress, ...others }),
+  );
+}
+
+test("the course starts at the paused holder, and one click on Continue follows the path", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await page.goto("/glossary");
+    await page.getByRole("link", { name: "Start the course" }).click();
+    await page.waitForURL(`/lessons/${EARLIER[0]}`);
+    await lesson.ready();
+    await lesson.runToEnd();
+    await page.getByRole("link", { name: /Next on the one-hour path · 2 of 6/i }).waitFor();
+
+    await lesson.next.dispatchEvent("click", { detail: 2 });
+    await lesson.back.click();
+    await lesson.goOn();
+    assert.equal(await lesson.stop(), "debrief", "the second click of a double click stays here");
+    await page.getByRole("link", { name: /Optional: next in the full course/i }).waitFor();
+    await lesson.next.click();
+    await page.waitForURL(`/lessons/${EARLIER[1]}`);
+
+    // Looking at an optional lesson does not leave the path.
+    await lesson.open("redlock");
+    await page.goto("/glossary");
+    assert.equal(await page.getByRole("link", { name: "Continue" }).getAttribute("href"), `/lessons/${EARLIER[1]}`);
+  }));
+
+test("the path ends with the score of both parts, and a revisited answer updates it", () =>
+  browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
+    // Release 0.2 saved answers only in the position.
+    const place = { lab: "gone", variant: "unguarded", step: 5, answers: { wakes: 0 } };
+    await seed(page, EARLIER, { [`place.${EARLIER[0]}`]: place });
+    const lesson = new LessonPage(page);
+    await lesson.open(REVIEWS);
+    assert.ok((await page.getByRole("table").boundingBox()).width > 1100, "the table has the full width");
+    for (const answer of [/during a healthy run/, /claims as it reads/, /checks nothing/, /is plenty/]) {
+      await lesson.predict(answer);
+    }
+    await lesson.goOn();
+    await lesson.predict(/commit together/);
+    await lesson.ask();
+    await page.getByRole("button", { name: "Skip and show me" }).click();
+    await lesson.goOn();
+    await page.getByRole("link", { name: /Your results/ }).click();
+
+    const results = page.getByRole("region", { name: "Results" });
+    await results.getByRole("heading", { name: "You finished the one-hour path" }).waitFor();
+    await results.getByText("Code reviews: 4 of 6 correct").waitFor();
+    await results.getByRole("link", { name: "A resumes and writes" }).waitFor();
+    const { y, height } = await results.boundingBox();
+    assert.ok(y + height <= 720, "the results fit one screen");
+    await assertAccessible(page, "the results");
+    for (const link of await results.getByRole("link").all()) {
+      assert.equal((await page.request.get(await link.getAttribute("href"))).status(), 200);
+    }
+
+    await results.getByRole("link", { name: /^Review 4/ }).click();
+    await lesson.ready();
+    await lesson.answer(/can still write its old sum/);
+    await page.goBack();
+    await results.getByText("Code reviews: 5 of 6 correct").waitFor();
+    await page.getByRole("banner").getByRole("link", { name: "Your results" }).waitFor();
+
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Export progress" }).click();
+    const file = await (await download).path();
+    await page.evaluate(() => localStorage.clear());
+    await page.reload();
+    await page.getByLabel(/import the file/).setInputFiles(file);
+    await results.getByText("Code reviews: 5 of 6 correct").waitFor();
+  }));
+
+test("results recover from a failed download, and lead back to a skipped lesson", () =>
+  browser.visit({ expectErrors: true }, async (page) => {
+    await seed(page, [EARLIER[0], REVIEWS]);
+    await page.route("**/lost-replies.json", (route) => route.abort());
+    await page.goto("/progress");
+    await page.getByText("Could not load your results").waitFor();
+    await page.unrouteAll();
+    await page.getByRole("button", { name: "Try again" }).click();
+    await page.getByRole("heading", { name: "You finished the code reviews" }).waitFor();
+    await page.getByText("no answers are saved").waitFor();
+    const link = page.getByRole("listitem").filter({ hasText: "Finish the path" }).getByRole("link");
+    assert.equal(await link.getAttribute("href"), `/lessons/${EARLIER[1]}`);
+  }));
