@@ -273,6 +273,7 @@ RETURNING token;
 \echo '\n[5.2] A pays $30 into account 1.'
 \set mine 1
 \set account 1
+\set day '''2026-12-22'''
 WITH me AS (
   SELECT 1 FROM lease WHERE name = 'payday' AND token = :mine FOR SHARE
 ), new AS (
@@ -332,6 +333,11 @@ FROM new WHERE id = new.account;
 
 \echo '\n[5.10] Each account was paid once.'
 SELECT id, balance FROM accounts ORDER BY id;
+
+\echo '\n[5.11] B records the run.'
+INSERT INTO runs SELECT name, :day FROM lease
+WHERE name = 'payday' AND token = :mine FOR SHARE
+ON CONFLICT DO NOTHING;
 
 \echo '\n== 6. Queue workers (Production recipes) =='
 

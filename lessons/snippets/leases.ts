@@ -63,7 +63,8 @@ export class Renew extends KeepCounter {
 
 export class Fence extends DurableObject {
   // Omits: safe reads (lesson 5) and retries
-  // (lesson 8). One lease per object.
+  // (lesson 8). One lease per object, one
+  // write in flight.
   write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -82,6 +83,7 @@ export class Fence extends DurableObject {
 export class FencePerLease extends DurableObject {
   // Omits: claims, idempotency keys, and
   // checking that the lease covers the key.
+  // Keep one write in flight.
   write({ lease, token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -103,7 +105,8 @@ export class FencePerLease extends DurableObject {
 
 export class NonStrictFence extends DurableObject {
   // Omits: claiming before a read, and
-  // idempotency keys. One lease per object.
+  // idempotency keys. One lease per object,
+  // one write in flight.
   write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -180,8 +183,8 @@ export class IdempotentWrite extends DurableObject {
 
 export class AtomicWrite extends DurableObject<Env> {
   // Omits: claims, idempotency keys, and
-  // alarm(), which sends the outbox.
-  // One lease per object.
+  // alarm(), which sends the outbox. One
+  // lease per object, one write in flight.
   async write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -263,6 +266,7 @@ export class ClaimFile extends DurableObject<Env> {
 export class TokenInFile extends DurableObject<Env> {
   // Omits: claim(), which stores the token,
   // and idempotency keys for retries.
+  // Keep one write in flight.
   async write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -317,11 +321,11 @@ export class Shard extends DurableObject {
 }
 
 export class Reshard extends DurableObject {
-  // Omits: paging. Give seal()'s copy to only
-  // one shard. Open the first with no rows.
+  // Omits: paging, so the copy must fit one
+  // RPC (32 MiB). Give it to only one shard.
   seal() {
     const { kv } = this.ctx.storage;
-    if (!kv.get("from")) return "not_open";
+    if (!kv.get("id")) return "not_open";
     kv.put("sealed", true); // fix
     // was: const prefix = "data:count:";
     const prefix = "data:"; // fix
@@ -337,12 +341,12 @@ export class Reshard extends DurableObject {
     if (typeof from !== "string" || !from)
       throw new TypeError("invalid source");
     const { kv } = this.ctx.storage;
-    const first = kv.get("from");
-    if (first === from) return "duplicate";
-    if (first) return "conflict";
+    const id = [from, rows[0]].join();
+    if (kv.get("id") === id) return "opened";
+    if (kv.get("id")) return "conflict";
     this.ctx.storage.transactionSync(() => {
       rows.forEach(([k, v]) => kv.put(k, v));
-      kv.put("from", from);
+      kv.put("id", id);
       kv.put("epoch", epoch);
     });
     return "opened";

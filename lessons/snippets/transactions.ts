@@ -26,15 +26,16 @@ export class Reserve extends DurableObject {
     const held = kv.get(prefix + id);
     if (held === delta) return "yes";
     if (held !== undefined) return "conflict";
-    const balance = kv.get<number>("balance");
-    if (balance === undefined) return "no";
-    let [free, most] = [balance, balance];
+    const cents = kv.get<number>("balance")!;
+    if (!Number.isSafeInteger(cents))
+      return "no";
+    let [free, most] = [cents, cents];
     const holds = kv.list<number>({ prefix });
     for (const [, hold] of holds) {
       if (hold < 0) free += hold; // fix
       if (hold > 0) most += hold;
     }
-    // was: if (balance + delta < 0) return "no";
+    // was: if (cents + delta < 0) return "no";
     if (free + delta < 0) return "no"; // fix
     if (most + delta >= 2 ** 53) return "no";
     kv.put(prefix + id, delta);
@@ -214,9 +215,10 @@ export class AlarmFirst extends LogAbort {
 }
 
 export class PaymentKey extends DurableObject<Env> {
-  // Omits: the coordinator, and a new ID to
-  // retry an abort. Pays once per due date,
-  // which must not come from the clock.
+  // Omits: the coordinator, and retrying an
+  // abort under an ID derived from this one.
+  // Pays once per due date, which must not
+  // come from the clock.
   pay({ job, due, from, to, cents }: Pay) {
     const work = [job, due, to];
     for (const text of [...work, from])

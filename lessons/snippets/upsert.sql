@@ -1,5 +1,6 @@
--- Omits: idempotency keys, and replication
--- that keeps a claim across a failover.
+-- Omits: idempotency keys, and failover.
+-- Keep one write in flight. After a
+-- timeout, claim with a new token.
 -- Each row has its own fence: never DELETE
 -- it. To change several, claim them all,
 -- write in one transaction, and ROLLBACK

@@ -46,6 +46,14 @@ export class Probe extends Counter {
     await this.store.sync();
     this.crash();
   }
+  async putOversized(shouldAwait) {
+    const written = this.store.put("big", "x".repeat(10_000_000));
+    await (shouldAwait ? written : void written.catch(() => {}));
+    return "success";
+  }
+  repeatAlarm() {
+    return super.alarm();
+  }
   async alarm() {
     const body = await this.read("holder");
     await super.alarm();
@@ -131,6 +139,18 @@ test("an alarm wakes a crashed object without a request", async () => {
   await assert.rejects(call("editor", "editAndCrash", "A", 300), /crashed/);
   await until(() => received["/alarm"].includes("A"));
   assert.equal(await call("editor", "read", "holder"), null);
+});
+
+test("a repeated alarm keeps a newer holder", async () => {
+  await call("repeated", "edit", "B", 3_600_000);
+  await call("repeated", "repeatAlarm");
+  assert.equal(await call("repeated", "read", "holder"), "B");
+});
+
+test("a rejected value returns success unless its put is awaited", async () => {
+  assert.equal(await call("oversized", "putOversized", false), "success");
+  assert.equal(await call("oversized", "read", "big"), null);
+  await assert.rejects(call("oversized", "putOversized", true), /TOOBIG/);
 });
 
 test("an exception undoes earlier writes only inside transactionSync", async () => {

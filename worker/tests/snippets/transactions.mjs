@@ -36,6 +36,10 @@ export const Reserve = {
     async "an account that was never opened can't be paid"() {
       assert.equal(await new Snippet("Reserve").call(...vote("a", 30)), "no");
     },
+    async "a balance that was stored as text pays nothing"(account) {
+      await account.seed({ balance: "100" });
+      assert.equal(await account.call(...vote("a", -500)), "no");
+    },
     async "pending credits can't take the balance past the safe integers"(account) {
       assert.deepEqual(await account.each(vote("a", 2 ** 52), vote("b", 2 ** 52)), ["yes", "no"]);
     },

@@ -52,3 +52,18 @@ fn database_locks_protect_only_while_held() {
     let mut a = server.connect();
     assert_eq!(a.query(&write(95)), "UPDATE 1", "over a new connection");
 }
+
+#[test]
+fn an_advisory_lock_is_reentrant_and_protects_only_later_statements() {
+    let server = Postgres::start(&assumed_tables());
+    let (mut a, mut b) = (server.connect(), server.connect());
+    let lock = "SELECT pg_try_advisory_xact_lock(1);";
+    assert_eq!(a.query(&format!("BEGIN; {lock} {lock}")), "BEGIN t t");
+    a.query("UPDATE accounts SET balance = 20;");
+    // The waiting form widens the gap between the statement's snapshot and its lock.
+    b.send("BEGIN; SELECT balance FROM accounts, pg_advisory_xact_lock(1) WHERE id = 1;");
+    server.wait_until_blocked();
+    a.query("COMMIT;");
+    assert_eq!(b.receive(), "BEGIN 0", "A's update is missing");
+    assert_eq!(b.query("SELECT balance FROM accounts WHERE id = 1;"), "20");
+}

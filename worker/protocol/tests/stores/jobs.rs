@@ -23,6 +23,7 @@ pub(crate) struct Sql {
     pay: &'static str,
     confirm_payment: &'static str,
     renew: &'static str,
+    record_run: &'static str,
     alter_jobs: &'static str,
     pub(crate) next_job: &'static str,
     extend_job: &'static str,
@@ -32,8 +33,17 @@ pub(crate) struct Sql {
 
 impl Sql {
     pub(crate) fn from_page() -> Self {
-        let [create_runs, run, confirm_run, create_lease, acquire, pay, confirm_payment, renew] =
-            statements(recipe(NIGHTLY_JOB));
+        let [
+            create_runs,
+            run,
+            confirm_run,
+            create_lease,
+            acquire,
+            pay,
+            confirm_payment,
+            renew,
+            record_run,
+        ] = statements(recipe(NIGHTLY_JOB));
         let [alter_jobs, next_job, extend_job, finish, confirm_finish] =
             statements(recipe("Workers take jobs"));
         Self {
@@ -45,6 +55,7 @@ impl Sql {
             pay,
             confirm_payment,
             renew,
+            record_run,
             alter_jobs,
             next_job,
             extend_job,
@@ -93,6 +104,18 @@ fn short_job_runs_on_exactly_one_node() {
     assert_eq!(b.query("COMMIT;"), "COMMIT");
     assert_eq!(a.receive(), "INSERT 0 0");
     assert_eq!(a.query(&bind(sql.run, &[("day", "2026-12-22")])), "INSERT 0 1", "the next day");
+}
+
+#[test]
+fn only_the_current_holder_records_the_run() {
+    let sql = Sql::from_page();
+    let server = sql.start();
+    let mut client = server.connect();
+    server.query("UPDATE lease SET token = 2");
+    for (token, expected) in [("1", "INSERT 0 0"), ("2", "INSERT 0 1"), ("2", "INSERT 0 0")] {
+        let record = bind(sql.record_run, &[("day", "2026-12-21"), ("mine", token)]);
+        assert_eq!(client.query(&record), expected);
+    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ use crate::fenced_lease::{Sql, balance, setup};
 pub(super) const ROW: super::Row = [
     "**A fenced lease** when nodes take turns at long-running work.",
     "Tokens always increase, holders claim before reading and finish one write at a time, and \
-     the store checks every write.",
+     the store checks every write. Related changes commit together.",
 ];
 
 const RESET: &str = "DELETE FROM done; UPDATE ledger SET value = 100; UPDATE lease SET token = 1;";
@@ -47,4 +47,28 @@ fn no_update_is_lost_only_with_new_tokens_early_claims_and_checked_sequential_wr
     assert_eq!(a.query(&sql.write("1", "a2", "90")), "UPDATE 1");
     assert_eq!(server.connect().query(&stale_write), "UPDATE 1");
     assert_eq!(balance(&server), "95", "A's first write arrived after its second");
+}
+
+#[test]
+fn a_transfer_conserves_money_only_as_one_statement() {
+    let sql = Sql::from_page();
+    let (server, mut a, mut b) = setup(&sql);
+    server.query("INSERT INTO ledger VALUES ('payee', 'balance', 100, 0, 1)");
+    let total = || server.query("SELECT sum(value) FROM ledger").trim().to_owned();
+    let debit = sql.write("1", "t1", "70");
+    let credit = |id| sql.write("1", id, "130").replace("'shop'", "'payee'");
+
+    server.query(RESET);
+    assert_eq!(a.query(&debit), "UPDATE 1");
+    assert_eq!(a.query(&credit("t1")), "UPDATE 0", "mistaken for a duplicate");
+    b.query(&sql.claim("2"));
+    assert_eq!(a.query(&credit("t1-credit")), "UPDATE 0", "fenced");
+    assert_eq!(total(), "170");
+
+    server.query(RESET);
+    let both = debit
+        .replace("owner = 'shop' AND", "")
+        .replace("'70'", "CASE owner WHEN 'shop' THEN 70 ELSE 130 END");
+    assert_eq!(a.query(&both), "UPDATE 2");
+    assert_eq!(total(), "200");
 }
