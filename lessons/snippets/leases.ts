@@ -341,14 +341,14 @@ export class Reshard extends DurableObject {
     if (typeof from !== "string" || !from)
       throw new TypeError("invalid source");
     const { kv } = this.ctx.storage;
-    const id = [from, rows[0]].join();
-    if (kv.get("id") === id) return "opened";
+    const id = [from, rows.length, rows[0]];
+    if (kv.get("id") === `${id}`) return "ok";
     if (kv.get("id")) return "conflict";
     this.ctx.storage.transactionSync(() => {
       rows.forEach(([k, v]) => kv.put(k, v));
-      kv.put("id", id);
+      kv.put("id", `${id}`);
       kv.put("epoch", epoch);
     });
-    return "opened";
+    return "ok";
   }
 }

@@ -230,7 +230,7 @@ export const Reshard = {
   ],
   retry: {
     calls: [open(2, COPY), add("b", 2, 1), open(2, COPY), open(3, [], "another")],
-    results: ["opened", "applied", "opened", "conflict"],
+    results: ["ok", "applied", "ok", "conflict"],
     rows: { [APPLES]: 4, epoch: 2 },
   },
   crash: {
@@ -242,7 +242,8 @@ export const Reshard = {
   },
   more: {
     async "a second page of the copy is a conflict, not a duplicate"(shard) {
-      assert.deepEqual(await shard.each(open(2, COPY.slice(0, 1)), open(2, COPY.slice(1))), ["opened", "conflict"]);
+      assert.deepEqual(await shard.each(open(2, COPY.slice(0, 1)), open(2, COPY.slice(1))), ["ok", "conflict"]);
+      assert.equal(await shard.call(...open(2, COPY)), "conflict");
     },
     async "a repeated seal returns the same copy, even after a crash"(shard) {
       await shard.each(open(2, COPY));

@@ -67,3 +67,13 @@ fn an_advisory_lock_is_reentrant_and_protects_only_later_statements() {
     assert_eq!(b.receive(), "BEGIN 0", "A's update is missing");
     assert_eq!(b.query("SELECT balance FROM accounts WHERE id = 1;"), "20");
 }
+
+#[test]
+fn unlocking_before_the_commit_lets_the_next_holder_read_old_data() {
+    let server = Postgres::start(&assumed_tables());
+    let (mut a, mut b) = (server.connect(), server.connect());
+    let lock = "SELECT pg_try_advisory_lock(1);";
+    a.query(&format!("BEGIN; {lock} UPDATE accounts SET balance = 20;"));
+    assert_eq!(a.query("SELECT pg_advisory_unlock(1);"), "t");
+    assert_eq!(b.query(&format!("{lock} SELECT balance FROM accounts WHERE id = 1;")), "t 0");
+}

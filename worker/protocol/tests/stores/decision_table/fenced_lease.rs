@@ -50,7 +50,7 @@ fn no_update_is_lost_only_with_new_tokens_early_claims_and_checked_sequential_wr
 }
 
 #[test]
-fn a_transfer_conserves_money_only_as_one_statement() {
+fn a_transfer_conserves_money_only_in_one_transaction() {
     let sql = Sql::from_page();
     let (server, mut a, mut b) = setup(&sql);
     server.query("INSERT INTO ledger VALUES ('payee', 'balance', 100, 0, 1)");
@@ -66,9 +66,11 @@ fn a_transfer_conserves_money_only_as_one_statement() {
     assert_eq!(total(), "170");
 
     server.query(RESET);
-    let both = debit
-        .replace("owner = 'shop' AND", "")
-        .replace("'70'", "CASE owner WHEN 'shop' THEN 70 ELSE 130 END");
-    assert_eq!(a.query(&both), "UPDATE 2");
+    assert_eq!(a.query(&format!("BEGIN; {debit}")), "BEGIN UPDATE 1");
+    b.send(&sql.claim("2"));
+    server.wait_until_blocked();
+    a.query("UPDATE ledger SET value = value + 30 WHERE owner = 'payee'; COMMIT;");
+    assert_eq!(b.receive(), "UPDATE 1");
+    assert_eq!(server.query("SELECT max(value) FROM ledger").trim(), "130");
     assert_eq!(total(), "200");
 }

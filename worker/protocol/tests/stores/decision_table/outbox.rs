@@ -4,7 +4,7 @@ use crate::payments::{checkout, confirm_message, setup};
 use crate::session::Session;
 
 pub(super) const ROW: super::Row = [
-    "**An _outbox_**, a table of unsent messages, when a commit must notify another system.",
+    "**An _outbox_** (a table of unsent messages) when a commit must notify another system.",
     "The message is stored in that commit and resent until acknowledged. Its receiver tolerates \
      duplicates.",
 ];
