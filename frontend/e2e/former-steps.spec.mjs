@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { call } from "../../worker/tests/support.mjs";
+import { call, until } from "../../worker/tests/support.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 import { serverAt } from "./scripted-room.mjs";
 
@@ -52,7 +52,7 @@ test("a link to a removed step opens its replacement, in a lesson and in the san
       await page.getByRole("heading", { level: 1, name: heading }).waitFor();
     }
     await page.goto("/lab#lesson=the-lease&variant=kept&step=jump");
-    await page.getByText("The authority's clock jumps").first().waitFor();
+    await page.locator(".presented", { hasText: "The authority's clock jumps" }).waitFor({ state: "attached" });
   }));
 
 for (const [name, hasStepIds] of [
@@ -75,7 +75,11 @@ test("a stored room keeps its step after earlier steps are removed", () =>
   browser.visit({}, async (page) => {
     const { code, key } = (await call(serverAt(baseURL), "POST", "/api/rooms")).body;
     await serveFormerLesson(page);
+    let report = "";
+    page.on("websocket", (socket) =>
+      socket.on("framesent", ({ payload }) => payload.includes("bookmark") && (report = payload)),
+    );
     await page.goto(`/room/${code}#${key}`);
     await page.getByRole("button", { name: /Lost replies/ }).click();
-    await assertKeepsItsStep(page);
+    await assertKeepsItsStep(page, () => until(() => /"step":4.*"is_running":false/.test(report)));
   }));

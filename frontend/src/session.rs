@@ -86,6 +86,8 @@ impl From<Session> for LabView {
 #[derive(Default)]
 struct Engine {
     slug: String,
+    /// The lesson's slug, also in a room, where `slug` is empty.
+    lesson_slug: String,
     script: Rc<Script>,
     /// The run loop of the current lab, which may still be starting.
     run: Option<Run>,
@@ -113,7 +115,12 @@ impl Session {
         let lab_view = LabView::new(empty_playback(&script, script.default_variant()));
         let variant = RwSignal::new(script.default_variant().to_owned());
         let script = Rc::new(script);
-        let engine = Engine { slug: slug.to_owned(), script, ..Engine::default() };
+        let engine = Engine {
+            slug: slug.to_owned(),
+            lesson_slug: String::new(),
+            script,
+            ..Engine::default()
+        };
         let engine = StoredValue::new_local(engine);
         let script_changed = Trigger::new();
         let n_run = Memo::new(move |_| {
@@ -150,6 +157,7 @@ impl Session {
     pub(crate) fn for_lesson(slug: &str, script: Script, lesson: &Lesson) -> Self {
         let session = Self::new(slug, script);
         session.engine.update_value(|engine| {
+            engine.lesson_slug.clone_from(&lesson.entry.slug);
             engine.answer_key = Some(divergence::answer_key(lesson));
             engine.outline = lesson.then.as_ref().map(|then| Outline::new(&engine.script, then));
             engine.digest = fnv1a_32(lesson.script.bytes());

@@ -38,7 +38,7 @@ impl Session {
 
     /// Renumbers the step of a position that was saved with an earlier script.
     fn in_current_script(self, place: Place) -> Place {
-        let slug = self.engine.with_value(|engine| engine.slug.clone());
+        let slug = self.engine.with_value(|engine| engine.lesson_slug.clone());
         let saved = Some(place.step_ids.clone()).filter(|ids| !ids.is_empty());
         let Some(former) = saved.or_else(|| former_names::former_steps(&slug, &place.variant))
         else {
@@ -50,7 +50,7 @@ impl Session {
 
     /// Whether `log` has other steps than this lesson's script. A room saves no digest to compare.
     fn is_from_earlier_script(self, log: &[TraceEvent]) -> bool {
-        let slug = self.engine.with_value(|engine| engine.slug.clone());
+        let slug = self.engine.with_value(|engine| engine.lesson_slug.clone());
         let current = untrack(|| self.step_ids());
         let script = self.script();
         let is_scripted = |id: &&str| {
