@@ -193,7 +193,7 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       const { slides } = await (await request.get("/presenter-guide.json")).json();
       const tasks = [
         ...Object.entries(slides).map(([title, text]) => [title, text.split("\n").at(-1)]),
-        ["Production recipes", "Find the case closest to yours"],
+        ["Production recipes", "Each recipe starts with the simplest correct solution"],
         ["Freeze the money", "leave both Alice and Bob unable to find out"],
       ];
       for (const [title, task] of tasks) {

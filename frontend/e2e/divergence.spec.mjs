@@ -35,7 +35,7 @@ const STAY_DOWN = { at: "now", stay_down: true };
 async function openPartTwo(page) {
   const lesson = new LessonPage(page);
   await page.goto(PART_TWO);
-  await page.getByText(/Step 8 of 10/).waitFor();
+  await page.getByText(/Step 8 of 9/).waitFor();
   await lesson.ready();
   return lesson;
 }

@@ -120,7 +120,7 @@ test("the course leads to its lessons and keeps how far one got", () =>
     await lesson.run();
     await lesson.run();
     await page.getByRole("link", { name: "Fencepost" }).click();
-    await page.locator("#lessons").getByText("step 2 of 7").waitFor();
+    await page.locator("#course").getByText("step 2 of 6").waitFor();
   }));
 
 test("without a server the same machines run in the page, and the badge says so", () =>

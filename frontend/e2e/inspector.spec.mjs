@@ -84,13 +84,13 @@ test("the inspector matches the browser's traffic, and its curl command and edit
     await inspector.clickPath(page.locator('.lanes-drawing [class="edge"]'), 12);
     await inspector.details.getByRole("heading", { name: /^acquire: A/ }).waitFor();
 
-    const list = await inspector.list(6);
+    const list = await inspector.list(5);
     assert.equal(list.length, sent.length);
     const lab = new URL(sent[0].url()).pathname.split("/")[3];
     for (const [index, request] of sent.entries()) {
       const response = await request.response();
       const [kind, name, operation] = request.url().split("/").slice(-3);
-      const status = [0, 5].includes(index) ? "Response lost" : String(response.status());
+      const status = index === 4 ? "Response lost" : String(response.status());
       const body = await response.json();
       assert.deepEqual(list[index].slice(0, 5), [
         operation,
@@ -111,17 +111,17 @@ test("the inspector matches the browser's traffic, and its curl command and edit
     }
     assert.ok(!(await inspector.panel.innerHTML()).includes(lab));
 
-    const write = sent[5].postDataJSON();
+    const write = sent[4].postDataJSON();
     await page.reload();
     await lesson.ready();
     await inspector.tab("Requests");
-    assert.deepEqual(await inspector.list(6), list);
+    assert.deepEqual(await inspector.list(5), list);
+
+    await inspector.rows.nth(3).click();
+    assert.equal((await inspector.runCurl()).value, 120);
+    assert.deepEqual((await inspector.list(6))[5], ["read", "curl", "resource · ledger", "Handled", "value", "–"]);
 
     await inspector.rows.nth(4).click();
-    assert.equal((await inspector.runCurl()).value, 120);
-    assert.deepEqual((await inspector.list(7))[6], ["read", "curl", "resource · ledger", "Handled", "value", "–"]);
-
-    await inspector.rows.nth(5).click();
     await inspector.button("Edit and resend").click();
     await inspector.send('{"token": }');
     await inspector.details
@@ -129,12 +129,12 @@ test("the inspector matches the browser's traffic, and its curl command and edit
       .getByText(/Invalid JSON.*line 1 column 11/)
       .waitFor();
     assert.equal(await inspector.editor.inputValue(), '{"token": }');
-    await inspector.send(JSON.stringify({ ...write, token: 1 }));
+    await inspector.send(JSON.stringify({ ...write, token: 0 }));
     assert.equal((await inspector.body("Response")).outcome, "fenced");
     await inspector.section("Decided by").getByText("guard").waitFor();
     assert.deepEqual(
-      sent.slice(6).map((request) => request.postDataJSON()),
-      [{ ...write, token: 1 }],
+      sent.slice(5).map((request) => request.postDataJSON()),
+      [{ ...write, token: 0 }],
     );
     await assertAccessible(page, "an open request");
   }));

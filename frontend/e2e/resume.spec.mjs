@@ -49,7 +49,7 @@ test("what an earlier release has kept is found, from its address of the lesson 
       localStorage.setItem("fencepost.progress", progress.replace("the-fence", "04-the-fence"));
     });
     await page.reload();
-    await page.getByText("step 2 of 9").waitFor();
+    await page.getByText("step 2 of 8").waitFor();
     await lesson.open("04-the-fence");
     assert.equal(new URL(page.url()).pathname, "/lessons/the-fence");
     assert.equal(await lesson.step(), 2);
@@ -161,7 +161,7 @@ test("a proxy that loses the server's connection is no outcome, and no step is s
     assert.equal(n_lost, 2);
     assert.equal(await page.locator("[data-testid=trouble]").count(), 0);
     const steps = (await log(await lab(page))).filter((event) => event.text?.startsWith("step: "));
-    assert.equal(steps.length, 8);
+    assert.equal(steps.length, 7);
   }));
 
 test("a server that is replaced in the middle of a lesson is waited for", async () => {

@@ -257,7 +257,7 @@ test("a lesson ends in the workbench, with its scene and its step", () =>
     assert.match(await page.getByTestId("link-text").inputValue(), /\/lab#step=0/);
     await page.keyboard.press("Escape");
     const bench = new Workbench(page);
-    await bench.open("lesson=the-paused-holder&variant=strict&step=wakes");
+    await bench.open("lesson=the-paused-holder&variant=strict&step=others");
     await bench.title.getByText("The paused holder").waitFor();
     await page.getByTestId("place").getByText(/You are at step \d of \d/).waitFor();
   }));

@@ -123,7 +123,7 @@ test("the lesson list and a search result leave the running lesson where it was"
     await lesson.run();
     await page.getByRole("button", { name: "Lessons" }).click();
     const current = page.getByRole("navigation", { name: "Lessons" }).locator("[aria-current]:focus");
-    assert.match(await current.innerText(), /The paused holder.*step 1 of 7/s);
+    assert.match(await current.innerText(), /The paused holder.*step 1 of 6/s);
     await page.keyboard.press("ArrowRight");
     await assertAccessible(page, "the lesson list");
     await page.keyboard.press("Escape");

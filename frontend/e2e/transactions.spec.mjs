@@ -79,18 +79,12 @@ test("a decision made twice loses money, and made once does not", () =>
     assert.match((await lesson.broken.allInnerTexts()).join(" "), /money/i);
 
     await lesson.run();
-    await lesson.predict(/ABORT, because the slower request writes last/);
-    await lesson.run();
-    await lesson.run();
 
     // The same schedule under the rule.
     await lesson.otherHalf("Write-once decision");
     await lesson.answer(/because that decision is in the log/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
     assert.match(await money.innerText(), /alice \$50 \+ bob \$150 = \$200/);
-    await lesson.run();
-    await lesson.predict(/DONE_COMMIT, because the requests share a decision/);
-    await lesson.run();
     assert.equal(await lesson.broken.count(), 0);
     await lesson.run();
     assert.equal(await lesson.stop(), "compare");
