@@ -59,7 +59,9 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await lesson.open(REVIEWS);
     assert.ok((await page.getByRole("table").boundingBox()).width > 1100, "the table has the full width");
     for (const answer of [/during a healthy run/, /claims as it reads/, /checks nothing/, /is plenty/]) {
-      await lesson.predict(answer);
+      await lesson.ask();
+      assert.ok(await page.getByRole("region", { name: "Diagram" }).isHidden(), "no diagram suggests an answer");
+      await lesson.answer(answer);
     }
     await lesson.goOn();
     await lesson.predict(/commit together/);

@@ -89,7 +89,7 @@ test("a late response does not shorten a newer deadline", async (t) => {
 });
 
 /** Evaluates the printed TTL formula. */
-const isLongEnough = compileFunction(`return ${/^ttl > .*/m.exec(recipes)[0]}`, ["ttl", "outage", "roundTrip"], {
+const isLongEnough = compileFunction(`return ${/^ttl > [^`]*/m.exec(recipes)[0]}`, ["ttl", "outage", "roundTrip"], {
   contextExtensions: [{ max: Math.max }],
 });
 

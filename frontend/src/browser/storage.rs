@@ -87,17 +87,16 @@ fn migrate_slugs(stored: BTreeMap<String, Progress>) -> BTreeMap<String, Progres
 }
 
 /// Saves progress. The stored step never decreases, and a lesson that is done stays done.
-pub(crate) fn save_progress(slug: &str, reached: Progress, part_two: Option<&str>) {
+/// Returns the stored progress.
+pub(crate) fn save_progress(slug: &str, reached: Progress, part_two: Option<&str>) -> Progress {
     let mut all = all_progress();
     let known = all.entry(slug.to_owned()).or_default();
     let merged = advance(*known, known.is_done_with(part_two, &finished(slug)), reached);
-    if !merged.is_done() {
-        set_current_lesson(slug);
-    }
     if merged != *known {
         *known = merged;
         set("progress", &all);
     }
+    merged
 }
 
 /// Sets the lesson that the header's Continue link opens (`site/scripts/site/progress.js`).

@@ -320,7 +320,9 @@ impl Session {
             let of = n_total + 1;
             let reached = Progress { step: if page == Page::Takeaways { of } else { number }, of };
             let part_two = outline.as_ref().map(|outline| outline.variant(Part::Two));
-            storage::save_progress(&slug, reached, part_two);
+            if !storage::save_progress(&slug, reached, part_two).is_done() {
+                storage::set_current_lesson(&slug);
+            }
         }
         if matches!(page, Page::PartTwo | Page::Takeaways) {
             storage::mark_finished(&slug, &self.variant.get_untracked());

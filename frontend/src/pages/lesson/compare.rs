@@ -190,7 +190,7 @@ fn step_rows(left: &[StepOutcomes], right: &[StepOutcomes], lesson: &Lesson) -> 
     });
     rows.map(|(title, (left, right))| {
         if left == right {
-            return view! { <li data-same="">{title.clone()} <span>"no difference"</span></li> }
+            return view! { <li data-same="">{title.clone()} <span>"same responses to clients"</span></li> }
                 .into_any();
         }
         let column = |own: &Option<Vec<String>>, other: &Option<Vec<String>>| match own {

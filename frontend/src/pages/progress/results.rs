@@ -95,9 +95,10 @@ fn summary(path: &[Lesson], saved: &Saved) -> AnyView {
     };
     let missed: Vec<_> =
         earlier.iter().filter_map(|lesson| missed_row(&lesson.entry, graded(lesson))).collect();
-    let advice = match missed.is_empty() {
-        true => "None from the earlier lessons.",
-        false => "You missed or skipped these. Your latest answer counts.",
+    let advice = match (missed.is_empty(), n_correct == reviews.len()) {
+        (true, true) => "None.",
+        (true, false) => "Only the reviews. Answer one again, then go back to see your new score.",
+        (false, _) => "Answer one again, then go back to this page. Your latest answer counts.",
     };
     let mut cards = Vec::from(NEXT_STEPS.map(card));
     if let Some(Lesson { entry, .. }) = unfinished {

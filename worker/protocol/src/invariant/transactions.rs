@@ -138,14 +138,18 @@ impl Transaction {
                 findings.extend(self.check_conservation(name));
                 findings
             }
-            TraceKind::Crashed { .. } if !self.can_progress && !self.in_doubt.is_empty() => {
+            TraceKind::Crashed { storage, .. }
+                if !self.can_progress && !self.in_doubt.is_empty() =>
+            {
                 let stuck: Vec<&str> = self.in_doubt.iter().map(Name::as_str).collect();
                 let (role, stuck) = (
                     if stuck.len() == 1 { "participant" } else { "participants" },
                     stuck.join("` and `"),
                 );
+                let cause =
+                    if storage.is_some() { "lost its log" } else { "crashed with no alarm set" };
                 let sentence = format!(
-                    "Coordinator `{name}` crashed with no alarm set, leaving {role} \
+                    "Coordinator `{name}` {cause}, leaving {role} \
                      `{stuck}` in doubt with no automatic recovery."
                 );
                 vec![(Invariant::NobodyStuck, sentence)]

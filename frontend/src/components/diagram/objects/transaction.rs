@@ -99,7 +99,7 @@ fn alarm(host: &HostState, record: &TxnRecord) -> Option<Line> {
         None if record.legs.iter().any(|leg| leg.mixed) => Line::new("needs an operator", "doubt"),
         None => Line::new("no alarm", "doubt"),
         Some(_) if host.alarm_suppressed && !host.is_down() => {
-            Line::new("alarm set · paused", "fault")
+            Line::new("timeout disabled", "fault")
         }
         Some(_) => Line::new("alarm set", ""),
     })

@@ -4,9 +4,9 @@ use crate::postgres::Postgres;
 
 pub(super) const ROW: super::Row = [
     "**A transaction** within one database.",
-    "All writers are serializable (act as if alone), or all use Read Committed and first lock \
-     every row they depend on. `UPDATE` locks only rows it changes. For a count or a missing row, \
-     lock a parent row (a ticket's show), then query in a later statement.",
+    "Writers are all serializable, or all use Read Committed and first lock every row \
+     they depend on. `UPDATE` locks only rows it changes. For a count or missing row, lock a \
+     parent row, then run a separate query.",
 ];
 
 const TABLES: &str = "
