@@ -52,9 +52,12 @@ pub struct Challenge {
     pub summary: ChallengeSummary,
     /// The position in the index, from 1.
     pub number: usize,
+    /// `easy`, `medium` or `hard`.
+    #[serde(default)]
+    pub difficulty: String,
     /// The situation, shown before the goal.
     pub setup_html: String,
-    /// The first hint, which gives the idea.
+    /// The first hint, which is a question to think about.
     pub hint_html: String,
     /// Why the attack works, shown after a win.
     pub explanation_html: String,

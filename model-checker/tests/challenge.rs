@@ -8,10 +8,14 @@ mod attempts;
 mod draw;
 #[path = "challenge/links.rs"]
 mod links;
+#[path = "challenge/misses.rs"]
+mod misses;
 #[path = "challenge/random.rs"]
 mod random;
 #[path = "challenge/support.rs"]
 mod support;
+#[path = "challenge/tells.rs"]
+mod tells;
 #[path = "challenge/text.rs"]
 mod text;
 #[path = "challenge/verdicts.rs"]

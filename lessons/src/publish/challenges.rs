@@ -26,7 +26,7 @@ challenges! {
     "print-money",
 }
 
-const FIELDS: [&str; 6] = ["title", "topic", "lesson", "goal", "cause", "fix_prompt"];
+const FIELDS: [&str; 7] = ["title", "topic", "difficulty", "lesson", "goal", "cause", "fix_prompt"];
 
 /// Renders every challenge, or returns the problems of all of them.
 pub(super) fn load(lessons: &[Entry]) -> Result<Vec<Challenge>, Problems> {
@@ -52,12 +52,15 @@ fn read(
 ) -> Result<Challenge, String> {
     let rest = markdown.strip_prefix("---\n").ok_or("begin with front matter: ---")?;
     let (front, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
-    let [title, topic, lesson, goal, cause, fix_prompt] = front_matter(front)?;
+    let [title, topic, difficulty, lesson, goal, cause, fix_prompt] = front_matter(front)?;
     let topic = match topic.as_str() {
         "leases" => Topic::Leases,
         "two_phase_commit" => Topic::TwoPhaseCommit,
         _ => return Err(format!("unknown topic `{topic}`: use leases or two_phase_commit")),
     };
+    if !["easy", "medium", "hard"].contains(&difficulty.as_str()) {
+        return Err(format!("unknown difficulty `{difficulty}`: use easy, medium or hard"));
+    }
     // Saved progress and workshop plans use one namespace for both kinds of slug.
     if lessons.iter().any(|entry| entry.slug == slug) {
         return Err("a lesson has the same slug: choose another".to_owned());
@@ -82,6 +85,7 @@ fn read(
     Ok(Challenge {
         summary,
         number,
+        difficulty,
         setup_html,
         hint_html,
         explanation_html,
@@ -154,6 +158,7 @@ mod tests {
             ("goal: ", "gaol: ", "unknown field `gaol`"),
             ("topic: leases\n", "", "add topic:"),
             ("topic: leases", "topic: locks", "unknown topic `locks`"),
+            ("difficulty: easy", "difficulty: 1", "unknown difficulty `1`"),
             ("lesson: the-", "lesson: a-", "no lesson a-paused-holder"),
             ("## Hint", "## Hints", "must be `## Hint`"),
             ("## Fix fence: ", "## Fence: ", "should look like"),

@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use super::game::{Definition, Game};
 use super::play::Playable;
-use super::{Advice, Error, FixVerdict, MOVES_MAX, View, commit, lease};
+use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View, commit, lease};
 
 /// A challenge, an optional fix, and the legal moves played so far.
 #[derive(Clone)]
 pub struct Attempt {
     game: Arc<dyn Playable>,
     moves: Vec<String>,
+    is_fixed: bool,
+    stopped_at: Option<usize>,
 }
 
 impl Attempt {
@@ -25,7 +27,7 @@ impl Attempt {
             return Err(Error::TooManyMoves(moves.len()));
         }
         game.check(moves)?;
-        Ok(Self { game, moves: moves.to_vec() })
+        Ok(Self { game, moves: moves.to_vec(), is_fixed: fix.is_some(), stopped_at: None })
     }
 
     /// Plays an attack on the original code against fixed code. A client runs the lines that the
@@ -34,9 +36,24 @@ impl Attempt {
     /// # Errors
     /// If the fix is unknown, or [`Self::new`] rejects the attack on the original code.
     pub fn adapted(slug: &str, fix: &str, attack: &[String]) -> Result<Self, Error> {
-        Self::new(slug, None, attack)?;
+        let original = Self::new(slug, None, attack)?.game.responses(attack);
         let game = find(slug)?.build(Some(fix))?;
-        Ok(Self { moves: game.adapt(attack), game })
+        let moves = game.adapt(attack);
+        let mut pairs = game.responses(&moves).into_iter().zip(original);
+        let stopped_at = pairs.find_map(|((index, new), (_, old))| (new != old).then_some(index));
+        Ok(Self { game, moves, is_fixed: true, stopped_at })
+    }
+
+    /// In an [adapted](Self::adapted) attack, the index of the first move that gets another kind of
+    /// response than it got from the original code.
+    pub fn stopped_at(&self) -> Option<usize> {
+        self.stopped_at
+    }
+
+    /// Why an attack on the original code is not a win, once it has ended or if it looks like one.
+    /// Does not search, so it reveals no dead end.
+    pub fn miss(&self) -> Option<Miss> {
+        if self.is_fixed { None } else { self.game.miss(&self.moves) }
     }
 
     /// Describes the current state. Does not search.

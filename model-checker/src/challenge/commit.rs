@@ -8,6 +8,7 @@ mod actors;
 mod caption;
 mod catalog;
 mod goal;
+mod miss;
 mod moves;
 mod script;
 mod system;
@@ -20,7 +21,7 @@ use crate::replay::Replay;
 pub(super) use catalog::CHALLENGES;
 use goal::Goal;
 use moves::Move;
-use system::State;
+use system::{Event, State};
 
 /// The participants' names in scripts, by index.
 const ACCOUNTS: [&str; 2] = ["alice", "bob"];
@@ -84,6 +85,8 @@ enum Handler {
     Commit,
     Abort,
     Timeout,
+    /// A participant's epoch check.
+    Epoch,
     /// A line that shows no result.
     Other,
 }
@@ -126,6 +129,23 @@ impl Game for CommitGame {
 
     fn is_won(&self, state: &State) -> bool {
         self.reached_goal(state).is_some()
+    }
+
+    fn is_finished(&self, state: &State) -> bool {
+        state.in_flight().next().is_none()
+            && (0..self.amounts.len()).all(|txn| state.coordinator(txn).phase.is_over())
+    }
+
+    fn wrong_damage(&self, state: &State) -> Option<String> {
+        miss::wrong_damage(self, state)
+    }
+
+    fn explain_miss(&self, moves: &[Move], states: &[State]) -> Option<String> {
+        miss::explain(self, moves, states)
+    }
+
+    fn responses(&self, state: &State, enabled: Move) -> Option<Vec<&'static str>> {
+        Some(self.transition(state, enabled).events.iter().filter_map(Event::sent_kind).collect())
     }
 
     fn choice(&self, state: &State, offered: Move) -> Choice {

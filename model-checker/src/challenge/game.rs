@@ -26,6 +26,19 @@ pub(super) trait Game {
 
     fn is_won(&self, state: &Self::State) -> bool;
 
+    /// Whether all the work is finished, so that any remaining fault would change nothing.
+    fn is_finished(&self, state: &Self::State) -> bool;
+
+    /// Describes damage that looks like a win, and what the goal still needs.
+    fn wrong_damage(&self, state: &Self::State) -> Option<String>;
+
+    /// Says why a run of the flawed code ended without a win. `states` surround the moves.
+    fn explain_miss(&self, moves: &[Self::Move], states: &[Self::State]) -> Option<String>;
+
+    /// The kinds of response that a move gets, without their values. `None` for a line that the fix
+    /// added, unless it stops its client.
+    fn responses(&self, state: &Self::State, enabled: Self::Move) -> Option<Vec<&'static str>>;
+
     /// Whether the move would run a line of code that the fix added.
     fn runs_added_line(&self, _state: &Self::State, _enabled: Self::Move) -> bool {
         false
@@ -36,6 +49,11 @@ pub(super) trait Game {
 
     /// The actors after `moves`.
     fn actors(&self, moves: &[Self::Move]) -> Vec<Actor>;
+
+    /// The services that the actors call.
+    fn services(&self) -> Vec<Actor> {
+        Vec::new()
+    }
 
     /// The script for `moves`. After a win, it continues until the damage is visible.
     fn replay(&self, moves: &[Self::Move]) -> Replay;

@@ -5,7 +5,9 @@
 
 mod actors;
 mod catalog;
+mod miss;
 mod script;
+mod services;
 mod system;
 
 use core::fmt;
@@ -17,6 +19,7 @@ use super::game::{Game, budget_note, describe_bounds, dollars};
 use super::{Actor, Choice};
 use crate::replay::Replay;
 pub(super) use catalog::CHALLENGES;
+use services::AuthorityCode;
 use system::State;
 
 /// The client names, by index.
@@ -37,6 +40,7 @@ pub(super) struct LeaseGame {
     n_expiries: u8,
     n_drops: u8,
     goal: Goal,
+    authority_code: Option<AuthorityCode>,
 }
 
 /// A client's code. A rejected request stops the client, unless it retries.
@@ -123,7 +127,7 @@ impl LeaseGame {
 
     /// The client whose update is lost or repeated, as the goal requires.
     fn victim(&self, state: &State) -> Option<usize> {
-        let is_lost = |client: usize| state.has_written[client] && state.updates[client] == 0;
+        let is_lost = |client: usize| state.has_lost_update(client);
         (0..self.programs.len()).find(|client| match self.goal {
             Goal::LoseAnyUpdate => is_lost(*client),
             Goal::LoseUpdateOf(victim) => *client == victim && is_lost(victim),
@@ -179,6 +183,25 @@ impl Game for LeaseGame {
         self.victim(state).is_some()
     }
 
+    fn is_finished(&self, state: &State) -> bool {
+        (0..self.programs.len()).all(|client| self.next_line(state, client).is_none())
+    }
+
+    fn wrong_damage(&self, state: &State) -> Option<String> {
+        miss::wrong_damage(self, state)
+    }
+
+    fn explain_miss(&self, moves: &[Move], states: &[State]) -> Option<String> {
+        miss::explain(self, moves, states)
+    }
+
+    fn responses(&self, state: &State, enabled: Move) -> Option<Vec<&'static str>> {
+        let transition = self.transition(state, enabled);
+        let Some(execution) = transition.execution else { return Some(Vec::new()) };
+        let has_stopped = transition.after.clients[execution.client].position.is_none();
+        (has_stopped || self.added != Some(execution.line)).then(|| vec![execution.outcome.kind()])
+    }
+
     fn runs_added_line(&self, state: &State, enabled: Move) -> bool {
         matches!(enabled, Move::Run(client) if self.next_line(state, client) == self.added)
     }
@@ -187,7 +210,9 @@ impl Game for LeaseGame {
         let (label, actor, note) = match offered {
             Move::Run(client) => {
                 let name = CLIENTS[client];
-                (format!("Run {name}'s next line"), Some(name.to_owned()), None)
+                let has_ended = self.next_line(state, client).is_none();
+                let note = has_ended.then(|| actors::status(self, state, client).0.to_owned());
+                (format!("Run {name}'s next line"), Some(name.to_owned()), note)
             }
             Move::DropResponse(client) => {
                 let label = format!("Run {}'s write and drop the response", CLIENTS[client]);
@@ -198,11 +223,21 @@ impl Game for LeaseGame {
             }
         };
         let is_enabled = self.is_enabled(state, offered);
-        Choice { id: offered.to_string(), label, actor, is_enabled, note }
+        let line = match offered {
+            Move::Run(client) => self
+                .next_line(state, client)
+                .map(|line| actors::text(self, &self.programs[client], line)),
+            Move::DropResponse(_) | Move::Expire => None,
+        };
+        Choice { id: offered.to_string(), label, actor, is_enabled, note, line }
     }
 
     fn actors(&self, moves: &[Move]) -> Vec<Actor> {
         actors::describe(self, moves)
+    }
+
+    fn services(&self) -> Vec<Actor> {
+        services::describe(self)
     }
 
     fn replay(&self, moves: &[Move]) -> Replay {

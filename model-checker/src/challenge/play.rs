@@ -2,14 +2,17 @@
 
 use super::game::Game;
 use super::solver::solve;
-use super::{Advice, Error, FixVerdict, MOVES_MAX, View};
+use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View};
 
-/// A game, addressed by move IDs. `view` and `advice` expect moves that passed `check`.
+/// A game, addressed by move IDs. The other methods expect moves that passed `check`.
 pub(super) trait Playable: Send + Sync {
     fn check(&self, ids: &[String]) -> Result<(), Error>;
     fn adapt(&self, attack: &[String]) -> Vec<String>;
     fn view(&self, ids: &[String]) -> View;
     fn advice(&self, ids: &[String]) -> Advice;
+    fn miss(&self, ids: &[String]) -> Option<Miss>;
+    /// Each move's index and [`Game::responses`].
+    fn responses(&self, ids: &[String]) -> Vec<(usize, Vec<&'static str>)>;
     fn verdict(&self) -> FixVerdict;
 }
 
@@ -48,6 +51,7 @@ impl<G: Game + Send + Sync> Playable for G {
         View {
             moves: ids.to_vec(),
             actors: self.actors(&history.moves),
+            services: self.services(),
             choices,
             is_won,
             goal: self.changed_goal().map(str::to_owned),
@@ -82,6 +86,29 @@ impl<G: Game + Send + Sync> Playable for G {
             win: win.as_deref().map(move_ids),
             last_winnable,
         }
+    }
+
+    fn miss(&self, ids: &[String]) -> Option<Miss> {
+        let history = History::of(self, ids);
+        let state = history.state();
+        if self.is_won(state) {
+            return None;
+        }
+        let can_move = self.offered(state).into_iter().any(|next| self.is_enabled(state, next));
+        let (is_over, is_at_limit) = (self.is_finished(state) || !can_move, ids.len() == MOVES_MAX);
+        let reason = match self.wrong_damage(state) {
+            Some(damage) => damage,
+            None if is_over => self.explain_miss(&history.moves, &history.states)?,
+            None if is_at_limit => format!("The run has reached the limit of {MOVES_MAX} moves."),
+            None => return None,
+        };
+        Some(Miss { has_ended: is_over || is_at_limit, reason })
+    }
+
+    fn responses(&self, ids: &[String]) -> Vec<(usize, Vec<&'static str>)> {
+        let History { moves, states, .. } = History::of(self, ids);
+        let of = |index: usize| Some((index, Game::responses(self, &states[index], moves[index])?));
+        (0..moves.len()).filter_map(of).collect()
     }
 
     fn verdict(&self) -> FixVerdict {

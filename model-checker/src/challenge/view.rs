@@ -12,6 +12,9 @@ pub struct View {
     pub moves: Vec<String>,
     /// The actors whose code is shown.
     pub actors: Vec<Actor>,
+    /// The code of the services that the actors call. They have no moves.
+    #[serde(default)]
+    pub services: Vec<Actor>,
     /// The moves on offer, in a stable order. Empty after a win.
     pub choices: Vec<Choice>,
     /// Whether the goal is reached. On fixed code, this means that the fix is broken.
@@ -69,6 +72,12 @@ pub struct CodeLine {
     pub is_current: bool,
 }
 
+impl CodeLine {
+    pub(super) fn plain(text: &str) -> Self {
+        Self { text: text.to_owned(), comment: None, is_current: false }
+    }
+}
+
 /// A move on offer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -83,6 +92,19 @@ pub struct Choice {
     pub is_enabled: bool,
     /// The move's budget ("0 of 1 left"), or why it is disabled.
     pub note: Option<String>,
+    /// The line of the actor's code that the move runs.
+    #[serde(default)]
+    pub line: Option<String>,
+}
+
+/// Why an attempt is not a win.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Miss {
+    /// Whether the run has ended. Otherwise, it has done damage that only looks like the goal.
+    pub has_ended: bool,
+    /// One or two sentences about this run.
+    pub reason: String,
 }
 
 /// What the model checker knows about an attempt.

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use lessons::runner::delivery::held_messages;
 use protocol::invariant::{self, Invariant};
-use search::challenge::{SLUGS, View};
+use search::challenge::{Actor, SLUGS, View};
 
 use crate::draw::Rng;
 use crate::support::{attempt, simulate, variants};
 
 /// Plays random enabled moves until none is left or `n_moves` are played. Returns every view.
-fn play(slug: &str, fix: Option<&str>, rng: &mut Rng, n_moves: u64) -> Vec<View> {
+pub fn play(slug: &str, fix: Option<&str>, rng: &mut Rng, n_moves: u64) -> Vec<View> {
     let mut views = vec![attempt(slug, fix, &[]).view()];
     for _ in 0..n_moves {
         let last = views.last().unwrap();
@@ -43,6 +43,8 @@ fn the_model_and_the_simulator_agree() {
         let view = views.last().unwrap();
         // The script asserts each response and each stored value that the model computed.
         let log = simulate(view);
+        let names_epoch = serde_json::to_string(&log).unwrap().contains("· epoch");
+        assert!(view.has_epochs || !names_epoch, "{slug}: {:?}", view.moves);
         if view.is_won {
             return;
         }
@@ -80,6 +82,14 @@ fn choices_are_distinct_and_belong_to_visible_actors() {
             assert_eq!([ids.len(), labels.len()], [view.choices.len(); 2], "{:?}", view.choices);
             let is_url_safe = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
             assert!(ids.iter().all(|id| id.chars().all(is_url_safe)), "{ids:?}");
+            for choice in view.choices.iter().filter(|choice| choice.is_enabled) {
+                let actor =
+                    view.actors.iter().find(|actor| Some(&actor.id) == choice.actor.as_ref());
+                let has_line = |actor: &Actor| {
+                    actor.code.iter().any(|line| Some(line.text.trim()) == choice.line.as_deref())
+                };
+                assert!(actor.is_none_or(has_line), "{slug}: {choice:?}");
+            }
             for id in view.choices.iter().filter_map(|choice| choice.actor.as_ref()) {
                 assert!(view.actors.iter().any(|actor| actor.id == *id), "{slug}: {id}");
             }

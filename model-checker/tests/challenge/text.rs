@@ -10,8 +10,13 @@ use crate::support::attempt;
 
 /// Every line of code that the page shows.
 fn shown_code(slug: &str, fix: Option<&str>) -> BTreeSet<String> {
-    let actors = attempt(slug, fix, &[]).view().actors;
-    actors.into_iter().flat_map(|actor| actor.code).map(|line| line.text).collect()
+    let view = attempt(slug, fix, &[]).view();
+    view.actors
+        .into_iter()
+        .chain(view.services)
+        .flat_map(|actor| actor.code)
+        .map(|line| line.text)
+        .collect()
 }
 
 /// A diff shows one client's line, and the other clients' lines differ only in the amount.
@@ -33,6 +38,12 @@ fn the_text_describes_the_models() {
             let added = fix.change.iter().filter(|line| line.kind == ChangeKind::Added);
             let added: Vec<_> = added.map(|line| without_amount(&line.text)).collect();
             assert!(!added.is_empty(), "{slug} {}", fix.id);
+            // The TTL is on the diagram.
+            for line in fix.change.iter().filter(|line| !line.text.starts_with("ttl")) {
+                let code = shown_code(slug, (line.kind == ChangeKind::Added).then_some(&fix.id));
+                let is_shown = line.text.starts_with("//") || code.contains(&line.text);
+                assert!(is_shown, "{slug} {}: the page lacks `{}`", fix.id, line.text);
+            }
             for line in shown_code(slug, Some(&fix.id)).difference(&shown_code(slug, None)) {
                 assert!(added.contains(&without_amount(line)), "{slug} {}: add `{line}`", fix.id);
             }

@@ -5,7 +5,7 @@ use search::challenge::{Attempt, FixVerdict, SLUGS, fixes, verdict};
 use crate::support::{attempt, shortest_win, simulate};
 
 /// Each challenge's fewest moves, and the only fix that holds.
-const EXPECTED: [(&str, usize, &str); 10] = [
+pub const EXPECTED: [(&str, usize, &str); 10] = [
     ("lose-an-update", 6, "fence"),
     ("get-past-the-fence", 7, "claim"),
     ("renew-your-way-in", 9, "prove-grant"),

@@ -35,6 +35,33 @@ pub(super) fn describe(game: &CommitGame, moves: &[Move]) -> Vec<Actor> {
     actors
 }
 
+/// The line that a move runs. `None` for a fault.
+pub(super) fn line_of(game: &CommitGame, offered: Move) -> Option<String> {
+    let handler = match offered {
+        Move::Deliver(message) => handler_of(message.route.kind)?,
+        Move::Timeout(_) => Handler::Timeout,
+        Move::Retry => return Some(retry_line(game)),
+        Move::Fail(_) | Move::VoteTimeout | Move::Crash | Move::Restart => return None,
+    };
+    let mut lines = game.participant_code.iter().chain(&game.coordinator_code);
+    lines.find(|(other, _)| *other == handler).map(|(_, text)| text.trim().to_owned())
+}
+
+fn handler_of(kind: Kind) -> Option<Handler> {
+    match kind {
+        Kind::Prepare => Some(Handler::Prepare),
+        Kind::Vote => Some(Handler::Votes),
+        Kind::Commit => Some(Handler::Commit),
+        Kind::Abort => Some(Handler::Abort),
+        Kind::Ack | Kind::Inquire | Kind::Status => None,
+    }
+}
+
+fn retry_line(game: &CommitGame) -> String {
+    let condition = if game.retries_only_aborts { "if aborted" } else { "at any time" };
+    format!("{condition}: send t1 again")
+}
+
 fn app(game: &CommitGame, state: &State) -> Actor {
     let transfer = |(txn, amount): (usize, &i64)| {
         let (payer, payee) = if *amount < 0 { (NAMES[1], NAMES[0]) } else { (NAMES[0], NAMES[1]) };
@@ -51,10 +78,9 @@ fn app(game: &CommitGame, state: &State) -> Actor {
     };
     let mut code: Vec<CodeLine> = game.amounts.iter().enumerate().map(transfer).collect();
     if game.budget.retries > 0 {
-        let condition = if game.retries_only_aborts { "if aborted" } else { "at any time" };
         let is_current = state.remaining.retries > 0;
         let comment = (!is_current).then(|| "sent".to_owned());
-        code.push(CodeLine { text: format!("{condition}: send t1 again"), comment, is_current });
+        code.push(CodeLine { text: retry_line(game), comment, is_current });
     }
     Actor {
         id: APP.to_owned(),
@@ -110,14 +136,13 @@ fn participant(game: &CommitGame, state: &State, events: &[Event], account: usiz
     };
     // Any pending message can arrive next. The marker goes to the handler of the first one.
     let mut routes = state.in_flight().map(|message| message.route);
-    let current = routes.find_map(|route| match route.kind {
-        _ if route.account != account || state.is_down => None,
-        Kind::Prepare => Some(Handler::Prepare),
-        Kind::Commit => Some(Handler::Commit),
-        Kind::Abort => Some(Handler::Abort),
-        _ => None,
-    });
+    let next = routes.find(|route| route.account == account && route.kind.is_from_coordinator());
+    let current = next.filter(|_| !state.is_down).and_then(|route| handler_of(route.kind));
     let comment = |handler| {
+        if handler == Handler::Epoch {
+            let hold = state.account(account).holds.values().next()?;
+            return Some(format!("stored {}", hold.fence));
+        }
         let mut results = events.iter().rev().filter_map(|event| result(event, account));
         results.find(|(other, _)| *other == handler).map(|(_, result)| result.to_owned())
     };

@@ -26,9 +26,7 @@ pub(in crate::challenge) static CHALLENGES: [Definition<CommitGame>; 5] = [
         fixes: &[
             ("reserve", |game| {
                 game.rules.reserve_holds = true;
-                game.participant_code[1].1 = "  vote yes if available >= amount";
-                game.participant_code
-                    .insert(1, (Handler::Other, "  available = balance - reserved"));
+                game.participant_code[1].1 = "  vote yes if balance - reserved >= amount";
                 game.require_funds_and_agreement();
             }),
             ("mutex", |game| {
@@ -53,8 +51,7 @@ pub(in crate::challenge) static CHALLENGES: [Definition<CommitGame>; 5] = [
             }),
             ("tombstone", |game| {
                 game.rules.abort_tombstone = true;
-                game.participant_code[3].1 = "  if unknown: store as aborted";
-                game.participant_code.insert(1, (Handler::Other, "  if aborted: vote no"));
+                game.participant_code[4].1 = "  if unknown: mark aborted";
                 game.require_cleanup_and_agreement();
             }),
             ("expire", |game| game.add_timer(OnTimeout::Abort)),
@@ -66,13 +63,13 @@ pub(in crate::challenge) static CHALLENGES: [Definition<CommitGame>; 5] = [
         fixes: &[
             ("repeat-vote", |game| {
                 game.rules.compare_legs = false;
-                game.participant_code[1].1 = "  if aborted: vote no";
+                game.participant_code[2].1 = "  if aborted: vote no";
                 game.require_agreement();
             }),
             ("epochs", CommitGame::store_highest_epoch),
             ("write-once", |game| {
                 game.rules.write_once_decision = true;
-                game.coordinator_code.insert(0, (Handler::Other, "if started: return its outcome"));
+                game.coordinator_code[0].1 = "if started: return outcome";
                 game.require_agreement();
             }),
         ],
@@ -83,7 +80,7 @@ pub(in crate::challenge) static CHALLENGES: [Definition<CommitGame>; 5] = [
         fixes: &[
             ("epochs", CommitGame::store_highest_epoch),
             ("backoff", |game| {
-                game.coordinator_code.insert(0, (Handler::Other, "if this is a retry: sleep 10 s"));
+                game.coordinator_code.insert(1, (Handler::Other, "if epoch > 0: sleep 10 s"));
                 game.require_agreement();
             }),
             ("ask", |game| game.add_timer(OnTimeout::AskCoordinator)),
@@ -91,10 +88,10 @@ pub(in crate::challenge) static CHALLENGES: [Definition<CommitGame>; 5] = [
     },
 ];
 
-/// One transfer with every safety rule on, and no faults.
+/// One transfer with no faults, and every safety rule on except for raising the epoch.
 fn transfer(amounts: &'static [i64], goals: &'static [Goal]) -> CommitGame {
     CommitGame {
-        rules: TwoPhaseRules::repaired(),
+        rules: TwoPhaseRules { raise_fence: false, ..TwoPhaseRules::repaired() },
         balances: [100, 100],
         amounts,
         delays_votes: false,
@@ -123,6 +120,7 @@ fn coordinator_crashes() -> CommitGame {
     let mut game = transfer(&[30], &[Goal::BlockedAfterCommit]);
     game.delays_votes = true;
     game.budget.crashes = 1;
+    game.coordinator_code.push((Handler::Other, "on restart: if undecided, log ABORT"));
     game
 }
 
@@ -146,6 +144,7 @@ fn no_tombstones() -> CommitGame {
     game.rules.ask_coordinator = false;
     game.budget.vote_timeouts = 1;
     game.coordinator_code.insert(2, (Handler::Timeout, "  after 5 s: decide ABORT"));
+    game.participant_code.insert(1, (Handler::Other, "  if aborted: vote no"));
     game.participant_code.push((Handler::Other, "  if unknown: just ACK"));
     game
 }
@@ -153,10 +152,24 @@ fn no_tombstones() -> CommitGame {
 fn every_request_decides() -> CommitGame {
     let mut game = transfer(&[50], &[Goal::MoneyDestroyed]);
     game.rules.write_once_decision = false;
-    game.rules.raise_fence = false;
     game.budget.retries = 1;
     game.budget.failures = 1;
-    game.participant_code.insert(1, (Handler::Other, "  if committed or aborted: vote no"));
+    game.coordinator_code = vec![
+        (Handler::Other, "if finished: return outcome"),
+        (Handler::Prepare, "epoch += 1, send PREPARE"),
+        (Handler::Votes, "wait for votes"),
+        (Handler::Decision, "log the decision"),
+        (Handler::Acks, "send it, wait for ACKs"),
+        (Handler::Other, "  an ACK from any epoch counts"),
+    ];
+    game.participant_code = vec![
+        (Handler::Epoch, "if epoch < stored: reject"),
+        (Handler::Prepare, "on PREPARE: reserve, vote"),
+        (Handler::Other, "  if committed or aborted: vote no"),
+        (Handler::Other, "  if first: stored = epoch"),
+        (Handler::Commit, "on COMMIT: apply"),
+        (Handler::Abort, "on ABORT: release"),
+    ];
     game
 }
 
@@ -181,7 +194,9 @@ impl CommitGame {
             OnTimeout::AskPeer => "on timeout: ask the peer",
         };
         self.participant_code.push((Handler::Timeout, text));
-        if on_timeout == OnTimeout::AskPeer {
+        if on_timeout == OnTimeout::AskCoordinator {
+            self.participant_code.push((Handler::Other, "  if no decision: keep waiting"));
+        } else if on_timeout == OnTimeout::AskPeer {
             self.participant_code.push((Handler::Other, "  if it has an outcome: copy it"));
             self.participant_code.push((Handler::Other, "  if it voted yes too: commit"));
         }
@@ -190,7 +205,7 @@ impl CommitGame {
 
     fn store_highest_epoch(&mut self) {
         self.rules.raise_fence = true;
-        self.participant_code.insert(0, (Handler::Other, "reject epochs below highest seen"));
+        self.participant_code[3].1 = "  stored = epoch";
         self.require_agreement();
     }
 

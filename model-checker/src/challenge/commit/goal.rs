@@ -118,13 +118,13 @@ pub(super) fn guarantee(game: &CommitGame, state: &State) -> String {
     sentences.collect::<Vec<_>>().join(" ")
 }
 
-fn in_doubt(state: &State) -> impl Iterator<Item = usize> {
+pub(super) fn in_doubt(state: &State) -> impl Iterator<Item = usize> {
     [ALICE, BOB].into_iter().filter(|account| state.hold(0, *account) == Some(HoldState::Prepared))
 }
 
 /// Finds a participant that committed a transfer that the other aborted, and the change that it
 /// applied.
-fn split(game: &CommitGame, state: &State) -> Option<(usize, i64)> {
+pub(super) fn split(game: &CommitGame, state: &State) -> Option<(usize, i64)> {
     (0..game.amounts.len()).find_map(|txn| {
         let committer = match (state.hold(txn, ALICE)?, state.hold(txn, BOB)?) {
             (HoldState::Committed, HoldState::Aborted) => ALICE,

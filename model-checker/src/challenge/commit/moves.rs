@@ -7,7 +7,7 @@ use protocol::transaction::account::HoldState;
 use protocol::transaction::coordinator::Phase;
 use protocol::transaction::message::Message;
 
-use super::{ACCOUNTS, ALICE, BOB, CommitGame, NAMES, OnTimeout, State, TRANSACTIONS};
+use super::{ACCOUNTS, ALICE, BOB, CommitGame, NAMES, OnTimeout, State, TRANSACTIONS, actors};
 use crate::challenge::Choice;
 use crate::challenge::game::{Game as _, budget_note};
 
@@ -205,6 +205,7 @@ pub(super) fn choice(game: &CommitGame, state: &State, offered: Move) -> Choice 
         actor: actor.map(str::to_owned),
         is_enabled: is_enabled(game, state, offered),
         note,
+        line: actors::line_of(game, offered),
     }
 }
 

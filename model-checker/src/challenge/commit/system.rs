@@ -6,7 +6,7 @@ use protocol::transaction::account::{
     Account, AccountInput, AccountRecord, HoldState, ResolveHold,
 };
 use protocol::transaction::coordinator::{Run, TxnCoordinator, TxnInput, TxnRecord, TxnReply};
-use protocol::transaction::message::Message;
+use protocol::transaction::message::{Message, Vote};
 use protocol::transaction::{Decision, Leg};
 
 use super::moves::{Kind, MessageId, Move, Route};
@@ -54,6 +54,18 @@ pub(super) enum Event {
         account: usize,
         decision: Decision,
     },
+}
+
+impl Event {
+    /// The kind of message that was sent, or its result if it is a response.
+    pub(super) fn sent_kind(&self) -> Option<&'static str> {
+        let Self::Sent(route, message) = self else { return None };
+        Some(match message {
+            Message::Vote { vote: Vote::Yes, .. } => "yes",
+            Message::Ack { answer, .. } => answer.as_str(),
+            _ => route.kind.operation(),
+        })
+    }
 }
 
 /// A move in progress, and then its result.

@@ -48,17 +48,13 @@ fn code(
         let is_current = current == Some(position);
         code.push(CodeLine { text: text(game, program, *line), comment, is_current });
         if *line == Line::Write && program.retries {
-            code.extend(RETRY_HANDLERS.map(|text| CodeLine {
-                text: text.to_owned(),
-                comment: None,
-                is_current: false,
-            }));
+            code.extend(RETRY_HANDLERS.map(CodeLine::plain));
         }
     }
     code
 }
 
-fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
+pub(super) fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
     let text = match line {
         Line::Acquire => "token = lease.acquire()",
         Line::Claim => "ledger.claim(token)",
@@ -67,8 +63,8 @@ fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
         Line::Read => "b = ledger.read()",
         Line::Reread => "if ledger.read() != b: stop",
         Line::CheckClock => "if lease.expired(): stop",
-        Line::Renew if game.lease.renew_proves_grant => "lease.renew(token)",
-        Line::Renew => "token = lease.renew()",
+        Line::Renew if game.added == Some(Line::Renew) => "lease.renew(token)",
+        Line::Renew => "token = lease.renew(token)",
         Line::Release => "lease.release(token)",
         Line::Write => {
             let sign = if program.delta < 0 { '-' } else { '+' };
@@ -76,7 +72,7 @@ fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
             let option = match program.write {
                 WriteOption::Nothing => "",
                 WriteOption::Version => ", v",
-                WriteOption::SameKey => ", key",
+                WriteOption::SameKey => ", charge.id",
                 WriteOption::NewKey => ", uuid()",
             };
             return format!("ledger.write(b {sign} {}{token}{option})", program.delta.abs());
@@ -102,7 +98,7 @@ fn comment(outcome: &Outcome, after: &State) -> String {
     word.to_owned()
 }
 
-fn status(game: &LeaseGame, state: &State, client: usize) -> (&'static str, Tone) {
+pub(super) fn status(game: &LeaseGame, state: &State, client: usize) -> (&'static str, Tone) {
     let local = &state.clients[client];
     match local.position {
         None => ("gave up", Tone::Neutral),

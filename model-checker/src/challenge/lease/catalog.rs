@@ -4,7 +4,7 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::Rules as _;
 
-use super::{Goal, LeaseGame, Line, Move, Program, WriteOption};
+use super::{AuthorityCode, Goal, LeaseGame, Line, Move, Program, WriteOption};
 use crate::challenge::game::Definition;
 
 pub(in crate::challenge) static CHALLENGES: [Definition<LeaseGame>; 5] = [
@@ -92,6 +92,7 @@ fn fenced_writes() -> LeaseGame {
         n_expiries: 1,
         n_drops: 0,
         goal: Goal::LoseAnyUpdate,
+        authority_code: None,
     }
 }
 
@@ -104,6 +105,7 @@ fn fenced_reads_and_writes() -> LeaseGame {
 fn renewal_acquires() -> LeaseGame {
     let mut game = fenced_reads_and_writes();
     game.lease.renew_proves_grant = false;
+    game.authority_code = Some(AuthorityCode::Renewal);
     game.lease.holder_has_nonce = false;
     game.programs[0].lines =
         vec![Line::Acquire, Line::Read, Line::Renew, Line::Write, Line::Release];
@@ -113,6 +115,7 @@ fn renewal_acquires() -> LeaseGame {
 fn counter_is_deleted() -> LeaseGame {
     let mut game = fenced_reads_and_writes();
     game.lease.keep_token = false;
+    game.authority_code = Some(AuthorityCode::Release);
     let reader = Program { lines: vec![Line::Acquire, Line::Read, Line::Release], ..writer(0) };
     let punctual = |delta| Program { can_pause: false, ..writer(delta) };
     game.programs = vec![reader, punctual(20), punctual(-5)];

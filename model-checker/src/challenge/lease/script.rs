@@ -132,20 +132,13 @@ impl ScriptWriter<'_> {
 
 /// Formats an outcome as an assertion: `granted token=1`.
 fn expected(outcome: &Outcome) -> String {
-    let word: &str = match outcome {
-        Outcome::Lease(LeaseReply::Granted { token, .. }) => {
-            return format!("granted token={token}");
-        }
+    match outcome {
+        Outcome::Lease(LeaseReply::Granted { token, .. }) => format!("granted token={token}"),
         Outcome::Ledger(FenceReply::Value { value: Some(value), .. }) => {
-            return format!("value value={value}");
+            format!("value value={value}")
         }
-        Outcome::Lease(reply) => reply.into(),
-        Outcome::Ledger(reply) => reply.into(),
-        Outcome::Dropped(_) => "silence",
-        Outcome::Clock { is_valid: true } => "valid",
-        Outcome::Clock { is_valid: false } => "expired",
-    };
-    word.to_owned()
+        _ => outcome.kind().to_owned(),
+    }
 }
 
 fn caption(before: &State, transition: &Transition) -> String {

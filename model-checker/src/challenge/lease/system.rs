@@ -55,6 +55,19 @@ pub(super) enum Outcome {
     },
 }
 
+impl Outcome {
+    /// The outcome's name in scripts: `granted`.
+    pub(super) fn kind(&self) -> &'static str {
+        match self {
+            Self::Lease(reply) => reply.into(),
+            Self::Ledger(reply) => reply.into(),
+            Self::Dropped(_) => "silence",
+            Self::Clock { is_valid: true } => "valid",
+            Self::Clock { is_valid: false } => "expired",
+        }
+    }
+}
+
 /// A line that a client ran.
 pub(super) struct Execution {
     pub(super) client: usize,
@@ -94,6 +107,11 @@ impl State {
 
     pub(super) fn balance(&self) -> i64 {
         self.ledger.values.get(KEY).map_or(0, |stored| stored.value)
+    }
+
+    /// Whether the balance omits an update that the ledger applied for this client.
+    pub(super) fn has_lost_update(&self, client: usize) -> bool {
+        self.has_written[client] && self.updates[client] == 0
     }
 
     /// Whether a whole TTL has passed since the client's latest grant or renewal.

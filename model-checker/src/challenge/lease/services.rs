@@ -1,0 +1,59 @@
+//! The code of the lease authority and the ledger, derived from their rules.
+
+use protocol::fence::Guard;
+
+use super::{LEASE, LeaseGame};
+use crate::challenge::{Actor, CodeLine, Tone};
+
+pub(super) fn describe(game: &LeaseGame) -> Vec<Actor> {
+    let services =
+        [(LEASE, "Lease authority", authority(game)), ("ledger", "Ledger", ledger(game))];
+    let shown = services.into_iter().filter(|(.., code)| !code.is_empty());
+    let actor = |(id, name, code): (&str, &str, Vec<&str>)| Actor {
+        id: id.to_owned(),
+        name: name.to_owned(),
+        status: String::new(),
+        tone: Tone::Neutral,
+        code: code.into_iter().map(CodeLine::plain).collect(),
+    };
+    shown.map(actor).collect()
+}
+
+/// The handler of the lease authority that a challenge is about.
+#[derive(Clone, Copy)]
+pub(super) enum AuthorityCode {
+    Renewal,
+    Release,
+}
+
+fn authority(game: &LeaseGame) -> Vec<&'static str> {
+    match game.authority_code {
+        None => Vec::new(),
+        Some(AuthorityCode::Renewal) => vec![
+            "on acquire: if another holds it: reject",
+            "  grant the next token",
+            match game.lease.renew_proves_grant {
+                true => "on renew: extend if token is live",
+                false => "on renew: acquire",
+            },
+        ],
+        Some(AuthorityCode::Release) => vec![
+            "on acquire: token = (row.token or 0) + 1",
+            "on expiry, or release of row.token:",
+            if game.lease.keep_token { "  clear row.holder" } else { "  delete the row" },
+        ],
+    }
+}
+
+fn ledger(game: &LeaseGame) -> Vec<&'static str> {
+    let rules = game.fence;
+    let lines = [
+        (rules.remember_write_ids, "if key is stored: return its result"),
+        (rules.guard == Guard::AtLeast, "if token < highest: reject"),
+        (rules.guard == Guard::Strict, "if token <= highest: reject"),
+        (rules.guard != Guard::None, "if token > highest: highest = token"),
+        (rules.check_version, "if v != version: reject"),
+        (true, "read or store the balance"),
+    ];
+    lines.into_iter().filter_map(|(is_shown, text)| is_shown.then_some(text)).collect()
+}
