@@ -62,7 +62,8 @@ test("a learner breaks a challenge, sees it confirmed live, and fixes it", (t) =
     const right = verdicts.findIndex((text) => /no attack in [\d,]+ states/.test(text));
     assert.equal(verdicts.filter((text) => text.includes("broke it")).length, verdicts.length - 1);
     await fixes.nth(right).click();
-    await button(page, "Try your attack on it").click();
+    await sees(page, "Your attack is stopped at move 6: The ledger rejects A's token 1");
+    await button(page, "Attack it yourself").click();
     await page.reload();
     await sees(page, "The fix still holds after");
     await page.getByRole("link", { name: "Next challenge" }).click();
@@ -70,6 +71,7 @@ test("a learner breaks a challenge, sees it confirmed live, and fixes it", (t) =
 
     await page.goto("/challenges");
     await sees(page, "✓ Fixed");
+    await sees(page, "Your best: 6 · Fewest possible: 6 moves");
     await page.goto("/progress");
     await sees(page, "Challenges: 1 broken, 1 fixed");
     t.diagnostic(`latency in ms: ${JSON.stringify(times)}`);
@@ -90,9 +92,14 @@ test("on a phone without a server, the keyboard leaves a dead end and wins", () 
       }
     };
     await play([A, A]);
-    await sees(page, "No win is left");
-    await assertAccessible(page, "a dead end");
-    await play(["Go back 1 move"]);
+    await sees(page, "2 moves · fewest");
+    assert.equal(await page.getByTestId("coach").innerText(), "");
+    await play([A, B, B, B, B]);
+    await sees(page, "B read the balance after A's write, so nothing was lost.");
+    await assertAccessible(page, "a failed attack");
+    await play(["Hint"]);
+    await sees(page, "Move 2 was a dead end: A writes a balance of $95.");
+    await play(["Go back 6 moves"]);
     await page.reload();
     await sees(page, "1 move · ");
     await play([EXPIRE, B, B, "Undo", B, B]);
@@ -109,7 +116,7 @@ test("a damaged link explains itself, and no link changes progress", () =>
     await page.goto(FIRST);
     await page.evaluate((json) => localStorage.setItem("fencepost.progress", json), saved);
     await page.goto(`${FIRST}#moves=a.expire.b.b.b.a`);
-    await sees(page, "You broke it in 6 moves");
+    await sees(page, "This replay broke it in 6 moves");
     for (const [fragment, cause] of [
       ["moves=a.nonsense", "nonsense"],
       ["fix=<b>gone</b>", "gone"],
@@ -117,13 +124,66 @@ test("a damaged link explains itself, and no link changes progress", () =>
     ]) {
       await page.goto(`${FIRST}#${fragment}`);
       await page.getByRole("alert").filter({ hasText: "This link is damaged" }).filter({ hasText: cause }).waitFor();
-      await sees(page, "You broke it in 6 moves");
+      await sees(page, "This replay broke it in 6 moves");
     }
     await page.reload();
     await sees(page, "This link is damaged");
     await button(page, A).click();
     await page.waitForURL(/#moves=a$/);
     assert.equal(await page.evaluate(() => localStorage.getItem("fencepost.progress")), saved);
+  }));
+
+test("no press turns another player's link into progress", () =>
+  browser.visit({}, async (page) => {
+    await page.goto(`${FIRST}#moves=a.expire.b.b.b.a`);
+    await button(page, "Undo").click();
+    await page.reload();
+    for (const name of [A, "Now fix it", "Back to your attack", "2 Fix it", "Check this fix: Number the turns"]) {
+      await button(page, name).click();
+    }
+    await sees(page, "The attack is stopped at move 6");
+    assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+  }));
+
+test("a score link hides the solution, and the last fix leads to the ending", () =>
+  browser.visit({}, async (page) => {
+    const [, ...others] = await (await page.request.get("/challenges/index.json")).json();
+    const progress = JSON.stringify(Object.fromEntries(others.map(({ slug }) => [slug, { step: 2, of: 2 }])));
+    await page.goto("/challenges");
+    await page.evaluate((json) => localStorage.setItem("fencepost.progress", json), progress);
+    await page.reload();
+    assert.ok(await page.getByText("You broke and fixed every challenge").isHidden());
+
+    await page.goto(FIRST);
+    await button(page, B).click();
+    await page.reload();
+    for (const move of ATTACK) await button(page, move).press("Enter");
+    await button(page.getByRole("main"), "Share").click();
+    await assertAccessible(page, "the Share menu");
+    assert.match(await page.getByLabel("A replay of this attempt").inputValue(), /#moves=b\.a\.expire/);
+    const link = await page.getByLabel("Your score of 7 moves").inputValue();
+    assert.equal(new URL(link).hash, "#beat=7");
+    await page.keyboard.press("Escape");
+    await page.goto(link);
+    await sees(page, "needed 7 moves. Can you beat that?");
+
+    for (const name of ["2 Fix it", "Check this fix: Number the turns"]) await button(page, name).click();
+    await sees(page, "Your attack is stopped at move 7");
+    await page.getByRole("link", { name: "See your results" }).click();
+    await sees(page, "You broke and fixed every challenge");
+    await sees(page, "Your best: 7 · Fewest possible: 6 moves");
+    await assertAccessible(page, "the ending");
+  }));
+
+test("after a retry, every held message shows its epoch", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/challenges/decide-twice#moves=prepare-alice.prepare-bob.commit-alice.retry");
+    const diagram = page.locator(".stage-drawing");
+    await diagram.getByText(/^COMMIT.* e(poch )?1$/).waitFor();
+    await diagram
+      .getByText(/^PREPARE.* e(poch )?2$/)
+      .nth(1)
+      .waitFor();
   }));
 
 test("a win's diagram names the damage, hides timers and is legible on a phone", () =>
@@ -138,7 +198,7 @@ test("a win's diagram names the damage, hides timers and is legible on a phone",
     await page.goto(
       "/challenges/strand-a-reservation#moves=timeout.abort-alice-2.abort-bob-2.prepare-alice.prepare-bob",
     );
-    await sees(page, "You broke it");
+    await sees(page, "This replay broke it");
     await page.getByTestId("latest-request").getByText("run on t1").waitFor();
     assert.doesNotMatch(await diagram.textContent(), /epoch/);
 

@@ -35,11 +35,6 @@ test("the course starts at the paused holder, and one click on Continue follows 
     await lesson.ready();
     await lesson.runToEnd();
     await page.getByRole("link", { name: /Next on the one-hour path · 2 of 6/i }).waitFor();
-
-    await lesson.next.dispatchEvent("click", { detail: 2 });
-    await lesson.back.click();
-    await lesson.goOn();
-    assert.equal(await lesson.stop(), "debrief", "the second click of a double click stays here");
     await page.getByRole("link", { name: /Optional: next in the full course/i }).waitFor();
     await lesson.next.click();
     await page.waitForURL(`/lessons/${EARLIER[1]}`);

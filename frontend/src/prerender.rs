@@ -1,4 +1,5 @@
-//! Prerenders the still diagrams in the pages' HTML: each lesson's initial state and key moment.
+//! Prerenders the still diagrams in the pages' HTML: each lesson's initial state and key moment,
+//! and each challenge's goal.
 //!
 //! The stills are checked in under `frontend/stills/`, because rendering them during the site build
 //! would compile the whole front end a second time, for the host. Regenerate them with
@@ -12,6 +13,7 @@ use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use lessons::script;
 use protocol::trace::TraceEvent;
+use search::challenge::SLUGS;
 
 use crate::client::lab_view::PRESET;
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
@@ -20,7 +22,7 @@ use crate::components::diagram::objects;
 use crate::components::diagram::observe::InitialSize;
 use crate::playback::{Playback, Snapshot};
 use crate::session;
-use crate::test_logs::{label, play};
+use crate::test_logs::{label, play, shortest_win};
 
 /// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
 const SIZES: [(&str, InitialSize); 2] =
@@ -39,6 +41,7 @@ fn stills_match_the_rendered_diagram() {
         stills.push((format!("{name}-begins"), beginning));
         stills.push((name, answer));
     }
+    stills.extend(SLUGS.map(|slug| (slug.to_owned(), challenge(slug))));
     for (name, still) in stills {
         let file = root.join("stills").join(format!("{name}.html"));
         if std::env::var_os("UPDATE_GOLDEN").is_some() {
@@ -60,6 +63,20 @@ fn home_page() -> String {
     let mut snapshot = log.snapshot_at(log.len());
     snapshot.involve_all();
     draw(&snapshot)
+}
+
+/// The damage that a challenge asks for, without the messages that would show how to cause it.
+fn challenge(slug: &str) -> String {
+    let (view, log) = shortest_win(slug);
+    let mut snapshot = log.snapshot_at(log.len());
+    snapshot.messages.clear();
+    snapshot.spotlight = None;
+    snapshot.hide_timers();
+    snapshot.involve_all();
+    if let Some((ledger, label)) = snapshot.first_resource().zip(view.ledger_harm) {
+        snapshot.emphasis.show_damage(ledger, label);
+    }
+    in_size(InitialSize(400.0, 320.0), || diagram(&snapshot)) + "\n"
 }
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
@@ -84,11 +101,13 @@ fn still(log: &Playback, n_events: usize) -> String {
 }
 
 fn draw(snapshot: &Snapshot) -> String {
-    in_each_size(|| {
-        let now_ms = Signal::stored(snapshot.at_ms as f64);
-        let snapshot = Signal::stored(snapshot.clone());
-        view! { <Diagram snapshot now_ms draw_object=objects::draw /> }.to_html()
-    })
+    in_each_size(|| diagram(snapshot))
+}
+
+fn diagram(snapshot: &Snapshot) -> String {
+    let now_ms = Signal::stored(snapshot.at_ms as f64);
+    let snapshot = Signal::stored(snapshot.clone());
+    view! { <Diagram snapshot now_ms draw_object=objects::draw /> }.to_html()
 }
 
 /// Like [`still`], for the first lesson's diagram.
@@ -101,13 +120,16 @@ fn anatomy_still(log: &Playback, n_events: usize) -> String {
 
 fn in_each_size(render: impl Fn() -> String) -> String {
     let draw = |(class, size): (&str, InitialSize)| {
-        let figure = Owner::new().with(|| {
-            provide_context(size);
-            render()
-        });
-        format!("<div class=\"still {class}\">{}</div>\n", without_controls(&figure))
+        format!("<div class=\"still {class}\">{}</div>\n", in_size(size, &render))
     };
     SIZES.map(draw).concat()
+}
+
+fn in_size(size: InitialSize, render: impl Fn() -> String) -> String {
+    without_controls(&Owner::new().with(|| {
+        provide_context(size);
+        render()
+    }))
 }
 
 /// Makes the markup static, by removing click targets and Leptos' hydration markers.

@@ -25,7 +25,7 @@ use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use protocol::transaction::account::OpenAccount;
 use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
-use search::challenge::{Attempt, SLUGS};
+use search::challenge::{Attempt, SLUGS, View};
 
 use crate::playback::Playback;
 use crate::playback::summary::Scope;
@@ -413,14 +413,19 @@ pub(crate) fn scripted_lessons() -> Vec<ScriptedLesson> {
 pub(crate) static COURSE: LazyLock<Course> =
     LazyLock::new(|| Course::load().expect("a valid course"));
 
+pub(crate) fn shortest_win(slug: &str) -> (View, Playback) {
+    let win = Attempt::new(slug, None, &[]).expect("a challenge").advice().win.expect("a win");
+    let view = Attempt::new(slug, None, &win).expect("valid moves").view();
+    let script = script::parse(&view.replay.script).expect("a script");
+    let variant = script.default_variant().to_owned();
+    let log = play(script, &variant);
+    (view, log)
+}
+
 /// The log of each challenge's shortest win, and what its diagram summarizes.
 pub(crate) fn shortest_wins() -> Vec<(String, Playback, Scope)> {
     let win = |slug: &str| {
-        let win = Attempt::new(slug, None, &[]).expect("a challenge").advice().win.expect("a win");
-        let view = Attempt::new(slug, None, &win).expect("valid moves").view();
-        let script = script::parse(&view.replay.script).expect("a script");
-        let variant = script.default_variant().to_owned();
-        let log = play(script, &variant);
+        let (view, log) = shortest_win(slug);
         let scope = log.scope_of_move(log.steps().len() - 1, view.ledger_harm.is_some());
         (format!("challenge {slug}"), log, scope.expect("a move"))
     };

@@ -3,11 +3,13 @@
 import { enableClaimFilter } from "./site/claims.js";
 import { enableCopyButtons } from "./site/copy.js";
 import { revealCurrentEntry } from "./site/docs_menu.js";
+import { guardDoubleClicks } from "./site/double_click.js";
 import { enableExperiments } from "./site/experiments.js";
 import { enableMenus, enableThemePicker } from "./site/header.js";
 import { trackProgress } from "./site/progress.js";
 import { enableSearch } from "./site/search.js";
 
+guardDoubleClicks();
 enableMenus();
 enableThemePicker();
 enableSearch();

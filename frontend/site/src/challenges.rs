@@ -1,12 +1,16 @@
 //! The list of challenges, each challenge's prerendered page, and the links that end its lesson.
 
-use anyhow::Result;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
 use askama::Template;
 use lessons::challenge::Challenge;
 use lessons::lesson::Lesson;
+use search::challenge::Attempt;
 
 use crate::inline;
 use crate::layout::{Kind, Page};
+use crate::pages::still;
 
 const DESCRIPTION: &str = "You are the scheduler and the network. Break a lease or a two-phase \
      commit, then pick a fix and let a model checker attack it.";
@@ -15,7 +19,22 @@ const DESCRIPTION: &str = "You are the scheduler and the network. Break a lease 
 #[template(path = "challenges/list.html")]
 struct List<'a> {
     /// The challenges, grouped by topic.
-    groups: Vec<&'a [Challenge]>,
+    groups: Vec<&'a [Card<'a>]>,
+}
+
+struct Card<'a> {
+    challenge: &'a Challenge,
+    fewest_moves: usize,
+    diagram_html: String,
+}
+
+impl<'a> Card<'a> {
+    fn new(root: &Path, challenge: &'a Challenge) -> Result<Self> {
+        let slug = &challenge.summary.slug;
+        let fewest_moves = Attempt::new(slug, None, &[])?.advice().fewest_moves;
+        let fewest_moves = fewest_moves.with_context(|| format!("challenge {slug} has no win"))?;
+        Ok(Self { challenge, fewest_moves, diagram_html: still(root, slug) })
+    }
 }
 
 #[derive(Template)]
@@ -31,8 +50,10 @@ struct Debrief<'a> {
     challenges: Vec<&'a Challenge>,
 }
 
-pub(crate) fn pages(challenges: &[Challenge]) -> Result<Vec<Page>> {
-    let groups = challenges.chunk_by(|a, b| a.summary.topic == b.summary.topic).collect();
+pub(crate) fn pages(root: &Path, challenges: &[Challenge]) -> Result<Vec<Page>> {
+    let cards: Vec<_> = challenges.iter().map(|one| Card::new(root, one)).collect::<Result<_>>()?;
+    let groups =
+        cards.chunk_by(|a, b| a.challenge.summary.topic == b.challenge.summary.topic).collect();
     let list = List { groups }.render()?;
     let mut pages = vec![Page::new(Kind::Static, "challenges", "Challenges", DESCRIPTION, list)];
     for challenge in challenges {

@@ -70,7 +70,7 @@ impl Page {
     fn stylesheet(&self) -> &'static str {
         match (self.kind, self.path.as_str()) {
             (Kind::Home, _) => "home",
-            (_, "room") => "app-room",
+            (_, path) if path == "room" || path.starts_with("challenges") => "app-full",
             _ => "app",
         }
     }

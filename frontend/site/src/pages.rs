@@ -129,11 +129,13 @@ pub(crate) fn glossary_json(terms: &[GlossaryEntry]) -> String {
     records.collect::<Value>().to_string()
 }
 
+/// A prerendered diagram. A new page has none until the test in `frontend/src/prerender.rs` runs.
+pub(crate) fn still(root: &Path, name: &str) -> String {
+    fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
+}
+
 pub(crate) fn all(root: &Path, course: &Course, outline: &Outline) -> Result<Vec<Page>> {
-    // A new lesson has no diagram until the test in `frontend/src/prerender.rs` writes it.
-    let diagram = |name: &str| {
-        fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
-    };
+    let diagram = |name: &str| still(root, name);
     let home = Home { outline, diagram_html: diagram("index") }.render()?;
     let claims = Claims { findings: &course.findings }.render()?;
     let glossary = Glossary::new(&course.glossary).render()?;

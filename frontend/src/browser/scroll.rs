@@ -60,7 +60,7 @@ pub(crate) fn align_top(element: &Element) {
 
 /// Scrolls the container down, if needed, until the bottom of `element` is visible.
 pub(crate) fn align_bottom(element: &Element) {
-    let Some(scroller) = scroller_of(element) else { return };
+    let Some(scroller) = scroller_of(element) else { return reveal_bottom(element.clone()) };
     let (container, target) =
         (scroller.get_bounding_client_rect(), element.get_bounding_client_rect());
     let by = (target.bottom() - container.bottom()).ceil().max(0.0);
@@ -134,8 +134,9 @@ pub(crate) fn by_id(id: &str) -> Option<Element> {
     web_sys::window()?.document()?.get_element_by_id(id)
 }
 
-/// Scrolls the `main` element to the top.
+/// Scrolls the `main` element to the top, and the page, which scrolls instead on a short screen.
 pub(crate) fn scroll_up() {
+    window().scroll_to_with_x_and_y(0.0, 0.0);
     if let Some(main) = by_id("main") {
         main.set_scroll_top(0);
     }

@@ -133,6 +133,32 @@ pub(crate) fn mark_finished(slug: &str, variant: &str) {
     }
 }
 
+/// The latest attacks that the player made on a challenge, as move IDs.
+pub(crate) fn attacks(slug: &str) -> Vec<Vec<String>> {
+    get(&format!("attacks.{slug}")).unwrap_or_default()
+}
+
+pub(crate) fn update_attacks(slug: &str, edit: impl FnOnce(&mut Vec<Vec<String>>)) {
+    let mut all = attacks(slug);
+    edit(&mut all);
+    set(&format!("attacks.{slug}"), &all);
+}
+
+/// The moves of the player's shortest win, or none.
+pub(crate) fn best_win(slug: &str) -> Vec<String> {
+    get(&format!("best.{slug}")).unwrap_or_default()
+}
+
+/// Saves a win if it is the shortest so far, and returns the shortest.
+pub(crate) fn save_win(slug: &str, moves: Vec<String>) -> Vec<String> {
+    let best = best_win(slug);
+    if moves.is_empty() || (1..=moves.len()).contains(&best.len()) {
+        return best;
+    }
+    set(&format!("best.{slug}"), &moves);
+    moves
+}
+
 /// One lesson's exported progress. It omits the lab id, which grants write access to the lab.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ExportedProgress {
@@ -143,13 +169,16 @@ pub(crate) struct ExportedProgress {
     pub(crate) finished: Vec<String>,
     #[serde(default)]
     pub(crate) answers: Answers,
+    /// A challenge's shortest win.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) best: Vec<String>,
 }
 
 /// Exports all progress, for transfer to another browser.
 pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
     let export = |(slug, progress): (String, Progress)| {
-        let (finished, answers) = (finished(&slug), answers(&slug));
-        (slug, ExportedProgress { progress, finished, answers })
+        let (finished, answers, best) = (finished(&slug), answers(&slug), best_win(&slug));
+        (slug, ExportedProgress { progress, finished, answers, best })
     };
     all_progress().into_iter().map(export).collect()
 }
@@ -162,6 +191,7 @@ pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
         exported.finished.iter().for_each(|variant| mark_finished(&slug, variant));
         exported.answers.append(&mut answers(&slug));
         set_answers(&slug, &exported.answers);
+        save_win(&slug, exported.best);
         let known = all.entry(slug).or_default();
         *known = further(*known, exported.progress);
     }

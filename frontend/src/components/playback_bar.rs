@@ -56,12 +56,6 @@ pub(crate) fn PlaybackBar(
             session.back();
         }
     };
-    let next = move |event: web_sys::MouseEvent| {
-        // The second click of a double click must not leave the page that the first one opened.
-        if event.detail() != 2 || press.get_untracked() != Press::Continue {
-            on_next.run(());
-        }
-    };
     let works_at_start = back_handler.is_some_and(|handler| handler.works_at_start);
     let is_running = move || press.get() == Press::Wait;
     let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer(_));
@@ -96,7 +90,7 @@ pub(crate) fn PlaybackBar(
                     data-waits=move || awaits_answer().then_some("")
                     data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
                     aria-disabled=move || is_running().to_string()
-                    on:click=next
+                    on:click=move |_| on_next.run(())
                 >
                     <span>{next_label}</span>
                     <Icon name="next" />

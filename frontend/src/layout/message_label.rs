@@ -13,7 +13,14 @@ pub(super) fn fallbacks(message: &Message, is_reply: bool) -> Vec<String> {
         return vec![outcome_label(outcome)];
     }
     if message.is_rpc() {
-        return vec![protocol_label(&message.operation, &message.request)];
+        let name = protocol_label(&message.operation, &message.request);
+        // Only their epochs tell held messages of two attempts apart.
+        return match message.request.split_once(" · epoch ") {
+            Some((_, epoch)) if message.phase == Phase::Held => {
+                vec![format!("{name} · epoch {epoch}"), format!("{name} e{epoch}"), name]
+            }
+            _ => vec![name],
+        };
     }
     let operation = message.operation.replace('-', " ");
     let mut labels = Vec::new();
@@ -97,7 +104,7 @@ mod tests {
                 let mut snapshot = log.snapshot_at(cursor);
                 for message in &mut snapshot.messages {
                     if message.is_rpc() {
-                        let label = &fallbacks(message, false)[0];
+                        let label = &fallbacks(message, false).pop().unwrap();
                         assert!(message.request.starts_with(label), "{name}: {label}, {message:?}");
                     }
                     message.request = SENTENCE.to_owned();

@@ -6,28 +6,26 @@
 mod attack;
 mod board;
 mod checker;
+mod coach;
 mod fixes;
 pub(super) mod game;
 mod lab;
 pub(super) mod place;
 pub(super) mod player;
+mod record;
+mod share;
 mod widgets;
 
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::spawn_local;
 
-use crate::browser::clipboard;
 use crate::browser::history::replace_url;
 use crate::browser::tab_title::set_title;
 use crate::client::api;
-use crate::components::icon::Icon;
 use crate::loading::start_loading;
 use game::Game;
 use place::Place;
-
-const COPY_LINK: &str = "Copy link";
 
 /// `/challenges/{slug}`
 #[component]
@@ -72,7 +70,7 @@ fn unavailable(problem: String) -> AnyView {
 fn page(game: Game) -> AnyView {
     sync_with_url(game);
     let slots = player::Slots {
-        toolbar: copy_link_button(game),
+        toolbar: share::menu(game),
         notices: ().into_any(),
         controls: None,
         is_presenting: Signal::stored(false),
@@ -84,13 +82,9 @@ fn page(game: Game) -> AnyView {
 /// history entry. Other changes add one, so that Back reverts them.
 fn sync_with_url(game: Game) {
     let fragment = || window().location().hash().unwrap_or_default().replacen('#', "", 1);
-    let url = |place: &Place| {
-        let path = window().location().pathname().unwrap_or_default();
-        format!("{path}#{}", place.to_fragment()).trim_end_matches('#').to_owned()
-    };
     let open = move || match fragment().as_str() {
         // The skip link's anchor.
-        "main" => _ = replace_url(&url(&game.place.get_untracked())),
+        "main" => _ = replace_url(&url_of(&game.place.get_untracked())),
         text => game.open_link(text),
     };
     open();
@@ -99,8 +93,8 @@ fn sync_with_url(game: Game) {
     Effect::new(move |previous: Option<Place>| {
         let place = game.place.get();
         match previous.filter(|_| Place::parse(&fragment()).as_ref() != Ok(&place)) {
-            Some(previous) if place.is_one_move_from(&previous) => _ = replace_url(&url(&place)),
-            Some(_) => _ = push_url(&url(&place)),
+            Some(previous) if place.is_one_move_from(&previous) => _ = replace_url(&url_of(&place)),
+            Some(_) => _ = push_url(&url_of(&place)),
             None => {}
         }
         place
@@ -111,21 +105,8 @@ fn push_url(url: &str) -> Option<()> {
     window().history().ok()?.push_state_with_url(&JsValue::NULL, "", Some(url)).ok()
 }
 
-fn copy_link_button(game: Game) -> AnyView {
-    let label = RwSignal::new(COPY_LINK);
-    Effect::watch(move || game.place.track(), move |(), _, _| label.set(COPY_LINK), false);
-    let copy = move |_| {
-        let copying = clipboard::copy(&window().location().href().unwrap_or_default());
-        spawn_local(async move {
-            let is_copied = copying.await == "Copied";
-            label.try_set(if is_copied { "Link copied" } else { "Copy the address bar" });
-        });
-    };
-    view! {
-        <button class="button small" type="button" aria-live="polite" on:click=copy>
-            <Icon name="share" />
-            {move || label.get()}
-        </button>
-    }
-    .into_any()
+/// The path and fragment that open `place`.
+fn url_of(place: &Place) -> String {
+    let path = window().location().pathname().unwrap_or_default();
+    format!("{path}#{}", place.to_fragment()).trim_end_matches('#').to_owned()
 }

@@ -189,7 +189,9 @@ fn from_json(text: &str) -> Result<Saved, String> {
         slug.len() <= 60 && slug.chars().all(is_slug_char)
     };
     let is_valid_progress = |entry: &ExportedProgress| {
-        entry.progress.step <= entry.progress.of && entry.progress.of < 100
+        entry.progress.step <= entry.progress.of
+            && entry.progress.of < 100
+            && entry.best.len() <= search::challenge::MOVES_MAX
     };
     if !lessons.iter().all(|(slug, entry)| is_valid_slug(slug) && is_valid_progress(entry)) {
         return Err(invalid());
@@ -208,6 +210,7 @@ mod tests {
             progress: Progress { step: 3, of: 8 },
             finished: vec!["strict".into()],
             answers: [("wakes".into(), 1)].into(),
+            best: vec!["a".into()],
         };
         let lessons = BTreeMap::from([("the-fence".to_owned(), entry)]);
         let text = to_json(&lessons);

@@ -13,8 +13,8 @@ use crate::project::{Profile, Project};
 
 /// File name prefixes of the stylesheets that the home page needs.
 const HOME_SHEETS: &[&str] = &["10-", "11-", "20-", "21-", "22-", "30-", "32-", "40-"];
-/// The stylesheets that only the room page needs.
-const ROOM_SHEETS: &[&str] = &["37-room.css", "37-room-paging.css"];
+/// File name prefixes of the stylesheets that only rooms and challenges need.
+const EXTRA_SHEETS: &[&str] = &["37-room.css", "37-room-paging.css", "46-", "47-"];
 /// Replaced by inline styles, which saves a round trip before the first paint.
 const HOME_STYLES_LINK: &str = "<link rel=\"stylesheet\" href=\"/home.css\" />";
 const LIVE_RELOAD: &str = "<script type=\"module\" src=\"/reload.js\"></script>\n";
@@ -63,14 +63,16 @@ pub(crate) fn write(
     bundles: &Path,
     dist: &Path,
 ) -> Result<()> {
-    let app_css = styles(project, profile, "app", |sheet| !ROOM_SHEETS.contains(&sheet))?;
-    let room_css = styles(project, profile, "app-room", |_| true)?;
+    let app_css = styles(project, profile, "app", |sheet| {
+        !EXTRA_SHEETS.iter().any(|prefix| sheet.starts_with(prefix))
+    })?;
+    let full_css = styles(project, profile, "app-full", |_| true)?;
     let home_css = styles(project, profile, "home", |sheet| {
         HOME_SHEETS.iter().any(|prefix| sheet.starts_with(prefix))
     })?;
-    let mut manifest = Manifest(fonts::copy(project, dist, &room_css)?);
+    let mut manifest = Manifest(fonts::copy(project, dist, &full_css)?);
     manifest.add(dist, "app.css", manifest.rewrite(&app_css).as_bytes())?;
-    manifest.add(dist, "app-room.css", manifest.rewrite(&room_css).as_bytes())?;
+    manifest.add(dist, "app-full.css", manifest.rewrite(&full_css).as_bytes())?;
     manifest.add(dist, "early.js", &fs::read(project.path(SCRIPTS).join("early.js"))?)?;
     manifest.add_chunks(dist, bundles)?;
     for bundle in ["searcher", "app"] {

@@ -58,14 +58,22 @@ function renderLists(progress) {
  * @param {Progress} progress
  */
 function renderChallenges(progress) {
-  for (const row of document.querySelectorAll("[data-challenge]")) {
-    const saved = progress.get(row.getAttribute("data-challenge") ?? "");
+  const rows = document.querySelectorAll("[data-challenge]");
+  if (rows.length === 0) return;
+  let [nFixed, nShortest] = [0, 0];
+  for (const row of rows) {
+    const slug = row.getAttribute("data-challenge") ?? "";
+    const [saved, best] = [progress.get(slug), load(`best.${slug}`)?.length];
     if (!saved) continue;
-    const isDone = saved.step >= saved.of;
     const note = find(".challenge-progress", HTMLElement, row);
-    note.textContent = isDone ? "✓ Fixed" : "Not fixed yet";
-    note.dataset.progress = isDone ? "done" : "started";
+    note.textContent = saved.isDone ? "✓ Fixed" : "Not fixed yet";
+    note.dataset.progress = saved.isDone ? "done" : "started";
+    if (best) find(".challenge-best", HTMLElement, row).textContent = `Your best: ${best} ·`;
+    nFixed += Number(saved.isDone);
+    nShortest += Number(String(best) === row.getAttribute("data-fewest"));
   }
+  find("#ending", HTMLElement).hidden = nFixed < rows.length;
+  find("#ending-score", HTMLElement).textContent = `You found a shortest attack in ${nShortest} of ${rows.length}.`;
 }
 
 /**

@@ -1,12 +1,16 @@
-//! "Break it": the goal, hints, dead ends and the result of a win.
+//! "Break it": the goal, the board and the result of a win.
+
+use std::cmp::Ordering;
 
 use leptos::prelude::*;
 
 use super::board::board;
-use super::game::{Game, Hint};
+use super::coach::coach;
+use super::game::Game;
 use super::lab::LiveRun;
 use super::place::Screen;
-use super::widgets::{action, count_moves, reveal};
+use super::share;
+use super::widgets::{action, count_moves, replay_button, reveal};
 use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::scroll::after_paint;
 use crate::client::api::ApiError;
@@ -14,7 +18,6 @@ use crate::components::access::access_code_button;
 use crate::components::inline_code::with_code;
 
 const RESULT_ID: &str = "challenge-result";
-const HINT_ID: &str = "challenge-hint";
 const LIVE_ID: &str = "challenge-live";
 
 /// The text above the board. `frontend/site/templates/challenges` has the same markup.
@@ -23,6 +26,7 @@ pub(super) fn introduction(game: Game) -> AnyView {
     view! {
         <div class="text challenge-setup" inner_html=challenge.setup_html></div>
         <p class="text challenge-goal">{with_code(&challenge.summary.goal)}</p>
+        <p class="challenge-note">{move || link_note(game)}</p>
     }
     .into_any()
 }
@@ -38,77 +42,43 @@ pub(super) fn body(game: Game) -> AnyView {
         },
         false,
     );
-    let coach = view! {
-        <div class="challenge-coach" role="status" data-testid="coach">
-            {move || (!is_won.get()).then(|| coaching(game))}
-        </div>
-    };
     view! {
         {move || is_won.get().then(|| untrack(|| result(game)))}
-        {board(game, coach.into_any())}
+        {board(game, coach(game))}
     }
     .into_any()
 }
 
-/// The way out of a dead end, or the hint that the learner asked for.
-fn coaching(game: Game) -> AnyView {
-    let advice = game.advice();
-    if let Some(advice) = advice.as_ref().filter(|advice| advice.win.is_none()) {
-        let n_moves = advice.last_winnable.unwrap_or(0);
-        let n_back = game.view.read().moves.len().saturating_sub(n_moves);
-        let go_back = action(&format!("Go back {}", count_moves(n_back)), "button", move || {
-            game.rewind(n_moves);
-            focus(HINT_ID);
-        });
-        return view! {
-            <div data-kind="dead-end">
-                <p><b>"No win is left."</b> " No schedule reaches the goal from here."</p>
-                {go_back}
-            </div>
-        }
-        .into_any();
-    }
-    match game.hint.get() {
-        Hint::Hidden => ().into_any(),
-        Hint::Idea => {
-            let html = game.challenge.with_value(|challenge| challenge.hint_html.clone());
-            let dismiss = action("Hide", "button small", move || {
-                game.hint.set(Hint::Hidden);
-                focus(HINT_ID);
-            });
-            view! { <div data-kind="hint"><div inner_html=html></div> {dismiss}</div> }.into_any()
-        }
-        Hint::NextMove => {
-            let text = match advice.and_then(|advice| advice.next_label) {
-                Some(label) => view! { "Next move: " <b>{label}</b> }.into_any(),
-                None if game.has_checker_failed() => "The model checker is unavailable.".into_any(),
-                None => "Searching for a win…".into_any(),
-            };
-            view! { <div data-kind="hint"><p>{text}</p></div> }.into_any()
-        }
-    }
+fn is_own(game: Game) -> bool {
+    game.record.is_own(&game.place.read().attack)
 }
 
-/// Gives the idea first, and then the next move.
-pub(super) fn hint_button(game: Game) -> AnyView {
-    let is_first = move || game.hint.get() == Hint::Hidden;
-    let is_useless =
-        move || game.view.read().is_won || game.advice().is_some_and(|advice| advice.win.is_none());
-    let ask = move |_| {
-        if !untrack(is_useless) {
-            game.hint.set(if untrack(is_first) { Hint::Idea } else { Hint::NextMove });
-        }
-    };
-    view! {
-        <button id=HINT_ID class="button" type="button" aria-disabled=move || is_useless().to_string() on:click=ask>
-            {move || if is_first() { "Hint" } else { "Show next move" }}
-        </button>
+/// Says what a shared link has brought: moves, or a score to beat.
+fn link_note(game: Game) -> Option<String> {
+    if !is_own(game) {
+        return Some("These moves came from a link. Start over to earn your own score.".to_owned());
     }
-    .into_any()
+    let beat = game.place.read().beat?;
+    let score = count_moves(beat);
+    Some(match game.fewest_moves()?.cmp(&beat) {
+        Ordering::Less => {
+            format!("The player who shared this link needed {score}. Can you beat that?")
+        }
+        Ordering::Equal => {
+            format!("The player who shared this link needed {score}. Can you match that?")
+        }
+        Ordering::Greater => {
+            format!("This link claims a win in {score}, but no attack is that short.")
+        }
+    })
 }
 
 fn result(game: Game) -> AnyView {
     let n_moves = move || game.view.read().moves.len();
+    let title = move || {
+        let subject = if is_own(game) { "You" } else { "This replay" };
+        format!("{subject} broke it in {}", count_moves(n_moves()))
+    };
     let score = move || match game.fewest_moves() {
         Some(fewest) if fewest < n_moves() => format!("It can be done in {fewest}."),
         Some(_) => "No shorter attack exists.".to_owned(),
@@ -117,7 +87,7 @@ fn result(game: Game) -> AnyView {
     let html = game.challenge.with_value(|challenge| challenge.explanation_html.clone());
     view! {
         <section id=RESULT_ID class="challenge-result" data-kind="good" aria-label="Result" tabindex="-1">
-            <h2>{move || format!("You broke it in {}", count_moves(n_moves()))}</h2>
+            <h2>{title}</h2>
             <p class="soft">{score}</p>
             <div class="text" inner_html=html></div>
             <div id=LIVE_ID class="challenge-live" role="status" tabindex="-1" data-testid="live-run">
@@ -125,7 +95,8 @@ fn result(game: Game) -> AnyView {
             </div>
             <div class="challenge-actions">
                 {action("Now fix it", "button primary", move || game.show(Screen::Fixes))}
-                {action("Replay", "button", move || game.lab.play_from(0))}
+                {replay_button(game)}
+                {game.role.is_none().then(|| share::button("button"))}
             </div>
         </section>
     }

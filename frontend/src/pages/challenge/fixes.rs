@@ -2,12 +2,13 @@
 
 use leptos::prelude::*;
 use lessons::challenge::{ChangeKind, ChangeLine, Fix};
-use search::challenge::{FixVerdict, SLUGS};
+use search::challenge::{Attempt, FixVerdict, SLUGS};
 
 use super::board::board;
 use super::game::Game;
 use super::place::Screen;
-use super::widgets::{action, count_moves};
+use super::widgets::{action, count_moves, replay_button};
+use crate::browser::storage;
 use crate::components::inline_code::with_code;
 use crate::wording::thousands;
 
@@ -36,8 +37,8 @@ pub(super) fn list(game: Game) -> AnyView {
         view! {
             <li class="challenge-actor">
                 {change(&fix)}
-                <div class="challenge-moves">
-                    <button class="button" type="button" aria-label=label on:click=move |_| game.show(Screen::Verdict(id.clone()))>
+                <div class="challenge-actions">
+                    <button class="button" type="button" data-single-press="" aria-label=label on:click=move |_| game.show(Screen::Verdict(id.clone()))>
                         "Check this fix"
                     </button>
                     {mark}
@@ -79,11 +80,14 @@ pub(super) fn verdict(game: Game, id: &str) -> AnyView {
         _ if game.has_checker_failed() => ().into_any(),
         _ => view! { <p class="soft">"The model checker is attacking this fix…"</p> }.into_any(),
     };
-    let is_broken = move || matches!(verdict.get(), Some(FixVerdict::Broken { .. }));
+    let title = move || match verdict.get()? {
+        FixVerdict::Broken { .. } => Some("Counterexample"),
+        _ => (!game.win.read().is_empty()).then_some("The attack on the fixed code"),
+    };
     view! {
         <div class="challenge-actor">{diff}</div>
         <div role="status" data-testid="verdict">{result}</div>
-        {move || is_broken().then(|| counterexample(game))}
+        {move || title().map(|title| steps(game, title))}
     }
     .into_any()
 }
@@ -96,16 +100,16 @@ fn broken(game: Game, fix: &Fix, n_moves: usize, violation: &str) -> AnyView {
             <div class="text" inner_html=fix.explanation_html.clone()></div>
             <div class="challenge-actions">
                 {action("Try another fix", "button primary", move || game.show(Screen::Fixes))}
-                {action("Replay", "button", move || game.lab.play_from(0))}
+                {replay_button(game)}
             </div>
         </section>
     }
     .into_any()
 }
 
-/// The counterexample's steps. The one on the diagram is marked, and a click replays it. Only
+/// The shown attack's steps. The one on the diagram is marked, and a click replays it. Only
 /// the moves are numbered.
-fn counterexample(game: Game) -> AnyView {
+fn steps(game: Game, title: &'static str) -> AnyView {
     let n_moves = game.view.read().moves.len();
     let step = move |(index, step): (usize, search::replay::Step)| {
         let is_current = move || (game.lab.current_step() == Some(index)).then_some("step");
@@ -120,7 +124,7 @@ fn counterexample(game: Game) -> AnyView {
     };
     let steps = game.view.get().replay.steps.into_iter().enumerate().map(step).collect_view();
     view! {
-        <h2 class="eyebrow">"Counterexample"</h2>
+        <h2 class="eyebrow">{title}</h2>
         <ol class="challenge-steps" data-testid="counterexample">{steps}</ol>
     }
     .into_any()
@@ -128,8 +132,18 @@ fn counterexample(game: Game) -> AnyView {
 
 fn holds(game: Game, fix: &Fix, n_states: usize, bounds: &str) -> AnyView {
     let id = fix.id.clone();
-    let has_attack = !game.place.read_untracked().attack.is_empty();
-    let label = if has_attack { "Try your attack on it" } else { "Attack it yourself" };
+    let stop = move || {
+        let win = Some(game.win.get()).filter(|win| !win.is_empty())?;
+        let attempt = Attempt::adapted(&game.slug(), game.screen.get().fix()?, &win).ok()?;
+        let attack = if game.record.is_own(&win) { "Your attack" } else { "The attack" };
+        Some(match attempt.stopped_at() {
+            Some(index) => {
+                let step = attempt.view().replay.steps.into_iter().nth(index)?;
+                format!("{attack} is stopped at move {}: {}", index + 1, step.meaning)
+            }
+            None => format!("{attack} plays out as before."),
+        })
+    };
     let checked = format!(
         "The model checker found no attack in {} states, with {bounds}. It checked nothing \
          beyond those bounds.",
@@ -138,10 +152,11 @@ fn holds(game: Game, fix: &Fix, n_states: usize, bounds: &str) -> AnyView {
     view! {
         <section class="challenge-result" data-kind="good" aria-label="Result">
             <h2>"This fix holds"</h2>
+            <p><b>{stop}</b></p>
             {guarantee(game)}
             <p class="soft">{checked}</p>
             <div class="text" inner_html=fix.explanation_html.clone()></div>
-            <div class="challenge-actions">{action(label, "button", move || game.retry(&id))}</div>
+            <div class="challenge-actions">{action("Attack it yourself", "button", move || game.retry(&id))}</div>
             {onward(game)}
         </section>
     }
@@ -159,13 +174,20 @@ fn onward(game: Game) -> AnyView {
         return ().into_any();
     }
     let challenge = game.challenge.get_value();
-    let (url, label) = match SLUGS.get(challenge.number) {
-        Some(slug) => (format!("/challenges/{slug}"), "Next challenge"),
-        None => ("/challenges".to_owned(), "All challenges"),
+    let next = move || {
+        let progress = storage::all_progress();
+        let is_open = |slug: &&&str| !progress.get(**slug).is_some_and(|saved| saved.is_done());
+        let mut others = SLUGS.iter().cycle().skip(challenge.number).take(SLUGS.len() - 1);
+        let (url, label) = match (others.find(is_open), game.record.has_fixed()) {
+            (Some(slug), _) => (format!("/challenges/{slug}"), "Next challenge"),
+            (None, true) => ("/challenges".to_owned(), "See your results"),
+            (None, false) => ("/challenges".to_owned(), "All challenges"),
+        };
+        view! { <a class="button primary" href=url>{label}</a> }
     };
     view! {
         <div class="challenge-actions challenge-onward">
-            <a class="button primary" href=url>{label}</a>
+            {next}
             <a href=format!("/lessons/{}", challenge.summary.lesson)>"Lesson: " {challenge.summary.lesson_title}</a>
         </div>
     }

@@ -9,18 +9,18 @@ use search::challenge::{Advice, Attempt, Error, FixVerdict, Query, Request, Resp
 use super::checker::Checker;
 use super::lab::Lab;
 use super::place::{Place, Screen};
-use crate::browser::storage::{self, Progress};
+use super::record::Record;
 use crate::room::context::Role;
-
-/// A challenge's saved progress counts these two steps.
-const BROKEN: usize = 1;
-const FIXED: usize = 2;
 
 /// How much help the learner has asked for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Hint {
     Hidden,
-    Idea,
+    /// The question, or the dead end if this attempt is in one.
+    First,
+    /// The question, which stays open after further moves.
+    Question,
+    /// The next move, or the dead end.
     NextMove,
 }
 
@@ -41,30 +41,33 @@ pub(crate) struct Game {
     pub(super) lab: Lab,
     /// The model checker's request for this screen.
     request: Memo<Option<Request>>,
-    /// Whether the learner led here. Opening a link to a solution earns no progress.
-    is_earned: StoredValue<bool>,
-    /// The furthest step reached.
-    reached: RwSignal<usize>,
+    /// Whether a press led here, as opposed to a link.
+    is_pressed: StoredValue<bool>,
+    pub(super) record: Record,
+    /// The win to replay on a fix: the open attack, or else the player's best. May be empty.
+    pub(super) win: Memo<Vec<String>>,
 }
 
 impl Game {
     pub(crate) fn new(challenge: Challenge, role: Option<Role>) -> Result<Self, String> {
-        let slug = challenge.summary.slug.clone();
-        let start = Attempt::new(&slug, None, &[]).map_err(|error| error.to_string())?.view();
-        let reached = storage::all_progress().get(&slug).map_or(0, |saved| saved.step);
+        let slug = StoredValue::new(challenge.summary.slug.clone());
+        let slug = move || slug.get_value();
+        let start = Attempt::new(&slug(), None, &[]).map_err(|error| error.to_string())?.view();
+        let record = Record::load((role != Some(Role::Presenter)).then(slug).as_deref());
         let place = RwSignal::new(Place::default());
-        let request = Memo::new({
-            let slug = slug.clone();
-            move |_| request_for(&slug, &place.read())
+        let request = Memo::new(move |_| request_for(&slug(), &place.read()));
+        let win = Memo::new(move |_| match place.get() {
+            Place { screen: Screen::Attack, .. } => Vec::new(),
+            Place { attack, .. } => first_win(&slug(), [attack, record.best.get()]),
         });
         let checker = Checker::new(request);
         let shown = Memo::new(move |_| {
             let response = request.get().and_then(|request| checker.response(&request));
-            shown_attempt(place.get(), response)
+            shown_attempt(&slug(), place.get(), &win.get(), response)
         });
         let view = Memo::new(move |_| {
             let (fix, moves) = shown.get();
-            let attempt = Attempt::new(&slug, fix.as_deref(), &moves);
+            let attempt = Attempt::new(&slug(), fix.as_deref(), &moves);
             attempt.map_or_else(|_| start.clone(), |attempt| attempt.view())
         });
         let game = Self {
@@ -78,11 +81,12 @@ impl Game {
             checker,
             lab: Lab::new(),
             request,
-            is_earned: StoredValue::new(false),
-            reached: RwSignal::new(reached),
+            is_pressed: StoredValue::new(false),
+            record,
+            win,
         };
         game.draw(shown);
-        game.save_progress();
+        game.record_fix();
         Ok(game)
     }
 
@@ -100,7 +104,7 @@ impl Game {
                     self.problem.set(Some(format!("The diagram is incomplete: {problem}")));
                 }
                 // One lab per attendee and win would use up a workshop's daily quota.
-                let may_run = self.is_earned.get_value() && self.role != Some(Role::Attendee);
+                let may_run = self.is_pressed.get_value() && self.role != Some(Role::Attendee);
                 if view.is_won && fix.is_none() && n_seen.is_some() && may_run {
                     self.lab.run_live();
                 }
@@ -109,19 +113,13 @@ impl Game {
         });
     }
 
-    fn save_progress(self) {
+    fn record_fix(self) {
         Effect::new(move |_| {
-            let step = match self.screen.get() {
-                Screen::Attack if self.view.read().is_won => BROKEN,
-                Screen::Verdict(fix) if self.holds(&fix) == Some(true) => FIXED,
-                _ => return,
-            };
-            let is_earned = self.is_earned.get_value();
-            if is_earned {
-                self.reached.update(|reached| *reached = step.max(*reached));
-            }
-            if is_earned && self.role != Some(Role::Presenter) {
-                storage::save_progress(&self.slug(), Progress { step, of: FIXED }, None);
+            if let Screen::Verdict(fix) = self.screen.get()
+                && self.holds(&fix) == Some(true)
+                && self.is_pressed.get_value()
+            {
+                untrack(|| self.record.add_fix(&self.place.read().attack));
             }
         });
     }
@@ -136,9 +134,7 @@ impl Game {
 
     /// Whether "Fix it" is open to the learner.
     pub(super) fn can_fix(self) -> bool {
-        self.reached.get() >= BROKEN
-            || self.view.read().is_won
-            || self.screen.get() != Screen::Attack
+        self.record.has_broken() || self.view.read().is_won || self.screen.get() != Screen::Attack
     }
 
     /// The model checker's advice for the current attack, once it has arrived.
@@ -176,6 +172,12 @@ impl Game {
 
     pub(crate) fn play(self, id: &str) {
         self.change(&|place| place.moves_mut().push(id.to_owned()));
+        untrack(|| {
+            if self.screen.get() == Screen::Attack && self.problem.read().is_none() {
+                let View { moves, is_won, .. } = self.view.get();
+                self.record.add_move(&moves, is_won);
+            }
+        });
     }
 
     pub(crate) fn undo(self) {
@@ -191,15 +193,12 @@ impl Game {
         self.change(&|place| (place.screen, place.retry) = (screen.clone(), Vec::new()));
     }
 
-    /// Plays the learner's attack on the fixed code.
+    /// Lets the learner continue the attack that the verdict's diagram shows.
     pub(super) fn retry(self, fix: &str) {
-        let attack = self.place.get_untracked().attack;
-        match Attempt::adapted(&self.slug(), fix, &attack) {
-            Ok(attempt) => self.change(&|place| {
-                (place.screen, place.retry) = (Screen::Retry(fix.to_owned()), attempt.view().moves);
-            }),
-            Err(error) => self.problem.set(Some(error.to_string())),
-        }
+        let moves = self.view.get_untracked().moves;
+        self.change(&|place| {
+            (place.screen, place.retry) = (Screen::Retry(fix.to_owned()), moves.clone())
+        });
     }
 
     /// Opens the place that a link's fragment encodes. A damaged link changes nothing.
@@ -222,18 +221,18 @@ impl Game {
         }
     }
 
-    fn go_to(self, place: Place, is_earned: bool) -> Result<(), Error> {
+    fn go_to(self, place: Place, is_pressed: bool) -> Result<(), Error> {
         let slug = self.slug();
         Attempt::new(&slug, None, &place.attack)?;
         if let Some(fix) = place.screen.fix() {
             Attempt::new(&slug, Some(fix), &place.retry)?;
         }
         self.problem.set(None);
-        if self.hint.get_untracked() == Hint::NextMove {
-            self.hint.set(Hint::Idea);
+        if self.hint.get_untracked() != Hint::Hidden {
+            self.hint.set(Hint::Question);
         }
         if self.place.get_untracked() != place {
-            self.is_earned.set_value(is_earned);
+            self.is_pressed.set_value(is_pressed);
             self.place.set(place);
         }
         Ok(())
@@ -253,13 +252,32 @@ fn verdict_request(slug: &str, fix: &str) -> Request {
 }
 
 /// The fix and the moves that the diagram shows, given the model checker's response for `place`.
-fn shown_attempt(place: Place, response: Option<Response>) -> (Option<String>, Vec<String>) {
+fn shown_attempt(
+    slug: &str,
+    place: Place,
+    win: &[String],
+    response: Option<Response>,
+) -> (Option<String>, Vec<String>) {
     match (place.screen, response) {
         (Screen::Retry(fix), _) => (Some(fix), place.retry),
         (Screen::Verdict(fix), Some(Response::Verdict(FixVerdict::Broken { moves, .. }))) => {
             (Some(fix), moves)
         }
-        (Screen::Verdict(fix), _) => (Some(fix), Vec::new()),
+        (Screen::Verdict(fix), Some(_)) => {
+            let moves = Attempt::adapted(slug, &fix, win).map(|attempt| {
+                let n_moves = attempt.stopped_at().map_or(usize::MAX, |index| index + 1);
+                attempt.view().moves.into_iter().take(n_moves).collect()
+            });
+            (Some(fix), moves.unwrap_or_default())
+        }
+        (Screen::Verdict(fix), None) => (Some(fix), Vec::new()),
         (Screen::Attack | Screen::Fixes, _) => (None, place.attack),
     }
+}
+
+/// The first of `attacks` that wins, or no moves.
+fn first_win(slug: &str, attacks: [Vec<String>; 2]) -> Vec<String> {
+    let wins =
+        |moves: &Vec<String>| Attempt::new(slug, None, moves).is_ok_and(|won| won.view().is_won);
+    attacks.into_iter().find(wins).unwrap_or_default()
 }

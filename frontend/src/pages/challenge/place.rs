@@ -2,7 +2,9 @@
 //!
 //! A link holds only the IDs of moves and fixes, which are stable across releases:
 //! `#moves=a.expire.b&fix=claim&try=a.a`. It uses the fragment, so that the page and not the server
-//! rejects an oversized link.
+//! rejects an oversized link. `#beat=6` shares a score without its moves.
+
+use search::challenge::MOVES_MAX;
 
 /// Fits two attempts of the maximum length.
 const FRAGMENT_CHARS_MAX: usize = 4_000;
@@ -14,6 +16,8 @@ pub(crate) struct Place {
     pub(crate) screen: Screen,
     /// The moves against the fixed code. Empty except on [`Screen::Retry`].
     pub(crate) retry: Vec<String>,
+    /// Another player's score, in moves.
+    pub(crate) beat: Option<usize>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -63,7 +67,8 @@ impl Place {
             Screen::Verdict(fix) => Some(format!("fix={fix}")),
             Screen::Retry(fix) => Some(format!("fix={fix}&try={}", self.retry.join("."))),
         };
-        moves.into_iter().chain(screen).collect::<Vec<_>>().join("&")
+        let beat = self.beat.map(|n_moves| format!("beat={n_moves}"));
+        beat.into_iter().chain(moves).chain(screen).collect::<Vec<_>>().join("&")
     }
 
     /// Checks only the syntax. The error is a message for the learner.
@@ -74,12 +79,13 @@ impl Place {
                 "It has {n_chars} characters after the #, and the limit is {FRAGMENT_CHARS_MAX}."
             ));
         }
-        let (mut attack, mut fix, mut retry) = (None, None, None);
+        let (mut attack, mut fix, mut retry, mut beat) = (None, None, None, None);
         for field in fragment.split('&').filter(|field| !field.is_empty()) {
             let earlier = match field.split_once('=') {
                 Some(("moves", value)) => attack.replace(value),
                 Some(("fix", value)) => fix.replace(value),
                 Some(("try", value)) => retry.replace(value),
+                Some(("beat", value)) => beat.replace(value),
                 _ => return Err(format!("“{}” is not part of an attempt.", shorten(field))),
             };
             if earlier.is_some() {
@@ -96,7 +102,12 @@ impl Place {
         let ids = |list: Option<&str>| -> Vec<String> {
             list.unwrap_or_default().split_terminator('.').map(str::to_owned).collect()
         };
-        Ok(Self { attack: ids(attack), screen, retry: ids(retry) })
+        let beat = beat.map(|text| {
+            let n_moves = text.parse().ok().filter(|n_moves| (1..=MOVES_MAX).contains(n_moves));
+            n_moves
+                .ok_or_else(|| format!("“{}” is not a score from 1 to {MOVES_MAX}.", shorten(text)))
+        });
+        Ok(Self { attack: ids(attack), screen, retry: ids(retry), beat: beat.transpose()? })
     }
 }
 
@@ -114,6 +125,7 @@ mod tests {
             "",
             "moves=a.expire.b",
             "fix=",
+            "beat=6&moves=a",
             "moves=a&fix=claim",
             "fix=claim&try=",
             "moves=a.b&fix=claim&try=a.a.b",
@@ -125,6 +137,7 @@ mod tests {
     #[test]
     fn damaged_links_name_the_cause() {
         for (fragment, cause) in [
+            ("beat=0", "“0” is not a score"),
             ("mov", "“mov” is not part of an attempt"),
             ("moves=a&moves=b", "“moves=b” repeats"),
             ("moves=a&try=b", "names none"),

@@ -1,13 +1,15 @@
 //! A challenge's layout: text and moves on the left, the diagram on the right, and a bar below. On
-//! a phone, the diagram stays pinned above the moves.
+//! a phone, the diagram is above the moves.
 
 use leptos::prelude::*;
+use protocol::ids::ObjectKind;
+use protocol::transaction::coordinator::TxnCoordinator;
 use search::challenge::SLUGS;
 
 use super::game::Game;
 use super::place::Screen;
 use super::widgets::{action, count_moves, reveal};
-use super::{attack, fixes};
+use super::{attack, coach, fixes};
 use crate::browser::focus::focus_in_place;
 use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
@@ -19,6 +21,7 @@ use crate::components::money_line::MoneyLine;
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
 use crate::playback::summary::Scope;
+use crate::playback::{Phase, Snapshot};
 use crate::room::context::Role;
 use crate::wording::plain;
 
@@ -112,6 +115,7 @@ fn figure(game: Game) -> AnyView {
         }
         staged.hide_timers();
         staged.emphasis.hides_epochs = !view.has_epochs;
+        label_epochs(&mut staged);
         // The model found this damage, but the event log's invariants cannot detect it.
         let harm = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last());
         if let Some((node, label)) = staged.first_resource().zip(harm) {
@@ -156,6 +160,22 @@ fn figure(game: Game) -> AnyView {
     .into_any()
 }
 
+/// Once a second epoch has begun, labels every held message with its own. The log omits epoch 1.
+fn label_epochs(snapshot: &mut Snapshot) {
+    let mut records =
+        snapshot.objects.iter().filter_map(|object| object.record_of::<TxnCoordinator>());
+    if !records.any(|record| record.fence > 1) {
+        return;
+    }
+    for message in &mut snapshot.messages {
+        let is_from_coordinator = message.from.object_kind() == Some(ObjectKind::Transaction);
+        if message.phase == Phase::Held && is_from_coordinator && !message.request.contains("epoch")
+        {
+            message.request.push_str(" · epoch 1");
+        }
+    }
+}
+
 /// A rejected link or move, and a failure of the model checker.
 fn problems(game: Game) -> AnyView {
     let notice = |text: String, button: AnyView| {
@@ -187,7 +207,7 @@ fn learner_controls(game: Game) -> AnyView {
         screen => view! {
             <button class="button" type="button" aria-disabled=is_at_start on:click=move |_| game.undo()>"Undo"</button>
             <button class="button" type="button" aria-disabled=is_at_start on:click=move |_| game.rewind(0)>"Start over"</button>
-            {(screen == Screen::Attack).then(|| attack::hint_button(game))}
+            {(screen == Screen::Attack).then(|| coach::hint_button(game))}
         }
         .into_any(),
     })

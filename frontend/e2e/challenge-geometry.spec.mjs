@@ -1,0 +1,103 @@
+// On small screens, a challenge's diagram, code and moves fit together, and nothing covers them.
+
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { test } from "node:test";
+
+import { LessonPage, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests({ optimizeWasm: true });
+const SLUGS = readdirSync(new URL("../../lessons/challenges", import.meta.url)).map((file) => file.replace(".md", ""));
+/** A phone, a laptop at 200% zoom, and 400% zoom, where only one thing fits at a time. */
+const SCREENS = [
+  { width: 390, height: 664, fitsTogether: true },
+  { width: 640, height: 360, fitsTogether: true },
+  { width: 320, height: 256, fitsTogether: false },
+];
+
+/** What is missing, covered or off screen. Runs in the page. */
+async function flaws(fitsTogether) {
+  // The page scrolls to a new hint two frames after it appears.
+  for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const isHidden = (element) => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    const points = [
+      [left + 6, top + 3],
+      [right - 6, bottom - 3],
+    ];
+    return points.some(([x, y]) => !element.contains(document.elementFromPoint(x, y)));
+  };
+  const found = [];
+  const report = (problem, elements) => found.push(...elements.map((one) => `${problem}: ${one.textContent}`));
+  const [moves, hints] = [all("#challenge-moves button"), all("[data-testid=coach] > *")];
+  if (hints.length === 0) found.push("no hint is open");
+  if (document.documentElement.scrollWidth > innerWidth) found.push("the page scrolls sideways");
+  report(
+    "no line of code",
+    all("#challenge-moves .primary[aria-disabled=false]").filter((move) => !move.querySelector("code")?.offsetHeight),
+  );
+  const unreachable = [...all(".challenge-code [aria-current]"), ...moves, ...hints].filter((element) => {
+    element.scrollIntoView({ block: "nearest" });
+    return isHidden(element);
+  });
+  report("unreachable", unreachable);
+  if (fitsTogether) {
+    scrollTo(0, 0);
+    document.getElementById("stage").scrollIntoView();
+    report("not on the diagram's screen", [...all("#stage .stage-room"), ...moves, ...hints].filter(isHidden));
+  }
+  return found;
+}
+
+/** Plays a shortest win by following the hints, then a losing run by always taking the first move. */
+async function play(page, slug, check) {
+  const coach = page.getByTestId("coach");
+  const press = (name) => page.getByRole("button", { name }).press("Enter");
+  const move = async (selector) => {
+    const before = page.url();
+    await page.locator(`#challenge-moves ${selector}`).first().press("Enter");
+    await page.waitForURL((url) => url.href !== before);
+  };
+  await page.goto(`/challenges/${slug}`);
+  await press("Hint");
+  while (!(await page.getByText("You broke it").isVisible())) {
+    await check();
+    await press("Show next move");
+    await coach.getByText("Next move: ").waitFor();
+    await check();
+    await move("[data-hinted]");
+  }
+  await press("Start over");
+  while (!(await coach.getByText("Goal missed").isVisible())) {
+    await move("[aria-disabled=false]");
+    await check();
+  }
+  await press("Show next move");
+  await coach.getByText("was a dead end").waitFor();
+  await check();
+}
+
+for (const { fitsTogether, ...viewport } of SCREENS) {
+  test(`every challenge's win and a dead end are playable at ${viewport.width}×${viewport.height}`, () =>
+    browser.visit({ viewport, expectErrors: true }, async (page) => {
+      await page.route("**/api/**", (route) => route.abort());
+      const found = [];
+      const check = async () =>
+        found.push(...(await page.evaluate(flaws, fitsTogether)).map((flaw) => `${page.url()}: ${flaw}`));
+      for (const slug of SLUGS) await play(page, slug, check);
+      assert.deepEqual(found, []);
+    }));
+}
+
+test("at 320×256 a lesson's bars scroll away, and Next shows the new step", () =>
+  browser.visit({ viewport: { width: 320, height: 256 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder?rules=unguarded&step=others");
+    await lesson.ask();
+    await page.waitForFunction(() => scrollY === 0);
+    await lesson.prediction.evaluate((card) => card.scrollIntoView());
+    const isLessonAt = (y) => Boolean(document.elementFromPoint(160, y).closest("main"));
+    for (const y of [1, 254]) assert.ok(await page.evaluate(isLessonAt, y), `a bar is at ${y} px`);
+    await lesson.answer(/doesn't check/);
+  }));

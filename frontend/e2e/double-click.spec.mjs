@@ -1,0 +1,78 @@
+// The second click of a double click or tap never activates a control that has just appeared.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
+
+const browser = browserForTests();
+const button = (page, name) => page.getByRole("button", { name });
+
+/** Clicks `first`, and delivers the second click to `second`, as if it had appeared under the pointer. */
+async function doubleClick(first, second) {
+  await first.click();
+  await second.dispatchEvent("click", { detail: 2 });
+}
+
+test("a double click or tap plays one move", () =>
+  browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page, context) => {
+    const devtools = await context.newCDPSession(page);
+    const doubleTap = async (control) => {
+      const { x, y } = await control.boundingBox();
+      const start = Date.now() / 1000;
+      for (const [index, type] of ["touchStart", "touchEnd", "touchStart", "touchEnd"].entries()) {
+        const touchPoints = type === "touchStart" ? [{ x: x + 20, y: y + 10 }] : [];
+        await devtools.send("Input.dispatchTouchEvent", { type, touchPoints, timestamp: start + index * 0.06 });
+      }
+    };
+    for (const press of [(control) => control.dblclick(), doubleTap]) {
+      for (const [slug, name, id] of [
+        ["lose-an-update", "Run A's next line", "a"],
+        ["freeze-the-money", "Deliver PREPARE to Alice", "prepare-alice"],
+      ]) {
+        await page.goto(`/challenges/${slug}`);
+        await button(page, name).scrollIntoViewIfNeeded();
+        await press(button(page, name));
+        await page.waitForFunction(() => location.hash && !("settling" in document.body.dataset));
+        assert.equal(await page.evaluate(() => location.hash), `#moves=${id}`);
+      }
+    }
+  }));
+
+test("a double click picks no fix", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/challenges/lose-an-update#moves=a.expire.b.b.b.a");
+    const fixes = button(page, "Check this fix");
+    for (const name of ["Now fix it", "Try another fix"]) {
+      await doubleClick(button(page, name), fixes.last());
+      assert.equal(await fixes.count(), 3);
+      await fixes.first().click();
+    }
+  }));
+
+test("a double click skips no question, confirms no dialog and leaves no lesson", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder?rules=strict&step=others");
+    await doubleClick(lesson.next, button(page, "Skip and show me"));
+    await page.getByTestId("more").click();
+    await doubleClick(button(page, "Start over"), button(page.getByRole("dialog"), "Start over"));
+    await page.keyboard.press("Escape");
+    await lesson.answer(/token 2 is lower/);
+    await lesson.goOn();
+    await lesson.next.click();
+    await page.getByRole("link", { name: /Next on the one-hour path/i }).waitFor();
+    await lesson.next.dispatchEvent("click", { detail: 2 });
+    await lesson.back.click();
+    await lesson.compare.waitFor();
+  }));
+
+test("a double click does not change a vote", () =>
+  browser.visit({}, async (page) => {
+    const room = await roomAtQuestion(serverAt(baseURL));
+    await page.goto(`/room/${room.code}`);
+    const answer = (text) => page.getByTestId("prediction").getByText(text);
+    await doubleClick(answer("It stores $95"), answer("It makes A wait"));
+    assert.ok(await page.getByRole("radio", { name: /It stores \$95/ }).isChecked());
+  }));
