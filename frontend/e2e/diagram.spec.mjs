@@ -138,7 +138,7 @@ test("a code review shows nothing of the one before it, and a Redis lock has no 
     await lesson.open("do-you-need-a-lock?rules=locks&step=redis");
     await lesson.prediction.waitFor();
     const stage = page.getByRole("region", { name: "Diagram" });
-    assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);
+    assert.ok(await stage.isHidden());
     await lesson.answer(/./);
     assert.equal((await causesIn(stage)).length, 4);
     assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);

@@ -204,7 +204,7 @@ test("attendees are told when the presenter's run diverges, and their votes are 
 async function assertStartsPartOne(lesson) {
   await lesson.ready();
   await lesson.run();
-  assert.equal(await lesson.stop(), "Step 1 of 10");
+  assert.equal(await lesson.stop(), "Step 1 of 9");
 }
 
 test("Start over in Part 2 returns to Part 1", () =>

@@ -134,9 +134,8 @@ pub(crate) fn by_id(id: &str) -> Option<Element> {
     web_sys::window()?.document()?.get_element_by_id(id)
 }
 
-/// Scrolls the `main` element to the top, and the page, which scrolls instead on a short screen.
+/// Scrolls the `main` element to the top.
 pub(crate) fn scroll_up() {
-    window().scroll_to_with_x_and_y(0.0, 0.0);
     if let Some(main) = by_id("main") {
         main.set_scroll_top(0);
     }

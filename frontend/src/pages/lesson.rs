@@ -304,19 +304,19 @@ fn menu_items(
     compare.into_iter().chain(others).collect()
 }
 
-/// On a phone, scrolls when the step changes. A step with a question, or with nothing to watch,
-/// starts at its text. Other steps show the diagram, with as much text above it as fits.
+/// On a phone, a step starts at its text, unless the learner must deliver a message in the diagram.
 fn scroll_on_step_change(session: Session, narrow: RwSignal<bool>) {
     Effect::new(move |previous: Option<usize>| {
         let step = session.step.get();
         if narrow.get_untracked() && previous.is_some_and(|previous| previous != step) {
-            let starts_at_text =
-                untrack(|| is_outside_steps(session) || session.waits_for_answer(step));
+            let shows_diagram = untrack(|| session.awaits_manual_delivery(step));
             scroll::after_paint(move || {
                 scroll_up();
+                // On a short screen, the whole page scrolls.
+                window().scroll_to_with_x_and_y(0.0, 0.0);
                 // The diagram and its caption, without the controls below them.
                 let diagram = by_id("stage").and_then(|stage| stage.first_element_child());
-                if let (false, Some(diagram)) = (starts_at_text, diagram) {
+                if let (true, Some(diagram)) = (shows_diagram, diagram) {
                     scroll::align_bottom(&diagram);
                 }
             });
