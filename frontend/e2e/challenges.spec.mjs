@@ -175,6 +175,19 @@ test("a score link hides the solution, and the last fix leads to the ending", ()
     await assertAccessible(page, "the ending");
   }));
 
+test("on a phone, the first fix and each verdict are on the first screen", () =>
+  browser.visit({ viewport: { width: 390, height: 664 } }, async (page) => {
+    for (const [fix, text] of [
+      ["", "Check this fix"],
+      ["new-key", "This fix fails"],
+      ["same-key", "found no attack on this fix"],
+    ]) {
+      await page.goto(`/challenges/charge-twice#fix=${fix}`);
+      const { y } = await page.getByText(text).first().boundingBox();
+      assert.ok(y > 0 && y < 580, `${text} is at ${y} px`);
+    }
+  }));
+
 test("after a retry, every held message shows its epoch", () =>
   browser.visit({}, async (page) => {
     await page.goto("/challenges/decide-twice#moves=prepare-alice.prepare-bob.commit-alice.retry");
@@ -201,6 +214,10 @@ test("a win's diagram names the damage, hides timers and is legible on a phone",
     await sees(page, "This replay broke it");
     await page.getByTestId("latest-request").getByText("run on t1").waitFor();
     assert.doesNotMatch(await diagram.textContent(), /epoch/);
+
+    await page.goto(`${FIRST}#moves=a.expire`);
+    await diagram.getByText("lease expires").waitFor();
+    assert.doesNotMatch(await diagram.textContent(), /clock/);
 
     await page.setViewportSize(PHONE.viewport);
     await page.goto("/challenges/charge-twice#moves=a.a.drop-a.expire.b.b.b.b.a.a.a.a");

@@ -107,11 +107,12 @@ pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
                 })
             };
             let expiry = since(|kind| matches!(kind, TraceKind::LeaseExpired { .. }));
-            // A challenge moves the clock only to skip to the end of a pause.
-            let pause =
-                || history.last_in(earlier?, index, &|other| other.kind == TraceKind::ClientPaused);
-            let jump = since(|kind| matches!(kind, TraceKind::ClockSet { .. }));
-            vec![Some(index), earlier, expiry, jump.filter(|_| pause().is_none())]
+            vec![
+                Some(index),
+                earlier,
+                expiry,
+                since(|kind| matches!(kind, TraceKind::ClockSet { .. })),
+            ]
         }
     }
 }

@@ -41,7 +41,14 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     let events = scope.events.start..scope.events.end.min(log.len());
     let scope = Scope { events, ..scope.clone() };
     let mut candidates = action::candidates(history, &scope);
-    let problem = problem(history, &scope, &candidates);
+    let is_shown = |index: &usize| {
+        !(scope.hides_clocks && matches!(history.at(*index).kind, TraceKind::ClockSet { .. }))
+    };
+    candidates.retain(|mark| is_shown(&mark.index));
+    let mut problem = problem(history, &scope, &candidates);
+    for event in problem.iter_mut().flat_map(|problem| &mut problem.events) {
+        *event = event.filter(is_shown);
+    }
     let mut marks = problem.as_ref().map(|problem| number(history, problem)).unwrap_or_default();
     let mut weight_min = weight::TRAILING;
     if !scope.arrows.is_empty() {

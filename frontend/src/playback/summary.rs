@@ -27,6 +27,8 @@ pub struct Scope {
     pub labels: Vec<Relabel>,
     /// Whether labels leave out coordinator epochs.
     pub hides_epochs: bool,
+    /// Whether to leave out clock jumps, by which a challenge skips to a lease's expiry.
+    pub hides_clocks: bool,
 }
 
 impl From<Range<usize>> for Scope {

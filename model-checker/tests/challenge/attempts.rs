@@ -33,7 +33,7 @@ fn an_ack_of_the_reversed_decision_is_called_old() {
         assert!(last_move.meaning.contains(&format!("old ACK of {decision}")), "{last_move:?}");
         let comments: Vec<_> =
             view.actors[1].code.iter().map(|line| line.comment.as_deref()).collect();
-        assert_eq!((comments[1], comments[4]), (Some("epoch 2"), Some("2 of 2, 1 old")));
+        assert_eq!((comments[1], comments[5]), (Some("epoch 2"), Some("2 of 2, 1 old")));
     }
 }
 

@@ -30,6 +30,8 @@ fn every_random_losing_run_ends_with_a_reason_from_that_run() {
 #[test]
 fn a_reason_names_what_prevented_the_goal() {
     let commit = "prepare-alice.prepare-bob.commit-alice.commit-bob";
+    let stale = "prepare-bob.fail-prepare-alice.retry.prepare-alice-2.abort-alice.prepare-bob-2.\
+                 commit-alice-2.commit-bob-2.abort-bob";
     for (slug, moves, has_ended, reason) in [
         ("lose-an-update", "a.a.a.b.b.b.b", true, "B read the balance after A's write"),
         ("lose-an-update", "a.expire.b.b.a.b", false, "A's $5 charge is lost, but B's"),
@@ -45,6 +47,7 @@ fn a_reason_names_what_prevented_the_goal() {
         ("charge-twice", "a.a.drop-a.a.a.b.b.b.b", true, "it accepted A's retry"),
         ("freeze-the-money", "prepare-alice.prepare-bob.crash", false, "never logged COMMIT"),
         ("strand-a-reservation", commit, true, "Both votes arrived before the timeout"),
+        ("print-money", stale, true, "Alice stored 2 and rejected epoch 1"),
         ("decide-twice", commit, true, "COMMIT was the only decision"),
     ] {
         let miss = attempt(slug, None, &ids(moves)).miss().expect(moves);

@@ -59,17 +59,18 @@ fn dead_end(game: Game) -> Option<AnyView> {
     let mistake = view.replay.steps.get(n_moves)?.meaning.clone();
     let lead = format!("Move {} was a dead end: ", n_moves + 1);
     let label = format!("Go back {}", count_moves(view.moves.len() - n_moves));
-    let text = view! { <p><b>{lead}</b> {mistake}</p> }.into_any();
+    let text = view! { <div><p><b>{lead}</b> {mistake}</p> {question(game)}</div> }.into_any();
     Some(notice("hint", text, &label, move || game.rewind(n_moves)))
+}
+
+fn question(game: Game) -> AnyView {
+    view! { <div inner_html=game.challenge.read_value().hint_html.clone()></div> }.into_any()
 }
 
 fn hint(game: Game, level: Hint) -> Option<AnyView> {
     let text = match level {
         Hint::Hidden => return None,
-        Hint::First | Hint::Question => {
-            view! { <div inner_html=game.challenge.read_value().hint_html.clone()></div> }
-                .into_any()
-        }
+        Hint::First | Hint::Question => question(game),
         Hint::NextMove => match game.advice().and_then(|advice| advice.next_label) {
             Some(label) => view! { <p>"Next move: " <b>{label}</b></p> }.into_any(),
             None if game.has_checker_failed() => "The model checker is unavailable.".into_any(),

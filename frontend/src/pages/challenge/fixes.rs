@@ -22,7 +22,12 @@ pub(super) fn introduction(game: Game, screen: &Screen) -> AnyView {
                 format!("The code now has the fix. {goal}")
             }
         },
-        _ => game.challenge.with_value(|challenge| challenge.fix_prompt.clone()),
+        // On a phone, the full verdict is below the diagram.
+        _ => match screen.fix().and_then(|fix| game.holds(fix)) {
+            Some(true) => "✓ The model checker found no attack on this fix.".to_owned(),
+            Some(false) => "✕ This fix fails. The diagram shows how.".to_owned(),
+            None => game.challenge.with_value(|challenge| challenge.fix_prompt.clone()),
+        },
     };
     view! { <p class="text challenge-goal">{with_code(&text)}</p> }.into_any()
 }
@@ -154,10 +159,10 @@ fn holds(game: Game, fix: &Fix, n_states: usize, bounds: &str) -> AnyView {
             <h2>"This fix holds"</h2>
             <p><b>{stop}</b></p>
             {guarantee(game)}
-            <p class="soft">{checked}</p>
             <div class="text" inner_html=fix.explanation_html.clone()></div>
-            <div class="challenge-actions">{action("Attack it yourself", "button", move || game.retry(&id))}</div>
             {onward(game)}
+            <p class="soft">{checked}</p>
+            <div class="challenge-actions">{action("Attack it yourself", "button", move || game.retry(&id))}</div>
         </section>
     }
     .into_any()

@@ -16,7 +16,7 @@ use crate::room::context::Role;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Hint {
     Hidden,
-    /// The question, or the dead end if this attempt is in one.
+    /// The question, and the dead end if this attempt is in one.
     First,
     /// The question, which stays open after further moves.
     Question,

@@ -11,6 +11,7 @@ use super::place::Screen;
 use super::widgets::{action, count_moves, reveal};
 use super::{attack, coach, fixes};
 use crate::browser::focus::focus_in_place;
+use crate::browser::screen::narrow_screen;
 use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
 use crate::client::lab_view::clock::diagram_clock;
@@ -27,6 +28,7 @@ use crate::wording::plain;
 
 const TITLE_ID: &str = "challenge-title";
 const FIRST_CAPTION: &str = "Your move. You decide what runs next, and what fails.";
+const FIRST_CAPTION_ON_PHONE: &str = "Your move. Scroll down for all the moves and the code.";
 const FIRST_CAPTION_ON_PROJECTOR: &str =
     "Your turn: on your device, choose moves until you reach the goal.";
 
@@ -124,28 +126,33 @@ fn figure(game: Game) -> AnyView {
         staged
     });
     let is_projected = game.role == Some(Role::Presenter);
-    let first_caption = if is_projected { FIRST_CAPTION_ON_PROJECTOR } else { FIRST_CAPTION };
+    let is_narrow = narrow_screen();
+    let first_caption = move || match (is_projected, is_narrow.get()) {
+        (true, _) => FIRST_CAPTION_ON_PROJECTOR,
+        (false, true) => FIRST_CAPTION_ON_PHONE,
+        (false, false) => FIRST_CAPTION,
+    };
     let caption = Memo::new(move |_| match game.lab.current_step() {
         Some(step) => {
             let view = game.view.read();
             let meaning = &view.replay.steps.get(step)?.meaning;
-            // A win against a fix has another cause.
+            // A win against a fix has another cause, and beside the fixes it would be the answer.
             let is_win = view.is_won
                 && step + 1 == view.replay.steps.len()
-                && matches!(*game.screen.read(), Screen::Attack | Screen::Fixes);
+                && *game.screen.read() == Screen::Attack;
             Some(match is_win {
                 true => format!("{meaning} {}", game.challenge.read_value().cause),
                 false => meaning.clone(),
             })
         }
-        None if game.screen.read().is_playable() => Some(first_caption.to_owned()),
+        None if game.screen.read().is_playable() => Some(first_caption().to_owned()),
         None => Some(String::new()),
     });
     let scope = Memo::new(move |_| {
         let (view, log) = (game.view.read(), lab_view.playback.read());
         let scope = log.scope_of_move(game.lab.current_step()?, view.ledger_harm.is_some())?;
         let is_at_rest = lab_view.cursor.get() >= log.pause_position(scope.events.end);
-        is_at_rest.then_some(Scope { hides_epochs: !view.has_epochs, ..scope })
+        is_at_rest.then_some(Scope { hides_epochs: !view.has_epochs, hides_clocks: true, ..scope })
     });
     let resting = Resting::new(lab_view.playback, lab_view.cursor.into(), scope, true.into())
         .with_seek(move |cursor| game.lab.seek(cursor));

@@ -140,8 +140,7 @@ fn participant(game: &CommitGame, state: &State, events: &[Event], account: usiz
     let current = next.filter(|_| !state.is_down).and_then(|route| handler_of(route.kind));
     let comment = |handler| {
         if handler == Handler::Epoch {
-            let hold = state.account(account).holds.values().next()?;
-            return Some(format!("stored {}", hold.fence));
+            return Some(format!("stored {}", state.stored_epoch(account)?));
         }
         let mut results = events.iter().rev().filter_map(|event| result(event, account));
         results.find(|(other, _)| *other == handler).map(|(_, result)| result.to_owned())

@@ -7,7 +7,7 @@ use protocol::transaction::message::{Answer, Message, NoReason, Vote};
 use super::moves::Route;
 use super::system::{Event, Transition};
 use super::{CommitGame, NAMES, State, TRANSACTIONS};
-use crate::challenge::game::dollars;
+use crate::challenge::game::{Game as _, dollars};
 
 pub(super) fn caption(game: &CommitGame, transition: &Transition<'_>) -> String {
     let sentence = |event| sentence(game, &transition.after, event);
@@ -53,6 +53,9 @@ fn sentence(game: &CommitGame, after: &State, event: &Event) -> Option<String> {
 fn response(game: &CommitGame, after: &State, route: Route, message: &Message) -> Option<String> {
     let (name, balance) = (NAMES[route.account], dollars(after.balance(route.account)));
     Some(match message {
+        Message::Vote { vote: Vote::Yes, attempt: 2.., .. } if game.has_epochs() => {
+            format!("{name} votes yes, with stored epoch {}.", after.stored_epoch(route.account)?)
+        }
         Message::Vote { vote: Vote::Yes, .. } => format!("{name} votes yes."),
         Message::Vote { vote: Vote::No(reason), .. } => {
             let reason = match reason {

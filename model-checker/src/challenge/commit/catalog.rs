@@ -158,7 +158,8 @@ fn every_request_decides() -> CommitGame {
         (Handler::Other, "if finished: return outcome"),
         (Handler::Prepare, "epoch += 1, send PREPARE"),
         (Handler::Votes, "wait for votes"),
-        (Handler::Decision, "log the decision"),
+        (Handler::Other, "  a failed call counts as no"),
+        (Handler::Decision, "log decision, tell app"),
         (Handler::Acks, "send it, wait for ACKs"),
         (Handler::Other, "  an ACK from any epoch counts"),
     ];
@@ -169,6 +170,7 @@ fn every_request_decides() -> CommitGame {
         (Handler::Other, "  if first: stored = epoch"),
         (Handler::Commit, "on COMMIT: apply"),
         (Handler::Abort, "on ABORT: release"),
+        (Handler::Other, "the first decision is final"),
     ];
     game
 }

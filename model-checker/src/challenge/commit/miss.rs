@@ -2,7 +2,7 @@
 
 use protocol::trace::TraceKind;
 use protocol::transaction::account::HoldState;
-use protocol::transaction::message::{Message, NoReason, Vote};
+use protocol::transaction::message::{Answer, Message, NoReason, Vote};
 
 use super::caption::message_name;
 use super::goal::{in_doubt, split};
@@ -112,7 +112,16 @@ fn agreement(game: &CommitGame, moves: &[Move], states: &[State]) -> Option<Stri
         true => format!("both participants followed {alice}"),
         false => format!("Alice followed {alice}, and Bob followed {bob}"),
     };
-    Some(format!("The coordinator logged {name} and then {second}, but {outcome}."))
+    let rejecter = events.iter().find_map(|event| match event {
+        Event::Sent(route, Message::Ack { answer: Answer::Stale, .. }) => {
+            Some(NAMES[route.account])
+        }
+        _ => None,
+    });
+    let cause = rejecter.map_or("Each keeps the first decision that it gets".to_owned(), |name| {
+        format!("{name}'s first message had epoch 2, so {name} stored 2 and rejected epoch 1")
+    });
+    Some(format!("The coordinator logged {name} and then {second}, but {outcome}. {cause}."))
 }
 
 fn no_vote(event: &Event) -> Option<String> {

@@ -109,6 +109,11 @@ impl State {
         holds.find(|(name, _)| name.as_str() == TRANSACTIONS[txn]).map(|(_, hold)| hold.state)
     }
 
+    /// The epoch that a participant has stored for its first transaction.
+    pub(super) fn stored_epoch(&self, account: usize) -> Option<u64> {
+        self.account(account).holds.values().next().map(|hold| hold.fence)
+    }
+
     /// A participant whose ACK the coordinator still counts, although it was for the opposite
     /// decision. A new attempt doesn't clear the logged ACKs.
     pub(super) fn old_ack(&self, txn: usize) -> Option<usize> {

@@ -48,12 +48,13 @@ fn authority(game: &LeaseGame) -> Vec<&'static str> {
 fn ledger(game: &LeaseGame) -> Vec<&'static str> {
     let rules = game.fence;
     let lines = [
+        (!rules.fence_reads, "if it is a read: return the balance"),
         (rules.remember_write_ids, "if key is stored: return its result"),
         (rules.guard == Guard::AtLeast, "if token < highest: reject"),
         (rules.guard == Guard::Strict, "if token <= highest: reject"),
         (rules.guard != Guard::None, "if token > highest: highest = token"),
         (rules.check_version, "if v != version: reject"),
-        (true, "read or store the balance"),
+        (true, "apply the request"),
     ];
     lines.into_iter().filter_map(|(is_shown, text)| is_shown.then_some(text)).collect()
 }
