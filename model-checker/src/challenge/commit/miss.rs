@@ -119,7 +119,7 @@ fn agreement(game: &CommitGame, moves: &[Move], states: &[State]) -> Option<Stri
         _ => None,
     });
     let cause = rejecter.map_or("Each keeps the first decision that it gets".to_owned(), |name| {
-        format!("{name}'s first message had epoch 2, so {name} stored 2 and rejected epoch 1")
+        format!("{name} got no PREPARE before epoch 2, so {name} stored 2 and rejected epoch 1")
     });
     Some(format!("The coordinator logged {name} and then {second}, but {outcome}. {cause}."))
 }
