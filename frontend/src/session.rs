@@ -115,12 +115,7 @@ impl Session {
         let lab_view = LabView::new(empty_playback(&script, script.default_variant()));
         let variant = RwSignal::new(script.default_variant().to_owned());
         let script = Rc::new(script);
-        let engine = Engine {
-            slug: slug.to_owned(),
-            lesson_slug: String::new(),
-            script,
-            ..Engine::default()
-        };
+        let engine = Engine { slug: slug.to_owned(), script, ..Engine::default() };
         let engine = StoredValue::new_local(engine);
         let script_changed = Trigger::new();
         let n_run = Memo::new(move |_| {

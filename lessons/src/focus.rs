@@ -59,6 +59,9 @@ pub struct StepFocus {
     /// Whether the diagram drops the objects and the damage of the earlier steps.
     #[serde(default)]
     pub starts_scenario: bool,
+    /// Whether the step is a code review, which has nothing to draw until it is answered.
+    #[serde(default)]
+    pub is_review: bool,
     /// Whether the step ends by waiting, so that what timers cause is part of it.
     #[serde(default)]
     pub waits: bool,
@@ -106,6 +109,7 @@ impl StepFocus {
                 arrows: Vec::new(),
                 labels: Vec::new(),
                 starts_scenario: false,
+                is_review: false,
                 waits: false,
                 hides_epochs: false,
                 n_commands: count_commands(log[..end].iter(), start),

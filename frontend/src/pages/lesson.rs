@@ -198,13 +198,10 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         </p>
     }
     .into_any();
-    // A question about code that starts its own scenario has nothing to draw until it is answered.
-    let (focus, reviewed) = (use_context::<Focus>().unwrap_or_default(), Arc::clone(&lesson));
+    let focus = use_context::<Focus>().unwrap_or_default();
     let is_reviewing = move || {
         let (step, steps) = (session.step.get(), focus.steps_of(&session.variant.read()));
-        let open = steps.get(step - 1).filter(|open| open.starts_scenario);
-        let prose = open.and_then(|open| reviewed.step(&open.step));
-        prose.is_some_and(|prose| prose.html.contains("<pre")) && session.waits_for_answer(step)
+        steps.get(step - 1).is_some_and(|open| open.is_review) && session.waits_for_answer(step)
     };
     let on_source = Callback::new(move |()| pane.set("source"));
     let heading = Signal::stored(lesson.entry.title.clone());
@@ -251,7 +248,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 data-page=move || match session.page() {
                     Page::PartTwo => Some("part-two"),
                     Page::Compare => Some("compare"),
-                    Page::Step if room.is_none() && is_reviewing() => Some("review"),
+                    Page::Step if is_reviewing() => Some("review"),
                     _ => None,
                 }
                 data-words=move || (is_outside_steps(session) && !tray.get()).then_some("")

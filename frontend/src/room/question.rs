@@ -68,6 +68,11 @@ impl Question {
     }
 }
 
+/// Pairs answers, in display order, with the letters by which the room calls them.
+pub(crate) fn lettered<T>(answers: Vec<T>) -> impl Iterator<Item = (char, T)> {
+    ('A'..='Z').zip(answers)
+}
+
 /// The text of a question's or an answer's HTML.
 pub(super) fn plain_text(html: &str) -> String {
     let between_tags =

@@ -6,7 +6,7 @@ use protocol::room::{Advice, Ballot, Poll, Request, RoundRequest, advice, name_o
 
 use super::connection::RoomConnection;
 use super::context::InRoom;
-use super::question::{Answer, Question};
+use super::question::{Answer, Question, lettered};
 use super::widgets::button;
 use crate::browser::scroll;
 use crate::components::prediction::Grading;
@@ -174,7 +174,7 @@ impl Card {
                 <p class="ballot-status" role="status" data-testid="vote">{move || self.status()}</p>
                 <fieldset data-testid=move || self.poll.get()?.split.map(|_| "split")>
                     <legend><span class="question" inner_html=html></span></legend>
-                    {answers.into_iter().map(|answer| self.row(answer)).collect_view()}
+                    {lettered(answers).map(|(letter, answer)| self.row(letter, answer)).collect_view()}
                 </fieldset>
                 <Show when=move || self.can_vote()>
                     <button
@@ -195,7 +195,7 @@ impl Card {
         .into_any()
     }
 
-    fn row(self, Answer { index, html, .. }: Answer) -> AnyView {
+    fn row(self, letter: char, Answer { index, html, .. }: Answer) -> AnyView {
         let state = move || match self.solution.get() {
             Solution::Revealed(correct) if correct == index => "right",
             Solution::Revealed(_) if self.counted.get() == Some(index) => "wrong",
@@ -221,6 +221,7 @@ impl Card {
                     disabled=move || !self.can_vote()
                     on:change=move |_| self.picked.set(Some(index))
                 />
+                <b class="answer-letter">{letter.to_string()}</b>
                 <span>
                     {move || (state() == "right").then(|| view! { <b role="img" aria-label="Correct answer:">"✓ "</b> })}
                     <span inner_html=html></span>

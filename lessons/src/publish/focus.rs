@@ -66,6 +66,7 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
             for id in scenarios.remove(slug).unwrap_or_default() {
                 for step in find_steps(&mut focus.steps, &id, None)? {
                     step.starts_scenario = true;
+                    step.is_review = lesson.step(&id).is_some_and(|it| it.html.contains("<pre"));
                 }
             }
             labels::add(&mut focus.steps, &labels.remove(slug).unwrap_or_default())?;
