@@ -29,6 +29,7 @@ for (const name of readdirSync(STORED).filter((folder) => folder.startsWith("roo
     for (const field of ["driver", "shown", "poll", "hands"]) assert.deepEqual(attendee.room[field], then.room[field]);
 
     let host = await joinRoom(server.url, code, { key });
+    assert.deepEqual(host.room.presentation, then.room.presentation);
     await host.go({ aside: questionStop("Still there?") });
     await attendee.ask({ cast: { round: host.room.workshop.round, answer: 0 } }, "counted");
     await server.kill();
@@ -39,6 +40,20 @@ for (const name of readdirSync(STORED).filter((folder) => folder.startsWith("roo
     const totals = (await host.ask("get_results", "results")).map(({ poll }) => poll.split.join());
     assert.deepEqual(totals, [...(then.plan ? ["0,1", "1,0,0,0"] : []), "0,0,1,0", "1,0"]);
     if (then.plan) assert.deepEqual(await host.ask("get_plan", "plan"), then.plan);
+    assert.deepEqual(await host.ask({ get_wins: 0 }, "wins"), then.wins ?? []);
+
+    await host.go("reset");
+    await host.go({ lesson: "charge-twice" });
+    for (const moves of ["a.b", "a"]) host.send({ submit_win: { challenge: "charge-twice", moves } });
+    const wins = await host.ask({ get_wins: 0 }, "wins");
+    assert.deepEqual(
+      wins.map((win) => win.moves),
+      ["a"],
+    );
+    await server.kill();
+    await server.restart();
+    host = await joinRoom(server.url, code, { key });
+    assert.deepEqual(await host.ask({ get_wins: 0 }, "wins"), wins);
   });
 }
 

@@ -16,6 +16,7 @@ mod message;
 mod nickname;
 mod peer_instruction;
 pub mod plan;
+pub mod presentation;
 mod refusal;
 mod request;
 mod round;

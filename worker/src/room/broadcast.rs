@@ -1,11 +1,21 @@
 //! Sends the room's state to its attendees.
 
+use protocol::room::presentation::Presentation;
 use protocol::room::{AttendeeId, Recipients, ServerMessage, Snapshot, SoloAttendee};
+use serde::Serialize;
 
 use crate::problem::Problem;
 use crate::room::connection::Connection;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
+
+#[derive(Serialize)]
+struct SnapshotMessage {
+    #[serde(flatten)]
+    snapshot: Snapshot,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    presentation: Option<Presentation>,
+}
 
 impl StoredRoom {
     fn attendance(&self) -> Vec<(AttendeeId, bool)> {
@@ -30,6 +40,16 @@ impl StoredRoom {
         Snapshot { state: state.with_solo_attendees(apart.collect()), workshop }
     }
 
+    /// Encodes a snapshot so that it also parses as [`ServerMessage::Room`].
+    fn encode_snapshot(&self, is_moderator: bool) -> Result<String, Problem> {
+        let presentation = self.room.presentation(is_moderator);
+        let message = SnapshotMessage {
+            snapshot: if is_moderator { self.moderator_snapshot() } else { self.snapshot() },
+            presentation: (presentation != Presentation::default()).then_some(presentation),
+        };
+        Ok(format!(r#"{{"room":{}}}"#, serde_json::to_string(&message)?))
+    }
+
     /// Whether the attendee is a host or the presenter.
     pub(super) fn is_moderator(&self, seat: AttendeeId) -> bool {
         self.room.record().presenter() == Some(seat) || self.hosts.contains(&seat)
@@ -41,9 +61,7 @@ impl StoredRoom {
         socket: &Connection,
         seat: AttendeeId,
     ) -> Result<(), Problem> {
-        let snapshot =
-            if self.is_moderator(seat) { self.moderator_snapshot() } else { self.snapshot() };
-        socket.send(&encode(&snapshot)?);
+        socket.send(&self.encode_snapshot(self.is_moderator(seat))?);
         Ok(())
     }
 
@@ -51,10 +69,10 @@ impl StoredRoom {
     pub(super) fn notify(&self, audience: &Recipients, sender: AttendeeId) -> Result<(), Problem> {
         match audience {
             Recipients::All => {
-                self.send(&encode(&self.snapshot())?, |seat| !self.is_moderator(seat));
-                self.send(&encode(&self.moderator_snapshot())?, |seat| self.is_moderator(seat));
+                self.send(&self.encode_snapshot(false)?, |seat| !self.is_moderator(seat));
+                self.send(&self.encode_snapshot(true)?, |seat| self.is_moderator(seat));
             }
-            Recipients::Leaders => self.send(&encode(&self.moderator_snapshot())?, |seat| {
+            Recipients::Leaders => self.send(&self.encode_snapshot(true)?, |seat| {
                 seat != sender && self.is_moderator(seat)
             }),
             Recipients::Driver(message) => self.send(&serde_json::to_string(message)?, |seat| {
@@ -67,7 +85,7 @@ impl StoredRoom {
     /// Announces that `seat` connected or disconnected. Attendees hear only about the presenter.
     pub(super) fn notify_presence(&self, seat: AttendeeId) -> Result<(), Problem> {
         if self.room.record().presenter() == Some(seat) {
-            self.send(&encode(&self.snapshot())?, |seat| !self.is_moderator(seat));
+            self.send(&self.encode_snapshot(false)?, |seat| !self.is_moderator(seat));
         }
         self.notify(&Recipients::Leaders, seat)
     }
@@ -79,11 +97,6 @@ impl StoredRoom {
             }
         }
     }
-}
-
-/// Encodes a snapshot so that it also parses as [`ServerMessage::Room`].
-fn encode(snapshot: &Snapshot) -> Result<String, Problem> {
-    Ok(format!(r#"{{"room":{}}}"#, serde_json::to_string(snapshot)?))
 }
 
 pub(super) fn send_message(socket: &Connection, message: &ServerMessage) -> Result<(), Problem> {

@@ -1,4 +1,4 @@
-//! Stores a room's plan and its earlier rounds of voting.
+//! Stores a room's plan, its earlier rounds of voting and its attendees' wins.
 //!
 //! The tables are created on first use, so rooms from earlier releases need no migration. A round's
 //! row repeats its votes, so waking from hibernation reads one row per round, not one per vote.
@@ -12,6 +12,10 @@ use crate::storage::sql::{Writes, has_table, integer, select};
 
 const CREATE: &str = "CREATE TABLE IF NOT EXISTS plans (id INTEGER PRIMARY KEY, json TEXT NOT NULL) STRICT; \
      CREATE TABLE IF NOT EXISTS rounds (id INTEGER PRIMARY KEY, json TEXT NOT NULL) STRICT";
+const CREATE_WINS: &str = "CREATE TABLE IF NOT EXISTS wins (challenge TEXT, seat INTEGER, \
+     seq INTEGER NOT NULL, json TEXT NOT NULL, PRIMARY KEY (challenge, seat)) STRICT, WITHOUT ROWID";
+const PUT_WIN: &str = "INSERT INTO wins (challenge, seat, seq, json) VALUES (?, ?, ?, ?) \
+     ON CONFLICT (challenge, seat) DO UPDATE SET seq = excluded.seq, json = excluded.json";
 const PUT_PLAN: &str = "INSERT INTO plans (id, json) VALUES (0, ?) \
      ON CONFLICT (id) DO UPDATE SET json = excluded.json";
 const PUT_ROUND: &str = "INSERT INTO rounds (id, json) VALUES (?, ?) \
@@ -19,6 +23,8 @@ const PUT_ROUND: &str = "INSERT INTO rounds (id, json) VALUES (?, ?) \
 const PUT_VOTE: &str = "INSERT INTO votes (poll, seat, answer) VALUES (?, ?, ?) \
      ON CONFLICT (poll, seat) DO UPDATE SET answer = excluded.answer";
 const DELETE_VOTES: &str = "DELETE FROM rounds; DELETE FROM votes";
+const DELETE_WINS: &str = "DELETE FROM wins";
+const SELECT_WINS: &str = "SELECT json FROM wins ORDER BY seq";
 const SELECT_PLAN: &str = "SELECT json FROM plans";
 const SELECT_ROUNDS: &str = "SELECT json FROM rounds ORDER BY id DESC LIMIT ?";
 
@@ -27,8 +33,13 @@ struct Row {
     json: String,
 }
 
-/// Adds the stored plan and rounds to `room`.
-pub(super) fn load(state: &State, room: Room) -> Result<Room, Problem> {
+/// Adds the stored wins, plan and rounds to `room`.
+pub(super) fn load(state: &State, mut room: Room) -> Result<Room, Problem> {
+    if room.record().last_win() > 0 {
+        let wins: Vec<Row> = select(state, SELECT_WINS, Vec::new())?;
+        let wins = wins.iter().map(|row| serde_json::from_str(&row.json));
+        room = room.with_wins(wins.collect::<Result<_, _>>()?);
+    }
     if !has_table(state, "rounds")? {
         return Ok(room);
     }
@@ -39,14 +50,27 @@ pub(super) fn load(state: &State, room: Room) -> Result<Room, Problem> {
     Ok(room.with_history(plan.unwrap_or_default(), rounds.collect::<Result<_, _>>()?))
 }
 
-/// Adds the room's unsaved votes, rounds and plan to `writes`.
-pub(super) fn stage(room: &mut Room, writes: &mut Writes) -> Result<(), Problem> {
+/// Adds the room's unsaved votes, rounds and plan to `writes`, and its wins after `last_saved_win`.
+pub(super) fn stage(
+    room: &mut Room,
+    last_saved_win: u32,
+    writes: &mut Writes,
+) -> Result<(), Problem> {
     let Changes { vote, rounds, has_new_plan, is_reset } = room.take_changes();
     if has_new_plan || is_reset || !rounds.is_empty() {
         writes.add(CREATE, Vec::new());
     }
     if is_reset {
         writes.add(DELETE_VOTES, Vec::new());
+    }
+    if is_reset && last_saved_win > 0 {
+        writes.add(DELETE_WINS, Vec::new());
+    }
+    for win in room.wins_after(last_saved_win) {
+        let (seat, seq) = (integer(win.attendee.into()), integer(win.seq.into()));
+        let json = serde_json::to_string(win)?;
+        writes.add(CREATE_WINS, Vec::new());
+        writes.add(PUT_WIN, vec![win.challenge.as_str().into(), seat, seq, json.into()]);
     }
     if has_new_plan {
         writes.add(PUT_PLAN, vec![serde_json::to_string(room.plan())?.into()]);

@@ -1,7 +1,8 @@
-//! Parses an attendee's message, which can have any of four wire types.
+//! Parses an attendee's message, which can have any of five wire types.
 
 use std::collections::BTreeMap;
 
+use protocol::room::presentation::PresentationRequest;
 use protocol::room::{Acknowledgment, ClientMessage, Request, RoundRequest};
 use serde::de::IgnoredAny;
 use serde_json::from_str;
@@ -13,6 +14,7 @@ pub(super) enum Incoming {
     Action(ClientMessage),
     Request(Request),
     Round(RoundRequest),
+    Presentation(PresentationRequest),
     Acknowledgment(Acknowledgment),
 }
 
@@ -25,6 +27,8 @@ impl Incoming {
             from_str(text).map(Self::Action)
         } else if is_in(RoundRequest::VARIANTS) {
             from_str(text).map(Self::Round)
+        } else if is_in(PresentationRequest::VARIANTS) {
+            from_str(text).map(Self::Presentation)
         } else if is_in(Acknowledgment::VARIANTS) {
             from_str(text).map(Self::Acknowledgment)
         } else {
@@ -62,6 +66,7 @@ mod tests {
             ClientMessage::VARIANTS,
             Request::VARIANTS,
             RoundRequest::VARIANTS,
+            PresentationRequest::VARIANTS,
             Acknowledgment::VARIANTS,
         ];
         for name in types.concat() {

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use protocol::room::plan::PLAN_BYTES_MAX;
 use protocol::room::{AttendeeId, ClientMessage, Outcome, Recipients, Refusal, ServerMessage};
+use serde_json::to_string;
 use worker::console_warn;
 
 use crate::problem::Problem;
@@ -77,19 +78,28 @@ impl RoomObject {
         }
         let is_remote = leads && stored.room.record().presenter() != Some(seat);
         let screen_before = is_remote.then(|| stored.screen());
+        let encoded = |Outcome { reply, notify }| (reply.as_ref().map(to_string), notify);
         let result = match Incoming::parse(text) {
             Ok(Incoming::Action(message)) => {
                 return self.handle_action(stored, socket, (seat, leads), message);
             }
             Ok(Incoming::Acknowledgment(message)) => return stored.acknowledge(seat, message),
-            Ok(Incoming::Request(request)) => stored.room.request(seat, leads, request, now_ms()),
-            Ok(Incoming::Round(request)) => stored.room.round_request(seat, leads, request),
+            Ok(Incoming::Request(request)) => {
+                stored.room.request(seat, leads, request, now_ms()).map(encoded)
+            }
+            Ok(Incoming::Round(request)) => {
+                stored.room.round_request(seat, leads, request).map(encoded)
+            }
+            Ok(Incoming::Presentation(request)) => {
+                let outcome = stored.room.presentation_request(seat, leads, request);
+                outcome.map(|(reply, notify)| (reply.as_ref().map(to_string), notify))
+            }
             Err(error) => {
                 let problem = format!("Invalid message ({error}). Reload the page.");
                 return send_message(socket, &ServerMessage::Refused(problem));
             }
         };
-        let Outcome { reply, notify } = match result {
+        let (reply, notify) = match result {
             Ok(outcome) => outcome,
             Err(error) => return send_message(socket, &ServerMessage::Refused(error.to_string())),
         };
@@ -98,7 +108,7 @@ impl RoomObject {
             self.expect_acknowledgment(stored);
         }
         if let Some(reply) = reply {
-            socket.send(&serde_json::to_string(&reply)?);
+            socket.send(&reply?);
         }
         notify.map_or(Ok(()), |audience| stored.notify(&audience, seat))
     }

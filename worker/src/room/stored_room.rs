@@ -213,7 +213,7 @@ impl StoredRoom {
 
     /// Commits `writes`, together with everything that has changed in the room.
     pub(super) fn save(&mut self, state: &State, mut writes: Writes) -> Result<(), Problem> {
-        history::stage(&mut self.room, &mut writes)?;
+        history::stage(&mut self.room, self.metadata.record.last_win(), &mut writes)?;
         if *self.room.record() == self.metadata.record {
             return self.commit(state, writes);
         }

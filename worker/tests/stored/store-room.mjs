@@ -41,11 +41,23 @@ if (host.room.workshop) {
   await host.go("next");
   await vote("custom", 1);
 }
+// An earlier build rejects these messages, and has no wins to store.
+host.send({ show: { lesson: "lose-an-update", variant: "fix", step: 0 } });
+await attendee.until(({ room }) => room.shown);
+attendee.send({ submit_win: { challenge: "lose-an-update", moves: "a.expire.b.b.b.a" } });
+attendee.send("get_notes");
+await attendee.until(({ notes, refused }) => notes ?? refused);
+if (attendee.notes) await host.ask({ get_wins: 0 }, "wins");
+
 const question = { id: "wakes", n_answers: 4 };
 host.send({ show: { lesson: "the-paused-holder", variant: "unguarded", step: 4, question } });
 await vote("wakes", 0);
 host.send("vote_again");
 await vote("wakes", 2);
+if (host.wins) {
+  const projection = { block: 3, cue: { label: "Next", effect: "Stored.", back_reopens: false } };
+  await host.ask({ project: { visit: host.room.workshop.visit, projection } }, "room");
+}
 attendee.send({ raise_hand: true });
 await host.until(({ room }) => room.hands.length === 1);
 
@@ -55,7 +67,7 @@ await fetch(`${server.url}/api/labs`, { method: "POST", headers });
 
 await server.stop();
 copyObjects(persist, folder, "do/fencepost-Room");
-const expected = { code, key, attendee: attendee.seated, room: host.room, plan: host.plan };
+const expected = { code, key, attendee: attendee.seated, room: host.room, plan: host.plan, wins: host.wins };
 writeFileSync(join(folder, "room.json"), `${JSON.stringify(expected, null, 2)}\n`);
 rmSync(persist, { recursive: true });
 process.exit(0);

@@ -86,6 +86,8 @@ pub(crate) fn rooms() -> String {
         ("Room size up to which **Try it yourself** uses Durable Objects", count(own_labs)),
         ("Raised hands", count(constant("worker/protocol/src/room/machine.rs", "HANDS_MAX"))),
         ("Earlier rounds of voting kept", count(room::ROUNDS_MAX)),
+        ("Wins, one per attendee and challenge", count(room::presentation::WINS_MAX)),
+        ("A win's list of moves, in bytes", count(room::presentation::MOVES_BYTES_MAX)),
         ("Attendee's message size, in bytes", count(socket("MESSAGE_BYTES_MAX"))),
         ("Messages per connection", format!("{} per {window}", socket("RATE_LIMIT_MESSAGES"))),
     ])

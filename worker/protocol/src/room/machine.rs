@@ -2,6 +2,7 @@
 
 mod navigation;
 mod places;
+mod presentation;
 mod requests;
 mod voting;
 
@@ -10,6 +11,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::plan::Plan;
+use super::presentation::{Presentation, Win};
 use super::{
     AttendeeId, Ballot, Bookmark, ClientMessage, Poll, PresenterPosition, Refusal, RoomState,
     Round, RoundId, ServerMessage, Topic,
@@ -73,6 +75,8 @@ pub struct RoomRecord {
     navigation: Navigation,
     /// The host who last had the presenter role.
     host: Option<AttendeeId>,
+    #[serde(default)]
+    presentation: Presentation,
 }
 
 /// What the last message changed outside the [`RoomRecord`]. Persist both in one transaction.
@@ -84,7 +88,7 @@ pub struct Changes {
     pub rounds: Vec<RoundId>,
     /// Whether [`Room::plan`] changed.
     pub has_new_plan: bool,
-    /// Whether all rounds and votes were deleted.
+    /// Whether all rounds, votes and wins were deleted.
     pub is_reset: bool,
 }
 
@@ -92,6 +96,11 @@ impl RoomRecord {
     /// The current poll's number. Stored votes from other polls do not count.
     pub fn n_polls(&self) -> u32 {
         self.n_polls
+    }
+
+    /// The [`Win::seq`] of the newest win, or 0. Persist later wins together with their record.
+    pub fn last_win(&self) -> u32 {
+        self.presentation.last_win
     }
 
     /// The presenter.
@@ -111,6 +120,8 @@ pub struct Room {
     plan: Plan,
     /// Every round but the current one, in order of ID.
     archive: Vec<Round>,
+    /// Each attendee's shortest win in each challenge, in order of [`Win::seq`].
+    wins: Vec<Win>,
     unsaved: Changes,
 }
 

@@ -63,6 +63,8 @@ pub enum Request {
 pub enum RoundRequest {
     /// Undoes [`Request::CloseRound`] and keeps the votes, unless the answer has been revealed.
     ReopenRound(RoundId),
+    /// Hides the answer, and reopens this round with its votes.
+    UndoReveal(RoundId),
 }
 
 /// The response to a [`Request`].

@@ -1,5 +1,6 @@
 mod places;
 mod plans;
+mod presentation;
 mod vote_safety;
 
 use std::collections::BTreeSet;

@@ -105,6 +105,8 @@ impl Room {
                 *at = Navigation { visit: at.visit, ..Navigation::default() };
                 self.archive_round();
                 self.archive.clear();
+                self.wins.clear();
+                self.record.presentation.last_deleted_win = self.record.presentation.last_win;
                 self.unsaved.is_reset = true;
             }
         }
@@ -124,9 +126,14 @@ impl Room {
         }
     }
 
+    fn begin_visit(&mut self) {
+        self.record.navigation.visit += 1;
+        self.record.presentation.projection = Default::default();
+    }
+
     /// Opens the selected stop where the room left it.
     fn enter(&mut self) {
-        self.record.navigation.visit += 1;
+        self.begin_visit();
         self.record.shown = None;
         self.archive_round();
         if let Some(bookmark) = self.bookmark() {
@@ -160,7 +167,7 @@ impl Room {
         check_question(&shown)?;
         if self.script_name().as_ref() != Some(&shown.lesson) {
             self.select_lesson(shown.lesson.clone());
-            self.record.navigation.visit += 1;
+            self.begin_visit();
         }
         // To rerun a step in place, these clients send `VoteAgain` themselves.
         let has_moved = self.record.topic != Some(Topic::from(&shown));

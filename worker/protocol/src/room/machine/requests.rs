@@ -41,7 +41,7 @@ impl Room {
                 let reply = Some(Reply::Counted(ballot));
                 return Ok(Outcome { reply, notify: Some(Recipients::Leaders) });
             }
-            Request::MyVotes => return only(Reply::MyVotes(self.votes_of(attendee))),
+            Request::MyVotes => return only(Reply::MyVotes(self.rounds_for(attendee, false))),
             Request::GetResults => return only(Reply::Results(self.results())),
             Request::GetPlan => return only(self.plan_reply()),
             Request::Report { bookmark, .. } => {
@@ -77,9 +77,12 @@ impl Room {
         is_host: bool,
         request: RoundRequest,
     ) -> Result<Outcome, RequestError> {
-        let RoundRequest::ReopenRound(id) = request;
+        let (id, is_too_late) = match request {
+            RoundRequest::ReopenRound(id) => (id, self.record.is_revealed),
+            RoundRequest::UndoReveal(id) => (id, false),
+        };
         self.authorize(attendee, is_host, &Request::CloseRound(id))?;
-        if self.round_id() != Some(id) || self.record.is_revealed {
+        if self.round_id() != Some(id) || is_too_late {
             return Ok(Outcome::default());
         }
         self.reopen();

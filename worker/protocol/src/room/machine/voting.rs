@@ -69,8 +69,9 @@ impl Room {
         }
     }
 
-    /// The inverse of [`Self::close`]: the totals are hidden again, and the votes remain.
+    /// The inverse of [`Self::close`] and [`Self::reveal`]. The votes remain.
     pub(super) fn reopen(&mut self) {
+        self.record.is_revealed = false;
         if let Some(poll) = &mut self.record.poll {
             (poll.is_open, poll.n_voted, poll.split) = (true, 0, None);
         }
@@ -149,13 +150,18 @@ impl Room {
         rounds
     }
 
-    /// The rounds in which `attendee` voted, without other votes or unrevealed answers.
-    pub(super) fn votes_of(&self, attendee: AttendeeId) -> Vec<Round> {
+    /// The rounds in which `attendee` voted, and optionally every revealed one. They have neither
+    /// other attendees' votes nor unrevealed answers.
+    pub(super) fn rounds_for(&self, attendee: AttendeeId, with_revealed: bool) -> Vec<Round> {
         let current = self.current_round();
         let rounds = || self.archive.iter().chain(&current);
         let mut own = Vec::<Round>::new();
-        for Round { id, topic, poll, votes, .. } in rounds() {
-            let Some(answer) = votes.get(&attendee) else { continue };
+        for Round { id, topic, poll, votes, is_revealed } in rounds() {
+            let votes = match votes.get(&attendee) {
+                Some(answer) => [(attendee, *answer)].into(),
+                None if with_revealed && *is_revealed => Default::default(),
+                None => continue,
+            };
             // The attendee may have skipped the revote that ended with the reveal.
             let is_revealed =
                 rounds().any(|later| later.id >= *id && later.is_revealed && later.topic == *topic);
@@ -163,7 +169,7 @@ impl Room {
             if let (Topic::Custom { choices, .. }, false) = (&mut topic, is_revealed) {
                 choices.correct = None;
             }
-            let round = Round { id, topic, poll, is_revealed, votes: [(attendee, *answer)].into() };
+            let round = Round { id, topic, poll, is_revealed, votes };
             own.insert(own.partition_point(|other| other.id < id), round);
         }
         own

@@ -24,15 +24,15 @@ fn workshop(room: &Room) -> Workshop {
     room.snapshot(&[]).workshop
 }
 
-fn host(room: &mut Room, request: Request) {
+pub(super) fn host(room: &mut Room, request: Request) {
     room.request(1, true, request, 0).unwrap();
 }
 
-fn go(room: &mut Room, to: Target) {
+pub(super) fn go(room: &mut Room, to: Target) {
     host(room, Request::Go { visit: workshop(room).visit, to });
 }
 
-fn started() -> Room {
+pub(super) fn started() -> Room {
     let mut room = room();
     host(&mut room, Request::SetPlan { version: 0, plan: plan() });
     go(&mut room, Target::Next);

@@ -116,6 +116,7 @@ impl World {
                 self.send(self.room.record().presenter().unwrap(), request);
             }
             7 => _ = self.room.round_request(1, true, RoundRequest::ReopenRound(round)).unwrap(),
+            8 => _ = self.room.round_request(1, true, RoundRequest::UndoReveal(round)).unwrap(),
             12.. if !self.network.is_empty() => self.deliver(),
             _ => {
                 let answer = self.below(4) as u8;

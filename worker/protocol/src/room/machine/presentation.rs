@@ -1,0 +1,117 @@
+//! Handles a [`PresentationRequest`].
+
+use super::{Recipients, Room};
+use crate::ids::Name;
+use crate::room::presentation::{
+    MOVES_BYTES_MAX, Notes, PROJECTION_BYTES_MAX, Presentation, PresentationReply,
+    PresentationRequest, Projection, WINS_MAX, Win,
+};
+use crate::room::{AttendeeId, Refusal, RequestError};
+
+/// Keeps a reply well below the size of a polling client's queue.
+const WINS_PER_REPLY: usize = 64;
+
+impl Room {
+    /// Handles a request. Returns the response to the sender, and who needs a new snapshot.
+    pub fn presentation_request(
+        &mut self,
+        attendee: AttendeeId,
+        is_host: bool,
+        request: PresentationRequest,
+    ) -> Result<(Option<PresentationReply>, Option<Recipients>), RequestError> {
+        let is_presenter = self.record.driver == Some(attendee);
+        Ok(match request {
+            PresentationRequest::Project { visit, projection } => {
+                let is_current = is_presenter && visit == self.record.navigation.visit;
+                (None, if is_current { self.project(projection)? } else { None })
+            }
+            PresentationRequest::SubmitWin { challenge, moves } => {
+                (None, self.submit_win(attendee, challenge, moves)?)
+            }
+            PresentationRequest::GetWins(after) if is_host || is_presenter => {
+                let wins = self.wins_after(after).iter().take(WINS_PER_REPLY);
+                (Some(PresentationReply::Wins(wins.cloned().collect())), None)
+            }
+            PresentationRequest::GetWins(_) => return Err(Refusal::NotLeading.into()),
+            PresentationRequest::GetNotes => {
+                let notes = Notes {
+                    title: self.plan.title.clone(),
+                    started_at_ms: self.record.navigation.started_at_ms,
+                    rounds: self.rounds_for(attendee, true),
+                };
+                (Some(PresentationReply::Notes(notes)), None)
+            }
+        })
+    }
+
+    /// The snapshot's `presentation` field, for a host or the presenter, or else for an attendee.
+    pub fn presentation(&self, is_moderator: bool) -> Presentation {
+        let all = self.record.presentation.clone();
+        if is_moderator {
+            return all;
+        }
+        let projection = Projection { cue: None, ..all.projection };
+        Presentation { projection, ..Presentation::default() }
+    }
+
+    /// Adds the stored wins, in order of [`Win::seq`], to a restored room.
+    pub fn with_wins(mut self, wins: Vec<Win>) -> Self {
+        self.wins = wins;
+        self
+    }
+
+    /// The wins after this [`Win::seq`], oldest first.
+    pub fn wins_after(&self, seq: u32) -> &[Win] {
+        &self.wins[self.wins.partition_point(|win| win.seq <= seq)..]
+    }
+
+    fn project(&mut self, projection: Projection) -> Result<Option<Recipients>, RequestError> {
+        let cue_bytes = projection.cue.as_ref().map_or(0, |cue| cue.label.len() + cue.effect.len());
+        check_size("projection", projection.attempt.len() + cue_bytes, PROJECTION_BYTES_MAX)?;
+        if projection == self.record.presentation.projection {
+            return Ok(None);
+        }
+        let public = self.presentation(false);
+        self.record.presentation.projection = projection;
+        self.record.seq += 1;
+        let is_private = public == self.presentation(false);
+        Ok(Some(if is_private { Recipients::Leaders } else { Recipients::All }))
+    }
+
+    fn submit_win(
+        &mut self,
+        attendee: AttendeeId,
+        challenge: Name,
+        moves: String,
+    ) -> Result<Option<Recipients>, RequestError> {
+        check_size("list of moves", moves.len(), MOVES_BYTES_MAX)?;
+        let reject =
+            |cause: &str| Err(RequestError::Invalid(format!("Your win was not counted: {cause}.")));
+        let win = Win { seq: self.record.presentation.last_win + 1, attendee, challenge, moves };
+        match self.wins.iter().find(|earlier| earlier.competes_with(&win)) {
+            Some(earlier) if earlier.move_ids().count() <= win.move_ids().count() => {
+                return Ok(None);
+            }
+            _ if self.script_name().as_ref() != Some(&win.challenge) => {
+                return reject("the room is no longer at that challenge");
+            }
+            None if self.wins.len() >= WINS_MAX => {
+                return reject(&format!("the room has reached its limit of {WINS_MAX} wins"));
+            }
+            _ => {}
+        }
+        self.wins.retain(|earlier| !earlier.competes_with(&win));
+        self.record.presentation.last_win = win.seq;
+        self.wins.push(win);
+        Ok(Some(Recipients::Leaders))
+    }
+}
+
+fn check_size(subject: &str, n_bytes: usize, limit: usize) -> Result<(), RequestError> {
+    if n_bytes > limit {
+        let problem =
+            format!("The {subject} has {n_bytes} bytes, and the limit is {limit}. Shorten it.");
+        return Err(RequestError::Invalid(problem));
+    }
+    Ok(())
+}
